@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 
 /**
- * Returns the kernel's boot id, which only Linux provides. Without a boot id, a node must assume at every start that
+ * Returns the kernel's boot id, which only Linux provides. Without a boot id, a node must assume at every startup that
  * the machine has lost power.
  */
 export async function bootIdentity(): Promise<string | undefined> {

@@ -1,4 +1,4 @@
-/** Detects at startup whether acknowledged writes were lost, and records it for later starts. */
+/** Detects at startup whether acknowledged writes were lost, and records the loss for later startups. */
 import type { IndexWriter } from './index-writer.ts'
 import type { Journal } from './journal/journal.ts'
 import type { RecoveryResult } from './log/replay.ts'

@@ -45,12 +45,12 @@ export interface Database {
 
 /** Options of a LevelDB database, in bytes unless noted otherwise. */
 export interface DatabaseSizes {
-  /** Size of a memtable, and of a table on level 0. There may be two memtables. */
+  /** The size of a memtable and of a level 0 table. There may be two memtables at a time. */
   readonly writeBufferBytes: number
   readonly blockCacheBytes: number
   readonly blockBytes: number
   readonly maxFileBytes: number
-  /** Number of open tables; each is mapped into memory. LevelDB needs at least 74. */
+  /** The maximum number of open tables, each of which is memory-mapped. LevelDB needs at least 74. */
   readonly maxOpenFiles: number
 }
 
@@ -278,7 +278,7 @@ export async function openLevel(directory: string, create: boolean, sizes: Datab
 
 /**
  * Writes a key again, so that its latest version is newer than all versions in LevelDB's tables. No flush is needed,
- * because the next start repeats the write if it was lost.
+ * because the next startup repeats the write if it was lost.
  */
 async function rewrite(database: Database, key: Buffer): Promise<void> {
   // Use a scan, because `get` returns an old value if a compaction has moved the newest one to a lower level.

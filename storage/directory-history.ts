@@ -1,9 +1,10 @@
 /**
- * The record of a data directory's runs, with which a node verifies that it starts from the directory of its last run.
+ * The run history of a data directory, which a node uses to verify that it is starting from the same directory as last
+ * time.
  */
 import type { BrokerEpoch, DirectoryId, NodeId, Uuid } from '../lib/common/ids.ts'
 
-/** One start of a voter's data directory. */
+/** One run of a voter on its data directory. */
 export interface VoterRun {
   readonly nodeId: NodeId
   readonly directoryId: DirectoryId
@@ -13,11 +14,11 @@ export interface VoterRun {
 
 /** The history of a data directory. It is stored as JSON, so its keys are part of the disk format. */
 export interface DirectoryHistory {
-  /** The number of the latest run. It increases with every start. */
+  /** The number of the latest run. It increases with every startup. */
   readonly runNumber: number
   /** The incarnation ids of the latest runs, oldest first. */
   readonly recentRuns: readonly Uuid[]
-  /** The first run that can be checked: this directory has the ids of all its runs from this number on. */
+  /** The first run that can be verified. The directory has the ids of this run and all later runs. */
   readonly firstCheckedRun: number
   /** The broker epoch of the latest registration, or -1 (KIP-966). */
   readonly brokerEpoch: BrokerEpoch

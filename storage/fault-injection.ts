@@ -13,7 +13,9 @@ export class FaultyDatabase implements Database {
   readonly #name: string
   readonly #faults: DiskFaults
   readonly #clock: Clock
-  /** Operations that undo the writes since the first failed one, in order; undefined before a failure. */
+  /**
+   * The operations that undo the writes since the first failed write, in order, or undefined if no write has failed.
+   */
   #undo: Operation[][] | undefined
 
   constructor(database: Database, name: string, faults: DiskFaults, clock: Clock) {

@@ -10,7 +10,7 @@ import type { ReopenableDatabase } from './reopenable-database.ts'
 import { storageError } from './database.ts'
 import type { SpaceReserve } from './disk-reserve.ts'
 
-/** The parts of the store that the recovery controls. */
+/** The store components that the recovery controls. */
 export interface FullDiskParts {
   readonly index: ReopenableDatabase
   readonly logs: NodeLogStore
@@ -21,7 +21,7 @@ export interface FullDiskParts {
 
 /** The retry interval while the disk is full. */
 const retryMs: Millis = 1000
-/** Reserving space is delayed so that it does not slow down the start of the node. */
+/** Reserving space is delayed so that it does not slow down node startup. */
 const reserveDelayMs: Millis = 1000
 /** Appends resume only if this much space is free in addition to the reserve. */
 const spareBytes = 12 << 20

@@ -28,8 +28,8 @@ export interface SavedQuorumState {
 }
 
 /**
- * The small state that must never revert to an older version, stored as one JSON record. The keys are part of the disk
- * format and must not be renamed.
+ * The small amount of state that must never revert to an older version, stored as one JSON record. The keys are part of
+ * the disk format and must not be renamed.
  */
 export interface Manifest {
   /** Number of the last commit. */
@@ -52,7 +52,7 @@ export interface Manifest {
   readonly untoldLoss?: boolean
   /** Distinguishes the original files of the directory from copies of them. Earlier releases did not write it. */
   readonly fileId?: string
-  /** Absent until the first start of a node; earlier releases did not write it. */
+  /** Absent until the node's first startup. Earlier releases did not write it. */
   readonly history?: DirectoryHistory
   /** The identity of the directory. Stores of format 1 do not have `initialVoters`. */
   readonly identity: (Omit<Identity, 'initialVoters'> & Partial<Pick<Identity, 'initialVoters'>>) | null
@@ -74,7 +74,7 @@ export const emptyManifest: Manifest = {
 
 /**
  * A commit entry is kept while its commit may still be in a write-ahead log. LevelDB has at most two memtables, so
- * keeping the commits of four leaves a safety margin.
+ * keeping four memtables' worth of commits leaves a safety margin.
  */
 const coveredMemtables = 4
 
@@ -207,7 +207,7 @@ export class IndexWriter {
     this.#writing = false
   }
 
-  /** Number of commit entries that are no longer needed. */
+  /** Returns the number of commit entries that are no longer needed. */
   #obsoleteEntries(): number {
     let [count, bytes] = [0, this.#keptBytes]
     while (count < this.#sizes.length && bytes - (this.#sizes[count] as number) > this.#keepBytes)

@@ -131,8 +131,8 @@ export class StoredMetadata implements MetadataStore {
       snapshot = { endOffset: install.endOffset, epoch: install.epoch }
     }
     if (truncateTo !== undefined && truncateTo < end) end = Math.max(start, truncateTo)
-    // Entries below the new end need no deletion here. They are overwritten, or are below the start and are deleted
-    // later.
+    // Entries below the new end do not need to be deleted here. They are overwritten, or are below the start and are
+    // deleted later.
     operations.push(...deletions(end, onDisk.end))
     for (const { epoch, bytes } of append) {
       const key = tableKey(table.metadataEntry, end++)
@@ -228,7 +228,10 @@ export class StoredMetadata implements MetadataStore {
     return operations
   }
 
-  /** Deletes entries below the log start in the background. A crash leaves some of them until the next start. */
+  /**
+   * Deletes entries below the log start in the background. After a crash, the remaining entries are deleted at the next
+   * startup.
+   */
   #deleteBelow(from: Offset, to: Offset): void {
     const drop = async (): Promise<void> => {
       for (let offset = from; offset < to; offset += deletionsPerWrite)

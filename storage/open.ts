@@ -29,7 +29,7 @@ export interface StoreOptions {
   readonly directory: string | undefined
   readonly clock: Clock
   readonly logger: Logger
-  /** Called after a fatal write error. The process must exit, and the store recovers at the next start. */
+  /** Called after a fatal write error. The process must exit, and the store recovers at the next startup. */
   readonly onFailure: (error: StorageError) => void
   /** Size of the cache of the newest batches. */
   readonly tailCacheBytes?: number
@@ -44,7 +44,7 @@ export interface StoreOptions {
   readonly openIndex?: (open: () => Promise<Database>) => Promise<Database>
   /** For tests: wraps the files of the journal. */
   readonly openJournal?: (open: () => FileFolder) => FileFolder
-  /** Whether this process acknowledges only flushed writes, so that a power loss cannot lose acknowledged ones. */
+  /** Whether this process acknowledges only flushed writes, so that a power loss cannot lose acknowledged writes. */
   readonly flushesBeforeAck?: boolean
   /** For tests: the id of the current boot of the machine. */
   readonly bootId?: () => Promise<string | undefined>
@@ -106,14 +106,14 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     journal = await openJournal(options, { older, bootId, faults: faulty })
     return await NodeStore.open(options, { journal, index, fresh, isConverted, reserve: faulty ?? real })
   } catch (error) {
-    // Closing the journal also closes the batches of format 2.
+    // Closing the journal also closes the format 2 batches.
     await (journal ?? older)?.close()
     await index.close()
     throw error
   }
 }
 
-/** Converts a store of format 2. Returns false if it has already been converted. */
+/** Converts a format 2 store. Returns false if it has already been converted. */
 async function convertOlder(
   { directory = '', logger }: StoreOptions,
   index: ReopenableDatabase,
@@ -144,7 +144,7 @@ async function openJournal(
   try {
     if (path !== undefined) {
       await mkdir(path, { recursive: true })
-      // Sync at every start, because the process that created the folders may have been killed before it synced them.
+      // Sync at every startup, because the process that created the folders may have been killed before it synced them.
       await syncDirectory(dirname(path))
     }
     const real = options.openJournal === undefined ? plain() : options.openJournal(plain)
@@ -213,7 +213,7 @@ async function writeFormat(directory: string): Promise<void> {
   await syncDirectory(directory)
 }
 
-/** Makes the name of a new data directory survive a power loss. Any of its ancestors may be new as well. */
+/** Makes the directory entry of a new data directory durable. Any of its ancestors may be new as well. */
 async function syncAncestors(directory: string): Promise<void> {
   for (let path = resolve(directory); path !== dirname(path); path = dirname(path)) {
     // An ancestor may be unreadable, or on a read-only file system that rejects fsync. The node did not create such a
@@ -272,7 +272,7 @@ class NodeStore implements Store {
     const manifest = await readManifest(index, where)
     if (manifest === undefined && !fresh && options.directory !== undefined)
       throw corruptIndex(where, 'it is empty, but the directory had a store')
-    // Until the logs are open, a failed index write just makes the opening fail. Afterwards, the log store handles it.
+    // Until the logs are open, a failed index write simply fails the open. Afterwards, the log store handles it.
     let onFailure = (error: StorageError): void => writer.stop(error)
     const writeBufferBytes = options.index?.writeBufferBytes ?? indexSizes.writeBufferBytes
     const writer: IndexWriter = new IndexWriter(index, manifest ?? emptyManifest, writeBufferBytes, (error) =>

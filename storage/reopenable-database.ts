@@ -1,7 +1,7 @@
 /**
  * A database that can be reopened while it is in use. After a failed write LevelDB accepts further writes, but silently
- * drops them at its next start, because its write-ahead log counts bytes that are not in the file. So writes run one at
- * a time, and after a failure all of them are rejected until the database is reopened.
+ * drops them when it is next opened, because its write-ahead log counts bytes that are not in the file. So writes run
+ * one at a time, and after a failure all of them are rejected until the database is reopened.
  */
 import { type Database, type KeyRange, type Operation, storageError } from './database.ts'
 import { StorageError } from './types.ts'
@@ -27,7 +27,7 @@ export class ReopenableDatabase implements Database {
     return this.#failure
   }
 
-  /** Calls `listener` for the first failed write after each opening. */
+  /** Calls `listener` for the first failed write each time the database has been opened. */
   onFailure(listener: (error: StorageError) => void): void {
     this.#onFailure = listener
     if (this.#failure !== undefined) listener(this.#failure)

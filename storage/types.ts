@@ -8,7 +8,7 @@ import type { LeaderEpochs } from './log/leader-epochs.ts'
 import type { ProducerStates } from './log/producer-states.ts'
 import type { TransactionIndex } from './log/transaction-index.ts'
 
-/** Limits of a read. */
+/** The limits for a read. */
 export interface ReadLimits {
   /** The read returns as many whole batches as fit. */
   readonly maxBytes: number
@@ -189,7 +189,7 @@ export interface LogStore {
   readonly isStalled: boolean
   /** Lists all logs of the node, whether or not they are open. */
   partitions(): readonly TopicPartition[]
-  /** Opens a log, or creates an empty one at offset 0. The same partition always gives the same object. */
+  /** Opens a log, or creates an empty one at offset 0. The same partition always returns the same object. */
   open(topicPartition: TopicPartition): Promise<PartitionLog>
   /** Deletes a log; its space is reclaimed in the background. */
   delete(topicPartition: TopicPartition): Promise<void>
@@ -205,8 +205,8 @@ export interface LogStore {
     marks: readonly { readonly topicPartition: TopicPartition; readonly highWatermark: Offset }[],
   ): Promise<void>
   /**
-   * Verifies a log and its index against the disk, in bounded steps: checksums, missing batches, order. Calls
-   * `progress` with the number of bytes read so far. Resolves with all faults found.
+   * Verifies a log and its index against the disk, in bounded steps. It checks for bad checksums, missing batches and
+   * wrong order. Calls `progress` with the number of bytes read so far. Resolves with all faults found.
    */
   verify(topicPartition: TopicPartition, progress: (bytes: number) => void): Promise<readonly LogFault[]>
   /** Returns the saved high watermark, or undefined if there is none. It is available once the log is open. */
@@ -230,7 +230,7 @@ export interface QuorumState {
   readonly recovering: boolean
 }
 
-/** One durable change of the metadata log. The fields apply in their order, in one atomic write. */
+/** One durable change of the metadata log. The fields are applied in declaration order, in one atomic write. */
 export interface MetadataWrite {
   readonly quorumState: QuorumState | undefined
   /** Replaces the whole log with a snapshot; the log is then empty and begins at the end of the snapshot. */
@@ -248,7 +248,8 @@ export interface MetadataSnapshot {
 }
 
 /**
- * The metadata log and the vote. Every write is flushed to disk before its promise resolves; on a full disk it waits.
+ * The metadata log and the vote. Every write is flushed to disk before its promise resolves. On a full disk, a write
+ * waits for space.
  */
 export interface MetadataStore {
   /** True if durable entries were missing or corrupt at startup. The log then ends before the first such entry. */
@@ -265,7 +266,10 @@ export interface MetadataStore {
   readonly quorumState: QuorumState | undefined
   /** The newest snapshot. */
   latestSnapshot(): Promise<MetadataSnapshot | undefined>
-  /** Saves a snapshot and deletes older ones, and the entries below `startOffset`, which must not exceed its end. */
+  /**
+   * Saves a snapshot, and deletes older snapshots and the entries below `startOffset`. `startOffset` must not exceed
+   * the end offset of the snapshot.
+   */
   saveSnapshot(snapshot: MetadataSnapshot, startOffset: Offset): Promise<void>
 }
 
@@ -304,7 +308,7 @@ export interface Store {
   /**
    * Whether all writes that the last process acknowledged are still here. True after a clean shutdown, after a crash of
    * the process alone (the page cache survives until the machine restarts), and if only flushed writes were
-   * acknowledged. False if lost data was detected now, or by an earlier start that did not call `lossReported`.
+   * acknowledged. False if lost data was detected now, or by an earlier startup that did not call `lossReported`.
    */
   readonly keptLogs: boolean
   /**
@@ -313,7 +317,7 @@ export interface Store {
    */
   salvagedMetadata(): AsyncIterable<MetadataEntry>
   /**
-   * Call this once the controller knows about the data loss (`keptLogs` is false), so that the next start does not
+   * Call this once the controller knows about the data loss (`keptLogs` is false), so that the next startup does not
    * report it again.
    */
   lossReported(): Promise<void>
@@ -343,7 +347,7 @@ export class StorageError extends Error {
   }
 }
 
-/** Whether an error says that stored data is wrong or missing. */
+/** Whether an error indicates that stored data is corrupt or missing. */
 export function isCorruption(error: unknown): error is StorageError {
   return error instanceof StorageError && error.kind === 'corrupt'
 }

@@ -1,4 +1,7 @@
-/** The batches that a converted store wrote in format 2. Their database is read-only until it can be deleted. */
+/**
+ * The batches that the store wrote in format 2, before its conversion. Their database is read-only until it can be
+ * deleted.
+ */
 import { rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Database, openLevel } from '../database.ts'

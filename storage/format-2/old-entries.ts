@@ -10,7 +10,7 @@ import type { OldManifest } from './old-manifest.ts'
 import type { SavedProgress } from './progress-file.ts'
 import type { RecentEntries } from './recent-entries.ts'
 
-/** The parts of a format 2 store. */
+/** The components of a format 2 store. */
 export interface OldSource {
   readonly older: OldBatches
   readonly manifest: OldManifest

@@ -29,7 +29,7 @@ export const entryKind = {
   truncate: 2,
   raiseStart: 3,
   drop: 4,
-  /** The last entry of a process that closed the store. `offset` is the number of the last commit of the index. */
+  /** The last entry that a process writes when it closes the store. `offset` is the number of the last index commit. */
   closed: 5,
   roll: 6,
   /** A batch written by compaction. It is part of the log once a `replace` marker lists it. */

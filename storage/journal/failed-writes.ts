@@ -3,10 +3,10 @@
  *
  * Linux reports a writeback error only once, in the next fsync, and then treats the pages as clean. The next process
  * can still read those pages from memory and its fsyncs succeed, but the data is not on the disk and disappears when
- * the pages are evicted. On ext4, even rewriting the data in place does not help. Every start therefore copies the
+ * the pages are evicted. On ext4, even rewriting the data in place does not help. Every startup therefore copies the
  * possibly unsynced part of the journal to new files, and relies on it only after those files are synced.
  *
- * If pages were evicted before the restart, some data is already missing. A mark file tells the next start to expect
+ * If pages were evicted before the restart, some data is already missing. A mark file tells the next startup to expect
  * this. The mark is an empty file, so it needs no data write, and its name contains the position at which the journal
  * ended.
  */
@@ -33,7 +33,7 @@ export class FailedWrites {
     this.#journalEnd = Math.max(0, ...this.#marks.map((name) => Number(name.slice(0, 16))))
   }
 
-  /** The end of the journal when a write failed, or 0 if no write has failed since the last successful start. */
+  /** The end of the journal when a write failed, or 0 if no write has failed since the last successful startup. */
   get journalEnd(): Position {
     return this.#journalEnd
   }
@@ -83,7 +83,7 @@ export class FailedWrites {
     }
   }
 
-  /** Removes the marks, once the journal is known to be complete, or the loss was recorded. */
+  /** Removes the mark files. Call this once the journal is known to be complete, or the loss has been recorded. */
   async forget(): Promise<void> {
     this.#journalEnd = 0
     for (const name of this.#marks.splice(0)) await this.#folder.remove(name)

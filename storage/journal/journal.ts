@@ -23,7 +23,7 @@ export interface JournalOptions {
   readonly clock: Clock
   /** The size at which the journal rolls over to a new file. */
   readonly fileBytes: number
-  /** Batches of format 2, if the store still has any. */
+  /** The format 2 batches, if the store still has any. */
   readonly older?: OlderBatches | undefined
   /** The boot id of the machine, or undefined if unknown. */
   readonly bootId: string | undefined
@@ -185,7 +185,10 @@ export class Journal implements BatchReader {
     info.isSynced = false
   }
 
-  /** Removes the remains of a failed write from the file, because recovery would treat them as acknowledged. */
+  /**
+   * Removes any partially written entries from the file after a failed write, because recovery would treat them as
+   * acknowledged.
+   */
   #failed(error: unknown): StorageError {
     const info = this.#last()
     info.file.truncate(sizeOf(info))
@@ -261,12 +264,12 @@ export class Journal implements BatchReader {
     }
   }
 
-  /** Whether the store still has batches of format 2. */
+  /** Whether the store still has format 2 batches. */
   get hasOlder(): boolean {
     return this.#older !== undefined
   }
 
-  /** Deletes the batches of format 2. */
+  /** Deletes the format 2 batches. */
   async removeOlder(): Promise<void> {
     const older = this.#older
     this.#older = undefined

@@ -20,17 +20,17 @@ export interface BatchReader {
   readSync(location: BatchLocation): Buffer | undefined
 }
 
-/** The batches that a converted store wrote in format 2. Their positions are below `firstPosition`. */
+/** The batches that the store wrote in format 2, before its conversion. Their positions are below `firstPosition`. */
 export interface OlderBatches extends BatchReader {
   read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]>
-  /** Deletes all batches of format 2. */
+  /** Deletes all format 2 batches. */
   remove(): Promise<void>
   close(): Promise<void>
 }
 
 /**
- * Limits of one read: its total length, the size of each gap, and the number of batches. Reading through a gap of this
- * size is faster than starting another read.
+ * The limits for one read: its total length, the size of each gap, and the number of batches. Reading through a gap of
+ * this size is faster than starting another read.
  */
 const readBytes = 16 << 20
 const gapBytes = 128 << 10

@@ -52,7 +52,7 @@ class Window {
   }
 }
 
-/** The start of a scan, and the facts that distinguish a torn tail from corruption. */
+/** The start position of a scan, and the information needed to distinguish a torn tail from corruption. */
 export interface ScanRange {
   readonly from: Position
   /** All entries below this position are known to have been synced, because the index refers to them. */
@@ -107,7 +107,7 @@ async function entryIn(window: Window, position: Position): Promise<StoredEntry 
   return bytes.length < headerBytes + valueBytes ? 'torn' : entryAt(bytes, 0)
 }
 
-/** Finds the next intact entry after a hole, and whether a later entry proves that the hole was synced. */
+/** Finds the next intact entry after a hole, and determines whether a later entry proves that the hole was synced. */
 async function findEntryAfter(
   files: readonly JournalFile[],
   hole: Position,

@@ -15,7 +15,8 @@ import type { ProducerState } from './producer-states.ts'
 /** The maximum number of logs that one write saves. */
 export const logsPerWrite = 200
 /**
- * The number of producer state snapshots that are kept per log. A truncation rebuilds the producers from one of them.
+ * The number of producer state snapshots that are kept per log. A truncation rebuilds the producer state from one of
+ * them.
  */
 const keptProducerStates = 10
 

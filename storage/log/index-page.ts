@@ -31,7 +31,10 @@ export class IndexPage {
   timestamps: Timestamp[] = noColumn
   /** Sum of `sizes`. */
   bytes = 0
-  /** End of the page (exclusive), where the next one begins: the end of the last batch, or of the gap after it. */
+  /**
+   * The end offset of the page (exclusive), where the next page begins. It is the end of the last batch, or of the gap
+   * that follows that batch.
+   */
   endOffset: Offset
 
   /** Creates an empty page whose first batch will start at or above `firstOffset`. */
@@ -44,7 +47,7 @@ export class IndexPage {
     return this.bases.length
   }
 
-  /** Position of the oldest batch, Infinity if empty. */
+  /** The position of the oldest batch, or Infinity if the page is empty. */
   get oldestPosition(): Position {
     return this.positions.reduce((min, entryPosition) => (entryPosition < min ? entryPosition : min), Infinity)
   }
@@ -199,7 +202,7 @@ export function unpackPage(bytes: Buffer): IndexPage {
     timestamp += reader.signed()
     page.add(base, end, position, size, epoch, timestamp)
   }
-  // Pages of format 1 do not have this field. It then reads as 0, which means no gap after the last batch.
+  // Format 1 pages do not have this field. It then reads as 0, which means no gap after the last batch.
   page.endOffset = end + reader.unsigned()
   return page
 }
@@ -231,7 +234,7 @@ class VarintWriter {
   }
 }
 
-/** Reads the varints of VarintWriter. */
+/** Reads the varints that VarintWriter writes. */
 class VarintReader {
   readonly #buffer: Buffer
   #at = 0

@@ -99,7 +99,10 @@ export class LeaderEpochs {
     if (first !== -1) this.#entries = this.#entries.slice(0, first)
   }
 
-  /** Removes epochs that end below the new log start. The epoch that contains the start now begins there. */
+  /**
+   * Removes epochs that end below the new log start. The epoch that contains the new log start now begins at that
+   * offset.
+   */
   deleteTo(offset: Offset): void {
     let first = 0
     while (first + 1 < this.#entries.length && (this.#entries[first + 1] as EpochStart).startOffset <= offset) first++

@@ -5,7 +5,7 @@ import type { JournalFile } from '../journal/journal-file.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { IndexPage } from './index-page.ts'
 
-/** A journal file, or undefined for the database that holds the batches of format 2. */
+/** A journal file, or undefined for the database that holds the format 2 batches. */
 export type CountedFile = JournalFile | undefined
 
 const nothing: ReadonlyMap<LogNumber, number> = new Map()

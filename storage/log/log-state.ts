@@ -63,8 +63,8 @@ export interface LogRecord {
 }
 
 /**
- * The information to roll back an append: the previous state of its producer, and the previous epochs if the append
- * started a new epoch.
+ * The information needed to roll back an append: the previous state of its producer, and the previous epochs if the
+ * append started a new epoch.
  */
 interface Undo {
   readonly end: Offset
@@ -102,7 +102,7 @@ export class LogState {
   applied: Position = 0
   lostRanges: readonly LostRange[] = noLostRanges
   dropped = false
-  /** Log start offset as saved in the index: batches below it may be deleted. */
+  /** The log start offset as saved in the index. Batches below it may be deleted. */
   recordedStart: Offset
   /** The log start offset at the last trim. No index page has batches on both sides of this offset. */
   trimmedTo: Offset
@@ -113,7 +113,7 @@ export class LogState {
   unsavedProducers: Map<Offset, readonly ProducerState[]> | undefined
   /** The offsets of the saved producer snapshots that the next checkpoint deletes. */
   obsoleteProducers: readonly Offset[] = noOffsets
-  /** Whether the producers changed since they were last saved. */
+  /** Whether the producer states have changed since they were last saved. */
   producersChanged = false
   /** Undo records of appends that are not stored yet, oldest first. */
   #undo: Undo[] = noUndo
@@ -204,8 +204,8 @@ export class LogState {
   }
 
   /**
-   * Removes batches that end above `offset` from index, segments and epochs, but not from the producers. Returns index
-   * pages of the removed batches.
+   * Removes the batches that end above `offset` from the index, segments and epochs, but not from the producer states.
+   * Returns the removed batches as index pages.
    */
   truncateIndex(offset: Offset, load: LoadPage): readonly IndexPage[] {
     const removed = this.index.truncateTo(offset, this.startOffset, load)
@@ -248,7 +248,7 @@ export class LogState {
   }
 
   /**
-   * Replaces the batches within the bounds of `staged`. Returns index pages of the removed batches, or undefined if a
+   * Replaces the batches within the bounds of `staged`. Returns the removed batches as index pages, or undefined if a
    * bound is inside a batch. This operation is idempotent.
    */
   replace(staged: IndexPage, load: LoadPage): readonly IndexPage[] | undefined {

@@ -26,7 +26,7 @@ import { TailCache } from './tail-cache.ts'
 import { verifyLog } from './verification.ts'
 import { WriteQueue } from './write-queue.ts'
 
-/** Parts and options of the log store. */
+/** The components and options of the log store. */
 export interface LogStoreParts {
   readonly journal: Journal
   readonly index: ReopenableDatabase
@@ -34,7 +34,7 @@ export interface LogStoreParts {
   readonly clock: Clock
   readonly logger: Logger
   readonly tailCacheBytes: number
-  /** Appended bytes after which a checkpoint is written. */
+  /** The number of appended bytes after which a checkpoint is written. */
   readonly checkpointBytes: number
   /** The name of the data directory, used in messages. */
   readonly where: string
@@ -126,8 +126,8 @@ export class NodeLogStore implements LogStore, LogHost {
     const store = new NodeLogStore(parts, recovered)
     for (const state of recovered.logs.values()) store.#restoreLog(state, recovered.changed.has(state))
     if (recovered.lostLogs.length > 0) await parts.writer.commit(recovered.lostLogs.map(markGone))
-    // Commit before the first append, which invalidates the marker of a clean shutdown. A power loss may drop writes
-    // that are only in the page cache, and the next start must then check for lost data.
+    // Commit before the first append, which invalidates the clean shutdown marker. A power loss may drop writes that
+    // are only in the page cache, and the next startup must then check for lost data.
     if (recovered.changed.size > 0 || !recovered.closedCleanly || recovered.lostEntries) await store.checkpoint()
     else {
       await parts.writer.commit([])
@@ -360,7 +360,7 @@ export class NodeLogStore implements LogStore, LogHost {
 
   /**
    * Stops background work, stores all queued entries and marks the store as closed. On a full disk the marker cannot be
-   * written, so the next start treats the shutdown like a kill.
+   * written, so the next startup treats the shutdown as a crash.
    */
   async close(): Promise<void> {
     this.#closed = true

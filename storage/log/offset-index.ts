@@ -34,10 +34,10 @@ function summary(page: IndexPage): PageSummary {
   }
 }
 
-/** Changes of an index since it was last saved. */
+/** The changes to an index since it was last saved. */
 export interface UnsavedPages {
   readonly pages: readonly { readonly firstOffset: Offset; readonly packed: Buffer }[]
-  /** First offsets of pages to delete. */
+  /** The first offsets of the pages to delete. */
   readonly obsolete: readonly Offset[]
   readonly saved: () => void
 }
@@ -70,7 +70,7 @@ export class OffsetIndex {
     return this.#tail.endOffset
   }
 
-  /** End of the last batch (exclusive). If the last page has no batches, it may include a gap. */
+  /** End of the last batch (exclusive). If the last page has no batches, this offset may include a trailing gap. */
   get lastBatchEnd(): Offset {
     return this.#tail.ends.at(-1) ?? this.#full.at(-1)?.endOffset ?? this.#tail.firstOffset
   }
@@ -275,7 +275,8 @@ export class OffsetIndex {
   }
 
   /**
-   * Returns all unsaved changes. The caller calls `saved` after writing them; changes in the meantime remain unsaved.
+   * Returns all unsaved changes. The caller calls `saved` after writing them. Changes made in the meantime remain
+   * unsaved.
    */
   unsaved(): UnsavedPages {
     const pages = [...(this.#unsaved?.values() ?? [])]

@@ -1,6 +1,7 @@
 /**
- * State of idempotent and transactional producers (KIP-98, KIP-360): the last five batches of each, to detect
- * duplicates and gaps, and the start of its open transaction. It is rebuilt from the batches, and saved by checkpoints.
+ * The state of idempotent and transactional producers (KIP-98, KIP-360). For each producer, it holds the last five
+ * batches, to detect duplicates and gaps, and the start of the open transaction. The state is rebuilt from the batches,
+ * and saved by checkpoints.
  */
 import type { Offset, ProducerId, Timestamp } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
@@ -189,7 +190,7 @@ export class ProducerStates {
     return after.currentTransactionFirstOffset === undefined ? before?.currentTransactionFirstOffset : undefined
   }
 
-  /** Removes producers without writes since `timestamp` and without an open transaction. */
+  /** Removes the producers that have not written since `timestamp` and have no open transaction. */
   expire(timestamp: Timestamp): void {
     for (const state of this.all()) {
       if (state.lastTimestamp < timestamp && state.currentTransactionFirstOffset === undefined)

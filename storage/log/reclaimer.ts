@@ -19,7 +19,7 @@ import type { LogState } from './log-state.ts'
 import { pageKey } from './page-store.ts'
 import type { StoredLog } from './stored-log.ts'
 
-/** The parts of the store that the reclaimer uses. */
+/** The store components that the reclaimer uses. */
 export interface ReclaimerParts {
   readonly journal: Journal
   readonly live: LiveBytes
@@ -35,17 +35,15 @@ export interface ReclaimerParts {
 
 /** The delay between two steps, which leaves time for appends. */
 const pauseMs = 2
-/** If less than this share of a file is in use, its batches are moved. */
+/** If less than this fraction of a file is in use, its batches are moved. */
 const sparseShare = 0.4
 /**
  * The number of small files above which the smallest are merged. Frequent restarts leave small files, because every
- * start creates a new file.
+ * startup creates a new file.
  */
 const maxSmallFiles = 16
 
-/**
- * The batches of format 2 stay in their database until at most this many bytes are live, and then move to the journal.
- */
+/** Format 2 batches stay in their database until at most this many bytes are live, and then move to the journal. */
 const maxOlderBytes = 256 << 20
 
 /** The background task that frees the disk space of a store. */
@@ -57,7 +55,7 @@ export class Reclaimer {
   readonly #emptied = new Set<JournalFile>()
   /** Files that cannot be emptied because they contain corrupt batches. */
   readonly #stuck = new Set<JournalFile>()
-  /** True if the batches of format 2 were moved since the last checkpoint. */
+  /** True if the format 2 batches were moved since the last checkpoint. */
   #olderMoved = false
   #running: Promise<void> | undefined
   #closed = false
@@ -177,7 +175,7 @@ export class Reclaimer {
     return files.length > 0
   }
 
-  /** Moves the last batches of format 2, or deletes the old files; false if there is nothing to do. */
+  /** Moves the remaining format 2 batches, or deletes the old files. Returns false if there is nothing to do. */
   async #removeOlder(): Promise<boolean> {
     const { journal, live } = this.#parts
     if (!journal.hasOlder || this.#olderMoved) return false
@@ -241,7 +239,7 @@ function readPage(key: Buffer, value: Buffer): IndexPage | undefined {
   try {
     return unpackPage(decodeValue(key, value, `index page ${keyPart(key, 1)} of log ${keyPart(key, 0)}`))
   } catch (error) {
-    // The batches of a corrupt page are considered live until the next start.
+    // The batches of a corrupt page are considered live until the next startup.
     if (error instanceof StorageError && error.kind === 'corrupt') return undefined
     throw error
   }

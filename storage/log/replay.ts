@@ -160,14 +160,14 @@ class Replay {
         state.purgedTo = Math.max(state.purgedTo, entry.offset)
         break
       default:
-        // An unknown kind was written by a later version, so the state of the log is uncertain.
+        // An unknown entry kind was written by a later version, so the state of the log is uncertain.
         addLostRange(state, state.startOffset, unknownEnd)
     }
   }
 
   #batch(state: LogState, { offset, position, value }: StoredEntry): void {
     const end = recordBatch.nextOffset(value)
-    // Compaction leaves gaps, also on followers. But if journal entries are missing, the gap may be a lost batch.
+    // Compaction leaves gaps, even on followers. However, if journal entries are missing, the gap may be a lost batch.
     const isGap = (this.#gaps === 0 || this.#confirmed.has(state)) && !this.#endDamaged.has(state)
     if (offset > state.endOffset && !isGap) addLostRange(state, state.endOffset, offset)
     if (!state.continuesWith(offset, end)) {
@@ -237,7 +237,7 @@ class Replay {
     return (firstOffset) => this.#source.pages.readPageSync(state.number, firstOffset)
   }
 
-  /** Marks the logs that have no entry after the last journal gap, because they may have lost their end. */
+  /** Marks the logs that have no entry after the last journal gap, because they may have lost their last batches. */
   #markUncertainEnds(): void {
     for (const state of this.#saved.logs.values()) {
       if (state.dropped || this.#confirmed.has(state)) continue
@@ -248,7 +248,7 @@ class Replay {
 
   #findLostLogs(): LogNumber[] {
     const { logs, gone, highWatermarks } = this.#saved
-    // A new log must not inherit the saved high watermark of a lost one by reusing its number.
+    // A new log must not inherit the saved high watermark of a lost log by reusing its number.
     if (this.#lostEntries)
       for (const number of highWatermarks.keys()) this.#nextLog = Math.max(this.#nextLog, number + 1)
     const lost: LogNumber[] = []

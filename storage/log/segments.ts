@@ -109,7 +109,7 @@ export class Segments {
     this.#refresh(this.#active, endOffset, maxBetween)
   }
 
-  /** Raises the log start to `startOffset`, which removes `bytes`. */
+  /** Raises the log start to `startOffset`, which removes `bytes` bytes. */
   raiseStart(startOffset: Offset, bytes: number): void {
     let [dropped, rest] = [0, bytes]
     while (dropped < this.#closed.length && (this.#closed[dropped + 1] ?? this.#active).base <= startOffset)

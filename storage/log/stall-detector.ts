@@ -2,7 +2,9 @@
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Clock, Logger } from '../../lib/common/ports.ts'
 
-/** The time after which an operation is considered stalled. The metadata quorum leader resigns after the same time. */
+/**
+ * The time after which an operation is considered stalled. The metadata quorum leader resigns after the same timeout.
+ */
 const stallMs: Millis = 5000
 /**
  * The delay that confirms a stall. When a suspended process resumes, its timers fire before its I/O completions arrive.

@@ -1,7 +1,7 @@
 /**
  * Caches the newest batches of all logs, so that readers at the end of a log do not need the disk. Batches that are not
- * stored yet can be read only from this cache. Its size is limited per node. The oldest batch is evicted first, but
- * never before it is stored.
+ * stored yet can be read only from this cache. The cache size is limited per node. The oldest batch is evicted first,
+ * but never before it is stored.
  *
  * Logs without readers, such as follower replicas, keep their batches only until they are stored. This leaves more room
  * for other logs. V8 also frees such young buffers quickly, whereas evicted buffers wait for a major collection.
@@ -35,7 +35,9 @@ export class CachedTail {
   /** The end offset of the last cached batch, now and at the time of the last read. */
   #end: Offset = 0
   #endAtRead: Offset = 0
-  /** Becomes false when a batch is evicted that was appended after the last read, and true again at the next read. */
+  /**
+   * Becomes false when the cache evicts a batch that was appended after the last read, and true again at the next read.
+   */
   #hasReaders = true
   /**
    * End of the last batch that was added without readers. The cache neither counts nor evicts such a batch, so the tail
@@ -122,7 +124,7 @@ const copyBelowBytes = 32 * 1024
 export class TailCache {
   readonly #maxBytes: number
   #bytes = 0
-  /** The batches in journal order. The oldest come first, and those that are not stored yet come last. */
+  /** The batches in journal order. The oldest come first, and unstored batches come last. */
   #queue: { readonly tail: CachedTail; batch: CachedBatch }[] = []
   #first = 0
   /** The number of large batches in each allocation, such as a request with the batches of many partitions. */
@@ -147,7 +149,7 @@ export class TailCache {
     this.#count(owned, 1)
   }
 
-  /** A large batch is not copied, so it counts with its whole allocation, once for all batches in that allocation. */
+  /** A large batch is not copied, so its whole allocation is counted, but only once for all batches that share it. */
   #count({ length, buffer }: Buffer, change: 1 | -1): void {
     if (length < copyBelowBytes) {
       this.#bytes += change * length

@@ -1,6 +1,6 @@
 /**
- * Verifies a log on disk: every batch against its checksum and index entry, index pages against each other, and the
- * sizes. It reads one page at a time, so that appends and reads are not blocked.
+ * Verifies a log on disk. It checks every batch against its checksum and index entry, the index pages against each
+ * other, and the recorded sizes. It reads one page at a time, so that appends and reads are not blocked.
  */
 import type { Offset } from '../../lib/common/ids.ts'
 import { checkBatch } from '../journal/batch-check.ts'

@@ -1,6 +1,6 @@
 /**
- * The only writer of the journal. Entries queued in one turn of the event loop, or during a write, are stored by one
- * write, which serves all partitions.
+ * The only writer of the journal. The entries of all partitions that are queued in one event loop turn, or during a
+ * write, are stored with a single write.
  */
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { storageError } from '../database.ts'
@@ -120,16 +120,16 @@ export class WriteQueue {
     return this.#groups.at(-1)?.written.promise ?? Promise.resolve()
   }
 
-  /** Continues after a failed write. */
+  /** Resumes writing after a failed write. */
   resume(): void {
     this.#stopped = undefined
     this.#schedule()
   }
 
   /**
-   * Stops writing until `resume`, after a failure, and rolls back entries that are not stored: batches are dropped and
-   * their promises reject; markers stay queued, after the last stored entry. The caller removes the batches from the
-   * logs.
+   * Stops writing after a failure until `resume` is called, and rolls back the unstored entries. Batches are dropped
+   * and their promises reject. Markers stay queued, positioned after the last stored entry. The caller removes the
+   * batches from the logs.
    */
   rollBack(error: StorageError): void {
     this.#stopped = error
@@ -193,7 +193,7 @@ export class WriteQueue {
         this.#journal.undo(group.position)
         continue
       }
-      // The queue was stopped during the write, which has already rejected the group.
+      // The queue was stopped during the write, and stopping it has already rejected the group.
       if (this.#groups[0] !== group) break
       this.#groups.shift()
       for (const end of group.ends) end.log.stored(end.endOffset)

@@ -7,7 +7,7 @@ import { Wire } from '../support/wire.ts'
 
 interface Acknowledged {
   readonly baseOffset: number
-  /** Returns the CRC of a batch from its attributes onward. The broker changes only the bytes before them. */
+  /** The CRC of a batch from its attributes onward. The broker changes only the bytes before them. */
   readonly crc: number
   readonly count: number
 }
@@ -26,7 +26,7 @@ export class AcknowledgedLoad {
   readonly #written: Written[]
   #batchNumber = 0
   #stopping = false
-  /** Batches that were acknowledged, over all rounds. */
+  /** The number of acknowledged batches across all rounds. */
   acknowledged = 0
 
   constructor(topic: string, partitions: number, random: Seeded) {

@@ -1,6 +1,7 @@
 /**
- * Tests the Node.js clients against a real node: topics, configs, all acks and codecs, offsets, and reading back. Reads
- * use no consumer group, but the client's own fetch if it has one. Set BOOTSTRAP=host:port to test another cluster.
+ * Tests the Node.js clients against a real node: topics, configs, all acks settings and codecs, offsets, and reading
+ * records back. Reads do not use a consumer group. They use the client's own fetch method if it has one. Set
+ * BOOTSTRAP=host:port to test another cluster.
  */
 import {
   Admin,

@@ -64,7 +64,7 @@ class CreationLoad {
     }
   }
 
-  /** The longest time without an acknowledgement since the last call. */
+  /** Returns the longest time without an acknowledgement since the last call. */
   takeGap(): number {
     return Math.round(Math.max(0, ...this.gaps.splice(0)))
   }
@@ -141,7 +141,7 @@ t.test('a hung active controller is replaced and fenced, and rejoins when it res
   await haveAll(t, three.nodes, load.acknowledged)
 })
 
-t.test('with two of three nodes killed the error lists them, and the cluster recovers when one returns', async (t) => {
+t.test('with two of three nodes killed, the error names them, and the cluster recovers when one returns', async (t) => {
   const [one, two, three_] = three.nodes as [ClusterNode, ClusterNode, ClusterNode]
   const before = await one.create('before')
   t.ok(isCreated(before))
@@ -174,7 +174,7 @@ t.test('acknowledged topics survive when all nodes are killed at the same time u
   t.ok(isCreated(await three.node(1).create('after')))
 })
 
-t.test('a node that lost its directory comes back as a new replica and votes', async (t) => {
+t.test('a node that lost its data directory rejoins as a new replica and becomes a voter again', async (t) => {
   t.ok(isCreated(await three.node(1).create('before-the-loss', 5000, 3)))
   const lost = three.controller
   await lost.kill()
@@ -188,7 +188,7 @@ t.test('a node that lost its directory comes back as a new replica and votes', a
   t.ok(isCreated(await left.create('after-the-loss', 10_000)))
 })
 
-t.test('the partitions of a killed broker without other replicas have no leader until it returns', async (t) => {
+t.test('unreplicated partitions on a killed broker have no leader until the broker returns', async (t) => {
   const { controller } = three
   const lost = three.nodes.find((node) => node !== controller) as ClusterNode
   t.ok(isCreated(await controller.create('led', 5000, 1, 6)))

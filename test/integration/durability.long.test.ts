@@ -1,6 +1,6 @@
 /**
- * Records that three replicas have acknowledged survive simultaneous failures of all three: repeated SIGKILL at both
- * durability levels, and power loss, which discards unsynced data.
+ * Tests that records acknowledged by three replicas survive simultaneous failures of all three: repeated SIGKILL at
+ * both durability levels, and power loss, which discards unsynced data.
  */
 import { resolve } from 'node:path'
 import t, { type Test } from 'tap'
@@ -34,7 +34,7 @@ function brokersOf({ nodes }: ClusterProcesses): readonly ClusterNode[] {
   return nodes.filter(({ roles }) => roles.includes('broker'))
 }
 
-/** A cluster of three brokers with a fully replicated topic (min.insync.replicas=2) and a running load. */
+/** Starts a three-broker cluster with a fully replicated topic (min.insync.replicas=2) and a running load. */
 async function begin(t: Test, options: ClusterOptions): Promise<Trial> {
   const random = seeded(chooseSeed())
   const cluster = await startCluster({ ...options, set: { 'min.insync.replicas': '2', ...options.set } })
@@ -156,7 +156,7 @@ t.test(
   },
 )
 
-t.test('a replica that lost power is not eligible to lead, although it was in sync until then', async (t) => {
+t.test('a replica that lost power is not eligible to lead, even though it was in sync before', async (t) => {
   const trial = await begin(t, { program: poweredNode, roles: ['controller', 'broker', 'broker', 'broker'] })
   const { cluster, load, random } = trial
   const [first, second, last] = brokersOf(cluster) as [ClusterNode, ClusterNode, ClusterNode]

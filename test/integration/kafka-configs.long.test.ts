@@ -1,4 +1,7 @@
-/** Nodes start from Kafka's config files without a format step, and report every setting that they do not support. */
+/**
+ * Tests that nodes start from Kafka's config files without a format step, and report every setting that they do not
+ * support.
+ */
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { assertExcludes, assertMatch } from '../support/assertions.ts'
@@ -9,7 +12,7 @@ import { until } from '../support/waiting.ts'
 
 type Lines = Readonly<Record<string, string>>
 
-/** Configured but not started nodes with ids from 1 on. */
+/** Creates nodes that are configured but not started, with ids starting at 1. */
 async function configured(
   t: Test,
   count: number,
@@ -28,7 +31,7 @@ async function configured(
   return nodes
 }
 
-/** As in Kafka's server.properties. */
+/** Returns settings in the style of Kafka's server.properties. */
 const server = ({ port, peerPort }: ClusterNode): Lines => ({
   'process.roles': 'broker,controller',
   listeners: `PLAINTEXT://localhost:${port},CONTROLLER://localhost:${peerPort}`,
@@ -38,7 +41,7 @@ const server = ({ port, peerPort }: ClusterNode): Lines => ({
   'share.coordinator.state.topic.min.isr': '1',
 })
 
-/** The last message about the leader of the metadata quorum. */
+/** Matches the last log message about the metadata quorum leader. */
 const leadership = /.*"msg":"(won|following|resigned|lost)[^"]* leader /s
 
 const brokersOf = async (node: ClusterNode): Promise<readonly number[]> =>
@@ -93,7 +96,7 @@ t.test('controller.quorum.bootstrap.servers: the first node bootstraps a cluster
   await until('both are brokers', async () => (await brokersOf(first)).length === 2)
 })
 
-t.test('a rejected setting stops a new node, but only causes a warning on an existing node', async (t) => {
+t.test('a rejected setting stops a new node from starting, but is only a warning on an existing node', async (t) => {
   const policy = 'create.topic.policy.class.name=a.Policy'
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))

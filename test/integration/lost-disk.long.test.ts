@@ -27,7 +27,7 @@ async function leaderOf({ nodes }: ClusterProcesses): Promise<number> {
   return (await sightOf(node, topic))[0]?.leader ?? -1
 }
 
-/** Waits until all three are in sync, and `leader`, if given, leads. */
+/** Waits until all three replicas are in sync and `leader`, if given, is the leader. */
 async function inSync(cluster: ClusterProcesses, leader?: number): Promise<void> {
   await until('all are in sync', async () => {
     const [sight] = await sightOf(cluster.nodes.at(-1) as ClusterNode, topic)
@@ -47,7 +47,7 @@ async function logEnd(node: ClusterNode): Promise<number> {
   return topics[0]?.partitions[0]?.offset ?? -1
 }
 
-/** A cluster whose topic has three replicas in sync, and a load on it that has begun. */
+/** Starts a cluster with a topic that has three in-sync replicas, and starts a load on the topic. */
 async function underLoad(
   t: Test,
   random: Seeded,
@@ -67,7 +67,7 @@ async function underLoad(
 
 t.setTimeout(480_000)
 t.test(
-  'a leader that loses its disk under load returns empty, and rejoins the ISR only after it has caught up',
+  'a leader that loses its disk under load restarts empty, and rejoins the ISR only after catching up',
   async (t) => {
     const random = seeded(chooseSeed())
     const { cluster, load } = await underLoad(t, random, { set: { 'min.insync.replicas': '2' } })
@@ -79,7 +79,7 @@ t.test(
     await lost.begin()
     let mustHave = 0
     await until('it is in sync again', async () => {
-      // What is not committed may be on the leader alone.
+      // Uncommitted records may exist only on the leader.
       const { highWatermark } = await fetchOnce(await other.wire(), topic, 0, 0, 1)
       const [sight] = await sightOf(other, topic)
       if (sight?.isr.includes(lost.id) === true && lost.log.includes('node is ready')) return true
@@ -99,7 +99,7 @@ t.test(
   },
 )
 
-t.test('the last in-sync replica loses its disk: the best remaining log leads, and the loss is reported', async (t) => {
+t.test('if the last in-sync replica loses its disk, the best replica leads and the loss is reported', async (t) => {
   const random = seeded(chooseSeed())
   const { cluster, load } = await underLoad(t, random, {
     roles: ['controller', 'broker', 'broker', 'broker'],
@@ -134,7 +134,7 @@ t.test('the last in-sync replica loses its disk: the best remaining log leads, a
   )
 })
 
-/** Flips some bits in the journal; returns how many. */
+/** Flips some bits in the journal, and returns the number of flipped bits. */
 async function flipBits(node: ClusterNode, random: Seeded, count: number): Promise<number> {
   const directory = join(node.dataDir, 'journal')
   const files = (await readdir(directory)).sort()

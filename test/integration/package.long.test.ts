@@ -154,7 +154,7 @@ t.test('the package works after npm install', async (t) => {
   t.equal(checked.code, 0, `its types fit\n${checked.stdout}`)
 })
 
-t.test('other package managers install it without errors and warnings', async (t) => {
+t.test('other package managers install the package without errors or warnings', async (t) => {
   const tools = join(folder, 'managers')
   await mkdir(tools)
   const wanted = Object.entries(managers).map(([name, version]) => `${name}@${version}`)

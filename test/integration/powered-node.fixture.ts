@@ -1,6 +1,6 @@
 /**
  * Runs `samsa node start --config FILE` on a simulated machine that can lose power. `losePower` determines what is left
- * of its data directory then.
+ * of the data directory after a power loss.
  */
 import { mkdir, readFile } from 'node:fs/promises'
 import { parseProperties } from '../../lib/config/parse.ts'

@@ -19,7 +19,7 @@ t.setTimeout(480_000)
 
 const partitions = [0, 1]
 const valueBytes = 1000
-/** Enough records that a throttled copy is still in progress when the test looks at it. */
+/** Enough records that a throttled copy is still in progress when the test checks it. */
 const recordsBefore = 20_000
 
 /** Producers that record the offset of each acknowledged record. */

@@ -19,7 +19,7 @@ import { assertMatch } from '../support/assertions.ts'
 import { type ClusterNode, type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
 
-/** A topic with one partition on all three nodes, and its leader. */
+/** A topic with one partition that is replicated on all three nodes, and the leader of that partition. */
 interface Topic {
   readonly name: string
   readonly id: string
@@ -107,7 +107,7 @@ async function startRacks(t: Test): Promise<ClusterProcesses> {
   return cluster
 }
 
-t.test('followers serve the requests that they may, and redirect clients to the leader otherwise', async (t) => {
+t.test('followers serve the requests allowed on a follower, and redirect the rest to the leader', async (t) => {
   const cluster = await startRacks(t)
   const topic = await createTopic(cluster, 'a', 2)
   const { leader, followers } = topic
@@ -196,7 +196,7 @@ t.test('followers serve the requests that they may, and redirect clients to the 
     )
 })
 
-t.test('too few replicas in sync: writes fail, and former members of the ISR may lead', async (t) => {
+t.test('with too few in-sync replicas, writes fail and former ISR members are eligible to lead', async (t) => {
   const cluster = await startRacks(t)
   const topic = await createTopic(cluster, 'a', 3)
   const {

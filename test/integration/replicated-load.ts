@@ -26,7 +26,7 @@ const calmMs = 50
 
 interface Lane {
   readonly partition: number
-  /** CRC of every value that was ever sent, by its number. */
+  /** The CRC of every value that was ever sent, indexed by record number. */
   readonly sent: number[]
   /** The offset of each acknowledged record, keyed by its number. */
   readonly acknowledged: Map<number, number>
@@ -41,7 +41,7 @@ export interface PartitionSight {
   readonly elr: readonly number[]
 }
 
-/** Partitions of a topic, as a node knows them. */
+/** Returns the partitions of a topic according to a node's metadata. */
 export async function sightOf(node: ClusterNode, topic: string): Promise<readonly PartitionSight[]> {
   const { topics } = await (await node.wire()).request(describeTopicPartitions, 0, { topics: [{ name: topic }] })
   const partitions = topics[0]?.partitions ?? []
@@ -65,10 +65,10 @@ export class ReplicatedLoad {
   #goal = 0
   /** A description of each permanent failure. */
   readonly failed: string[] = []
-  /** Records that were acknowledged. */
+  /** The number of acknowledged records. */
   acknowledged = 0
 
-  /** Values have up to `valueBytes`. */
+  /** Each value is at most `valueBytes` long. */
   constructor(nodes: readonly ClusterNode[], topic: string, partitions: number, random: Seeded, valueBytes = 600) {
     this.#valueBytes = valueBytes
     this.#topic = topic
@@ -111,7 +111,7 @@ export class ReplicatedLoad {
     this.#sending = false
   }
 
-  /** Resolves when so many more records were acknowledged. */
+  /** Resolves when another `count` records have been acknowledged. */
   async more(count: number): Promise<void> {
     const goal = this.acknowledged + count
     this.#goal = Math.max(this.#goal, goal)

@@ -125,7 +125,7 @@ interface Held {
   readonly end: Offset
   readonly records: number
   readonly bytes: number
-  /** The first words of the last values, by key. */
+  /** The beginning of the last value of each key. */
   readonly last: ReadonlyMap<string, string>
 }
 

@@ -51,7 +51,7 @@ async function folderOf(t: Test): Promise<string> {
   return folder
 }
 
-t.test('a new directory that belongs to another user is reported with its owner and a remedy', async (t) => {
+t.test('the error for a new directory that belongs to another user names the owner and a remedy', async (t) => {
   const folder = await folderOf(t)
   const data = join(folder, 'data')
   await mkdir(data)
@@ -66,7 +66,7 @@ t.test('a new directory that belongs to another user is reported with its owner 
   assertExcludes(t, below, /chown -R/, 'what lies above the data directory is not given away')
 })
 
-t.test('every file or folder of a store that the node cannot access is reported by its path', async (t) => {
+t.test('the error for an inaccessible file or folder in the store names its path', async (t) => {
   const folder = await folderOf(t)
   const data = join(folder, 'data')
   await mkdir(data)
@@ -89,7 +89,7 @@ t.test('every file or folder of a store that the node cannot access is reported 
   }
 })
 
-t.test('an unusable data directory path is explained', async (t) => {
+t.test('the error for an unusable data directory path explains the problem', async (t) => {
   const folder = await folderOf(t)
   await writeFile(join(folder, 'file'), '')
   assertMatch(t, await refusal(t, join(folder, 'file')), /file is not a directory, or its path leads through a file/)
@@ -98,7 +98,7 @@ t.test('an unusable data directory path is explained', async (t) => {
   assertMatch(t, await refusal(t, join(folder, 'a'.repeat(300))), /longer than its file system allows/)
 })
 
-t.test('an unreadable config file is reported with its owner', async (t) => {
+t.test('the error for an unreadable config file names its owner', async (t) => {
   const folder = await folderOf(t)
   const config = join(folder, 'node.properties')
   await copyFile(resolve('package.json'), config)
@@ -110,7 +110,7 @@ t.test('an unreadable config file is reported with its owner', async (t) => {
   )
 })
 
-t.test('a cluster directory of another user is reported with its owner', async (t) => {
+t.test('the error for a cluster directory that belongs to another user names the owner', async (t) => {
   const folder = await folderOf(t)
   const dir = join(folder, 'cluster')
   await mkdir(dir)

@@ -17,7 +17,8 @@ const listedVoters = (nodes) => ({
 })
 
 /**
- * Creates nodes that run from config files, as in docs/clusters.md. `settingsOf` adds the keys that find the quorum.
+ * Creates nodes that run from config files, as in docs/clusters.md. `settingsOf` adds the settings for quorum
+ * discovery.
  */
 async function createNodes(t, roles, settingsOf) {
   const folder = await temporaryFolder()
@@ -180,7 +181,7 @@ t.test('a clone of a running node exits, and the original keeps its connections'
   t.strictSame(await consume(), numbers(1, 20))
 })
 
-t.test('the first node of a grown cluster joins it again after its disk was replaced', async (t) => {
+t.test('the first node of an expanded cluster rejoins it after its disk is replaced', async (t) => {
   const { nodes, samsa } = await createNodes(t, Array(3).fill('broker,controller'), ([first]) => ({
     'controller.quorum.bootstrap.servers': address(first),
     'controller.quorum.auto.join.enable': true,
@@ -195,7 +196,7 @@ t.test('the first node of a grown cluster joins it again after its disk was repl
   await until('node 1 has a new vote', () => one.log.includes('"change":"addVoter","id":1'))
 })
 
-t.test('a surviving directory becomes a quorum again, and the old voters follow it', async (t) => {
+t.test('a quorum is recovered from one surviving directory, and the old voters follow it', async (t) => {
   const { nodes, produce, consume, inSync, samsa } = await threeNodes(t)
   const [one, two, three] = nodes
   await one.stop()
@@ -264,7 +265,7 @@ for (const brokerState of ['stopped', 'running']) {
   })
 }
 
-t.test('an only controller that was restored from a backup stops before a broker follows it', async (t) => {
+t.test('a sole controller that was restored from a backup stops before any broker follows it', async (t) => {
   const { folder, nodes, samsa, consume } = await dedicatedController(t)
   const [broker, controller] = nodes
   await controller.stop()

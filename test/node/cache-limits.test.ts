@@ -1,4 +1,7 @@
-/** Small caches of a node that have no test file of their own forget their oldest entries at their limits. */
+/**
+ * Tests that the small caches of a node evict their oldest entries at their size limit. It covers the caches that have
+ * no test file of their own.
+ */
 import t from 'tap'
 import { MessageOrder } from '../../lib/node/broker/transactions/message-order.ts'
 import type { RequestOutcome } from '../../lib/node/quorum/controller-codec.ts'
@@ -11,14 +14,14 @@ import { pageEntries } from '../../storage/log/index-page.ts'
 import { openTestStore, partition } from '../storage/stores.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 
-t.test('the order of marker messages is remembered for 1,000 processes', async (t) => {
+t.test('marker message order is tracked for at most 1,000 processes', async (t) => {
   const order = new MessageOrder()
   for (let startedMs = 0; startedMs <= 1000; startedMs++) order.accepts({ sender: 1, startedMs, number: 5 })
   t.equal(order.accepts({ sender: 1, startedMs: 1, number: 4 }), false)
   t.equal(order.accepts({ sender: 1, startedMs: 0, number: 4 }), true)
 })
 
-t.test('the controller remembers the outcomes of 1,000 requests of a node', async (t) => {
+t.test('the controller caches the outcomes of at most 1,000 requests per node', async (t) => {
   const requests = new RepeatedRequests()
   const sender = { nodeId: 1, incarnationId: 'one' } as PeerIdentity
   const decided: number[] = []
@@ -29,7 +32,7 @@ t.test('the controller remembers the outcomes of 1,000 requests of a node', asyn
   t.strictSame(decided.slice(1001), [0])
 })
 
-t.test('a replica remembers few truncations, and an old flush then covers less', async (t) => {
+t.test('a replica limits its truncation history, so an old flush counts for fewer records', async (t) => {
   const flushed = new FlushedEnd(0)
   flushed.truncatedTo(10)
   const oldMark = flushed.mark(1000)
@@ -40,7 +43,7 @@ t.test('a replica remembers few truncations, and an old flush then covers less',
   t.equal(flushed.endOffset, 1000)
 })
 
-t.test('the store caches 256 index pages', async (t) => {
+t.test('the store caches at most 256 index pages', async (t) => {
   const store = await openTestStore(undefined)
   t.teardown(() => store.close())
   const logs = store.logs as NodeLogStore

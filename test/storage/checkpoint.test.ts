@@ -101,7 +101,7 @@ class SlowDisk {
   }
 }
 
-t.test('the disk is full during a checkpoint', async (t) => {
+t.test('acknowledged batches survive a kill after the disk fills up during a checkpoint', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const first = await disk.open()
   const old = await first.logs.open(partition(0))
@@ -127,7 +127,7 @@ t.test('the disk is full during a checkpoint', async (t) => {
   await next.close()
 })
 
-t.test('the disk is full for batches that were truncated', async (t) => {
+t.test('a log stays intact when the write of already truncated batches fails on a full disk', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const store = await disk.open()
   const [log, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
@@ -143,7 +143,7 @@ t.test('the disk is full for batches that were truncated', async (t) => {
   await store.close()
 })
 
-t.test('a checkpoint removes batches below the log start during a compaction', async (t) => {
+t.test('a log stays intact when a checkpoint removes batches below its start during a compaction', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const first = await disk.open()
   const [old, other] = [await first.logs.open(partition(0)), await first.logs.open(partition(1))]
@@ -187,7 +187,7 @@ t.test('a damaged log does not prevent freeing the space of other logs', async (
   await store.close()
 })
 
-t.test('the page below the log start is deleted during a verification and a truncation', async (t) => {
+t.test('verification and truncation succeed while the page below the log start is being deleted', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const store = await disk.open()
   const log = await store.logs.open(partition(0))
@@ -208,7 +208,7 @@ t.test('the page below the log start is deleted during a verification and a trun
   await next.close()
 })
 
-t.test('a compacted index page grows after a truncation, while a checkpoint saves its old state', async (t) => {
+t.test('no batch is lost when a compacted index page is truncated and regrows during a checkpoint', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const store = await disk.open()
   const log = await store.logs.open(partition(0))
@@ -230,7 +230,7 @@ t.test('a compacted index page grows after a truncation, while a checkpoint save
   await next.close()
 })
 
-t.test('a log is compacted and reset while a checkpoint saves others', async (t) => {
+t.test('no data is lost when a log is compacted and reset while a checkpoint saves other logs', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const store = await disk.open()
   const log = await store.logs.open(partition(0))

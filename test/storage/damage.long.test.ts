@@ -20,8 +20,8 @@ const flips = rounds(120)
 t.setTimeout(480_000)
 
 /**
- * Flips one bit at a time in copies of a store. A separate process does it, because LevelDB aborts on keys out of
- * order.
+ * Flips one bit at a time in copies of a store. This runs in a separate process, because LevelDB aborts on out-of-order
+ * keys.
  */
 async function flipEverywhere(
   t: Test,
@@ -64,7 +64,7 @@ async function checkUndamaged(t: Test, directory: string, content: Content): Pro
   t.equal(await inspect(copy, content), 'whole', 'undamaged')
 }
 
-t.test('a flipped bit in a closed store', async (t) => {
+t.test('a flipped bit in a closed store is either harmless or reported', async (t) => {
   const directory = temporaryDirectory()
   const { content, store } = await fill(directory, seed)
   await store.close()
@@ -72,7 +72,7 @@ t.test('a flipped bit in a closed store', async (t) => {
   await flipEverywhere(t, directory, seed, seed, flips)
 })
 
-t.test('a flipped bit in a store that was killed', async (t) => {
+t.test('a flipped bit in a killed store is either harmless or reported', async (t) => {
   const directory = temporaryDirectory()
   const twin = await fill(undefined, seed + 1)
   await twin.store.close()
@@ -89,7 +89,7 @@ t.test('a flipped bit in a store that was killed', async (t) => {
   await flipEverywhere(t, directory, seed + 1, seed, Math.ceil(flips / 3))
 })
 
-/** Obsolete tables, which LevelDB deletes when it opens. */
+/** Returns the obsolete tables, which LevelDB deletes when it opens. */
 async function obsoleteTables(directory: string): Promise<ReadonlySet<string>> {
   const copy = temporaryDirectory()
   cpSync(directory, copy, { recursive: true })
@@ -108,7 +108,7 @@ async function obsoleteTables(directory: string): Promise<ReadonlySet<string>> {
   return obsolete
 }
 
-t.test('lost files', async (t) => {
+t.test('a missing or truncated file is reported', async (t) => {
   const directory = temporaryDirectory()
   const { content, store } = await fill(directory, seed + 2)
   await store.close()
@@ -127,7 +127,7 @@ t.test('lost files', async (t) => {
       if (how === 'removed') rmSync(path)
       else truncateSync(path, Math.floor(size / 2))
       const outcome = await inspect(copy, content).catch((error: unknown) => String((error as Error).stack))
-      // The last file of the journal may have only markers, which the index includes.
+      // The last journal file may contain only markers that the index already includes.
       const isNeeded = size > (name.endsWith('.journal') ? 1000 : 0)
       t.ok(['reported', 'refused'].includes(outcome) || !isNeeded, `${name} ${how}: ${outcome}`)
       rmSync(copy, { recursive: true })
@@ -136,7 +136,7 @@ t.test('lost files', async (t) => {
   await until('a rejected store leaves no file open', () => openFiles() <= openBefore)
 })
 
-t.test('invalid data directories', async (t) => {
+t.test('opening an invalid data directory fails with an explanation', async (t) => {
   const directory = temporaryDirectory()
   const store = await openTestStore(directory)
   await assertRejects(t, openTestStore(directory), { kind: 'locked', message: /another process is using it/ })

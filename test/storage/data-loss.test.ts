@@ -1,4 +1,4 @@
-/** Detection of lost writes at startup: after a clean shutdown, a kill, and a restart of the machine. */
+/** Tests the detection of lost writes at startup: after a clean shutdown, a kill, and a restart of the machine. */
 import { appendFileSync, cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
@@ -16,7 +16,9 @@ const newDirectory = (): string => join(root, String(directories++))
 const opened = (directory: string, bootId: string | undefined, options: Partial<StoreOptions> = {}): Promise<Store> =>
   openTestStore(directory, { bootId: () => Promise.resolve(bootId), ...options })
 
-/** A store with one record that was not closed, as after a kill, or a power loss after everything was written. */
+/**
+ * Creates a store with one record and does not close it, as after a kill or a power loss that came after all writes.
+ */
 async function killed(bootId: string | undefined, options: Partial<StoreOptions> = {}): Promise<string> {
   const [directory, copy] = [newDirectory(), newDirectory()]
   const store = await opened(directory, bootId, options)
@@ -44,7 +46,7 @@ t.test('a clean shutdown loses nothing, even if the machine restarts', async (t)
   t.ok((await openTestStore(undefined)).keptLogs, 'in memory')
 })
 
-t.test('a power loss soon after a start that followed a clean shutdown', async (t) => {
+t.test('a power loss soon after startup is detected, even if the previous shutdown was clean', async (t) => {
   const [directory, copy] = [newDirectory(), newDirectory()]
   const first = await opened(directory, monday)
   await first.logs.open(partition(0))
@@ -58,13 +60,13 @@ t.test('a power loss soon after a start that followed a clean shutdown', async (
   t.notOk(await keeps(copy, tuesday))
 })
 
-t.test('the page cache survives a kill, but not a restart of the machine', async (t) => {
+t.test('logs count as complete after a kill, but not after a kill and a reboot', async (t) => {
   t.ok(await keeps(await killed(monday), monday))
   t.notOk(await keeps(await killed(monday), tuesday))
   t.notOk(await keeps(await killed(undefined), undefined), 'the boot id is unknown')
 })
 
-t.test('a process that flushed before it acknowledged has lost nothing', async (t) => {
+t.test('no loss is reported if the last process flushed before acknowledging', async (t) => {
   t.ok(
     await keeps(await killed(monday, { flushesBeforeAck: true }), tuesday),
     'also if the next process does not flush',
@@ -73,7 +75,7 @@ t.test('a process that flushed before it acknowledged has lost nothing', async (
   t.notOk(await keeps(before, tuesday, { flushesBeforeAck: true }), 'only the next process flushes')
 })
 
-t.test('a loss is reported at every start until `lossReported`', async (t) => {
+t.test('a loss is reported at every startup until `lossReported` is called', async (t) => {
   const directory = await killed(monday)
   for (const start of ['the first', 'after a clean shutdown', 'another'])
     t.notOk(await keeps(directory, tuesday), start)

@@ -6,7 +6,7 @@ import t from 'tap'
 import { openTestStore, temporaryDirectory } from './stores.ts'
 
 t.test('a new store syncs its directory, and the directories that were created for it', async (t) => {
-  /** The names in each directory at its last sync. */
+  /** The entries of each directory at the time of its last sync. */
   const synced = new Map<string, readonly string[]>()
   const { open } = fs.promises
   // The store opens a directory only to sync it.

@@ -20,7 +20,7 @@ const logNumbers = [1, 2, 3]
 
 /** The expected content of a log. */
 interface Expected {
-  /** CRC of each batch by its base offset. */
+  /** The CRC of each batch, keyed by base offset. */
   readonly crcs: Map<number, number>
   /** All offsets below this one are acknowledged. */
   acknowledged: number
@@ -30,7 +30,7 @@ interface Expected {
 type Pause = 'nothing' | 'some memory needed' | 'all memory needed' | 'power loss'
 
 const pauses: readonly Pause[] = ['nothing', 'some memory needed', 'all memory needed', 'power loss']
-/** After a kill a failed write leaves no trace, so missing pages look like damage. */
+/** After a kill, a failed write leaves no mark file, so missing pages look like corruption. */
 const pausesAfterUnknownFailure: readonly Pause[] = ['nothing', 'power loss']
 
 class Machine {
@@ -165,7 +165,7 @@ async function check(machine: Machine, store: Store, mayLoseLogs: boolean): Prom
   await store.lossReported()
 }
 
-/** Runs one random history. Returns what went wrong, if anything. */
+/** Runs one random history. Returns a description of the failure, if any. */
 async function historyOf(seed: number, seen: Map<string, number>): Promise<string | undefined> {
   const random = seeded(seed)
   const machine = new Machine(random, immortal(await openMemory()))
@@ -174,7 +174,7 @@ async function historyOf(seed: number, seen: Map<string, number>): Promise<strin
   let mayLoseLogs = false
   for (let life = 0; life < 6; life++) {
     try {
-      // The disk may still fail at the first start.
+      // The disk may still fail at the first startup.
       const store = await machine.open().catch((error: unknown) => {
         if (!disk.isFailing) throw error
         count('failed start')
@@ -193,7 +193,7 @@ async function historyOf(seed: number, seen: Map<string, number>): Promise<strin
     }
     count(machine.hasFailed ? 'failed write' : 'kill')
     machine.kill()
-    // Its last flush may still complete.
+    // The killed process's last flush may still complete.
     await new Promise<void>((resolve) => setTimeout(resolve, 1))
     disk.isFailing &&= machine.hasFailed && random.below(4) === 0
     const pause = random.pick(disk.hasLostPages && !machine.hasFailed ? pausesAfterUnknownFailure : pauses)
@@ -204,7 +204,7 @@ async function historyOf(seed: number, seen: Map<string, number>): Promise<strin
   return undefined
 }
 
-t.test('no flush succeeds after a failed one', async (t) => {
+t.test('all flushes fail after one flush has failed', async (t) => {
   const disk = new CachedDisk(seeded(1))
   const store = await openTestStore(undefined, { openJournal: () => disk, onFailure: () => undefined })
   const log = await store.logs.open(partition(1))
@@ -217,7 +217,7 @@ t.test('no flush succeeds after a failed one', async (t) => {
   await store.close()
 })
 
-t.test('a failed startup leaves a marker for the next one', async (t) => {
+t.test('a failed startup leaves a marker for the next startup', async (t) => {
   const machine = new Machine(seeded(3), immortal(await openMemory()), false)
   const { disk } = machine
   const log = await (await machine.open()).logs.open(partition(1))
@@ -234,7 +234,7 @@ t.test('a failed startup leaves a marker for the next one', async (t) => {
   t.notOk((await store.logs.open(partition(1))).isDamaged, 'shorter, as after a power loss')
 })
 
-t.test('starts on a full disk that has no space for copies', async (t) => {
+t.test('a store opens on a disk that is too full to copy the journal, unless a write has failed', async (t) => {
   const machine = new Machine(seeded(1), immortal(await openMemory()))
   const { disk } = machine
   await appendOne(await (await machine.open()).logs.open(partition(1)))
@@ -255,7 +255,7 @@ t.test('starts on a full disk that has no space for copies', async (t) => {
 const first = chooseSeed()
 t.setTimeout(60_000 + roundCount * 2000)
 
-t.test(`${roundCount} histories`, async (t) => {
+t.test(`acknowledged records survive or the loss is reported in ${roundCount} random histories`, async (t) => {
   const seen = new Map<string, number>()
   for (let seed = first; seed < first + roundCount; seed++) {
     const fault = await historyOf(seed, seen)
@@ -265,7 +265,7 @@ t.test(`${roundCount} histories`, async (t) => {
   t.ok(roundCount < 20 || seen.size === 8, 'every kind of event occurred')
 })
 
-t.test('detects a store that trusts the page cache', async (t) => {
+t.test('the random histories detect a store that trusts the page cache', async (t) => {
   t.intercept(Journal.prototype, 'secure', { value: () => Promise.resolve() })
   const faults: string[] = []
   for (let seed = first; seed < first + roundCount; seed++) {

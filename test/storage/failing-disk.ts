@@ -13,11 +13,14 @@ import { immortal, openTestStore } from './stores.ts'
 export interface Faults {
   write: StorageError | undefined
   sync: StorageError | undefined
-  /** The failed write still reaches the disk, which can happen on real disks. */
+  /** Whether a failed write still reaches the disk, which can happen on real disks. */
   writeAnyway: boolean
 }
 
-/** Fails according to `faults`. As with LevelDB, writes after a failed one are lost when it is closed. */
+/**
+ * Wraps a database so that it fails according to `faults`. As in LevelDB, writes that follow a failed write are lost
+ * when the database is closed.
+ */
 export function failing(database: Database, faults: Faults): Database {
   const forgetful = new FaultyDatabase(
     database,
@@ -66,13 +69,13 @@ export interface Process {
 
 const dead = new Promise<never>(() => undefined)
 
-/** The process may wait for this sync before it writes again, so it is dead now. */
+/** Kills the process at this sync, because it may wait for the sync and never write again. */
 function withholdSync(process: Process): Promise<never> {
   process.writesLeft = -1
   return dead
 }
 
-/** The writes of a process that was killed never return. */
+/** Wraps a database so that writes never complete once the process has been killed. */
 export function mortal(database: Database, process: Process): Database {
   return {
     ...immortal(database),
@@ -156,7 +159,7 @@ export class MortalStore {
     return new MortalStore(await Disk.make(), options)
   }
 
-  /** Kills the last process, and starts the next. */
+  /** Kills the previous process and opens the store for a new one. */
   open(): Promise<Store> {
     this.#process.writesLeft = 0
     const process = (this.#process = { writesLeft: Infinity })

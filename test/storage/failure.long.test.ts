@@ -1,4 +1,4 @@
-/** Failed writes: a disk that is full for a while, a permanent failure, and a killed process. */
+/** Tests failed writes: a temporarily full disk, a permanent failure, and a killed process. */
 import { mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import t, { type Test } from 'tap'
@@ -39,7 +39,7 @@ const abort = buildMarker({ producerId: 0, producerEpoch: 0, coordinatorEpoch: 0
   batchHeaderBytes,
 )
 
-/** Everything that recovery must restore. */
+/** Returns all state that recovery must restore. */
 async function contentOf(log: PartitionLog) {
   const { logStartOffset, logEndOffset, sizeBytes, isDamaged, segments } = log
   const batches = (await batchesOf(log)).map((batch) => batch.toString('hex'))
@@ -50,7 +50,7 @@ async function contentOf(log: PartitionLog) {
   return { logStartOffset, logEndOffset, sizeBytes, isDamaged, segments, epochs, producers, transactions, batches }
 }
 
-/** All batches; the log may end in a gap. */
+/** Returns all batches. The log may end in a gap. */
 async function batchesOf(log: PartitionLog): Promise<readonly Buffer[]> {
   return (await log.read(log.logStartOffset, { maxBytes: 1e9, endOffset: log.logEndOffset, atLeastOne: true })).batches
 }
@@ -73,7 +73,7 @@ async function compact(log: PartitionLog, random: Seeded): Promise<void> {
   if (from < to) await log.replace(from, to, fresh)
 }
 
-t.test('a batch is reported as stored before a later one fails and shortens the log', async (t) => {
+t.test('a batch is reported as stored before a later write fails and shortens the log', async (t) => {
   let writesLeft = Infinity
   const store = await openTestStore(temporaryDirectory(), {
     openJournal: (open) =>
@@ -88,7 +88,7 @@ t.test('a batch is reported as stored before a later one fails and shortens the 
   })
   const log = await store.logs.open(partition(0))
   writesLeft = 1
-  // Too large to be written together with the next one.
+  // This batch is too large to share a write with the next batch.
   const stored = appendOne(log, { payload: Buffer.alloc(1 << 20) }).then(() => log.logEndOffset)
   const failed = appendOne(log, {})
   t.equal(await stored, 2)
@@ -169,8 +169,9 @@ async function fullDisk(t: Test, which: 'journal' | 'index', writeAnyway: boolea
 
 for (const which of ['journal', 'index'] as const) {
   for (const writeAnyway of [false, true]) {
-    t.test(`a full disk under ${which}${writeAnyway ? ', where the failed write still reaches the disk' : ''}`, (t) =>
-      fullDisk(t, which, writeAnyway),
+    t.test(
+      `the store recovers from a full disk under ${which}${writeAnyway ? ', where the failed write still reaches the disk' : ''}`,
+      (t) => fullDisk(t, which, writeAnyway),
     )
   }
 }
@@ -213,7 +214,7 @@ function isFull(error: unknown): false {
   throw error
 }
 
-t.test('random full disks and kills: every start restores the logs', async (t) => {
+t.test('every startup restores the logs after random full disks and kills', async (t) => {
   const random = seeded(seed)
   for (let round = 0; round < 10; round++) {
     const mortal = await MortalStore.make({ ...small, checkpointBytes: 2000 })
@@ -253,7 +254,7 @@ t.test('random full disks and kills: every start restores the logs', async (t) =
         }
         let isSettled = false
         void Promise.allSettled(pending).then(() => (isSettled = true))
-        // Writes of the index wait for space.
+        // Index writes wait until there is space.
         if (fault !== undefined) await until('the disk is full', () => isSettled || store.logs.state === 'full')
         if (fault !== undefined) fault.write = undefined
         await until('all is settled', () => isSettled)
@@ -270,7 +271,7 @@ t.test('random full disks and kills: every start restores the logs', async (t) =
   }
 })
 
-t.test('a truncation while the index is slow to save producers', async (t) => {
+t.test('a truncation restores the producer state while a snapshot is still being saved', async (t) => {
   let release: (() => void) | undefined
   let isHeld = false
   const index = await openMemory()
@@ -301,7 +302,7 @@ t.test('a truncation while the index is slow to save producers', async (t) => {
   await store.close()
 })
 
-t.test('any other failed write, and a failed sync, stop the store', async (t) => {
+t.test('a failed sync, or a write error other than a full disk, stops the store', async (t) => {
   for (const what of ['journal', 'index', 'sync'] as const) {
     const faults: Faults = { write: undefined, sync: undefined, writeAnyway: true }
     const failures: StorageError[] = []
@@ -373,7 +374,7 @@ function filler(base: number): Buffer {
   return payload
 }
 
-t.test('a process that is killed during writes', async (t) => {
+t.test('acknowledged appends survive when the process is killed during writes', async (t) => {
   const directory = temporaryDirectory()
   mkdirSync(directory, { recursive: true })
   const random = seeded(seed)

@@ -19,7 +19,7 @@ import {
   temporaryDirectory,
 } from './stores.ts'
 
-t.test('an injected full disk affects journal and index until the fault ends', async (t) => {
+t.test('an injected full disk affects the journal and the index until the fault ends', async (t) => {
   const faults = { now: 'pass' as DiskFault, write: (): DiskFault => faults.now }
   const directory = temporaryDirectory()
   const store = await openTestStore(directory, { ...small, faults })
@@ -48,7 +48,7 @@ t.test('an injected full disk affects journal and index until the fault ends', a
   await again.close()
 })
 
-t.test('like LevelDB, a faulty database loses writes after a failed one', async (t) => {
+t.test('like LevelDB, a faulty database loses the writes that follow a failed write', async (t) => {
   const faults = { now: 'pass' as DiskFault, write: (): DiskFault => faults.now }
   const inside = immortal(await openMemory())
   const key = Buffer.from('k')
@@ -69,7 +69,7 @@ t.test('like LevelDB, a faulty database loses writes after a failed one', async 
   t.strictSame(await inside.get(key), Buffer.from('before'))
 })
 
-t.test('after a failed write all others fail until the database is reopened', async (t) => {
+t.test('after a failed write, all writes fail until the database is reopened', async (t) => {
   const disk = await Disk.make()
   const faults = { ...sound }
   const open = (): Promise<Database> => disk.openIndex(faults)
@@ -109,7 +109,7 @@ t.test('an injected slow disk delays writes and syncs, but not reads', async (t)
     await work
     return performance.now() - begun
   }
-  // The timers of the delays do not keep the process alive.
+  // The delay timers do not keep the process alive.
   const life = setInterval(() => undefined, 1000)
   t.teardown(() => clearInterval(life))
   faults.now = { delayMs: 3_600_000 }

@@ -1,4 +1,4 @@
-/** Flips bits in copies of a store, one after another, and prints the outcome of each, or what is wrong. */
+/** Flips bits in copies of a store, one at a time, and prints the outcome or the failure for each flip. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { seeded } from '../support/seed.ts'
@@ -14,7 +14,7 @@ const files = ['journal', 'index']
 const copy = `${image}-copy`
 process.on('exit', () => rmSync(copy, { recursive: true, force: true }))
 for (let i = Number(from); i < Number(to); i++) {
-  // Each flip has its own seed, so that another process can continue.
+  // Each flip has its own seed, so that another process can resume from any flip.
   const random = seeded(Number(flipSeed) * 10_007 + i)
   rmSync(copy, { recursive: true, force: true })
   cpSync(image, copy, { recursive: true })

@@ -1,6 +1,6 @@
 /**
- * The upgrade from format 2. `format-2.json` has two stores that version 0.1.0 wrote, one of them closed and one copied
- * while it was open, as all keys and values of their databases.
+ * Tests the upgrade from format 2. `format-2.json` contains all database keys and values of two stores that version
+ * 0.1.0 wrote. One store was closed, and the other was copied while it was open.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -34,7 +34,7 @@ const sizes = {
   maxOpenFiles: 74,
 }
 
-/** A data directory with this store. */
+/** Creates a data directory that contains the given store. */
 async function directoryWith({ witness, ...databases }: OldStore): Promise<string> {
   const directory = join(temporaryDirectory(), 'node')
   mkdirSync(directory)
@@ -77,7 +77,7 @@ async function check(t: Test, store: Store): Promise<void> {
 }
 
 for (const [state, content] of Object.entries(stores)) {
-  t.test(`a store that was ${state}`, async (t) => {
+  t.test(`a format 2 store that was ${state} is upgraded without losing data`, async (t) => {
     const directory = await directoryWith(content)
     const store = await open(directory)
     t.ok(store.keptLogs)
@@ -103,7 +103,7 @@ function writing(count: number, index: Database): Database {
   }
 }
 
-t.test('a process that is killed during the upgrade', async (t) => {
+t.test('the upgrade completes after the process is killed at any write', async (t) => {
   for (let writes = 0, isDone = false; !isDone; writes++) {
     const directory = await directoryWith(stores.killed)
     const failing = { openIndex: async (plain: () => Promise<Database>) => writing(writes, await plain()) }
@@ -119,7 +119,7 @@ t.test('a process that is killed during the upgrade', async (t) => {
   }
 })
 
-t.test('a process that is killed while it deletes the old batches', async (t) => {
+t.test('an interrupted deletion of the old batches is completed at the next startup', async (t) => {
   const directory = await directoryWith(stores.closed)
   const store = await open(directory)
   await until('they are deleted', () => !existsSync(join(directory, 'samsa-witness')))

@@ -1,6 +1,6 @@
 /**
- * Performs all kinds of writes while the disk is full at times, and closes the store when stdin ends. After the line
- * "quiet" on stdin it only does background work, until the line "go". Prints all acknowledged writes: `batch <log>
+ * Performs all kinds of writes while the disk is intermittently full, and closes the store when stdin ends. After the
+ * line "quiet" on stdin it only does background work, until the line "go". Prints all acknowledged writes: `batch <log>
  * <offset> <crc>`, `entry <offset> <text>`, and `start <log> <offset>` before it deletes records.
  */
 import { createInterface } from 'node:readline'
@@ -40,7 +40,7 @@ async function append(n: number): Promise<void> {
   say('batch', n, offset, crc)
 }
 
-/** Many small batches in a log that is then deleted, which causes most of the background writes. */
+/** Writes many small batches to a log and then deletes the log, which causes most of the background writes. */
 async function churn(): Promise<void> {
   const name = partition(100 + random.below(5))
   const log = await store.logs.open(name)
@@ -63,7 +63,7 @@ async function deleteRecords(): Promise<void> {
   await log.deleteTo(to)
 }
 
-/** Replaces batches by the same ones, like a compaction that removes nothing. */
+/** Replaces batches with identical copies, like a compaction that removes nothing. */
 async function compact(): Promise<void> {
   const log = logs[2] as PartitionLog
   const { batches, nextOffset } = await log.read(random.below(log.storedEndOffset + 1), {
@@ -87,7 +87,7 @@ const highWatermarks = (): Promise<void> =>
 let ending = false
 let isQuiet = false
 
-/** One of several concurrent writers. */
+/** Runs one of several concurrent writers. */
 async function write(...ways: (() => Promise<void>)[]): Promise<void> {
   while (!ending) {
     try {

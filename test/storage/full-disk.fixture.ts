@@ -1,7 +1,7 @@
 /**
  * Runs in its own mount namespace on a small file system, with the arguments `<directory> <bytes|inodes> <first seed>
- * <seeds>`. For each seed, a process writes to a store while the disk is full at times; then it is killed or closes the
- * store, and everything acknowledged must still exist. Prints a line for each seed.
+ * <seeds>`. For each seed, a process writes to a store while the disk is intermittently full. The process is then
+ * killed or closes the store, and everything acknowledged must still exist. Prints a line for each seed.
  */
 import { spawn } from 'node:child_process'
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs'
@@ -18,7 +18,7 @@ const filler = join(disk, 'filler')
 
 /** All acknowledged writes. */
 interface Acknowledged {
-  /** By log and offset. */
+  /** The acknowledged batches, keyed by log and offset. */
   readonly batches: Map<string, number>[]
   readonly entries: Map<number, string>
   readonly starts: number[]
@@ -76,7 +76,7 @@ async function live(directory: string, random: Seeded, known: Acknowledged): Pro
     const from = known.lines
     await until('writes', () => known.lines >= from + count || ending !== undefined, 300_000)
   }
-  // At least one: its store may need space to open.
+  // Wait for at least one write, because the store may need space to open.
   await writes(1 + random.below(300))
   for (let moments = 1 + random.below(6); moments > 0 && ending === undefined; moments--) {
     // Sometimes only background writes hit the full disk.

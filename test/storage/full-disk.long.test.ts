@@ -26,7 +26,7 @@ t.test('deleting a log frees space on a full disk', { skip }, async (t) => {
   t.strictSame(await child.ended, { code: 0, signal: null }, child.stderr().slice(0, 2000))
 })
 
-t.test('a disk without inodes has no space to reserve', { skip }, async (t) => {
+t.test('reserving space fails on a disk that has run out of inodes', { skip }, async (t) => {
   const directory = temporaryDirectory()
   const run = `exec "${process.execPath}" "${resolve('dist-test/storage/disk-reserve.fixture.js')}" "${directory}"`
   const child = await startChild('unshare', mount('size=1m,nr_inodes=10', directory, run))
@@ -37,7 +37,7 @@ for (const [resource, options] of [
   ['bytes', 'size=64m'],
   ['inodes', 'size=64m,nr_inodes=160'],
 ] as const) {
-  t.test(`a disk that runs out of ${resource}`, { skip }, async (t) => {
+  t.test(`no acknowledged write is lost when the disk runs out of ${resource}`, { skip }, async (t) => {
     const directory = temporaryDirectory()
     const run = `exec "${process.execPath}" "${resolve('dist-test/storage/full-disk.fixture.js')}" "${directory}" ${resource} ${seed} ${seeds}`
     const child = await startChild('unshare', mount(options, directory, run))

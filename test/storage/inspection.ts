@@ -14,7 +14,7 @@ export type Outcome = 'whole' | 'reported' | 'refused'
 export async function inspect(directory: string, content: Content): Promise<Outcome> {
   let store: Store
   try {
-    // LevelDB may find the damage in the background and stop writing; that counts as reported.
+    // LevelDB may detect the corruption in the background and stop writing, which counts as reported.
     store = await openTestStore(directory, { ...small, onFailure: () => undefined })
   } catch (error) {
     if (!isDamage(error)) throw error

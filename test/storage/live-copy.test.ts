@@ -14,7 +14,7 @@ async function stateOf(name) {
   return { keptLogs: store.keptLogs, suspicion: store.history.suspicion }
 }
 
-t.test('only a copy of a running store counts as having lost data', async (t) => {
+t.test('a copy of a running store is treated as data loss, but other copies and moves are not', async (t) => {
   const store = await openTestStore(join(root, 'original'), { flushesBeforeAck: true })
   await store.saveHistory(emptyHistory)
   copy('original', 'running')

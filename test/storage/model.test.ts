@@ -1,4 +1,4 @@
-/** Random histories, in memory and on disk with restarts: a store behaves like a plain array. */
+/** Tests that a store behaves like a plain array under random histories, in memory and on disk with restarts. */
 import t from 'tap'
 import { baseOffset, batchHeaderBytes, nextOffset } from '../../lib/common/record-batch.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
@@ -21,7 +21,7 @@ interface Model {
 class Twin {
   readonly models = new Map<number, Model>()
   readonly random: Seeded
-  /** Number of comparisons with the store, and of compared batches. */
+  /** The number of comparisons with the store, and the number of batches compared. */
   checks = 0
   compared = 0
   replacements = 0
@@ -50,7 +50,7 @@ class Twin {
       const size = random.below(20) === 0 ? random.below(60_000) : random.below(2_000)
       const timestamp = random.below(10_000)
       if (random.below(15) === 0) model.epoch++
-      // A gap, as on a follower of a compacted leader.
+      // Leave a gap, as on a follower whose leader has a compacted log.
       if (random.below(15) === 0) model.end += random.below(10)
       const bytes = tinyBatch({ base: model.end, count, epoch: model.epoch, timestamp, payload: random.bytes(size) })
       batches.push(bytes)
@@ -87,7 +87,7 @@ class Twin {
     return log.resetTo(offset)
   }
 
-  /** As in compaction: batches are removed, rewritten or kept, while others are appended. */
+  /** Removes, rewrites or keeps batches as compaction does, while other batches are appended. */
   async replace(log: PartitionLog, model: Model): Promise<void> {
     const random = this.random
     await log.append([])
@@ -143,8 +143,8 @@ class Twin {
   }
 
   /**
-   * The segments of all logs, without the times of each log's first one: until a restart, they may be those of records
-   * below the log start.
+   * Returns the segments of all logs. The timestamps of each log's first segment are omitted, because until a restart
+   * they may come from records below the log start.
    */
   async segments(): Promise<(readonly object[])[]> {
     return Promise.all(
@@ -222,8 +222,8 @@ class Twin {
         sum += batch.bytes.length
       }
       const slice = await log.read(from, { maxBytes, endOffset, atLeastOne })
-      // A read may end between disk and cache if batches leave the cache in the meantime, but never before the first
-      // batch.
+      // A read may stop at the boundary between disk and cache if batches are evicted in the meantime, but it always
+      // returns the first batch.
       const same = Buffer.concat(slice.batches).equals(Buffer.concat(expected.slice(0, slice.batches.length)))
       const enough = slice.sizeBytes === sum || (log.storedEndOffset < log.logEndOffset && slice.batches.length > 0)
       if (!same || !enough) t.fail(`read from ${from} to ${endOffset} of at most ${maxBytes}`)
@@ -292,11 +292,11 @@ async function history(
   return twin.replacements
 }
 
-t.test('matches the model in memory', async () => {
+t.test('the store matches the model in memory', async () => {
   await history(seeded(seed), async (old) => old ?? openTestStore(undefined, small), 400)
 })
 
-t.test('matches the model on disk, with restarts', async (t) => {
+t.test('the store matches the model on disk, across restarts', async (t) => {
   let replacements = 0
   for (let round = 0; round < 2; round++) {
     const directory = temporaryDirectory()

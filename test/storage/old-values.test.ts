@@ -47,7 +47,8 @@ const deletedKey = Buffer.from('k')
 const memtable = put('a', 1 << 20)
 
 /**
- * Waits until LevelDB has compacted that many times since it was opened. Four tables in level 0 trigger a compaction.
+ * Waits until LevelDB has compacted the given number of times since it was opened. Four tables in level 0 trigger a
+ * compaction.
  */
 async function compacted(directory: string, times: number): Promise<void> {
   const log = join(directory, 'LOG')
@@ -77,7 +78,7 @@ t.test('a key that is deleted during a scan stays deleted', async (t) => {
     await writeVersions(directory, write)
     break
   }
-  // These are compacted with the file that begins with "a" and ends with the deletion.
+  // These writes are compacted together with the file that begins with "a" and ends with the deletion.
   for (let n = 0; n < 4; n++) await write([memtable])
   await compacted(directory, 2)
   t.equal(database.getSync(deletedKey)?.length, undefined)
@@ -100,7 +101,7 @@ async function besideIterator(
   await level.close()
 }
 
-t.test('a key that an older version has left in two files stays deleted', async (t) => {
+t.test('a deleted key that an earlier release split across two files stays deleted', async (t) => {
   const directory = temporaryDirectory()
   await besideIterator(directory, 1 << 20, [memtable], (write) => writeVersions(directory, write))
   const database = await openLevel(directory, false, sizes)
@@ -110,7 +111,7 @@ t.test('a key that an older version has left in two files stays deleted', async 
   t.equal(database.getSync(deletedKey)?.length, undefined)
 })
 
-t.test('repairs a value that reverted to an old version under an earlier release', async (t) => {
+t.test('a value that reverted to an old version under an earlier release is repaired', async (t) => {
   const directory = temporaryDirectory()
   const key = Buffer.from('k')
   const fill = (name: string, version: number): Operation[] => [
@@ -180,7 +181,7 @@ t.test('a write waits for reads that began before the previous write completed',
   t.strictSame(steps, ['third write'])
 })
 
-/** Counters with numeric keys from 0, in one of Samsa's stores. */
+/** Counters in one of Samsa's stores, with numeric keys starting at 0. */
 interface Counts {
   write(counts: ReadonlyMap<number, number>): Promise<void>
   read(keys: readonly number[]): Promise<readonly number[]>
@@ -234,7 +235,7 @@ async function countBesideScans(t: Test, { write, read, scan }: Counts): Promise
   t.comment(`${written} writes, ${compared} values compared, ${scans} scans`)
 }
 
-t.test('no old values in the index of a node', async (t) => {
+t.test('the index of a node never returns old values during concurrent scans', async (t) => {
   const directory = temporaryDirectory()
   const database = await openLevel(directory, true, sizes)
   t.teardown(() => database.close())
@@ -258,7 +259,7 @@ t.test('no old values in the index of a node', async (t) => {
   })
 })
 
-t.test('no old values in the state of stream programs', async (t) => {
+t.test('the state store of a stream program never returns old values during concurrent scans', async (t) => {
   const database = await StateDatabase.openFree(temporaryDirectory(), systemClock, systemRandom)
   t.teardown(() => database.close())
   const store: Store = { name: 'counts', changelog: 'counts-changelog', isTable: false, isJoined: false }

@@ -1,5 +1,6 @@
 /**
- * On a disk that stalls at times, writes must not block the event loop, which still serves requests that need no disk.
+ * On a disk that stalls intermittently, writes must not block the event loop, which has to keep serving requests that
+ * do not need the disk.
  */
 import t from 'tap'
 import type { Clock } from '../../lib/common/ports.ts'
@@ -8,7 +9,7 @@ import type { PartitionLog, Store } from '../../storage/types.ts'
 import { SimulatedClock } from '../node/quorum/simulated-time.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'
 
-/** Counts syncs, and records which writes may block the event loop. Each takes `takesMs`. */
+/** Counts syncs, and records which writes may block the event loop. Each write or sync takes `takesMs`. */
 class Disk {
   readonly time = new SimulatedClock()
   takesMs = 0

@@ -25,7 +25,7 @@ const logNumbers = [1, 2, 3]
 
 /** The expected content of a log. */
 interface Expected {
-  /** CRC of each batch by its base offset. */
+  /** The CRC of each batch, keyed by base offset. */
   crcs: Map<number, number>
   /** The state before the replacement in progress. */
   before: Map<number, number> | undefined
@@ -77,7 +77,7 @@ async function cut({ logs, expected }: Machine, random: Seeded): Promise<void> {
   known.flushed = Math.min(known.flushed, known.end)
 }
 
-/** Replaces batches by fewer and different ones, as in compaction. */
+/** Replaces batches with fewer, different batches, as compaction does. */
 function compact({ logs, expected }: Machine, random: Seeded): Promise<void> {
   const at = random.below(logs.length)
   const [log, known] = [logs[at] as PartitionLog, expected[at] as Expected]
@@ -125,7 +125,7 @@ async function contentOf(log: PartitionLog, to: number): Promise<(readonly [numb
   return batches.map((batch) => [baseOffset(batch), storedCrc(batch)] as const)
 }
 
-/** Whether the log has its state before the replacement in progress. */
+/** Whether the log is still in its state from before the replacement in progress. */
 function isAsBefore(found: readonly (readonly [number, number])[], { before }: Expected, upTo: number): boolean {
   return (
     before !== undefined && JSON.stringify(found) === JSON.stringify([...before].filter(([offset]) => offset < upTo))
@@ -144,7 +144,7 @@ async function afterwards(
   const logs = await Promise.all(
     before.store.logs.partitions().map((topicPartition) => store.logs.open(topicPartition)),
   )
-  // The journal ends at the first hole in unflushed data, so even scattered pages damage no log.
+  // The journal ends at the first hole in unflushed data, so even randomly lost pages do not corrupt any log.
   t.notOk(
     logs.some((log) => log.isDamaged),
     `logs are intact after "${survival}"`,
@@ -180,7 +180,7 @@ t.setTimeout(60_000 + roundCount * 5000)
 const first = chooseSeed()
 for (const flushesBeforeAck of [false, true]) {
   t.test(
-    `${roundCount} power losses, ${flushesBeforeAck ? 'acknowledged flushed' : 'acknowledged in the page cache'}`,
+    `flushed data survives ${roundCount} power losses (${flushesBeforeAck ? 'acknowledged after a flush' : 'acknowledged in the page cache'})`,
     async (t) => {
       for (let round = 0; round < roundCount; round++) {
         const random = seeded(first + round)

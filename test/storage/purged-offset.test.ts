@@ -6,7 +6,7 @@ import { LogState, restoreLog } from '../../storage/log/log-state.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { appendOne, copyRunningStore, openTestStore, partition, temporaryDirectory } from './stores.ts'
 
-t.test('the offset is stored with the replacement, and survives a kill and a clean shutdown', async (t) => {
+t.test('the purged offset is stored with the replacement, and survives a kill and a clean shutdown', async (t) => {
   const home = temporaryDirectory()
   const [data, killed] = [join(home, 'data'), join(home, 'killed')]
   const store = await openTestStore(data)
@@ -23,7 +23,7 @@ t.test('the offset is stored with the replacement, and survives a kill and a cle
   }
 })
 
-t.test('a follower inherits the offset from the compacted batches that it appends', async (t) => {
+t.test('a follower inherits the purged offset from the compacted batches that it appends', async (t) => {
   const store = await openTestStore(undefined)
   t.teardown(() => store.close())
   const log = await store.logs.open(partition(1))
@@ -39,7 +39,7 @@ t.test('a follower inherits the offset from the compacted batches that it append
   t.equal(log.purgedTo, 0)
 })
 
-t.test('a log that an earlier version compacted may lack tombstones wherever it was compacted', async (t) => {
+t.test('a log that an earlier version compacted is treated as purged up to its cleaned offset', async (t) => {
   const state = new LogState(partition(1), 1, 0)
   state.cleanedTo = 7
   const { purged, ...earlierRecord } = state.record()

@@ -8,7 +8,7 @@ import { chooseSeed, type Seeded, seeded } from '../support/seed.ts'
 
 const fileBytes = 400_000
 
-/** Two files of a journal with random bytes; the file after them is missing. */
+/** Creates two journal files with random bytes. The third file is missing. */
 function journal(random: Seeded) {
   const folder = new MemoryFolder()
   let reads = 0
@@ -62,7 +62,7 @@ t.test('concurrent reads return the right batches', async (t) => {
   }
 })
 
-t.test('interleaved logs share one read', async (t) => {
+t.test('reads of interleaved logs are coalesced into one disk read', async (t) => {
   const { batches, reads } = journal(seeded(1))
   const places = Array.from({ length: 40 }, (_, i) => place(i * 9000, 8900))
   const [even, odd] = [0, 1].map((rest) => places.filter((_, i) => i % 2 === rest)) as [

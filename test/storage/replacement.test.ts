@@ -24,7 +24,7 @@ function openOn(disk: Disk, process: Process): Promise<Store> {
   })
 }
 
-/** Bytes of the journal that no log uses. */
+/** Returns the number of journal bytes that no log uses. */
 async function unusedBytes(disk: Disk, logs: readonly PartitionLog[]): Promise<number> {
   const files = await disk.journal.list()
   return files.reduce((sum, { bytes }) => sum + bytes, 0) - logs.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
@@ -91,7 +91,7 @@ function checkRange(
   if (above.some((one, i) => baseOffset(one) !== 10 + i)) t.fail(`${where}: ${shown(above).join()} above`)
 }
 
-t.test('a crash at every write of a replacement', async (t) => {
+t.test('a replacement is atomic when the process crashes at any of its writes', async (t) => {
   let crashes = 0
   for (let writes = 15; ; writes++) {
     const disk = await Disk.make()

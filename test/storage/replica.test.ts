@@ -18,7 +18,7 @@ import { appendOne, openTestStore, partition, readAll, small, temporaryDirectory
 
 const [a, b] = [partition(1), partition(2)]
 
-/** The state that a killed process would leave. */
+/** Returns a copy of the directory as a killed process would leave it. */
 function copyOf(directory: string): string {
   const copy = temporaryDirectory()
   cpSync(directory, copy, { recursive: true })
@@ -151,7 +151,7 @@ t.test('a log that a truncation emptied may begin inside its first batch', async
   }
 })
 
-t.test('a truncation restores the producers, also below the cached batches', async (t) => {
+t.test('a truncation restores the producer state, even below the cached batches', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory, { ...small, tailCacheBytes: 2000 })
   let log = await store.logs.open(a)
@@ -187,7 +187,7 @@ t.test('a truncation restores the producers, also below the cached batches', asy
   await store.close()
 })
 
-t.test('a long truncation reads little to restore the producers', async (t) => {
+t.test('a long truncation reads only a few batches to restore the producer state', async (t) => {
   let reads = 0
   const store = await openTestStore(undefined, {
     ...small,
@@ -215,7 +215,7 @@ t.test('a long truncation reads little to restore the producers', async (t) => {
   await store.close()
 })
 
-t.test('damaged producer states are rebuilt from the batches', async (t) => {
+t.test('corrupt producer snapshots are rebuilt from the batches', async (t) => {
   const disk = await Disk.make()
   const open = async () =>
     openTestStore(undefined, { ...small, openIndex: () => disk.openIndex(), openJournal: () => disk.openJournal() })
@@ -235,7 +235,7 @@ t.test('damaged producer states are rebuilt from the batches', async (t) => {
   await damage(4, 3)
   await log.truncateTo(5)
   t.equal(lastSequence(log), 4, 'by an older state')
-  // As after a kill: recovery truncates, too.
+  // After a kill, recovery performs the same truncation.
   store = await open()
   log = await store.logs.open(a)
   t.equal(lastSequence(log), 4)
@@ -248,7 +248,7 @@ t.test('damaged producer states are rebuilt from the batches', async (t) => {
   await store.close()
 })
 
-t.test('a truncation removes producers that are known only from below the log start', async (t) => {
+t.test('a truncation removes producers whose batches are all below the log start', async (t) => {
   const directory = temporaryDirectory()
   const open = async () => {
     const store = await openTestStore(directory, small)
@@ -257,7 +257,7 @@ t.test('a truncation removes producers that are known only from below the log st
   const lastSequences = (log: PartitionLog) => [1, 2].map((id) => log.producers.get(id)?.batches.at(-1)?.lastSequence)
   let { store, log } = await open()
   await appendOne(log, { producerId: 1, producerEpoch: 0, sequence: 0 })
-  await store.close() // saves the producers
+  await store.close() // saves the producer state
   ;({ store, log } = await open())
   await appendOne(log, { producerId: 1, producerEpoch: 0, sequence: 1 })
   for (const sequence of [0, 1]) await appendOne(log, { producerId: 2, producerEpoch: 0, sequence })

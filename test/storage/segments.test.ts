@@ -7,7 +7,7 @@ import { openTestStore, partition, small, temporaryDirectory } from './stores.ts
 
 const bases = (log: PartitionLog): number[] => log.segments.map((segment) => segment.baseOffset)
 
-/** 161 bytes each. */
+/** Appends a batch of 161 bytes. */
 function add(log: PartitionLog, timestamp: number, base = log.logEndOffset): Promise<void> {
   return log.append([tinyBatch({ base, timestamp, payload: Buffer.alloc(100) })])
 }
@@ -50,7 +50,7 @@ t.test('segments roll by size, by time and on request', async (t) => {
   await again.close()
 })
 
-t.test('segments after truncation, deletion and reset', async (t) => {
+t.test('segments are updated after a truncation, a deletion and a reset', async (t) => {
   const store = await openTestStore(undefined, small)
   const log = await store.logs.open(partition(1))
   log.setSegmentLimits({ segmentBytes: 400, segmentMs: 1e9 })
@@ -78,7 +78,7 @@ t.test('segments after truncation, deletion and reset', async (t) => {
   await store.close()
 })
 
-t.test('segments after a replacement', async (t) => {
+t.test('a replacement updates segment sizes and merges empty segments', async (t) => {
   const store = await openTestStore(undefined, small)
   const log = await store.logs.open(partition(1))
   log.setSegmentLimits({ segmentBytes: 400, segmentMs: 1e9 })
@@ -111,7 +111,7 @@ t.test('segment.ms counts from the first batch with a timestamp', (t) => {
   t.end()
 })
 
-t.test('a segment spans 31 bits of offsets, as in Kafka', (t) => {
+t.test('a segment spans at most 31 bits of offsets, as in Kafka', (t) => {
   const segments = new Segments(0)
   const limits = { segmentBytes: 1e9, segmentMs: 1e9 }
   segments.add(100, -1)

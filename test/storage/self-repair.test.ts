@@ -1,4 +1,6 @@
-/** A store that has lost journal entries is fully usable once the loss is reported, and trusts no damaged batch. */
+/**
+ * A store that has lost journal entries is fully usable once the loss is reported, and never trusts a corrupt batch.
+ */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
@@ -57,7 +59,7 @@ for (const { entry, text, distance } of lostEntries) {
   })
 }
 
-t.test('a truncation does not rebuild producers from a damaged batch', async (t) => {
+t.test('a truncation does not rebuild producer state from a corrupt batch', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory)
   let log = await store.logs.open(partition(1))

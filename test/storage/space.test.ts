@@ -77,7 +77,7 @@ for (const [what, doIt] of Object.entries(deletions)) {
   })
 }
 
-t.test('a log is compacted to a tenth', async (t) => {
+t.test('compacting a log to a tenth of its size frees the space and leaves other logs unchanged', async (t) => {
   const it = await twoLogs()
   const { first } = it
   for (let from = 0; from < 1000; from += 200) {

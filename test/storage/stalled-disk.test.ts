@@ -1,4 +1,4 @@
-/** A store reports a stall while a read, a write, or a flush for which clients wait, takes over five seconds. */
+/** Tests that a store reports a stall while a read, a write or a client-requested flush has taken over five seconds. */
 import t, { type Test } from 'tap'
 import { changedFile, wrapFolder } from '../../storage/journal/folder.ts'
 import type { DiskFault } from '../../storage/types.ts'
@@ -32,7 +32,7 @@ async function slowStore(t: Test) {
   return { logs: store.logs, log, disk, clock, stalls }
 }
 
-t.test('a slow write is a stall until it completes', async (t) => {
+t.test('a slow write is reported as a stall until it completes', async (t) => {
   const { logs, log, disk, stalls } = await slowStore(t)
   await logs.flush()
   disk.fault = { delayMs: 8000 }
@@ -40,7 +40,7 @@ t.test('a slow write is a stall until it completes', async (t) => {
   t.strictSame(await stalls(), [false, true, false])
 })
 
-t.test('a slow flush is a stall only if it was requested', async (t) => {
+t.test('a slow flush is reported as a stall only if it was explicitly requested', async (t) => {
   const { logs, log, disk, stalls } = await slowStore(t)
   await appendOne(log)
   disk.fault = { delayMs: 8000 }
@@ -51,8 +51,9 @@ t.test('a slow flush is a stall only if it was requested', async (t) => {
   t.strictSame(await stalls(), [false, true, false])
 })
 
-// Otherwise a leader that cannot read for its followers would remove them from the ISR, and then could not hand over.
-t.test('a slow read is a stall until it completes', async (t) => {
+// Otherwise a leader that cannot read for its followers would remove them from the ISR, and then could not hand over
+// its leadership.
+t.test('a slow read is reported as a stall until it completes', async (t) => {
   const { log, disk, clock, stalls } = await slowStore(t)
   await appendOne(log)
   disk.readable = new Promise((resolve) => clock.after(8000, resolve))

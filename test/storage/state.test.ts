@@ -13,7 +13,7 @@ import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { appendMetadata, appendOne, openTestStore, partition, small, temporaryDirectory } from './stores.ts'
 
-t.test('tracks leader epochs', async (t) => {
+t.test('a log tracks the start and end offsets of its leader epochs', async (t) => {
   const epochs = new LeaderEpochs()
   t.equal(epochs.latest, undefined)
   t.equal(epochs.endOffsetFor(3, 0), undefined)
@@ -44,7 +44,7 @@ t.test('tracks leader epochs', async (t) => {
   t.strictSame(epochs.entries, [{ epoch: 5, startOffset: 100 }], 'an empty log keeps its last epoch')
 })
 
-t.test('leader epochs with a gap between them', async (t) => {
+t.test('leader epochs with an offset gap between them keep their end offsets across restarts', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory, small)
   let log = await store.logs.open(partition(1))
@@ -77,7 +77,7 @@ t.test('leader epochs with a gap between them', async (t) => {
 const at = (base: number, sequence: number, more: object = {}): Buffer =>
   tinyBatch({ base, sequence, producerId: 9, producerEpoch: 2, ...more })
 
-t.test('validates producer sequences and epochs', async (t) => {
+t.test('a log validates producer sequence numbers and epochs', async (t) => {
   const states = new ProducerStates()
   t.equal(states.check(at(0, 17)).kind, 'next', 'an unknown producer may start at any sequence')
   for (let i = 0; i < 7; i++) states.update(at(i * 2, 17 + i * 2, { count: 2, timestamp: 100 + i }))
@@ -140,7 +140,7 @@ t.test('validates producer sequences and epochs', async (t) => {
   t.equal(states.size, 0)
 })
 
-t.test('epochs and producers after restart, truncation and deletion', async (t) => {
+t.test('epochs and producer state are correct after a restart, a truncation and a deletion', async (t) => {
   const directory = temporaryDirectory()
   const store = await openTestStore(directory, small)
   const log = await store.logs.open(partition(0))
@@ -148,7 +148,7 @@ t.test('epochs and producers after restart, truncation and deletion', async (t) 
   const snapshot = (from: typeof log): string => JSON.stringify([[...from.producers.all()], from.epochs.entries])
   for (let i = 0; i < 300; i++) {
     states[i] = snapshot(log)
-    // Nine producers, one of them transactional, which write in turn.
+    // Nine producers write in turn, and one of them is transactional.
     const producerId = i % 10 === 0 ? -1 : i % 9
     await appendOne(log, {
       producerId,
@@ -190,7 +190,7 @@ async function textsFrom(store: Store, from: number): Promise<string[]> {
 const voted = { epoch: 12, votedFor: 0, votedForDirectory: 'AAAAAAAAAAAAAAAAAAAAAC', recovering: false }
 const nothing = { quorumState: undefined, install: undefined, truncateTo: undefined, append: [] }
 
-t.test('metadata: entries, vote, snapshots', async (t) => {
+t.test('metadata: entries, the vote and snapshots are stored and read back', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory, small)
   const reopen = async (): Promise<void> => {
@@ -240,7 +240,7 @@ t.test('metadata: entries, vote, snapshots', async (t) => {
   await store.close()
 })
 
-t.test('metadata: a store that still deletes entries below the log start closes cleanly', async (t) => {
+t.test('metadata: a store closes cleanly while it is still deleting entries below the log start', async (t) => {
   const directory = temporaryDirectory()
   const store = await openTestStore(directory)
   await appendMetadata(
@@ -307,7 +307,7 @@ t.test(
   },
 )
 
-t.test('metadata: entries that the snapshot covers may be lost; without the snapshot, all is lost', async (t) => {
+t.test('metadata: lost entries below the snapshot are harmless, but a lost snapshot empties the log', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory)
   await store.metadata.write({ ...nothing, quorumState: voted, append: Array.from({ length: 30 }, (_, i) => entry(i)) })

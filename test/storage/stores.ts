@@ -70,7 +70,7 @@ export const small: Partial<StoreOptions> = {
   checkpointBytes: 128 << 10,
 }
 
-/** Opens a store. Its failure is thrown, unless `onFailure` is given. */
+/** Opens a store. A fatal store error is thrown unless `onFailure` is given. */
 export function openTestStore(directory: string | undefined, options: Partial<StoreOptions> = {}): Promise<Store> {
   const onFailure = (error: StorageError): void => {
     throw error

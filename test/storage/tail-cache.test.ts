@@ -32,7 +32,7 @@ t.test('evicted batches are garbage collected', async (t) => {
   t.equal([...tail.from(0)].length, 10)
 })
 
-t.test('a log that is not read leaves the cache to others', async (t) => {
+t.test('a log without readers leaves the cache space to other logs', async (t) => {
   const size = 100
   const cache = new TailCache(10 * size)
   const [read, unread] = [new CachedTail(), new CachedTail()]
@@ -75,7 +75,7 @@ t.test('a read during a write to an unread log does not keep later batches in me
   t.equal([...log.tail.from(0)].length, 9)
 })
 
-t.test('stored batches never exceed the limit, in any order of appends, reads and truncations', async (t) => {
+t.test('the cache limit holds for stored batches in any order of appends, reads and truncations', async (t) => {
   const [size, maxBatches] = [100, 5]
   const step = fc.record({
     action: fc.constantFrom('append', 'append', 'append', 'store', 'store', 'read', 'truncate'),
@@ -101,7 +101,7 @@ t.test('stored batches never exceed the limit, in any order of appends, reads an
   t.doesNotThrow(() => fc.assert(property, { seed: chooseSeed() }))
 })
 
-t.test('the size of a batch includes the request buffer that it keeps in memory', async (t) => {
+t.test('the cache counts the whole request buffer that a batch keeps in memory', async (t) => {
   const [batchBytes, requestBytes] = [40_000, 1_000_000]
   const cache = new TailCache(3 * requestBytes)
   const tail = new CachedTail()

@@ -1,7 +1,7 @@
 /**
- * Random histories of a log with transactions, compared with a plain model: last stable offset, aborted transactions
- * and sequence numbers, through truncations, kills, full disks, deletions, compactions, and moves out of old journal
- * files.
+ * Runs random histories of a log with transactions, and compares the last stable offset, aborted transactions and
+ * sequence numbers with a simple model. The histories include truncations, kills, full disks, deletions, compactions,
+ * and moves out of old journal files.
  */
 import { lastStableOffset } from '../../lib/node/broker/transactions/last-stable-offset.ts'
 import { batchHeaderBytes, lastSequence, withoutRecords } from '../../lib/common/record-batch.ts'
@@ -30,7 +30,7 @@ export class History {
   readonly #mortal: MortalStore
   #store: Store | undefined
   #log: PartitionLog | undefined
-  /** All batches, also those below the log start. */
+  /** All batches, including those below the log start. */
   #batches: Batch[] = []
   #start = 0
   #end = 0
@@ -104,7 +104,7 @@ export class History {
     return { base, producer, kind, bytes, ends: { first, stable: Math.min(this.#end, ...others) } }
   }
 
-  /** The last sequence number. */
+  /** Returns the last sequence number of a producer. */
   #lastOf(producer: number): number | undefined {
     const last = this.#batches.findLast((one) => one.producer === producer && one.kind === 'data')
     return last && lastSequence(last.bytes)
@@ -135,7 +135,7 @@ export class History {
     return this.log.deleteTo(this.#start)
   }
 
-  /** Removes transactions or parts of them, as the cleaner does, while other things happen. */
+  /** Removes transactions or parts of them, as the cleaner does, concurrently with other operations. */
   async #compact(): Promise<void> {
     const to = this.#stableOffset()
     const inside = this.#batches.filter(({ base }) => base >= this.#start && base < to)
@@ -181,7 +181,7 @@ export class History {
     return left
   }
 
-  /** Appends to a disk that is full for a moment. */
+  /** Appends to a disk that is briefly full. */
   async #fillDisk(): Promise<void> {
     const faults = this.#mortal.faults.journal
     Object.assign(faults, { write: noSpace, writeAnyway: this.#random.below(2) === 0 })
@@ -199,7 +199,7 @@ export class History {
     await this.#open()
   }
 
-  /** First offsets by producer. */
+  /** Returns the first offset of each open transaction, keyed by producer. */
   #openTransactions(): Map<number, number> {
     const open = new Map<number, number>()
     for (const { base, producer, kind } of this.#batches) {
@@ -209,7 +209,7 @@ export class History {
     return open
   }
 
-  /** The last stable offset, given `firstOf`, which returns the first offset of a transaction. */
+  /** Returns the last stable offset. `firstOf` returns the first offset of a transaction. */
   #stableOffset(firstOf = (_producer: number, first: number) => first): number {
     const unreplicated = this.#batches
       .filter(({ base, ends }) => ends !== undefined && base >= this.#highWatermark)

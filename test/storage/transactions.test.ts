@@ -1,4 +1,4 @@
-/** Transaction state of a log. Planted bugs show that the random histories detect errors. */
+/** Tests the transaction state of a log. Planted bugs show that the random histories detect errors. */
 import { join } from 'node:path'
 import t from 'tap'
 import { buildMarker } from '../../lib/common/transaction-marker.ts'
@@ -81,7 +81,7 @@ const bugs: Readonly<Record<string, () => () => void>> = {
 }
 
 for (const [name, bug] of Object.entries(bugs)) {
-  t.test(`finds a planted bug: ${name}`, async (t) => {
+  t.test(`the random histories detect a planted bug: ${name}`, async (t) => {
     const undo = bug()
     t.teardown(undo)
     const failed = async (): Promise<boolean> => {

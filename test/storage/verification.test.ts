@@ -23,7 +23,7 @@ interface Opened {
   readonly index: Database
 }
 
-/** A log of 400 batches in four index pages, all on disk. */
+/** Creates a log with 400 batches in four index pages, all on disk. */
 async function opened(): Promise<Opened> {
   const [journal, index] = [temporaryDirectory(), immortal(await openMemory())]
   const open = (): Promise<Store> =>
@@ -36,7 +36,7 @@ async function opened(): Promise<Opened> {
   return { store: await open(), journal, index }
 }
 
-/** Where a batch begins in the only file of the journal. */
+/** Returns the position of a batch in the journal's only file. */
 async function offsetInFile(it: Opened, offset: number): Promise<number> {
   const { key, value } = await pageAt(it, Math.floor(offset / 128) * 128)
   const page = unpackPage(decodeValue(key, value, 'a page'))
@@ -60,7 +60,7 @@ async function faultsOf({ store }: Opened): Promise<readonly LogFault[]> {
   return faults
 }
 
-t.test('reports nothing for an intact log, even during appends and compaction', async (t) => {
+t.test('verification reports nothing for an intact log, even during appends and compaction', async (t) => {
   const it = await opened()
   t.strictSame(await faultsOf(it), [])
   const log = await it.store.logs.open(partition(1))
@@ -80,7 +80,7 @@ t.test('reports nothing for an intact log, even during appends and compaction', 
   assertMatch(t, await it.store.logs.verify(partition(9), () => undefined), [{ fault: 'there is no such log' }])
 })
 
-t.test('reports a batch with a flipped bit, and a missing batch', async (t) => {
+t.test('verification reports a batch with a flipped bit, and a missing batch', async (t) => {
   const it = await opened()
   const path = join(it.journal, readdirSync(it.journal)[0] as string)
   const file = openSync(path, 'r+')
@@ -91,7 +91,7 @@ t.test('reports a batch with a flipped bit, and a missing batch', async (t) => {
   t.strictSame(await faultsOf(it), [{ from: 7, to: 8, fault: 'the checksum does not match' }, ...missing])
 })
 
-t.test('reports damaged, missing and outdated index pages', async (t) => {
+t.test('verification reports corrupt, missing and outdated index pages', async (t) => {
   const it = await opened()
   const { key, value } = await pageAt(it, 128)
   const write = (changed: Buffer): Promise<void> => it.index.write([{ type: 'put', key, value: changed }], true)
@@ -116,7 +116,7 @@ t.test('reports damaged, missing and outdated index pages', async (t) => {
   t.strictSame(await faultsOf(it), [])
 })
 
-t.test('reports batches that were found missing at startup', async (t) => {
+t.test('verification reports batches that were found missing at startup', async (t) => {
   const it = await opened()
   await it.store.close()
   await it.index.write([{ type: 'del', key: (await pageAt(it, 128)).key }], true)

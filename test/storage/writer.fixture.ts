@@ -13,7 +13,7 @@ for (let step = 0; ; step++) {
   const n = random.below(logs.length)
   const log = logs[n] as (typeof logs)[number]
   const base = log.logEndOffset
-  // The payload contains the offset, for the check.
+  // The payload contains the offset, so that the test can verify it.
   const payload = Buffer.alloc(8 + random.below(2_000), base % 251)
   payload.writeDoubleBE(base, 0)
   const written = log.append([
@@ -21,7 +21,7 @@ for (let step = 0; ; step++) {
   ])
   void written.then(() => process.stdout.write(`${n} ${base + 1}\n`))
   if (step % 50 === 0) await written
-  // This log is truncated and written again, always with the same content.
+  // This log is truncated and rewritten, always with the same content.
   if (step % 170 === 160) await churn.resetTo(random.below(1_000))
   if (step % 17 === 0)
     void churn.append([tinyBatch({ base: churn.logEndOffset, payload: Buffer.alloc(random.below(3_000)) })])

@@ -41,7 +41,7 @@ import { TransactionCoordinatorService } from './transactions/transaction-coordi
 import { writeMarkers } from './transactions/write-markers.ts'
 import type { Broker } from './types.ts'
 
-/** Options fixed at start. */
+/** Options that are fixed at startup. */
 export interface BrokerOptions {
   readonly nodeId: NodeId
   /** Broker epoch of this process. */
@@ -61,7 +61,7 @@ export interface BrokerOptions {
   readonly producerExpirationCheckMs: Millis
   /** Returns `transaction.partition.verification.enable`. The default is true. */
   readonly verifiesTransactions?: () => boolean
-  /** Returns the effective configs of a topic; called again whenever configs change. */
+  /** Returns the effective configs of a topic. It is called again whenever configs change. */
   readonly configOf: (topicName: string, image: MetadataImage) => LogConfig
   readonly groups: GroupCoordinatorOptions
   readonly transactions: TransactionCoordinatorOptions
@@ -87,7 +87,7 @@ export interface BrokerDeps {
   readonly onFailure: (error: Error) => void
   /** Sends requests about transactions to other brokers; undefined for a single broker. */
   readonly askNode?: AskNode | undefined
-  /** Creates replication with other brokers; undefined for a single broker. */
+  /** Creates the service that replicates with other brokers. It is undefined for a single broker. */
   readonly createReplicator?: ((findReplica: FindReplica) => Replicator) | undefined
   /**
    * Whether the broker's session has expired according to the clock. It is checked on demand, because

@@ -1,4 +1,7 @@
-/** Runs a function once before the next turn of the event loop, however often it was scheduled in this one. */
+/**
+ * Runs a function once before the next turn of the event loop, no matter how often it was scheduled in the current
+ * turn.
+ */
 export class Debounced {
   readonly #run: () => void
   #isScheduled = false

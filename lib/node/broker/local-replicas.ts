@@ -32,7 +32,7 @@ export interface LocalReplicasOptions {
   readonly ownBrokerEpoch: BrokerEpoch
   readonly logs: LogStore
   readonly deps: PartitionDeps
-  /** Whether to send consumers to replicas in their rack. */
+  /** Whether to redirect consumers to replicas in their rack. */
   readonly rackAware: boolean
   readonly logger: Logger
   /** Returns the subset of the given logs whose removal is recorded in the metadata log. */
@@ -71,7 +71,7 @@ export class LocalReplicas {
   async start(): Promise<void> {
     const { logs, logger } = this.#options
     for (const topic of this.#image.topicsById.values()) this.#applyTopic(topic, 'quarantine')
-    // An image without this process's registration may be older than the logs: delete nothing.
+    // An image without this process's registration may be older than the logs, so do not delete any.
     const { nodeId, ownBrokerEpoch } = this.#options
     if (this.#image.brokers.get(nodeId)?.brokerEpoch !== ownBrokerEpoch) return this.settled()
     const isStray = (topicPartition: TopicPartition): boolean => this.get(topicPartition) === undefined
@@ -108,7 +108,8 @@ export class LocalReplicas {
     if (delta.configs.size > 0)
       this.#applyConfigs(delta.configs, (before, after) => after.minInSyncReplicas > before.minInSyncReplicas)
     const disposal = delta.isSnapshot === true ? 'quarantine' : 'delete'
-    // Deletions come first: a retried request of an earlier release may have created a topic again with the same id.
+    // Apply deletions first, because under an earlier release a retried request may have recreated a topic with the
+    // same id.
     for (const topic of delta.deletedTopics) this.#dropTopic(topic.topicId, disposal)
     for (const topicId of delta.topics) {
       const topic = image.topicsById.get(topicId)

@@ -1,11 +1,11 @@
-/** The configs of a topic that its partitions use, parsed once per change instead of once per batch. */
+/** The topic configs that partitions use. They are parsed once per config change instead of once per batch. */
 import type { Millis } from '../../common/ids.ts'
 import type { CodecName } from '../../protocol/records/codecs.ts'
 import type { SegmentLimits } from '../../../storage/types.ts'
 
 /** The configs of one topic. */
 export interface LogConfig {
-  /** `max.message.bytes`: the largest batch as it is stored. */
+  /** `max.message.bytes`: the maximum size of a stored batch. */
   readonly maxMessageBytes: number
   /** `max.decompressed.message.bytes`: the largest record in a compressed batch, or Infinity for no limit. */
   readonly maxRecordBytes: number
@@ -14,7 +14,7 @@ export interface LogConfig {
   /** How far a record's timestamp may be behind or ahead of the broker's clock. */
   readonly timestampBeforeMaxMs: Millis
   readonly timestampAfterMaxMs: Millis
-  /** `compression.type`: the codec of stored batches; undefined keeps the producer's. */
+  /** `compression.type`: the codec of stored batches, or undefined to keep the producer's codec. */
   readonly codec: CodecName | undefined
   /** The compression level for gzip and zstd, or undefined for the codec's default. */
   readonly codecLevel: number | undefined
@@ -36,12 +36,12 @@ export interface LogConfig {
   /** `segment.bytes`, `segment.ms`. */
   readonly segmentBytes: number
   readonly segmentMs: Millis
-  /** The age from which a record may be compacted away, and the age at which its log is compacted in any case. */
+  /** The minimum age at which a record may be compacted away, and the age at which compaction is forced. */
   readonly minCompactionLagMs: Millis
   readonly maxCompactionLagMs: Millis
-  /** `min.cleanable.dirty.ratio`: the uncompacted share of a log from which it is compacted, 0 to 1. */
+  /** `min.cleanable.dirty.ratio`: the uncompacted fraction of a log, from 0 to 1, that triggers a compaction. */
   readonly minCleanableDirtyRatio: number
-  /** `delete.retention.ms`: how long tombstones and transaction markers stay after the first compaction. */
+  /** `delete.retention.ms`: how long tombstones and transaction markers are retained after the first compaction. */
   readonly deleteRetentionMs: Millis
 }
 

@@ -4,7 +4,7 @@ import type { Offset, TopicPartition } from '../../common/ids.ts'
 import { type LogFault, type LogSegment, type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LocalReplicas } from './local-replicas.ts'
 
-/** Some batches of a log, and the state of the log. */
+/** A range of batches from a log, together with the state of the log. */
 export interface LogView {
   readonly logStartOffset: Offset
   /** The high watermark that this replica knows. */
@@ -27,9 +27,12 @@ export interface InspectionFailure {
 
 /** Inspection of this node's logs. */
 export interface LogInspection {
-  /** Reads stored batches from `from`, or from the log start if that is higher; at least one, if there is one. */
+  /**
+   * Reads stored batches starting at `from`, or at the log start if that is higher. Returns at least one batch, if any
+   * exist.
+   */
   read(topicPartition: TopicPartition, from: Offset, maxBytes: number): Promise<LogView | InspectionFailure>
-  /** Reads the whole log from disk and checks it, which takes a while for a large one. */
+  /** Reads the whole log from disk and verifies it, which is slow for a large log. */
   verify(
     topicPartition: TopicPartition,
   ): Promise<{ readonly bytes: number; readonly faults: readonly LogFault[] } | InspectionFailure>

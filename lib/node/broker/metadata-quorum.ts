@@ -7,7 +7,7 @@ import type { IsrProposal as PartitionIsrProposal } from '../replication/isr.ts'
 /** The metadata that this node has replayed, and a broker's requests to the controller. */
 export interface MetadataQuorum {
   readonly image: MetadataImage
-  /** Calls back after every change, until the returned function is called. */
+  /** Calls `listener` after every metadata change, until the returned function is called. */
   subscribe(listener: (delta: MetadataDelta, image: MetadataImage) => void): () => void
   /** Allocates a block of producer ids. Throws ApiError. */
   request(request: {

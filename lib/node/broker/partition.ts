@@ -74,7 +74,7 @@ export class Partition implements ReplicaOwner {
   #cluster: ClusterView | undefined
   /** Last stable offset that readers were notified of. */
   #notifiedLastStable: Offset = 0
-  /** Whether that last stable offset was below the high watermark. */
+  /** Whether `#notifiedLastStable` was below the high watermark. */
   #isHeldBack = false
   readonly #ackWaits: AckWaits
   /** The clients that wait until all in-sync replicas have deleted records. It is created on demand. */
@@ -130,7 +130,10 @@ export class Partition implements ReplicaOwner {
     return [...isr, ...elr].some((replica) => replica !== this.#deps.nodeId)
   }
 
-  /** Redirects waiting clients after the contact with the active controller was lost, if there may be a new leader. */
+  /**
+   * Redirects waiting clients after losing contact with the active controller, if another replica may now be the
+   * leader.
+   */
   contactLost(): void {
     if (!this.#mayHaveNewLeader) return
     this.#writeWaits?.end('NOT_LEADER_OR_FOLLOWER')
@@ -224,7 +227,9 @@ export class Partition implements ReplicaOwner {
     return this.#state === 'opening'
   }
 
-  /** Calls back once the partition is no longer opening, in the order of these calls. */
+  /**
+   * Calls `callback` once the partition is no longer opening. Callbacks run in the order in which they were registered.
+   */
   whenOpened(callback: () => void): void {
     if (this.#state === 'opening') this.#whenOpened = [...this.#whenOpened, callback]
     else callback()
@@ -246,8 +251,8 @@ export class Partition implements ReplicaOwner {
   }
 
   /**
-   * The defect of the log, if any. A log that could not be opened on a full disk has none, because it opens once there
-   * is space.
+   * The defect of the log, if any. A log that could not be opened on a full disk is not defective, because it will open
+   * once there is space.
    */
   get defect(): LogDefect | undefined {
     if (this.#state === 'closed' || this.#state === 'opening') return undefined
@@ -339,7 +344,7 @@ export class Partition implements ReplicaOwner {
     this.#replica?.applyAssignment(image, cluster)
     if (before === undefined) return
     // The leader may add this replica to the ISR after any fetch in the current partition epoch, so the log is emptied
-    // only at the beginning of a new one.
+    // only at the beginning of a new partition epoch.
     const isRepairable =
       this.defect === 'damaged' || (this.defect === 'unreadable' && image.isr.length >= copiesForRepair)
     if (isRepairable && image.partitionEpoch > before.partitionEpoch && this.#mayResetLog) {
@@ -391,7 +396,7 @@ export class Partition implements ReplicaOwner {
 
   /**
    * Resolves with NONE when all in-sync replicas hold everything below `endOffset` that was appended in `leaderEpoch`,
-   * or with an error when this node can no longer tell.
+   * or with an error when this node can no longer determine the outcome.
    */
   replicated(endOffset: Offset, leaderEpoch: LeaderEpoch, timeoutMs: Millis): Promise<ErrorName> {
     if (this.servingError('leader', 'now') !== 'NONE' || leaderEpoch !== this.leaderEpoch)
@@ -442,7 +447,7 @@ export class Partition implements ReplicaOwner {
     return this.#deletionWaits.add(offset, timeoutMs)
   }
 
-  // Events of the replica
+  // Replica events
 
   highWatermarkRaised(to: Offset): void {
     this.#ackWaits.end('NONE', to)

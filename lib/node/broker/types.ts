@@ -31,7 +31,7 @@ export interface ProduceRequest {
    * `verify`.
    */
   readonly joinMode?: JoinMode
-  /** Whether the client knows TRANSACTION_ABORTABLE (Produce 11+). */
+  /** Whether the client supports TRANSACTION_ABORTABLE (Produce 11+). */
   readonly knowsAbortable?: boolean
   readonly partitions: readonly ProducePartition[]
 }
@@ -123,7 +123,7 @@ export interface ActiveProducer {
 export interface ReplicaSize {
   readonly topicPartition: TopicPartition
   readonly sizeBytes: number
-  /** Records that this replica is behind the last high watermark its leader sent. */
+  /** The number of records by which this replica is behind the last high watermark that its leader sent. */
   readonly offsetLag: number
 }
 

@@ -24,7 +24,7 @@ export interface Conflict {
   readonly from: Offset
   /** Whether some of the records are below the follower's high watermark. If not, they may or may not be committed. */
   readonly isCommitted: boolean
-  /** The leader's partition epoch, if the leader has committed nothing that the follower is missing. */
+  /** The leader's partition epoch, if the follower has everything that the leader has committed. */
   readonly replaceableIn: PartitionEpoch | undefined
 }
 
@@ -46,7 +46,8 @@ export function conflictOf(follower: FollowerLog, result: TruncatingResult): Con
   const { leader } = result
   // The leader has all these records, or has compacted them.
   if (result.kind === 'outOfRange' && result.missedTombstones === true) return undefined
-  // A leader of an earlier release does not report its gaps, so a conflict cannot be distinguished from compaction.
+  // A leader that runs an earlier release does not report its gaps, so a conflict cannot be distinguished from
+  // compaction.
   if (leader === undefined && isCompacted) return undefined
   const to = result.kind === 'diverging' ? truncationFor(log, result).to : result.logStartOffset
   const from = Math.max(to, log.logStartOffset)

@@ -18,7 +18,7 @@ export type Comparison =
   | 'agrees'
   /** Everything left in the leader's log is newer than the follower's last record, so the logs cannot be compared. */
   | 'incomparable'
-  /** The end of the leader's largest epoch that is not above the follower's last one. */
+  /** The end of the leader's largest epoch that is not above the follower's last epoch. */
   | EpochEnd
 
 /**
@@ -40,7 +40,7 @@ export function compare(log: ReplicaLog, fetchOffset: Offset, lastFetchedEpoch: 
 export function truncationFor(log: ReplicaLog, end: EpochEnd): Truncation {
   const own = log.epochs.recordsEndFor(end.epoch, log.logEndOffset)
   const ownEnd = own === undefined ? log.logStartOffset : own.endOffset
-  // If both logs have the epoch, they agree only up to the end of the shorter one.
+  // If both logs have the epoch, they agree only up to the end of the epoch in the shorter log.
   const to = own === undefined || own.epoch === end.epoch ? Math.min(ownEnd, end.endOffset) : ownEnd
   return to <= log.logStartOffset ? { kind: 'reset', to } : { kind: 'truncate', to }
 }

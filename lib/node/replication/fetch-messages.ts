@@ -22,23 +22,23 @@ export interface FetchPosition {
    * require it. This is at most `fetchOffset`.
    */
   readonly heldEndOffset: Offset
-  /** The log start that the follower has flushed. Followers of earlier versions do not report it. */
+  /** The log start that the follower has flushed. Followers that run earlier versions do not report it. */
   readonly heldStartOffset?: Offset
-  /** High watermark and log start that the leader last sent; -1 before its first response in this epoch. */
+  /** The high watermark and log start that the leader last sent, or -1 before its first response in this epoch. */
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
 }
 
-/** The state of a leader's log, with which a follower checks a request to remove records. Earlier releases omit it. */
+/** The state of a leader's log, which a follower uses to validate a truncation request. Earlier releases omit it. */
 export interface LeaderLog {
   readonly partitionEpoch: PartitionEpoch
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
-  /** The offset of the leader's first record in an epoch above the follower's last one, or the end of its log. */
+  /** The offset of the leader's first record in an epoch above the follower's last epoch, or the end of its log. */
   readonly nextEpochStart: Offset
   /**
-   * The end of the log at the election, if the leader has not shared an ISR since its process started, so that nothing
-   * has confirmed that its disk is current. Otherwise -1.
+   * The log end offset at the time of the election, if the leader's disk may be outdated because the leader has not
+   * been in an ISR with another replica since its process started. Otherwise -1.
    */
   readonly unverifiedEnd: Offset
 }
@@ -57,13 +57,13 @@ export type FetchResult =
       readonly logStartOffset: Offset
     }
   /**
-   * The logs diverge. The leader's largest epoch that is not above the follower's last one ends here (KIP-320). There
+   * The logs diverge. The leader's largest epoch that is not above the follower's last epoch ends here (KIP-320). There
    * is no high watermark, as the follower has to truncate first.
    */
   | { readonly kind: 'diverging'; readonly epoch: LeaderEpoch; readonly endOffset: Offset; readonly leader?: LeaderLog }
   /**
-   * The follower is behind the leader's log start, or the logs cannot be compared: it deletes its records and continues
-   * at the log start.
+   * The follower is behind the leader's log start, or the logs cannot be compared. The follower deletes its records and
+   * continues at the log start.
    */
   | {
       readonly kind: 'outOfRange'
@@ -91,7 +91,7 @@ export interface FetchResponse {
 
 /** A fetch request in a session. The request with `sequence` 0 opens the session and lists all partitions. */
 export interface SessionRequest<Key> {
-  /** The follower's broker epoch, with which it ignores responses that were meant for its previous process. */
+  /** The follower's broker epoch, which it uses to ignore responses that were meant for its previous process. */
   readonly brokerEpoch: BrokerEpoch
   readonly sessionId: number
   readonly sequence: number
@@ -102,7 +102,7 @@ export interface SessionRequest<Key> {
   readonly forgotten: readonly Key[]
 }
 
-/** The response to a `SessionRequest`; it may be empty. */
+/** The response to a `SessionRequest`. It may be empty. */
 export interface SessionResponse<Key> {
   readonly brokerEpoch: BrokerEpoch
   readonly sessionId: number

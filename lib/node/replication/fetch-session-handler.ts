@@ -25,7 +25,7 @@ export class FetchSessionHandler<Key> {
     this.#brokerEpoch = brokerEpoch
   }
 
-  /** Sets where to fetch the partition; undefined stops fetching it. */
+  /** Sets the fetch position of the partition. Undefined stops fetching the partition. */
   setPosition(key: Key, position: FetchPosition | undefined): void {
     const reported = this.#reported.get(key)
     if (position === undefined) this.#positions.delete(key)
@@ -68,7 +68,7 @@ export class FetchSessionHandler<Key> {
 
   /**
    * Accepts a response and returns its partitions, which the caller passes to the replicas. The next request lists each
-   * partition whose position this response may change, with the position that has been set by then.
+   * partition whose position this response may change, with its latest position.
    */
   receive(response: SessionResponse<Key>): SessionResponse<Key>['partitions'] {
     if (

@@ -1,7 +1,7 @@
 /**
- * The part of a log that survives a power loss, for `flush.messages` and `log.flush.before.ack`. A flush covers the log
- * as it was when the flush began. If records were truncated and replaced meanwhile, its success says nothing about the
- * new ones (the ABA problem of etcd's asynchronous writes).
+ * Tracks the part of a log that survives a power loss, for `flush.messages` and `log.flush.before.ack`. A flush covers
+ * the log as it was when the flush began. If records were truncated and replaced in the meantime, a successful flush
+ * does not cover the replacement records (the ABA problem in etcd's asynchronous writes).
  */
 import type { Offset } from '../../common/ids.ts'
 
@@ -13,10 +13,10 @@ export interface FlushMark {
   readonly truncations: number
 }
 
-/** Limits the memory of a replica that is truncated again and again. */
+/** Limits the memory of a replica that is truncated repeatedly. */
 const maxRememberedTruncations = 8
 
-/** Invariant: the records below `endOffset` that the log has now are flushed. */
+/** Tracks the flushed end of a log. Invariant: all records currently in the log below `endOffset` are flushed. */
 export class FlushedEnd {
   #endOffset: Offset
   #startOffset: Offset = 0
@@ -57,7 +57,7 @@ export class FlushedEnd {
     while ((this.#lowest.at(-1)?.offset ?? -1) >= offset) this.#lowest.pop()
     this.#lowest.push({ number: ++this.#truncations, offset })
     const [oldest, next] = this.#lowest
-    // Merging the two oldest lets a flush that began between them cover less than it could, which is safe.
+    // Merge the two oldest truncations. A flush that began between them then counts for fewer records, which is safe.
     if (this.#lowest.length > maxRememberedTruncations && oldest !== undefined && next !== undefined)
       this.#lowest.splice(0, 2, { number: next.number, offset: oldest.offset })
     this.#endOffset = Math.min(this.#endOffset, offset)

@@ -5,7 +5,7 @@ import type { FetchPosition } from './fetch-messages.ts'
 /** One follower in one leader epoch. */
 export interface FollowerProgress {
   readonly id: NodeId
-  /** Broker epoch of the last fetch; -1 before the first in this leader epoch. */
+  /** The broker epoch of the last fetch, or -1 before the first fetch in this leader epoch. */
   brokerEpoch: BrokerEpoch
   /** The newest partition epoch that the follower has reported. */
   partitionEpoch: PartitionEpoch

@@ -72,10 +72,10 @@ export function applyResponse(state: State, role: Follower, response: FetchRespo
 }
 
 /**
- * Returns the offset below which compaction may have removed records that later records below it supersede. A log
- * truncated there would lose the last record of some keys that the leader still has, so it is reset instead. All
- * records there are committed. Only an unclean election, or a leader whose log has a gap there, causes such a
- * truncation, and never on an in-sync replica.
+ * Returns the offset below which compaction may have removed superseded records. Truncating below this offset could
+ * remove the records that superseded them, and lose the last record of keys that the leader still has, so the log is
+ * reset instead. All records below this offset are committed. Only an unclean election, or a leader whose log has a gap
+ * in that range, causes such a truncation, and never on an in-sync replica.
  */
 function compactedEndOffset({ log, options, highWatermark }: State): Offset {
   return options.isCompacted ? Math.max(log.cleanedTo, highWatermark) : log.cleanedTo
@@ -112,7 +112,7 @@ export function logTruncated(state: State, effects: Effect[]): void {
   effects.push({ kind: 'fetch' })
 }
 
-/** Raises high watermark and log start to the leader's, as far as this replica holds the records. */
+/** Raises the high watermark and the log start to the leader's values, capped at the records that this replica has. */
 export function applyLeaderOffsets(state: State, role: Follower, effects: Effect[]): void {
   raiseHighWatermark(state, Math.min(role.leaderHighWatermark, heldEndOffset(state)), effects)
   const start = Math.min(role.leaderLogStartOffset, state.highWatermark)

@@ -1,6 +1,6 @@
 /**
- * Invariants of one replica, checked after every call; the simulator checks those between replicas. This runs for every
- * batch, so messages are built only on failure.
+ * Checks the invariants of one replica after every call. The simulator checks the invariants between replicas. This
+ * code runs for every batch, so messages are built only on failure.
  */
 import { AssertionError } from '../../common/assert.ts'
 import { maximalIsr } from './isr.ts'

@@ -50,7 +50,7 @@ export interface Withdrawing {
 /** The leader's ISR state. In every variant, `isr` is the committed ISR. */
 export type IsrState = CommittedIsr | PendingExpand | PendingShrink | Withdrawing
 
-/** The ISR that a leader requests, and the epochs it was decided in. */
+/** The ISR that a leader requests, and the epochs on which the request is based. */
 export interface IsrProposal {
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch

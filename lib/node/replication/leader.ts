@@ -167,7 +167,7 @@ function registeredEpoch({ cluster }: State, id: NodeId): BrokerEpoch {
   return cluster.brokers.get(id)?.brokerEpoch ?? -1
 }
 
-/** Brings ISR, high watermark and low watermark up to date. */
+/** Updates the ISR, the high watermark and the low watermark. */
 function updateCommitted(state: State, role: Leader, now: Millis, effects: Effect[]): void {
   if (role.isr.kind === 'committed' && now - role.isrChangedAt >= state.options.isrRetryMs)
     maybeChangeIsr(state, role, now, effects)
@@ -233,7 +233,10 @@ function epochStart({ log }: State, role: Leader): Offset {
   return Math.min(role.epochStartOffset, log.logEndOffset)
 }
 
-/** Whether the live process of an unfenced broker has fetched since the partition last changed (KIP-841, KIP-903). */
+/**
+ * Whether the follower's broker is unfenced, and its current process has fetched since the partition last changed
+ * (KIP-841, KIP-903).
+ */
 function isEligible(state: State, { id, brokerEpoch, partitionEpoch }: FollowerProgress): boolean {
   const broker = state.cluster.brokers.get(id)
   return (

@@ -42,8 +42,8 @@ export class PartitionReplica {
   readonly #state: State
 
   /**
-   * `highWatermark` is the last saved one. Without it the high watermark starts at the log start and rises once the
-   * in-sync replicas have fetched.
+   * `highWatermark` is the last saved high watermark. If there is none, the high watermark begins at the log start and
+   * advances once the in-sync replicas have fetched.
    */
   constructor(self: NodeId, log: ReplicaLog, options: ReplicationOptions, highWatermark?: Offset) {
     this.#state = initialState(self, log, options, highWatermark)
@@ -60,7 +60,7 @@ export class PartitionReplica {
 
   /**
    * Whether a leader may report the end of the log: until its high watermark reaches the start of its epoch, an earlier
-   * leader may have reported a higher one (KIP-207).
+   * leader may have reported a higher end offset (KIP-207).
    */
   get isEndKnown(): boolean {
     const { role } = this.#state

@@ -15,7 +15,9 @@ import {
 
 interface SessionPartition {
   position: FetchPosition
-  /** Sequence of the response that changes the follower's position; undefined while `position` is current. */
+  /**
+   * The sequence number of the response that changes the follower's position, or undefined while `position` is current.
+   */
   sentIn: number | undefined
 }
 
@@ -36,12 +38,15 @@ export class ReplicaFetchSession<Key> {
   #brokerEpoch: BrokerEpoch = -1
   #sessionId = -1
   #nextSequence = -1
-  /** Sequence of the pending request. */
+  /** The sequence number of the pending request. */
   #pending: number | undefined
   readonly #partitions = new Map<Key, SessionPartition>()
-  /** Partitions that may have something new, the longest waiting first. */
+  /** The partitions that may have something new to send, starting with the one that has waited longest. */
   #ready = new Set<Key>()
-  /** Sequence of the response that raised a partition's log start, until a request shows that it has arrived. */
+  /**
+   * The sequence number of the response that raised each partition's log start. It is kept until a request confirms
+   * that the response has arrived.
+   */
   readonly #raisedStarts = new Map<Key, number>()
 
   /** The follower's broker epoch. */
@@ -80,8 +85,8 @@ export class ReplicaFetchSession<Key> {
   }
 
   /**
-   * Returns the positions whose new log start the follower has received. Followers of earlier versions do not report
-   * `heldStartOffset`, so receiving the log start is taken as their acknowledgement.
+   * Returns the positions whose new log start the follower has received. Followers that run earlier versions do not
+   * report `heldStartOffset`, so receiving the log start is taken as their acknowledgement.
    */
   #adoptedStarts(seen: number): Receipt<Key>['positions'] {
     const adopted: { key: Key; position: FetchPosition }[] = []

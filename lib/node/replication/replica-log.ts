@@ -1,7 +1,6 @@
 /**
- * The log as the replication core sees it. The core reads it on every call and keeps no copy. Its caller carries out an
- * effect on the log before it calls the core again, so the log shows the effect from then on; the disk may follow
- * later.
+ * The log as the replication core sees it. The core reads it on every call and keeps no copy. Its caller applies each
+ * effect to the log before calling the core again, although the change may reach the disk later.
  */
 import type { LeaderEpoch, Offset } from '../../common/ids.ts'
 
@@ -32,7 +31,7 @@ export interface ReplicaLog {
   readonly storedEndOffset: Offset
   /**
    * The first offset that compaction has not cleaned, which is at least the log start. Records below it may have been
-   * removed because later records below it supersede them.
+   * removed because newer records, also below this offset, supersede them.
    */
   readonly cleanedTo: Offset
   /** Compaction may have removed tombstones and transaction markers below this offset, here or on an earlier leader. */

@@ -52,7 +52,10 @@ export interface Follower {
   readonly kind: 'follower'
   readonly leader: NodeId
   readonly leaderEpoch: LeaderEpoch
-  /** The leader's high watermark and start offset in its last response; -1 before the first one in this epoch. */
+  /**
+   * The high watermark and log start offset from the leader's last response, or -1 before the first response in this
+   * epoch.
+   */
   leaderHighWatermark: Offset
   leaderLogStartOffset: Offset
   /** True if the leader has rejected this replica's epoch. Fetching resumes after the next metadata change. */
@@ -63,7 +66,10 @@ export interface Follower {
 export interface Leader {
   readonly kind: 'leader'
   readonly leaderEpoch: LeaderEpoch
-  /** Where the records of this epoch begin. A follower below it may still have to truncate (KAFKA-7128). */
+  /**
+   * The offset at which this epoch's records begin. A follower below this offset may still have to truncate
+   * (KAFKA-7128).
+   */
   readonly epochStartOffset: Offset
   readonly followers: Map<NodeId, FollowerProgress>
   isr: IsrState
@@ -110,16 +116,17 @@ export interface State {
 
 /** An action that the caller must perform, in order, before it calls the core again. */
 export type Effect =
-  /** Follower: append the response's records, which end here. */
+  /** Follower: append the response's records, which end at `endOffset`. */
   | { readonly kind: 'append'; readonly endOffset: Offset }
   /**
-   * Delete everything from `to` on, or with `reset` all records; then call `truncated`, and `resetStored` once a reset
-   * is stored. `belowHighWatermark` means that committed records may be lost, which only an unclean election allows.
+   * Delete all records at or above `to`, or every record for `reset`. Then call `truncated`, and call `resetStored`
+   * once a reset is stored. `belowHighWatermark` means that committed records may be lost, which only an unclean
+   * election allows.
    */
   | { readonly kind: 'truncate' | 'reset'; readonly to: Offset; readonly belowHighWatermark: boolean }
   /** Raise the log start. */
   | { readonly kind: 'deleteTo'; readonly to: Offset }
-  /** The high watermark rose: acknowledge writes, wake consumers. */
+  /** The high watermark has advanced, so acknowledge writes and wake consumers. */
   | { readonly kind: 'highWatermark'; readonly highWatermark: Offset }
   /** Leader: `lowWatermark` has advanced, so pending deletions can be acknowledged. */
   | { readonly kind: 'lowWatermark'; readonly lowWatermark: Offset }
@@ -182,7 +189,7 @@ export function needsFlush({ log, flushed, options }: State): boolean {
   return log.storedEndOffset - flushed.endOffset >= options.flushMessages
 }
 
-/** Raises the high watermark; a lower one is ignored. */
+/** Raises the high watermark. A lower value is ignored. */
 export function raiseHighWatermark(state: State, to: Offset, effects: Effect[]): void {
   if (to <= state.highWatermark) return
   state.highWatermark = to

@@ -1,4 +1,4 @@
-/** Valid and invalid batches of producers. */
+/** Valid and invalid producer batches. */
 import { rewriteCrc } from '../../../lib/common/record-batch.ts'
 import { type BatchOptions, buildBatch, type RecordInput } from '../../../lib/protocol/records/batch-builder.ts'
 

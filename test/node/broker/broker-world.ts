@@ -1,6 +1,6 @@
 /**
- * A cluster of brokers in one process, with held logs, one clock that the test advances, and messages that arrive in
- * the next turn of the event loop, or never. It contains a simple controller.
+ * A cluster of brokers in one process, with `HeldLogs` as stores and one clock that the test advances. Messages arrive
+ * in the next event loop turn or are dropped. It contains a simple controller.
  */
 import type { BrokerEpoch, NodeId, TopicPartition } from '../../../lib/common/ids.ts'
 import type { Clock, Logger } from '../../../lib/common/ports.ts'
@@ -37,7 +37,7 @@ import {
 import { type HeldLog, HeldLogs } from './held-logs.ts'
 import { type MemoryNetwork, MemoryReplicator } from './replication/memory-replicator.ts'
 
-/** Options of all nodes. */
+/** The options that all nodes share. */
 export interface WorldOptions {
   readonly flushBeforeAck?: boolean
   readonly lagMs?: number
@@ -65,18 +65,18 @@ export class World implements MemoryNetwork {
   readonly replicators = new Map<NodeId, MemoryReplicator>()
   /** All requested ISR changes. */
   readonly proposals: IsrProposal[] = []
-  /** All resignations of replicas. The controller ignores them. */
+  /** All replica resignations. The controller ignores them. */
   readonly resignations: { readonly id: NodeId; readonly isWritable: boolean }[] = []
-  /** Brokers whose session has expired by the clock, before they were notified. */
+  /** The brokers whose session has expired according to the clock, but which have not been notified yet. */
   readonly sessionsOver = new Set<NodeId>()
   /** While this is set, the controller does not respond. */
   controllerDown = false
   image: MetadataImage = emptyImage
   readonly configs = new Map<string, LogConfig>()
   readonly #listeners = new Map<NodeId, Listener[]>()
-  /** The last metadata of nodes that get no updates. */
-  /** The elections and reassignments, as the metadata log has them. */
+  /** The elections and reassignments, as recorded in the metadata log. */
   readonly #records: MetadataRecord[] = []
+  /** The last metadata seen by each node that receives no updates. */
   readonly #deaf = new Map<NodeId, MetadataImage>()
   readonly #cuts = new Set<string>()
   readonly #processes = new Map<NodeId, { lives: boolean }>()
@@ -163,7 +163,7 @@ export class World implements MemoryNetwork {
     if (process !== undefined) process.lives = false
     const broker = this.brokers.get(id)
     this.brokers.delete(id)
-    // The old broker object stays alive, but on logs that the next process does not use.
+    // The old broker object stays alive, but it works on logs that the next process does not use.
     const logs = this.logs.get(id)
     if (broker === undefined || logs === undefined) return
     logs.die(what)
@@ -171,7 +171,7 @@ export class World implements MemoryNetwork {
     for (const other of this.replicators.values()) other.lost(id)
   }
 
-  /** The controller fences the node: it leaves the ISR, and another member leads. */
+  /** Fences the node, which removes it from the ISR and makes another member the leader. */
   fence(id: NodeId): void {
     const without = (partition: PartitionImage): PartitionImage => {
       const isr = partition.isr.filter((one) => one !== id)
@@ -192,7 +192,7 @@ export class World implements MemoryNetwork {
     )
   }
 
-  /** The controller unfences the node. */
+  /** Unfences the node. */
   unfence(id: NodeId): void {
     const broker = this.image.brokers.get(id)
     if (broker === undefined) return
@@ -285,7 +285,7 @@ export class World implements MemoryNetwork {
       if (!this.#deaf.has(id)) for (const listener of listeners) listener(whole, this.image)
   }
 
-  /** A clock whose timers end with the process. */
+  /** Returns a clock whose timers are cancelled when the process dies. */
   #clockOf(id: NodeId): Clock {
     const process = { lives: true }
     this.#processes.set(id, process)
@@ -440,7 +440,7 @@ export class World implements MemoryNetwork {
     return result
   }
 
-  /** Fetches from node `id`, by default as a consumer that reads from followers, too. */
+  /** Fetches from node `id`, by default as a consumer that may also read from followers. */
   async fetch(
     id: NodeId,
     topicPartition: TopicPartition,
@@ -476,7 +476,7 @@ export async function world(count: number, options: WorldOptions = {}): Promise<
   return made
 }
 
-/** Base offset and leader epoch of each batch in a node's log. */
+/** Returns the base offset and leader epoch of each batch in a node's log. */
 export function contents(w: World, id: NodeId, topicPartition: TopicPartition): string[] {
   return w.log(id, topicPartition).batches.map((batch) => `${baseOffset(batch)}@${partitionLeaderEpoch(batch)}`)
 }

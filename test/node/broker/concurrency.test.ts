@@ -1,7 +1,7 @@
 /**
- * Concurrent producers and consumers over a disk with random delays, which sometimes is full. Acknowledged records are
- * in the log once, at their offset, in their producer's order. All consumers read the same log without gaps, and new
- * records alone wake them.
+ * Tests concurrent producers and consumers on a disk that has random delays and is sometimes full. Acknowledged records
+ * must be in the log exactly once, at their offset, and in their producer's order. All consumers must read the same log
+ * without gaps, and new records must be enough to wake them.
  */
 import t from 'tap'
 import type { TopicPartition } from '../../../lib/common/ids.ts'
@@ -18,7 +18,7 @@ interface Acknowledged {
   readonly value: string
 }
 
-/** Sends `count` batches, up to five at a time. An idempotent producer retries failed ones until they succeed. */
+/** Sends `count` batches, up to five at a time. An idempotent producer retries failed batches until they succeed. */
 async function runProducer(
   broker: Broker,
   tp: TopicPartition,
@@ -175,7 +175,7 @@ t.test('concurrent producers and consumers see every acknowledged record once an
   }
 })
 
-t.test('new records wake a consumer in any order of append and wait', async (t) => {
+t.test('new records wake a consumer regardless of whether the append or the wait comes first', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const { broker, topic, logs, produce } = await heldBroker()

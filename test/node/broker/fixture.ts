@@ -1,4 +1,4 @@
-/** One broker over held logs, with metadata and a clock that the test controls. */
+/** A single broker on `HeldLogs`, with metadata and a clock that the test controls. */
 import type { Millis, NodeId, TopicPartition } from '../../../lib/common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../lib/common/ports.ts'
 import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.ts'
@@ -60,7 +60,9 @@ export class HeldClock implements Clock {
     return this.#pending.length
   }
 
-  /** Time passes while the process hangs; the next `advance` runs expired timers. */
+  /**
+   * Advances the time without running timers, as if the process were hung. The next `advance` runs the expired timers.
+   */
   stall(ms: Millis): void {
     this.#now += ms
   }
@@ -115,7 +117,7 @@ export class TestQuorum implements Quorum {
     return { partitions: partitions.map(({ topicId, partition }) => ({ topicId, partition, failed: this.isrFailure })) }
   }
 
-  /** The deletions of topics. */
+  /** The metadata records of topic deletions. */
   readonly records: MetadataRecord[] = []
 
   async *history(): AsyncGenerator<HistoryEntry> {
@@ -141,7 +143,7 @@ export class TestQuorum implements Quorum {
     return Promise.resolve()
   }
 
-  /** Creates or replaces a topic; the same delta names the given config keys as changed. */
+  /** Creates or replaces a topic, and marks the given config keys as changed in the same delta. */
   put(topic: TopicImage, ...configKeys: readonly string[]): void {
     this.#set(
       {
@@ -298,7 +300,7 @@ export interface Fixture<Logs extends LogStore> {
   readonly logs: Logs
   readonly clock: HeldClock
   readonly quorum: TestQuorum
-  /** By topic name; the broker reads them after `configChanged`. */
+  /** The topic configs, keyed by topic name. The broker reads them after `configChanged`. */
   readonly configs: Map<string, LogConfig>
   /** Creates a topic led by node 1, and waits until its partitions are online. */
   topic(
@@ -315,7 +317,7 @@ export interface Fixture<Logs extends LogStore> {
   fetch(topicPartition: TopicPartition, fetchOffset: number, options?: FetchOptions): Promise<FetchResult>
 }
 
-/** Differences from a fetch of one partition that does not wait. */
+/** Overrides for the default fetch, which reads one partition and does not wait. */
 export type FetchOptions = Partial<Omit<FetchRequest, 'partitions'>> & {
   readonly partitionMaxBytes?: number
   readonly currentLeaderEpoch?: number
@@ -331,7 +333,7 @@ export interface FixtureOptions {
   /** The transaction coordinators. Without them, transactional batches are rejected. */
   readonly participation?: Participation
   readonly verifiesTransactions?: () => boolean
-  /** Other nodes, for requests about transactions. */
+  /** Sends transaction requests to other nodes. */
   readonly askNode?: AskNode
   readonly onFailure?: (error: Error) => void
 }
@@ -360,12 +362,12 @@ export function topicImage(name: string, partitions: number, change: Partial<Par
   }
 }
 
-/** A broker of node 1 over fresh held logs. */
+/** Creates a broker for node 1 on new `HeldLogs`. */
 export function heldBroker(options: FixtureOptions = {}): Promise<Fixture<HeldLogs>> {
   return brokerOver(new HeldLogs(), new TestQuorum(), options)
 }
 
-/** A broker of node 1 over `logs`. */
+/** Creates a broker for node 1 on `logs`. */
 export async function brokerOver<Logs extends LogStore>(
   logs: Logs,
   quorum: TestQuorum,
@@ -458,7 +460,7 @@ export async function brokerOver<Logs extends LogStore>(
   }
 }
 
-/** Waits for some turns of the event loop, so that everything runs that is not held. */
+/** Waits for several event loop turns, so that all work that is not held can run. */
 export async function turns(count = 5): Promise<void> {
   for (let i = 0; i < count; i++) await new Promise<void>((resolve) => setImmediate(resolve))
 }

@@ -77,10 +77,10 @@ function consumer(value: Partial<ConsumerMember>): CoordinatorRecord {
   return { kind: 'consumerMember', ...member, value: rest }
 }
 
-/** Written by Kafka 4.3.1's own classes. */
+/** Reference bytes that Kafka 4.3.1's own classes wrote. */
 const golden: readonly {
   readonly name: string
-  /** Whether encoding the record must reproduce these bytes. It need not for older or alternative encodings. */
+  /** Whether encoding the record must reproduce these bytes. This is false for older or alternative encodings. */
   readonly isWrittenSo: boolean
   readonly key: string
   readonly value: string | null
@@ -347,7 +347,7 @@ t.test('mutated bytes are decoded or reported as corrupt, and never throw', asyn
   t.ok(counts.record > 1000 && counts.damaged > 1000 && counts.other > 10, 'all three happened')
 })
 
-t.test('strings that are too long for a record are detected in the request', async (t) => {
+t.test('a request with strings that are too long for a record is detected before encoding', async (t) => {
   const join = (protocolType: string) =>
     ({
       kind: 'joinGroup',

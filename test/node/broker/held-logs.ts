@@ -1,4 +1,7 @@
-/** A log store in memory with a disk that the test controls: it can hold writes and flushes, fail, and be full. */
+/**
+ * An in-memory log store with a disk that the test controls. The disk can hold back writes and flushes, fail, and fill
+ * up.
+ */
 import { assert } from '../../../lib/common/assert.ts'
 import type { Offset, TopicPartition } from '../../../lib/common/ids.ts'
 import * as recordBatch from '../../../lib/common/record-batch.ts'
@@ -39,7 +42,7 @@ export class HeldLogs implements LogStore {
   readonly #opens: (() => void)[] = []
   /** While true, `open` waits for `releaseOpens`. */
   opensHeld = false
-  /** Reads and appends so far, of all logs. */
+  /** The number of reads and appends so far, across all logs. */
   diskReads = 0
   writes: Write[] = []
   /** Saved high watermarks, by partition key. */
@@ -98,7 +101,7 @@ export class HeldLogs implements LogStore {
     for (const finish of this.#flushing.splice(0)) finish()
   }
 
-  /** The same disk for the next process; the previous one no longer affects it. */
+  /** Returns the same disk for the next process. The previous process can no longer affect it. */
   successor(): HeldLogs {
     const next = new HeldLogs()
     for (const [key, highWatermark] of this.highWatermarks) next.highWatermarks.set(key, highWatermark)
@@ -112,7 +115,7 @@ export class HeldLogs implements LogStore {
     return next
   }
 
-  /** The process dies and loses unwritten records; a power loss takes unflushed ones, too. */
+  /** Simulates the death of the process, which loses unwritten records. A power loss also loses unflushed records. */
   die(what: 'killed' | 'powerLost'): void {
     this.writes = []
     this.#flushing = []
@@ -140,7 +143,7 @@ export class HeldLogs implements LogStore {
     return this.highWatermarks.get(`${topicId}/${partition}`)
   }
 
-  /** The disk has space again. */
+  /** Simulates a disk that has space again. */
   reopen(): void {
     this.state = 'open'
     for (const listener of this.#onFull) listener(false)
@@ -363,13 +366,13 @@ export class HeldLog implements PartitionLog {
     if (this.#store.state === 'full') return Promise.reject(new StorageError('full', 'the disk is full'))
     const kept = this.batches.filter((batch) => recordBatch.nextOffset(batch) <= offset)
     const firstGone = this.batches[kept.length]
-    // A batch that contains the offset is removed whole; in a gap the log ends exactly there.
+    // A batch that contains the offset is removed entirely. In a gap, the log ends exactly at the offset.
     const end = firstGone === undefined ? offset : Math.min(offset, recordBatch.baseOffset(firstGone))
     if (end < this.logEndOffset) this.#cutTo(kept, Math.max(this.logStartOffset, end))
     return this.#mark()
   }
 
-  /** The write that makes a truncation permanent; it is held like others. */
+  /** Queues the write that makes a truncation permanent. It can be held like any other write. */
   #mark(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#store.writes.push({ log: this, resolve, reject, endOffset: this.logEndOffset })
@@ -382,7 +385,7 @@ export class HeldLog implements PartitionLog {
     this.batches = kept
     this.logEndOffset = endOffset
     this.storedEndOffset = Math.min(this.storedEndOffset, endOffset)
-    // Pending writes count only up to the truncation, whatever is appended after it.
+    // Pending writes count only up to the truncation, regardless of what is appended afterwards.
     this.#store.writes = this.#store.writes.map((write) =>
       write.log === this ? { ...write, endOffset: Math.min(write.endOffset, endOffset) } : write,
     )

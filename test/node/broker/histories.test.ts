@@ -1,7 +1,7 @@
 /**
- * Replicating brokers under random faults: killed processes, power and message loss, slow and full disks, nodes without
- * new metadata, fencing, leader changes. Idempotent producers retry, and consumers read from any replica. In the end,
- * all replicas have every acknowledged record once and in order, and no offset ever had two values.
+ * Tests replicating brokers under random faults: killed processes, power and message loss, slow and full disks, nodes
+ * without new metadata, fencing, leader changes. Idempotent producers retry, and consumers read from any replica. In
+ * the end, all replicas have every acknowledged record once and in order, and no offset ever had two values.
  */
 import t from 'tap'
 import type { NodeId, TopicPartition } from '../../../lib/common/ids.ts'
@@ -19,12 +19,12 @@ const nodes: readonly NodeId[] = [1, 2, 3]
 interface Pending {
   readonly broker: Broker
   readonly node: NodeId
-  /** Whether the node led when the batch was sent. */
+  /** Whether the node was the leader when the batch was sent. */
   readonly isLeader: boolean
   result: ProduceResult | undefined
 }
 
-/** Sends batches one by one, each until it is acknowledged. */
+/** Sends batches one at a time, retrying each until it is acknowledged. */
 class Producer {
   readonly #w: World
   readonly #tp: TopicPartition

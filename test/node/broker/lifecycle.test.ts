@@ -9,7 +9,7 @@ import { batchOf, batchOfSize } from './batches.ts'
 import { brokerOver, heldBroker, plainConfig, TestQuorum, topicImage, turns } from './fixture.ts'
 import { HeldLogs } from './held-logs.ts'
 
-t.test('a start opens the logs in the metadata and deletes others', async (t) => {
+t.test('at startup, the broker opens the logs that the metadata assigns to it and deletes the rest', async (t) => {
   const logs = new HeldLogs()
   const quorum = new TestQuorum()
   const before = await brokerOver(logs, quorum)
@@ -100,7 +100,7 @@ t.test('an added partition is opened, and a replica that moves to another node i
   t.strictSame(logs.partitions(), [])
 })
 
-t.test('waits for replication fail when the leadership ends', async (t) => {
+t.test('requests that wait for replication fail when the leadership ends', async (t) => {
   const { topic, produce, quorum, logs } = await heldBroker()
   const replicas = { replicas: [1, 2], isr: [1, 2] }
   const a = await topic('a', 1, {}, replicas)
@@ -111,7 +111,7 @@ t.test('waits for replication fail when the leadership ends', async (t) => {
   await turns()
   quorum.put(topicImage('a', 1, { ...replicas, leader: 2, leaderEpoch: 8, partitionEpoch: 1 }))
   assertMatch(t, await waiting, { error: 'NOT_LEADER_OR_FOLLOWER' }, 'not known to be replicated')
-  // Node 1 leads again before the write ends, but in between its offset may have got another record.
+  // Node 1 leads again before the write completes, but another record may have taken its offset in the meantime.
   quorum.put(topicImage('a', 1, { replicas: [1], isr: [1], leader: 1, leaderEpoch: 9, partitionEpoch: 2 }))
   logs.release()
   assertMatch(t, await writing, { error: 'NOT_LEADER_OR_FOLLOWER' }, 'appended in an earlier leader epoch')
@@ -157,7 +157,7 @@ t.test('producer ids are unique, and blocks are requested ahead of time', async 
   t.equal(await broker.nextProducerId(), 40)
 })
 
-t.test('idle producers expire', async (t) => {
+t.test('the state of idle producers expires', async (t) => {
   const { topic, produce, clock, logs } = await heldBroker()
   const a = await topic('a')
   const batch = (producerId: number, baseSequence: number): Buffer =>
@@ -171,7 +171,7 @@ t.test('idle producers expire', async (t) => {
   assertMatch(t, await produce(a, batch(1, 7)), { error: 'NONE' }, 'an expired producer may continue with any sequence')
 })
 
-t.test('close ends waits and timers, and finishes writes', async (t) => {
+t.test('closing the broker ends pending requests and timers, and finishes pending writes', async (t) => {
   const { topic, produce, fetch, broker, clock, logs } = await heldBroker()
   const a = await topic('a')
   await produce(a, batchOf(1))

@@ -1,4 +1,4 @@
-/** The broker over the real store, in memory and on disk: records and producer state survive a restart. */
+/** Tests the broker on the real store, in memory and on disk: records and producer state survive a restart. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,7 +35,7 @@ function open(directory: string | undefined): Promise<Store> {
   })
 }
 
-/** Every value of a partition, read from the start. */
+/** Reads all values of a partition from the beginning. */
 async function valuesOf({ fetch }: Fixture<LogStore>, tp: TopicPartition): Promise<string[]> {
   const values: string[] = []
   let offset = 0
@@ -129,7 +129,7 @@ for (const kind of ['memory', 'disk'] as const) {
   })
 }
 
-t.test('lookups by timestamp find only remaining records', async (t) => {
+t.test('lookups by timestamp find only records that have not been removed', async (t) => {
   const store = await open(undefined)
   const f = await brokerOver(store.logs, new TestQuorum())
   const tp = await f.topic('t')
@@ -138,7 +138,7 @@ t.test('lookups by timestamp find only remaining records', async (t) => {
   )
   for (const batch of sent) await f.produce(tp, Buffer.from(batch))
   const log = await store.logs.open(tp)
-  // An empty batch as compaction leaves it: it keeps its timestamp.
+  // This is an empty batch as compaction leaves it, which keeps its timestamp.
   const emptied = (i: number): Buffer =>
     edited(withSection(sent[i] as Buffer, Buffer.alloc(0)), (batch) => {
       setBaseOffset(batch, i)
@@ -157,7 +157,7 @@ t.test('lookups by timestamp find only remaining records', async (t) => {
   await store.close()
 })
 
-t.test('a log truncated inside a gap ends there, and readers reach its end', async (t) => {
+t.test('a log that is truncated inside a gap ends at the truncation offset, and readers reach that end', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-broker-'))
   let store = await open(directory)
   const quorum = new TestQuorum()

@@ -1,8 +1,8 @@
 /**
  * One round of compaction of one log. First, an offset map collects the last offset of each key in the dirty range, as
  * far as memory allows. Then everything below the end of the mapped range is cleaned, from the log start on, one
- * replacement at a time. A crash or a truncation in between is harmless: each replacement keeps the last record of
- * every key, and the next round begins at the same dirty offset.
+ * replacement at a time. A crash or a truncation between replacements is harmless: each replacement keeps the last
+ * record of every key, and the next round begins at the same dirty offset.
  */
 import type { Offset, ProducerId, Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
@@ -40,7 +40,7 @@ export interface CleaningResult {
   readonly bytesAfter: number
 }
 
-/** The sizes of the steps of a round. */
+/** The step sizes of a compaction round. */
 export interface CleaningSizes {
   readonly readBytes: number
   /** The approximate size of one replacement. */
@@ -113,7 +113,7 @@ export class CleaningRound {
       if (batches === undefined) return from
       for (const batch of batches) {
         this.#recordProducer(batch)
-        // An aborted record does not make earlier ones of its key obsolete.
+        // An aborted record does not make earlier records with the same key obsolete.
         const hasKeys = !recordBatch.isControl(batch) && !this.#aborted.has(batch)
         const full = hasKeys ? await this.#mapKeysOf(batch) : undefined
         if (full !== undefined) return full
@@ -227,7 +227,7 @@ export class CleaningRound {
     const last =
       this.#lastProducerOffsets.get(id) ??
       state.batches.findLast(({ lastOffset }) => lastOffset < this.#plan.to)?.lastOffset
-    // If the producer's state has only later batches, an earlier round kept this batch for its sequence number.
+    // If the producer state contains only later batches, an earlier round kept this batch for its sequence number.
     return last === undefined || last === recordBatch.lastOffset(batch)
   }
 

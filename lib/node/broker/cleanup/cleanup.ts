@@ -5,7 +5,7 @@ import type { Partition } from '../partition.ts'
 import { Cleaner, type CleanerSettings } from './cleaner.ts'
 import { Retention } from './retention.ts'
 
-/** Options fixed at start. */
+/** Options that are fixed at startup. */
 export interface CleanupOptions {
   /** `log.retention.check.interval.ms` */
   readonly retentionCheckMs: Millis

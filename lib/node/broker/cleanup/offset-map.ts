@@ -98,7 +98,7 @@ export class OffsetMap {
     return this.#bytes
   }
 
-  /** Records a key at `offset`, which must increase from call to call. Returns false if the map is full. */
+  /** Maps a key to `offset`, which must increase from call to call. Returns false if the map is full. */
   put(bytes: Uint8Array, start: number, length: number, offset: Offset): boolean {
     this.#hash.hash(bytes, start, length)
     const { words } = this.#hash

@@ -1,4 +1,4 @@
-/** Collects consecutive cleaned batches for one replacement in the log: from the first changed batch to the last. */
+/** Collects consecutive cleaned batches into one replacement, which spans from the first changed batch to the last. */
 import type { Offset } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 

@@ -6,7 +6,7 @@
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { LogSegment } from '../../../../storage/types.ts'
 
-/** Limits of one log. */
+/** The retention limits of one log. */
 export interface RetentionLimits {
   /** The time limit and the size limit. -1 means unlimited. */
   readonly retentionMs: Millis
@@ -23,7 +23,7 @@ export interface Deletion {
   readonly to: Offset
   /** Whether the active segment is deleted too, in which case a new segment must be rolled first. */
   readonly includesActive: boolean
-  /** Number of segments deleted by size, and of further ones deleted by time. */
+  /** The number of segments deleted by size, and the number of additional segments deleted by time. */
   readonly bySize: number
   readonly byTime: number
 }
@@ -55,7 +55,7 @@ function countByTime(segments: readonly LogSegment[], from: number, limits: Rete
   for (; canDelete(segments, from + count, limits); count++) {
     const segment = segments[from + count] as LogSegment
     const newest = segment.maxTimestamp >= 0 ? segment.maxTimestamp : limits.lastWritten(segment)
-    // A timestamp in the future keeps its segment and all later ones.
+    // A timestamp in the future prevents the deletion of its segment and all later segments.
     if (limits.now - newest <= limits.retentionMs) break
   }
   return count

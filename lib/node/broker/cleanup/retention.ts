@@ -1,6 +1,6 @@
 /**
- * Deletes old segments by age and size. The leader of a partition decides; its followers adopt its log start. The store
- * frees the space in small steps.
+ * Deletes old segments by age and size. The partition leader decides what to delete, and the followers adopt its log
+ * start offset. The store frees the space in small steps.
  */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * Removes the obsolete and aborted records from one batch, like Kafka's cleaner (`MemoryRecords.filterTo`, KIP-534).
- * The base and last offset, producer, leader epoch, codec and timestamp type are preserved. A batch without such
- * records is not changed at all. The functions are generators, so that the caller can yield to the event loop.
+ * The base and last offset, producer, leader epoch, codec and timestamp type are preserved. A batch with nothing to
+ * remove is not changed at all. The functions are generators, so that the caller can yield to the event loop.
  */
 import { assert } from '../../../common/assert.ts'
 import type { Millis, Offset, ProducerId, Timestamp } from '../../../common/ids.ts'
@@ -17,7 +17,7 @@ export interface CleaningRules {
   /** The end (exclusive) of the mapped range. Records at or above it are kept. */
   readonly mapEnd: Offset
   readonly now: Timestamp
-  /** `delete.retention.ms`: how long tombstones stay after the first round that saw them. */
+  /** `delete.retention.ms`: how long tombstones are retained after the first round that processed them. */
   readonly deleteRetentionMs: Millis
   /**
    * Whether all replicas have everything below `mapEnd`. A replica that missed a tombstone would keep the old value
@@ -33,7 +33,7 @@ export interface CleaningRules {
   isAborted(batch: Buffer): boolean
   /** The producers whose current transaction still has batches in the log, so that its marker must be kept. */
   readonly unfinished: Set<ProducerId>
-  /** Limit for the decompressed records of a batch. */
+  /** The maximum decompressed size of a batch's records. */
   readonly maxSectionBytes: number
   /** The compression level for gzip and zstd. */
   readonly codecLevel: number | undefined
@@ -50,7 +50,7 @@ const horizonBit = 64
 
 /** The records to keep. */
 interface Retained {
-  /** Start and end of each kept range of the section. */
+  /** The start and end of each retained byte range in the records section. */
   readonly ranges: readonly number[]
   readonly count: number
   readonly keepsTombstones: boolean
@@ -166,7 +166,7 @@ function join(section: Buffer, ranges: readonly number[]): Buffer {
 /** Re-encodes the kept records with timestamps relative to `base`. */
 function* rebase(batch: Buffer, section: Buffer, ranges: readonly number[], base: Timestamp): Generator<void, Buffer> {
   const shift = recordBatch.baseTimestamp(batch) - base
-  // Length and timestamp delta may each grow, together by less than 14 bytes.
+  // The length and the timestamp delta may both grow, by less than 14 bytes in total.
   const out = Buffer.allocUnsafe(section.length + 14 * recordBatch.recordCount(batch))
   const cursor = new RecordCursor(batch, section)
   let [position, next, seen] = [0, 0, 0]

@@ -7,7 +7,7 @@ import { ByteBucket } from '../replication/replica-throttle.ts'
 /** The maximum time between two yields, which is the latency that compaction adds to a request. */
 const maxStepMs: Millis = 1
 /**
- * If other work took longer than this during a yield, compaction sleeps for the same time again, up to
+ * If other work took longer than this during a yield, compaction sleeps for an equal amount of time, up to
  * `maxExtraWaitMs`. A busy node therefore compacts more slowly.
  */
 const busyMs: Millis = 1

@@ -56,7 +56,7 @@ export class FetchPass {
     this.#remainingBytes = maxBytes
   }
 
-  /** Whether the limit of the next partition depends on what the pending disk reads return. */
+  /** Whether the size limit for the next partition depends on the results of the pending disk reads. */
   mustFinishReadsBefore(part: FetchPartition): boolean {
     return this.#diskReads.length > 0 && part.maxBytes > this.#remainingBytes - this.#reservedBytes
   }
@@ -69,7 +69,7 @@ export class FetchPass {
     this.#reservedBytes = 0
   }
 
-  /** Reads the next partition of the request; its result may be set by `finishReads`. */
+  /** Reads the next partition of the request. The result may not be set until `finishReads` completes. */
   read(part: FetchPartition): void {
     const slot = this.results.length
     const partition = this.#replicas.find(part.topicPartition, this.#choice, part.currentLeaderEpoch)
@@ -151,7 +151,7 @@ export class FetchPass {
     this.results[slot] = { ...this.#result(part, partition, nothing), divergingEpoch }
   }
 
-  /** Sends the consumer to a replica in its rack (KIP-392). */
+  /** Redirects the consumer to a replica in its rack (KIP-392). */
   #redirect(slot: number, part: FetchPartition, partition: Partition, preferredReadReplica: NodeId): void {
     this.isUrgent = true
     this.results[slot] = { ...this.#result(part, partition, nothing), preferredReadReplica }

@@ -4,9 +4,9 @@ import type { Clock, Timer } from '../../../common/ports.ts'
 import type { Waitable } from './fetch-pass.ts'
 import type { ReadListener } from './readers.ts'
 
-/** The reason why a wait ended. */
+/** The reason that a wait ended. */
 export type WaitEnd =
-  /** The missing bytes arrived. */
+  /** Enough bytes have arrived. */
   | 'filled'
   /** A partition changed in some other way, so it must be read again to see how much is available. */
   | 'changed'
@@ -17,7 +17,7 @@ export type WaitEnd =
   /** The client has disconnected. */
   | 'abandoned'
 
-/** Waits until the partitions have gained `missingBytes`, for `waitMs` at most. */
+/** Waits up to `waitMs` until the partitions have received another `missingBytes`. */
 export function waitForBytes(
   clock: Clock,
   partitions: readonly Waitable[],
@@ -83,7 +83,7 @@ class FetchWait {
   }
 }
 
-/** Counts the bytes that one partition gains, up to its remaining room in the response. */
+/** Counts the new bytes in one partition, up to the space that is left for it in the response. */
 class PartitionWait implements ReadListener {
   readonly committedOnly: boolean
   readonly #wait: FetchWait

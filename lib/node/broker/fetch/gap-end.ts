@@ -14,8 +14,8 @@ export function readCached(log: PartitionLog, from: Offset, limits: ReadLimits):
 }
 
 /**
- * Returns the empty batch that ends the final gap if `from` is in that gap, or undefined if real batches follow or may
- * be missing.
+ * Returns the empty batch that ends the trailing gap if `from` is in that gap, or undefined if real batches follow or
+ * may be missing.
  */
 function gapEnd(log: PartitionLog, from: Offset, limits: ReadLimits): LogSlice | undefined {
   const {

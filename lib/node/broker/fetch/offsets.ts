@@ -51,7 +51,7 @@ export async function listOffset(
       timestamp === specialTimestamps.latest ||
       timestamp === specialTimestamps.maxTimestamp ||
       (timestamp >= 0 && result.offset === -1)
-    // An earlier leader may have reported a higher end than this one knows to be committed (KIP-207).
+    // An earlier leader may have reported an end offset above this leader's high watermark (KIP-207).
     return !isEndKnown && !fromFollower && dependsOnEnd && result.error === 'NONE'
       ? notFound('OFFSET_NOT_AVAILABLE')
       : result
@@ -170,7 +170,7 @@ export async function deleteRecords(
       throw error
     }
   }
-  // This is also needed if an earlier request raised the start, but a full disk prevented the flush.
+  // This is also needed if an earlier request raised the log start, but a full disk prevented the flush.
   partition.logStartRaised()
   const error = await partition.deleted(to, timeoutMs)
   return { error, logStartOffset: error === 'NONE' ? log.logStartOffset : -1 }

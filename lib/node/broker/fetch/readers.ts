@@ -1,4 +1,7 @@
-/** Consumers that wait for records of a partition, and the sizes of appends above its high watermark. */
+/**
+ * Tracks the consumers that are waiting for a partition's records, and the sizes of the appends above its high
+ * watermark.
+ */
 import type { Offset } from '../../../common/ids.ts'
 
 /** A listener for changes in the records that a consumer may read. */
@@ -74,7 +77,7 @@ export class Readers {
     }
   }
 
-  /** Removes the appends that end at or below `offset`; returns their size. */
+  /** Removes the appends that end at or below `offset`, and returns their total size. */
   #takeUpTo(offset: Offset): number {
     const [ends, sizes] = [this.#ends, this.#sizes]
     if (ends === undefined || sizes === undefined) return 0

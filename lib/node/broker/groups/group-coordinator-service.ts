@@ -27,7 +27,7 @@ import { hasStorableTexts } from './request-limits.ts'
 import { ImageTopics } from './topics-view.ts'
 import type { TransactionJoins } from '../transactions/joins.ts'
 
-/** Options fixed at start. */
+/** Options that are fixed at startup. */
 export interface GroupCoordinatorOptions {
   /** Returns the broker's group configs with the group's overrides applied. It is called often, so it must be cheap. */
   readonly settingsOf: (groupId: string, image: MetadataImage) => GroupSettings
@@ -44,11 +44,13 @@ export interface GroupCoordinatorDeps {
   readonly logger: Logger
   readonly makeShard: () => Shard
   readonly find: FindPartition
-  /** Adds partitions to transactions, or undefined if transactions are not available. */
+  /** Adds partitions to transactions. It is undefined if transactions are not available. */
   readonly joins: TransactionJoins | undefined
 }
 
-/** First version of TxnOffsetCommit that adds the group's partition to the transaction (`transaction.version` 2). */
+/**
+ * The first version of TxnOffsetCommit that adds the group's partition to the transaction (`transaction.version` 2).
+ */
 const firstVersionThatJoins = 5
 const firstVersionWithAbortable = 4
 
@@ -113,7 +115,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
       this.#service.metadataChanged(delta.deletedTopics.map(({ name }) => name))
   }
 
-  /** Rechecks leadership after the contact with the controller or the free disk space has changed. */
+  /** Rechecks leadership after a change in controller connectivity or free disk space. */
   leadershipMayHaveChanged(): void {
     this.#service.leadershipMayHaveChanged()
   }

@@ -29,7 +29,7 @@ function maxBytes(records: readonly CoordinatorRecord[]): number {
   let bytes = 0
   for (const { kind, groupId, value } of records) {
     if (kind !== 'groupMetadata') return Infinity
-    // Three bytes for each character, and some for lengths and numbers.
+    // Allow three bytes per character, plus a fixed overhead for length prefixes and numeric fields.
     bytes += 3 * groupId.length + 3 * (value?.protocol?.length ?? 0) + 3 * (value?.protocolType.length ?? 0) + 200
     for (const { memberId, groupInstanceId, clientId, clientHost, subscription, assignment } of value?.members ?? []) {
       const characters = memberId.length + (groupInstanceId?.length ?? 0) + clientId.length + clientHost.length

@@ -4,7 +4,7 @@ import type { Millis } from '../../../common/ids.ts'
 import type { MatchTopics } from '../../coordinator/groups/shard-types.ts'
 import { patternSize } from './pattern-size.ts'
 
-/** Longer patterns, and those that compile to a larger program, are rejected. */
+/** Limits on the pattern length and the compiled program size. A pattern that exceeds either is rejected. */
 const maxPatternLength = 4096
 const maxProgramSize = 10_000
 /** The capacity of the LRU cache of compiled patterns. */

@@ -6,9 +6,9 @@
 
 /** The estimated cost of compiling a pattern, measured in instructions. It is never much below the true size. */
 export interface PatternSize {
-  /** Instructions of the program; repeated parts count for each repetition. */
+  /** The number of program instructions. A repeated subexpression counts once per repetition. */
   readonly instructions: number
-  /** Cost of parsing character classes, once for each in the pattern. */
+  /** The cost of parsing character classes, counted once per class in the pattern. */
   readonly classes: number
 }
 
@@ -150,7 +150,7 @@ class SizeEstimator implements PatternSize {
     this.#atom(1)
   }
 
-  /** Reads one character of a class; undefined for an escape that stands for several. */
+  /** Reads one character of a class. Returns undefined for an escape that matches several characters. */
   #character(): number | undefined {
     if (this.#take(unicodeName)) {
       this.classes += unicodeClass
@@ -166,7 +166,7 @@ class SizeEstimator implements PatternSize {
     return code
   }
 
-  /** Advances over a match at the current position. */
+  /** Consumes a match of `pattern` at the current position. */
   #take(pattern: RegExp): RegExpExecArray | null {
     pattern.lastIndex = this.#at
     const match = pattern.exec(this.#text)

@@ -47,7 +47,8 @@ function sum<T>(items: readonly T[], bytesOf: (item: T) => number): number {
 }
 
 /**
- * Whether all strings of a request fit into records. The record format has a lower limit than newer request versions.
+ * Whether all strings of a request fit into records. Newer request versions allow longer strings than the record
+ * format.
  */
 export function hasStorableTexts(request: GroupRequest): boolean {
   const isCommit = request.kind === 'offsetCommit' || request.kind === 'txnOffsetCommit'

@@ -1,4 +1,4 @@
-/** Producers of one partition that wait until all in-sync replicas hold their records (acks=all). */
+/** Tracks the producers that are waiting until all in-sync replicas of a partition have their records (acks=all). */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/ports.ts'

@@ -1,4 +1,4 @@
-/** DescribeProducers: lists the idempotent producers whose state a partition has (KIP-664). */
+/** DescribeProducers: lists the idempotent producers that have state in a partition (KIP-664). */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { TopicPartition } from '../../../common/ids.ts'
 import type { LocalReplicas } from '../local-replicas.ts'

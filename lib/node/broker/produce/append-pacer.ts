@@ -5,7 +5,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/ports.ts'
 
-/** Once the appends of a turn have taken this long, the next ones wait for another turn. */
+/** Once appends have taken this long in one event loop turn, further appends wait for the next turn. */
 const maxTurnMs: Millis = 100
 
 /** Limits the time that a broker spends on appends in one turn of the event loop. */

@@ -1,14 +1,14 @@
 /**
- * First check of a producer's records: they must be exactly one complete batch of magic 2. As in Kafka, this comes
+ * The first check of a producer's records, which must be exactly one complete batch of magic 2. As in Kafka, this comes
  * before all other checks of the partition, even of `acks`, and trailing bytes that cannot be a batch are ignored.
  * batch-validation.ts then checks the batch itself.
  */
 import { batchOverheadBytes, batchSizeBytes, currentMagic, magic } from '../../../common/record-batch.ts'
 import { type BatchRejection, rejectBatch } from './batch-rejection.ts'
 
-/** Smallest length field in any format: the overhead of a message of magic 0. */
+/** The smallest valid length field in any format, which is the overhead of a magic 0 message. */
 const minLength = 14
-/** Bytes up to and including the magic byte; fewer cannot be a batch. */
+/** The number of bytes up to and including the magic byte. Anything shorter cannot be a batch. */
 const bytesToMagic = 17
 
 /** The result of a structural check of the bytes at a position. */

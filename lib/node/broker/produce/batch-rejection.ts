@@ -1,4 +1,4 @@
-/** Rejections of batches, in the form that the Produce response reports. */
+/** Batch rejections, in the form that the Produce response reports. */
 import type { ErrorName } from '../../../common/errors.ts'
 
 /** An invalid record, by its index in the batch (KIP-467). */
@@ -7,7 +7,7 @@ export interface RecordError {
   readonly message: string
 }
 
-/** The reason why a batch was not appended. */
+/** The reason that a batch was not appended. */
 export interface BatchRejection {
   readonly refused: ErrorName
   /** The human-readable message, or null where Kafka sends none. */

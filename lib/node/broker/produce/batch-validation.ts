@@ -91,7 +91,7 @@ function sectionOf(batch: Buffer, maxSectionBytes: number): Buffer | BatchReject
 function hasLargerRecord(batch: Buffer, section: Buffer, maxBytes: number): boolean {
   if (recordBatch.codecOf(batch) === 0 || section.length <= maxBytes) return false
   const cursor = new RecordCursor(batch, section)
-  // The record begins with a byte of attributes.
+  // The record begins with a one-byte attributes field.
   while (cursor.next()) if (cursor.end - (cursor.timestampAt - 1) > maxBytes) return true
   return false
 }
@@ -107,7 +107,7 @@ function needsRecordValidation(batch: Buffer, structure: RecordsStructure, confi
   return now - oldest > config.timestampBeforeMaxMs || newest - now > config.timestampAfterMaxMs
 }
 
-/** Sets the timestamps and codec of the topic. */
+/** Applies the topic's timestamp type and codec to the batch. */
 function applyTopicConfig(
   batch: Buffer,
   section: Buffer,
@@ -116,7 +116,7 @@ function applyTopicConfig(
   now: Timestamp,
 ): ValidBatch | BatchRejection {
   const appendTime = config.timestamps === 'LogAppendTime'
-  // -1 means no timestamp; lower ones are never stored.
+  // -1 means no timestamp. Lower values are never stored.
   const newest = appendTime ? now : Math.max(-1, recordBatch.baseTimestamp(batch) + structure.maxTimestampDelta)
   const changes = recordBatch.maxTimestamp(batch) !== newest || recordBatch.isLogAppendTime(batch) !== appendTime
   if (changes) {

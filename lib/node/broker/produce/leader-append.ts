@@ -15,9 +15,9 @@ export interface Appended {
   readonly baseOffset: Offset
   /** The end offset of the batch (exclusive). */
   readonly endOffset: Offset
-  /** The epoch of the append: a later leader may have other records at these offsets. */
+  /** The leader epoch of the append. A later leader may have different records at these offsets. */
   readonly leaderEpoch: LeaderEpoch
-  /** Timestamp of the earlier batch if this one is a duplicate, else -1. */
+  /** The timestamp of the original batch if this batch is a duplicate, or -1 otherwise. */
   readonly duplicateTimestamp: Timestamp
   /** Resolves with NONE when this replica has stored the batch, or with an error. */
   readonly stored: Promise<ErrorName>

@@ -19,7 +19,7 @@ export interface ProduceDeps {
   readonly logs: LogStore
   readonly clock: Clock
   readonly pacer: AppendPacer
-  /** Limit for the decompressed records of a batch, unless the topic's `max.message.bytes` is higher. */
+  /** The maximum decompressed size of a batch's records, unless the topic's `max.message.bytes` is higher. */
   readonly maxSectionBytes: number
   readonly joins: TransactionJoins
 }

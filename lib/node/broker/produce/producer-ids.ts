@@ -1,9 +1,12 @@
-/** Producer ids from blocks that the controller allocates; the next block is requested before the last one runs out. */
+/**
+ * Assigns producer ids from blocks that the controller allocates. The next block is prefetched before the current one
+ * runs out.
+ */
 import { ApiError } from '../../../common/errors.ts'
 import type { BrokerEpoch, NodeId, ProducerId } from '../../../common/ids.ts'
 import type { MetadataQuorum, ProducerIdBlock } from '../metadata-quorum.ts'
 
-/** Share of a block that is left when the next one is requested. */
+/** The remaining fraction of a block at which the next block is requested. */
 const refillAt = 0.1
 
 /**

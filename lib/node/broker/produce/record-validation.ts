@@ -50,7 +50,7 @@ export function validateRecords(
   )
 }
 
-/** -1 means no timestamp, and is always allowed. Timestamps above 2⁵³ are not exact, and never real. */
+/** -1 means no timestamp, and is always allowed. Timestamps above 2⁵³ lose precision, but are never legitimate. */
 function outOfBounds(timestamp: Timestamp, config: LogConfig, now: Timestamp): boolean {
   if (timestamp === -1) return false
   return (

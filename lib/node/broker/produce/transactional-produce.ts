@@ -1,4 +1,7 @@
-/** Produce with transactional batches: their partitions join the transaction before the first of them is appended. */
+/**
+ * Handles Produce requests with transactional batches. The partitions join the transaction before any batch is
+ * appended.
+ */
 import type { ErrorName } from '../../../common/errors.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import type { FirstBatch, TransactionalProducer, TransactionJoins } from '../transactions/joins.ts'

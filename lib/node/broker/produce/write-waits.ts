@@ -1,11 +1,14 @@
-/** Clients of one partition that wait for the local disk, and must be sent to another leader if that disk stalls. */
+/**
+ * Tracks the clients of one partition that are waiting for the local disk. If the disk stalls, they must be redirected
+ * to another leader.
+ */
 import type { ErrorName } from '../../../common/errors.ts'
 
 /** The pending disk waits of one partition. */
 export class WriteWaits {
   readonly #waits = new Set<(error: ErrorName) => void>()
 
-  /** Resolves like `stored`, unless `end` is called first. */
+  /** Resolves with the result of `stored`, unless `end` is called first. */
   add(stored: Promise<ErrorName>): Promise<ErrorName> {
     return new Promise((resolve, reject) => {
       this.#waits.add(resolve)

@@ -12,7 +12,7 @@ import type { RecoveryQuorum } from './recovery-quorum.ts'
 import type { GuardedReplica, LeaderConflict, Resolution } from './truncation-guard.ts'
 import { UncleanElections } from './unclean-elections.ts'
 
-/** Dependencies of the resolution. */
+/** Dependencies of conflict resolution. */
 export interface LogConflictDeps {
   readonly brokerId: NodeId
   readonly brokerEpoch: BrokerEpoch
@@ -26,7 +26,8 @@ export class LogConflicts {
   readonly #deps: LogConflictDeps
   readonly #uncleanElections: UncleanElections
   /**
-   * The leader that each replica has deposed. If it is elected again, the controller has found its log to be better.
+   * The leader that each replica has deposed. If that leader is elected again, the controller has determined that it
+   * has the better log.
    */
   readonly #deposed = new WeakMap<GuardedReplica, LeaderConflict>()
 
@@ -39,7 +40,8 @@ export class LogConflicts {
     try {
       return await this.#resolve(replica, conflict)
     } catch (error) {
-      // An active controller of an earlier release cannot replace the leader for records that may be uncommitted.
+      // An active controller that runs an earlier release cannot replace the leader because of records that may be
+      // uncommitted.
       if (error instanceof ApiError && error.error === 'UNSUPPORTED_VERSION' && !conflict.isCommitted) return 'truncate'
       this.#deps.logger.warn(
         { ...fieldsOf(replica, conflict), err: error },
@@ -57,7 +59,7 @@ export class LogConflicts {
       if (conflict.isCommitted) logger.error(fields, 'committed records lost in an unclean leader election')
       return 'truncate'
     }
-    // The high watermark of a damaged log proves nothing, and the log is fetched again as a whole.
+    // The high watermark of a damaged log is unreliable, and the entire log is fetched again anyway.
     if (log.isDamaged) return 'truncate'
     const deposed = this.#deposed.get(replica)
     const hasLost = deposed?.leader === conflict.leader && deposed.from === conflict.from

@@ -1,4 +1,4 @@
-/** Reports the logs of partitions without a leader, so that the active controller can elect the best replica. */
+/** Reports this node's logs for leaderless partitions, so that the active controller can elect the best replica. */
 import type { BrokerEpoch, Millis, NodeId } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/ports.ts'
 import type { Partition } from '../partition.ts'
@@ -16,7 +16,9 @@ export interface LogReporterDeps {
 
 /** The delay before a report, which lets all changes from one failure arrive first. */
 const delayMs: Millis = 50
-/** The interval at which reports are repeated, because a newly active controller does not have them. */
+/**
+ * The interval at which reports are repeated, because a newly active controller has not received the earlier reports.
+ */
 const repeatMs: Millis = 1000
 const maxEpochs = 32
 

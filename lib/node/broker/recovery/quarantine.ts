@@ -19,8 +19,8 @@ export function conflictTopicOf(logId: TopicId): TopicId | undefined {
 }
 
 /**
- * Copies the records from `from` on to a new quarantined log, and flushes it. A copy that was interrupted is continued.
- * Throws StorageError.
+ * Copies the records starting at `from` to a new quarantined log, and flushes it. A copy that was interrupted is
+ * continued. Throws StorageError.
  */
 export async function quarantineRecords(logs: LogStore, source: PartitionLog, from: Offset): Promise<TopicPartition> {
   const { topicPartition, storedEndOffset: endOffset, epochs } = source

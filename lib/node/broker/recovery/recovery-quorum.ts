@@ -1,5 +1,5 @@
-/** The part of the metadata quorum that the recovery of replicas uses. */
+/** The part of the metadata quorum that replica recovery uses. */
 import type { Quorum } from '../../quorum/types.ts'
 
-/** The metadata with its recent history, and requests to the active controller. */
+/** The metadata, its recent history, and the means to send requests to the active controller. */
 export type RecoveryQuorum = Pick<Quorum, 'image' | 'history' | 'request'>

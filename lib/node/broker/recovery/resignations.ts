@@ -21,7 +21,7 @@ export interface DefectiveReplica {
   readonly defect: LogDefect | undefined
 }
 
-/** Dependencies of the resignations. */
+/** Dependencies of `Resignations`. */
 export interface ResignationDeps {
   readonly brokerId: NodeId
   readonly brokerEpoch: BrokerEpoch

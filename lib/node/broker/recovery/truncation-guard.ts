@@ -1,4 +1,4 @@
-/** Holds back the truncations of one replica that would remove records which its leader should have. */
+/** Blocks a truncation that would remove records that the replica's leader should have. */
 import type { LeaderEpoch, NodeId, Offset, PartitionEpoch, TopicPartition } from '../../../common/ids.ts'
 import { type Conflict, conflictOf, nextEpochStart } from '../../replication/conflict.ts'
 import type { FetchPosition, FetchResult } from '../../replication/fetch-messages.ts'
@@ -14,13 +14,13 @@ export interface GuardedReplica {
   readonly highWatermark: Offset
 }
 
-/** A conflict with the leader of an epoch. */
+/** A log conflict with the leader of a given epoch. */
 export interface LeaderConflict extends Conflict {
   readonly leader: NodeId
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** `truncate`: the records may be removed. `refetch`: the follower keeps them, and asks the leader again. */
+/** `truncate`: the records may be removed. `refetch`: the follower keeps them, and fetches from the leader again. */
 export type Resolution = 'truncate' | 'refetch'
 
 /** Resolves conflicts. The promise never rejects. */

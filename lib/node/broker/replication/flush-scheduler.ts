@@ -9,7 +9,7 @@ import type { FlushMark } from '../../replication/flushed-end.ts'
 import { type Deferred, deferred } from '../../../../storage/deferred.ts'
 import { type LogStore, StorageError } from '../../../../storage/types.ts'
 
-/** A replica with stored records to flush. */
+/** A replica that has unflushed records. */
 export interface Flushable {
   /** Called before a flush begins. */
   flushMark(): FlushMark
@@ -35,15 +35,15 @@ export class FlushScheduler {
   }
 
   /**
-   * Resolves when everything that `replica` has stored by now survives a power loss. Rejects with StorageError; callers
-   * may ignore the promise.
+   * Resolves when everything that `replica` has stored so far would survive a power loss. Rejects with StorageError;
+   * callers may ignore the promise.
    */
   flush(replica: Flushable): Promise<void> {
     this.#waiting.add(replica)
     return this.#begin()
   }
 
-  /** Flushes what `replica` has stored by now within `delayMs`. */
+  /** Schedules a flush within `delayMs` for everything that `replica` has stored so far. */
   flushWithin(replica: Flushable, delayMs: Millis): void {
     this.#waiting.add(replica)
     const flushAt = this.#clock.monotonic() + delayMs

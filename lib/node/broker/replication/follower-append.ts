@@ -8,8 +8,9 @@ import * as recordBatch from '../../../common/record-batch.ts'
 import type { FetchResponse } from '../../replication/fetch-messages.ts'
 
 /**
- * Describes what is wrong with the batches of a response; undefined if they may be appended to a log that ends at the
- * response's fetch offset with a record of `lastEpoch` (-1: no record), and starts at `logStartOffset`.
+ * Returns a description of what is wrong with the batches of a response, or undefined if they may be appended. The log
+ * starts at `logStartOffset` and ends at the response's fetch offset. `lastEpoch` is the epoch of its last record, or
+ * -1 if it has none.
  */
 export function appendFault(
   batches: readonly Buffer[],
@@ -29,7 +30,7 @@ export function appendFault(
     // An empty log may start inside a batch, which is sent whole.
     const startsInside =
       nextOffset === fetchOffset && nextOffset === logStartOffset && base < nextOffset && end > nextOffset
-    // Compaction leaves gaps, so a batch may begin above the end of the last one.
+    // Compaction leaves gaps, so a batch may begin above the end of the previous batch.
     if (base < nextOffset && !startsInside) return `batch begins at ${base}, expected at least ${nextOffset}`
     if (batchEpoch < epoch || batchEpoch < 0) return `batch of leader epoch ${batchEpoch} follows one of ${epoch}`
     if (batchEpoch > leaderEpoch) return `batch of leader epoch ${batchEpoch} received in epoch ${leaderEpoch}`

@@ -9,7 +9,7 @@ import type { FetchPosition } from '../../replication/fetch-messages.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import type { Replica } from './replicator.ts'
 
-/** A read from disk, usable while the follower is still at its position. */
+/** A disk read. Its result is valid only while the follower's position is unchanged. */
 interface DiskRead {
   readonly leaderEpoch: LeaderEpoch
   readonly from: Offset
@@ -19,11 +19,11 @@ interface DiskRead {
   slice: LogSlice | undefined
 }
 
-/** Limits of disk reads. */
+/** Size limits for disk reads. */
 export interface DiskReadLimits {
-  /** Limit for one read. */
+  /** The maximum size of one read. */
   readonly readBytes: number
-  /** Limit for all reads that are pending or not sent yet. */
+  /** The maximum total size of all reads that are pending or not sent yet. */
   readonly bufferedBytes: number
 }
 
@@ -41,7 +41,7 @@ export class FollowerReads<Key extends object> {
   readonly #paused = new Set<Key>()
   /** Partitions whose failure was logged. */
   readonly #logged = new Set<Key>()
-  /** Partitions that wait for other reads to be sent. */
+  /** The partitions that cannot be read until the results of other reads have been sent. */
   #waiting = new Set<Key>()
   #bufferedBytes = 0
   #closed = false

@@ -22,7 +22,7 @@ export interface FollowerDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly findReplica: FindReplica
-  /** The throttle of a replica for this follower, if it is throttled. */
+  /** Returns the throttle for sending a replica's records to this follower, if the replica is throttled. */
   readonly throttle: (replica: Replica, follower: NodeId) => ByteBucket | undefined
   /** Calls `respond` before the next turn of the event loop. */
   readonly scheduleResponse: (session: FollowerSession) => void
@@ -35,7 +35,7 @@ const maxWaitMs: Millis = 30_000
  * response then carries the update.
  */
 const offsetUpdateDelayMs: Millis = 5
-/** Limits of one response. */
+/** The limits for one response. */
 const maxReturnedPartitions = 5000
 const maxBatches = 16_384
 /** The maximum number of partitions in one session. */
@@ -72,7 +72,10 @@ export class FollowerSession {
   /** Partitions that wait for the throttle. */
   #throttled = new Set<SessionPartition>()
   #throttleTimer: Timer | undefined
-  /** Partitions with a new high watermark or log start, but no records; the next response includes them once due. */
+  /**
+   * Partitions with a new high watermark or log start but no new records. The first response after the delay includes
+   * them.
+   */
   #offsetUpdates = new Set<SessionPartition>()
   #offsetUpdateTimer: Timer | undefined
   #offsetUpdatesDue = false
@@ -88,10 +91,7 @@ export class FollowerSession {
     this.#reads = this.#newReads()
   }
 
-  /**
-   * Handles a fetch. Resolves immediately if there is something new, and otherwise after the follower's maximum wait at
-   * the latest.
-   */
+  /** Handles a fetch. Resolves as soon as there is something to send, or when the follower's maximum wait expires. */
   fetch({ request, limits }: ReceivedRequest): Promise<Payload> {
     if (request.sequence === 0) this.#restart(limits ?? defaultLimits)
     const changed = request.changed.map(({ key, position }) => ({ key: this.#add(key), position }))
@@ -156,7 +156,7 @@ export class FollowerSession {
     return new FollowerReads(this.#deps.clock, this.#deps.logger, (key) => this.#wake(key))
   }
 
-  // Partitions of the session
+  // Session partitions
 
   #find({ topicId, partition }: TopicPartition): SessionPartition | undefined {
     return this.#partitions.get(topicId)?.get(partition)
@@ -199,7 +199,8 @@ export class FollowerSession {
     // Updating the follower below may wake a partition that is already in this response.
     if (replica === undefined || key.slice !== undefined) return undefined
     const { brokerEpoch } = this.#session
-    // The request may have arrived before this node learned that it leads, and was ignored then: apply it now.
+    // The request may have arrived before this node learned that it is the leader. It was ignored then, so apply it
+    // now.
     if (position.highWatermark < 0) replica.updateFollower(this.#nodeId, brokerEpoch, position)
     const result = replica.pendingResponse(this.#nodeId, brokerEpoch, position)
     if (result?.kind !== 'records') return result

@@ -1,6 +1,7 @@
 /**
- * Sends the ISR changes of this node's leaders to the controller (AlterPartition, KIP-497): one request at a time, with
- * all changes that came up since the last one. An accepted change takes effect when it arrives as metadata.
+ * Sends the ISR changes of this node's leaders to the controller (AlterPartition, KIP-497). One request is in flight at
+ * a time, and it contains all changes since the previous request. An accepted change takes effect when it arrives as
+ * metadata.
  */
 import { ApiError } from '../../../common/errors.ts'
 import { type BrokerEpoch, type Millis, type NodeId, partitionKey } from '../../../common/ids.ts'

@@ -50,7 +50,7 @@ export interface OfPartition {
   readonly topicPartition: TopicPartition
 }
 
-/** A decoded request; the first one of a session has `limits`. */
+/** A decoded request. Only the first request of a session has `limits`. */
 export interface ReceivedRequest {
   readonly request: SessionRequest<TopicPartition>
   readonly limits: SessionLimits | undefined
@@ -91,7 +91,7 @@ const requestCodec = messageCodec(
     /** The request's sequence number in the session. 0 opens a new session. */
     sequence: [3, uint32],
     seen: [4, checked(sint32, (seen) => (seen >= -1 ? undefined : `seen: ${seen}`))],
-    /** Limits of the session; only in its first request. */
+    /** The session limits, which only the first request of a session contains. */
     limits: [5, optional(limitsType)],
     changed: [6, list(rows)],
     forgotten: [7, list(rows)],
@@ -118,7 +118,10 @@ const responseCodec = messageCodec(
     sequence: [3, uint32],
     unknown: [4, bool],
     partitions: [5, list(rows)],
-    /** For responses that ask the follower to remove records; `row` is the index among all rows of `partitions`. */
+    /**
+     * The leader's log state for each partition in which the follower must remove records. `row` is the index among all
+     * rows of `partitions`.
+     */
     leaderLogs: [6, list(message({ row: [1, uint32], leader: [2, leaderLog] }))],
   }),
 )

@@ -37,7 +37,7 @@ type Truncation = Extract<Effect, { readonly kind: 'truncate' | 'reset' }>
 const pauseMs: Millis = 1000
 
 const alreadyStored: Promise<ErrorName> = Promise.resolve('NONE')
-/** Shared by idle replicas, to save memory. */
+/** An empty array that all idle replicas share to save memory. */
 const noBatches: readonly Buffer[] = []
 const noWrites: PendingWrite[] = []
 Object.freeze(noWrites)
@@ -184,11 +184,12 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     return this.#change(() => this.#write([batch], endOffset, batch.length))
   }
 
-  /** Resolves like `append`, for records that were appended earlier. */
+  /** Waits for records that were appended earlier, and resolves with the same results as `append`. */
   storedUpTo(endOffset: Offset): Promise<ErrorName> {
     const write = this.#writes.find((pending) => pending.endOffset >= endOffset)
     if (write !== undefined) return write.stored
-    // The records may still be unflushed, because an earlier flush failed or an earlier process crashed before it.
+    // The records may still be unflushed, because an earlier flush failed or an earlier process crashed before
+    // flushing.
     if (!this.#core.needsFlush) return alreadyStored
     return this.#deps.flushes.flush(this).then(
       () => 'NONE',
@@ -209,7 +210,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   applyResponse(response: FetchResponse, batches: readonly Buffer[]): void {
     if (this.#defer(() => this.applyResponse(response, batches))) return
     const fault = appendFault(batches, response, this.log.epochs.latest ?? -1, this.log.logStartOffset)
-    // A response for another position may be late; the core ignores it.
+    // A response for a different position may be a delayed one, which the core ignores.
     if (fault !== undefined && this.#isCurrent(response)) {
       this.#owner.report(new Error(fault), 'invalid batches from the leader')
       this.#backOff()
@@ -326,7 +327,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     if (this.#core.hasUnflushedStart) void this.#deps.flushes.flush(this)
   }
 
-  /** Flushes stored records as the configs demand. */
+  /** Flushes stored records as the flush configs require. */
   #scheduleFlush(): void {
     if (this.#core.needsFlush) void this.#deps.flushes.flush(this)
     else this.#scheduleTimedFlush()

@@ -19,7 +19,7 @@ import {
 import type { Replica } from './replicator.ts'
 import { UnstoredBytes } from './unstored-bytes.ts'
 
-/** The configs of replica fetching. */
+/** Replica fetcher settings. */
 export interface FetchSettings extends SessionLimits {
   /** `replica.fetch.backoff.ms`: the maximum backoff after failures. */
   readonly maxBackoffMs: Millis
@@ -34,7 +34,7 @@ export interface FetcherDeps {
   readonly logger: Logger
   readonly settings: () => FetchSettings
   readonly addressOf: (nodeId: NodeId) => string | undefined
-  /** The local replica that fetches from `leader`, if there is one. */
+  /** Returns the local replica that fetches from `leader`, if there is one. */
   readonly findFollower: (topicPartition: TopicPartition, leader: NodeId) => Replica | undefined
   /** Called when a response has delivered `bytes` for a replica. */
   readonly received: (replica: Replica, bytes: number) => void
@@ -52,15 +52,19 @@ const responseSlackMs: Millis = 600
 const slackPerDelay = 3
 const delayDecay = 0.95
 /**
- * How long the next request waits for the last records to be stored, so that it can acknowledge them too. This is
- * usually enough. Fetching does not wait for flushes, nor while the leader has more records than fit into a response.
+ * How long the next request waits for the most recently fetched records to be stored, so that it can acknowledge them
+ * too. This is usually enough. Fetching does not wait for flushes, nor while the leader has more records than fit into
+ * a response.
  */
 const storeWaitMs: Millis = 2
 /** A response of at least this fraction of the maximum size suggests that the leader has more records waiting. */
 const fullShare = 0.25
-/** Fetching pauses while this many bytes are not stored. */
+/** Fetching pauses while this many fetched bytes are waiting to be stored. */
 const maxUnstoredBytes = 8 << 20
-/** The number of consecutive failures at which a warning is logged. Fewer are common while nodes start or stop. */
+/**
+ * The number of consecutive failures at which a warning is logged. Shorter runs of failures are common while nodes
+ * start or stop.
+ */
 const loggedFailures = 6
 
 /** The fetcher for one leader node. */
@@ -84,7 +88,7 @@ export class ReplicaFetcher {
     this.#session = new FetchSessionHandler(brokerEpoch)
   }
 
-  /** Sets where `send` fetches the replica's partition; undefined stops fetching it. */
+  /** Sets the position at which `send` fetches the replica's partition. Undefined stops fetching the partition. */
   setPosition(replica: Replica, position: FetchPosition | undefined): void {
     const before = this.#positions.get(replica)
     if (position === undefined) this.#positions.delete(replica)
@@ -151,7 +155,8 @@ export class ReplicaFetcher {
     }
     if (received.response.unknown) {
       this.#session.receive({ ...received.response, partitions: [] })
-      // One unknown session is normal after a reconnect. Back off only if the leader keeps rejecting the session.
+      // A single unknown-session response is normal after a reconnect. Back off only if the leader keeps rejecting the
+      // session.
       if (this.#failures++ > 0) this.#backOff()
     } else {
       this.#succeeded()

@@ -8,7 +8,7 @@ import type { Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
 /** The minimum wait. A shorter wait would allow too few bytes to be worth a response. */
 const minWaitMs: Millis = 20
 
-/** A token bucket of bytes. It holds at most what the rate gives in one window, and may be overdrawn. */
+/** A token bucket of bytes. Its capacity is one window's worth of the rate, and may be overdrawn. */
 export class ByteBucket {
   #bytesPerSecond = Infinity
   #windowMs: Millis = 1000
@@ -24,7 +24,7 @@ export class ByteBucket {
     this.#level = Math.min(this.#level, this.#capacity)
   }
 
-  /** Bytes that may be sent now; Infinity without a limit. */
+  /** Returns the number of bytes that may be sent now, or Infinity if there is no limit. */
   available(now: Millis): number {
     this.#fill(now)
     return Math.max(0, Math.floor(this.#level))
@@ -72,7 +72,7 @@ export function parseThrottledReplicas(text: string): ThrottledReplicas {
   return { has: (partition, broker) => entries.has(`${partition}:${broker}`) }
 }
 
-/** The throttle of one side, leader or follower: a rate, and the replicas of this node that it applies to. */
+/** The leader or follower throttle, which consists of a rate and the local replicas that the rate applies to. */
 export class ReplicaThrottle {
   readonly bucket = new ByteBucket()
   readonly #nodeId: NodeId
@@ -83,7 +83,7 @@ export class ReplicaThrottle {
     this.#nodeId = nodeId
   }
 
-  /** Replaces the lists, by topic name. */
+  /** Replaces the throttled replica lists, which are keyed by topic name. */
   configure(texts: ReadonlyMap<string, string>): void {
     this.#lists = new Map([...texts].map(([topicName, text]) => [topicName, parseThrottledReplicas(text)]))
   }

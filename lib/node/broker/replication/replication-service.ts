@@ -1,6 +1,7 @@
 /**
- * Replication between nodes: fetches for local followers, and responses to followers of local leaders. Requests and
- * responses are sent at the end of a turn of the event loop, one per node for all partitions that changed in it.
+ * Replication between nodes. It fetches for local followers, and responds to the followers of local leaders. Requests
+ * and responses are sent at the end of an event loop turn, with one message per node for all partitions that changed
+ * during the turn.
  */
 import type { BrokerEpoch, NodeId, TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/ports.ts'
@@ -15,12 +16,12 @@ import { type FetcherDeps, type FetchSettings, ReplicaFetcher } from './replica-
 import type { FindReplica, Replica, Replicator } from './replicator.ts'
 import { type ByteBucket, ReplicaThrottle } from './replica-throttle.ts'
 
-/** Configs of replication; dynamic ones may change. */
+/** Replication settings. The dynamic settings may change at runtime. */
 export interface ReplicationSettings extends FetchSettings {
-  /** Bytes per second sent and fetched for throttled replicas; Infinity for no limit. */
+  /** The leader and follower throttle rates in bytes per second, or Infinity for no limit. */
   readonly leaderRate: number
   readonly followerRate: number
-  /** `replication.quota.window.size.seconds`: the burst that a rate allows. */
+  /** `replication.quota.window.size.seconds`, which determines the burst size of a throttle. */
   readonly throttleWindowMs: number
 }
 
@@ -28,7 +29,7 @@ export interface ReplicationSettings extends FetchSettings {
 export interface ReplicationServiceOptions {
   readonly nodeId: NodeId
   readonly brokerEpoch: BrokerEpoch
-  /** Name of the listener for other nodes. */
+  /** The name of the listener that other nodes connect to. */
   readonly peerListener: string
   readonly settingsOf: (image: MetadataImage) => ReplicationSettings
 }

@@ -1,5 +1,5 @@
 /**
- * The interface between the replicas of a broker and replication between brokers. Replicas know nothing of nodes,
+ * The interface between a broker's replicas and the inter-broker replication service. Replicas know nothing of nodes,
  * sessions and sockets; the ReplicationService knows nothing of roles and in-sync replicas.
  */
 import type { BrokerEpoch, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
@@ -16,11 +16,11 @@ export interface NextFetch {
 export interface Replica {
   readonly topicPartition: TopicPartition
   readonly topicName: string
-  /** Follower: the next fetch; undefined while it fetches nothing. */
+  /** Follower: returns the next fetch, or undefined if the replica is not fetching. */
   nextFetch(): NextFetch | undefined
   /** Follower: applies a response, and appends its batches after checking them. The replica keeps the buffers. */
   applyResponse(response: FetchResponse, batches: readonly Buffer[]): void
-  /** Leader: a follower fetches at `position`. */
+  /** Leader: records that a follower is fetching at `position`. */
   updateFollower(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): void
   /**
    * Leader: returns the response for a follower at `position`, or undefined while there is nothing new. In a `records`

@@ -11,7 +11,10 @@ interface Fetched {
   readonly bytes: number
 }
 
-/** Counts the records of each response until a replica's position shows that they are stored, or not in its log. */
+/**
+ * Counts the records of each response until a replica's position shows that they are stored, or were dropped from its
+ * log.
+ */
 export class UnstoredBytes<Key> {
   readonly #fetched = new Map<Key, Fetched[]>()
   #total = 0
@@ -35,7 +38,7 @@ export class UnstoredBytes<Key> {
     if (fetched === undefined) return
     const unstored: Fetched[] = []
     for (const chunk of fetched) {
-      // Records that end above the log's end were not appended, or truncated again.
+      // Records that end above the log end were either never appended or have since been truncated.
       if (position !== undefined && chunk.endOffset > position.heldEndOffset && chunk.endOffset <= position.fetchOffset)
         unstored.push(chunk)
       else this.#total -= chunk.bytes

@@ -71,7 +71,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     return this.#state.kind === 'serving' ? this.#state.serving : undefined
   }
 
-  /** Whether the last batch is still being replicated. */
+  /** Whether the most recent batch is still being replicated. */
   get hasUncommitted(): boolean {
     return this.#serving?.hasUncommitted === true
   }
@@ -121,7 +121,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       : 'NOT_COORDINATOR'
   }
 
-  /** Appends the records of the last operations. */
+  /** Appends the records that recent operations have produced. */
   flush(): void {
     this.#serving?.flush()
   }

@@ -14,7 +14,7 @@ import { Debounced } from '../debounced.ts'
 import type { Partition } from '../partition.ts'
 import { CoordinatorPartition, type CoordinatorPartitionDeps } from './coordinator-partition.ts'
 
-/** Options fixed at start. */
+/** Options that are fixed at startup. */
 export interface CoordinatorOptions {
   /** The topic that stores the shards. */
   readonly topic: string
@@ -37,7 +37,7 @@ export interface CoordinatorDeps<T extends ShardTypes> extends Omit<
   readonly find: FindPartition
 }
 
-/** Longest wait for the replication of the previous batch. */
+/** The maximum wait for the previous batch to be replicated. */
 const maxLingerMs: Millis = 10
 /**
  * If the timer is this late, the process was suspended and could not receive heartbeats, so all sessions are restarted.
@@ -69,7 +69,7 @@ export class CoordinatorService<T extends ShardTypes> {
   #timer: { readonly at: Millis; readonly timer: Timer } | undefined
   /** Index of the partition at which an interrupted tick continues; otherwise 0. */
   #tickFrom = 0
-  /** Whether sockets were read since the timer was late. */
+  /** Whether the sockets have been read since the timer fired late. */
   #hasReadSockets = false
   #metadataChanged = false
   #deletedTopics: string[] = []
@@ -121,7 +121,7 @@ export class CoordinatorService<T extends ShardTypes> {
     this.#endOfTurn.schedule()
   }
 
-  /** Rechecks leadership after the contact with the controller or the free disk space has changed. */
+  /** Rechecks leadership after a change in controller connectivity or free disk space. */
   leadershipMayHaveChanged(): void {
     for (const partition of this.#partitions) if (partition !== undefined) this.#toCheck.add(partition)
     this.#endOfTurn.schedule()

@@ -17,7 +17,7 @@ export interface Load {
 }
 
 const readBytes = 1024 * 1024
-/** The load yields to the event loop after this long; the clock is read every `recordsPerCheck` records. */
+/** The load yields to the event loop after this long. It checks the clock every `recordsPerCheck` records. */
 const maxBlockingMs: Millis = 8
 const recordsPerCheck = 64
 

@@ -10,16 +10,16 @@ interface EncodedRecord extends RecordBytes {
   readonly timestamp: Timestamp
 }
 
-/** The maximum size of a record in addition to its key and value. */
+/** The maximum size of a record, excluding its key and value. */
 const recordOverheadBytes = 27
 
 /** A batch that is not appended yet. */
 export class PendingBatch<T extends ShardTypes> {
   /** Responses that depend on this batch or an earlier one. */
   readonly replies: ShardReply<T>[] = []
-  /** Events that happen once this batch is committed. */
+  /** The events to emit once this batch is committed. */
   readonly events: T['event'][] = []
-  /** The request that started the batch; it fails if its records alone are too large. */
+  /** The request that started the batch. This request fails if its records alone are too large. */
   readonly cause: Token | undefined
   /** The producer whose transaction all records in the batch belong to, if any. */
   readonly transaction: TransactionalProducer | undefined
@@ -67,7 +67,7 @@ export function fitsIntoBatch<T extends ShardTypes>(
   return batch.hasRoom(0, maxMessageBytes) || batch.build(config).length <= maxMessageBytes
 }
 
-/** Encoded records of one operation, or a part of them. */
+/** All or some of the encoded records of one operation. */
 export interface EncodedRecords {
   readonly records: readonly EncodedRecord[]
   readonly boundBytes: number

@@ -15,7 +15,7 @@ export type ReadRecord<Rec> =
   /** The record is not valid for its type. */
   | { readonly kind: 'damaged'; readonly why: string }
 
-/** The records and requests of one kind of coordinator. */
+/** Describes the record format and the requests of one kind of coordinator. */
 export interface CoordinatorFormat<T extends ShardTypes> {
   /** The name of the shards' contents, such as "groups", for log messages. */
   readonly contents: string

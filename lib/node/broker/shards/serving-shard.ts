@@ -1,6 +1,6 @@
 /**
- * A loaded shard that serves requests: appends the records of its operations in batches, and sends responses once they
- * cannot be undone. If the shard and the log might differ, its owner reloads it.
+ * A loaded shard that serves requests. It appends the records of its operations in batches, and sends responses once
+ * they cannot be undone. If the shard and the log might differ, its owner reloads it.
  */
 import { messageOf, ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset } from '../../../common/ids.ts'
@@ -25,7 +25,7 @@ export interface ServingDeps<T extends ShardTypes> {
    */
   readonly context: (hasRoomFor: (records: readonly T['record'][]) => boolean) => T['context']
   readonly onEvent: (event: T['event'], leaderEpoch: LeaderEpoch, partition: Partition) => void
-  /** Returns a new token each time. */
+  /** Returns a new, unique token. */
   readonly nextToken: () => Token
   /** `offsets.commit.timeout.ms` */
   readonly commitTimeoutMs: Millis
@@ -62,7 +62,7 @@ interface CommitWait<T extends ShardTypes> {
 
 type Operation<T extends ShardTypes> = (shard: CoordinatorShard<T>, context: T['context']) => ShardResult<T>
 
-/** Interval between attempts while the partition accepts no appends. */
+/** The retry interval while the partition rejects appends. */
 const retryMs: Millis = 250
 /** If the partition has rejected appends, and therefore heartbeats, for this long, all sessions are restarted. */
 const maxBlockedMs: Millis = 2000
@@ -129,7 +129,7 @@ export class ServingShard<T extends ShardTypes> {
     return this.#endOffset === this.#partition.log.logEndOffset
   }
 
-  /** Whether the last batch is still being replicated. */
+  /** Whether the most recent batch is still being replicated. */
   get hasUncommitted(): boolean {
     return this.#commitWaits.length > 0
   }
@@ -160,8 +160,8 @@ export class ServingShard<T extends ShardTypes> {
   }
 
   /**
-   * Returns an error message if a request is certainly too large. With compression, only building the batch can show
-   * that.
+   * Returns an error message if a request is certainly too large. With compression, the size is known only after the
+   * batch has been built.
    */
   #tooLarge(request: T['request']): string | undefined {
     const { codec, maxMessageBytes } = this.#partition.config
@@ -171,7 +171,7 @@ export class ServingShard<T extends ShardTypes> {
       : undefined
   }
 
-  /** Drops a request that waits for other members when its client disconnects. */
+  /** Cancels a request that is waiting for other members if its client disconnects. */
   #cancelWith(signal: AbortSignal, token: Token): void {
     const waiting = this.#waiting.get(token) as Waiting<T>
     const onAbort = (): void => {
@@ -321,7 +321,7 @@ export class ServingShard<T extends ShardTypes> {
 
   /**
    * Appends a transaction marker after the records of all earlier operations, and applies it. Returns NONE once it is
-   * replicated, or an error of the partition.
+   * replicated, or else the partition's error code.
    */
   async endTransaction(marker: TransactionMarker, transactionVersion: number): Promise<ErrorName> {
     this.flush()

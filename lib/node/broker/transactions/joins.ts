@@ -26,7 +26,7 @@ export interface JoinDeps {
   readonly verifies: () => boolean
 }
 
-/** How a partition joins: see `Participation.join`. */
+/** How a partition joins a transaction. See `Participation.join`. */
 export type JoinMode = Parameters<Participation['join']>[4]
 
 /** The first batch of a producer on a partition since its last transaction there. */
@@ -36,7 +36,7 @@ export interface FirstBatch {
   readonly sequence: number
 }
 
-/** A partition that joins a transaction. */
+/** A partition that is joining a transaction. */
 interface Join {
   readonly producerEpoch: number
   /** Whether the producer gets a new epoch for each transaction (`transaction.version` 2). */
@@ -114,8 +114,8 @@ export class TransactionJoins {
   }
 
   /**
-   * Returns NONE if a batch may be appended now, or else an error that the client retries. A marker may have ended the
-   * transaction since the coordinator responded.
+   * Returns NONE if a batch may be appended now, or else a retriable error. A marker may have ended the transaction
+   * since the coordinator responded.
    */
   enter({ topicPartition, sequence }: FirstBatch, producer: TransactionalProducer): ErrorName {
     const state = this.#stateOf(topicPartition, producer)

@@ -1,6 +1,6 @@
 /**
- * Asks the leaders of a decided transaction's partitions to write its marker, and retries until all have. All markers
- * of one event loop turn for one node form one message.
+ * Asks the leaders of a decided transaction's partitions to write its marker, and retries until every leader has done
+ * so. Markers are batched into one message per node and event loop turn.
  */
 import { addTo } from '../../../common/lists.ts'
 import type { ErrorName } from '../../../common/errors.ts'
@@ -167,7 +167,7 @@ export class MarkerSender {
       // The partition has a later transaction of this producer, so the marker was written before.
       case 'INVALID_PRODUCER_EPOCH':
         return this.#written(pending, marker)
-      // A newer coordinator writes the markers.
+      // A newer coordinator has taken over and will write the markers.
       case 'TRANSACTION_COORDINATOR_FENCED':
         return this.#forget(pending)
       default:

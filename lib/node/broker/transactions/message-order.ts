@@ -14,7 +14,10 @@ export interface MessageNumber {
   readonly number: number
 }
 
-/** Every restart of a broker adds a process. No message stays in flight while this many others send theirs. */
+/**
+ * The maximum number of tracked processes. Every broker restart adds one. The oldest can be dropped, because no message
+ * stays in flight while this many other processes send messages.
+ */
 const maxProcesses = 1000
 
 /** Tracks the latest message numbers that a node has received from other nodes. */
@@ -22,7 +25,7 @@ export class MessageOrder {
   /** The latest message number of each process. Dead processes are kept, since their messages may be in flight. */
   readonly #newest = new Map<string, number>()
 
-  /** Whether no later message of the process has arrived. */
+  /** Whether no later message from the same process has arrived. */
   accepts({ sender, startedMs, number }: MessageNumber): boolean {
     const origin = `${sender}/${startedMs}`
     if (number < (this.#newest.get(origin) ?? 0)) return false

@@ -68,7 +68,7 @@ const markersRequest = message('WriteMarkers', '0', '0+', {
     coordinatorEpoch: int32('0+'),
     commits: bool('0+'),
     transactionVersion: int8('0+'),
-    // The leader epoch is a tagged field, which nodes of earlier releases skip.
+    // The leader epoch is a tagged field, which nodes running earlier releases skip.
     partitions: array('0+', { ...partitions, leaderEpoch: int32('0+', { default: -1, tag: 0 }) }),
   }),
 })
@@ -116,7 +116,7 @@ export function decodePeerRequest({ header }: Payload): PeerRequest {
   }
 }
 
-/** Encodes one error for each partition of the request, in its order. */
+/** Encodes one error code for each partition, in request order. */
 export function encodeErrors(errors: readonly ErrorName[]): Payload {
   return payload(0, errorsResponse, { errors: errors.map((error) => errorCode(error)) })
 }

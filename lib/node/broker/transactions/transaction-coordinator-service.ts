@@ -32,7 +32,7 @@ import { type LocalTransactionCoordinator, transactionsTopic } from './transacti
 import { transactionFormat } from './transaction-format.ts'
 import type { Markers, Participation, WriteMarkers } from './types.ts'
 
-/** Options fixed at start. */
+/** Options that are fixed at startup. */
 export interface TransactionCoordinatorOptions {
   /**
    * Returns the broker's transaction configs and the level of `transaction.version`. It is called often, so it must be
@@ -140,7 +140,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
     if (delta.topics.size > 0 || delta.deletedTopics.length > 0) this.#markers.metadataChanged()
   }
 
-  /** Rechecks leadership after the contact with the controller or the free disk space has changed. */
+  /** Rechecks leadership after a change in controller connectivity or free disk space. */
   leadershipMayHaveChanged(): void {
     this.#service.leadershipMayHaveChanged()
   }

@@ -1,6 +1,6 @@
 /**
- * Encodes records of `__transaction_state` as Kafka 4.3 does: value version 1. Decodes version 0 too, which has no
- * fields for transactions of version 2.
+ * Encodes records of `__transaction_state` as Kafka 4.3 does: value version 1. Decodes version 0 too, which lacks the
+ * fields for transaction version 2.
  */
 import {
   maxEpoch,
@@ -20,13 +20,13 @@ import type { CoordinatorFormat, ReadRecord, RecordBytes } from '../shards/recor
 const keyType = 0
 const valueVersion = 1
 
-/** Records of transactional ids. */
+/** The record format of `__transaction_state`. */
 export const transactionFormat: CoordinatorFormat<TransactionShardTypes> = {
   contents: 'transactions',
   encode: encodeTransaction,
   decode: decodeTransaction,
   maxBytes: () => Infinity,
-  // The transactional id of a request is stored in its records.
+  // A request's records contain at least its transactional id.
   minStoredBytes: ({ transactionalId }) => transactionalId.length,
   isRead: ({ kind }) => kind === 'describeTransaction',
 }

@@ -6,9 +6,9 @@ import type { LeaderEpoch, ProducerId, TopicPartition } from '../../../common/id
 /** A partition that gets a marker. */
 export interface MarkerPartition extends TopicPartition {
   /**
-   * The leader epoch that the sender knows, or -1 or absent if it sent none. It fences a marker that is delayed while
-   * another node leads and writes it. That marker could otherwise end the producer's next transaction when the first
-   * node leads again.
+   * The leader epoch that the sender knows, or -1 or absent if it sent none. It fences a marker request that is delayed
+   * while another node becomes the leader and writes the marker. The delayed marker could otherwise end the producer's
+   * next transaction when the original node leads again.
    */
   readonly leaderEpoch?: LeaderEpoch
 }

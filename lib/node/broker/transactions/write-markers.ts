@@ -15,7 +15,7 @@ export interface MarkerDeps {
   readonly groups: Pick<GroupCoordinatorService, 'writeMarker'>
 }
 
-/** How long a marker may take to be replicated; the coordinator then sends it again. */
+/** The timeout for replicating a marker, after which the coordinator resends it. */
 const timeoutMs: Millis = 30_000
 
 /** See `WriteMarkers`. The markers are appended synchronously, and only the results wait. */

@@ -1,6 +1,6 @@
 /**
- * Compaction over the real store, compared with a model: random appends, tombstones, idempotent producers, raised log
- * starts, truncations, restarts, and rounds that stop between two replacements, as after a crash.
+ * Tests compaction on the real store against a model, with random appends, tombstones, idempotent producers, raised log
+ * starts, truncations and restarts. Some rounds stop between two replacements, as if the node had crashed.
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -42,12 +42,12 @@ class History {
   readonly #sent = new Map<number, { readonly end: number; readonly next: number }[]>()
   /** A separate random source for bursts, so that older seeds keep their histories. Undefined disables bursts. */
   readonly #bursts: Seeded | undefined
-  /** When each tombstone first survived a round. */
+  /** The time at which each tombstone first survived a round. */
   readonly horizons = new Map<number, number>()
   now = firstTime
   committed = 0
   log: PartitionLog
-  /** Ends of batches, and the last sequence of each producer, as `kept` found them. */
+  /** The batch end offsets and each producer's last sequence number, as collected by `kept`. */
   readonly ends = new Set<number>()
   readonly lastSequences = new Map<number, number>()
   rounds = 0
@@ -95,7 +95,7 @@ class History {
     if (isCommitted && random.below(3) > 0) this.committed = log.logEndOffset
   }
 
-  /** More uncommitted batches of one producer than its state holds, while the records below are compacted. */
+  /** Appends more uncommitted batches than the producer state retains, while the records below them are compacted. */
   async burst(): Promise<void> {
     const bursts = this.#bursts
     if (bursts === undefined || bursts.below(3) > 0) return
@@ -118,7 +118,8 @@ class History {
   }
 
   /**
-   * The next sequence after a truncation. The log may have forgotten a producer without batches above the log start.
+   * Returns the next sequence number after a truncation. The log may have forgotten a producer that has no batches
+   * above the log start.
    */
   #nextSequence(id: number): number {
     const { log } = this
@@ -143,7 +144,7 @@ class History {
     )
   }
 
-  /** A complete round, or one that stops after some steps. */
+  /** Runs a compaction round, either to completion or for only a few steps. */
   async clean(): Promise<void> {
     const { log, random } = this
     const plan = this.plan()
@@ -221,7 +222,7 @@ class History {
     return false
   }
 
-  /** The records in the log; checks their batches. */
+  /** Returns the records in the log, and validates their batches. */
   async kept(): Promise<Map<number, WrittenRecord>> {
     const { log } = this
     const kept = new Map<number, WrittenRecord>()
@@ -247,7 +248,7 @@ class History {
     return kept
   }
 
-  /** Checks what must always hold. */
+  /** Checks the invariants. */
   async check(): Promise<void> {
     const { log } = this
     const kept = await this.kept()
@@ -330,7 +331,7 @@ async function run(seed: number, steps: number): Promise<History> {
   }
 }
 
-/** Timers of the clock do not keep the process alive. */
+/** The clock's timers do not keep the process alive. */
 function keepAlive(t: Test): void {
   const alive = setInterval(() => undefined, 1000)
   t.teardown(() => clearInterval(alive))
@@ -364,7 +365,7 @@ t.test(
   },
 )
 
-t.test('a producer continues its sequence after the truncation of more batches than its state holds', async (t) => {
+t.test('a producer continues its sequence after more batches are truncated than its state retains', async (t) => {
   keepAlive(t)
   const store = await openTestStore(undefined, small)
   const log = await store.logs.open(partition(1))

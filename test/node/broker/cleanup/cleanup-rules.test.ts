@@ -1,5 +1,5 @@
 /**
- * The rules of retention and compaction: which segments are deleted, what is compacted, and what is left of a batch.
+ * Tests the retention and compaction rules: which segments are deleted, what is compacted, and what is left of a batch.
  */
 import t from 'tap'
 import type { Random } from '../../../../lib/common/ports.ts'
@@ -18,7 +18,10 @@ import { seeded } from '../../../support/seed.ts'
 const now = 1_700_000_000_000
 const random: Random = { below: (bound) => seeded(1).below(bound), uuid: () => '' }
 
-/** Segments of ten offsets each, from size and age of the newest record in ms (undefined: no timestamps). */
+/**
+ * Builds segments of ten offsets each from pairs of a size and the age of the newest record in ms. An undefined age
+ * means that the segment has no timestamps.
+ */
 function segments(...list: readonly (readonly [number, number | undefined])[]): LogSegment[] {
   return list.map(([sizeBytes, age], i) => {
     const timestamp = age === undefined ? -1 : now - age
@@ -151,7 +154,7 @@ t.test('the offset map returns the last offset of each key within its memory lim
   t.equal(seen.size, 300, 'zeros of different lengths have different hashes')
 })
 
-/** Rules with the given last offsets of keys. */
+/** Returns cleaning rules with the given last offset for each key. */
 function rules(last: Readonly<Record<string, number>>, change: Partial<CleaningRules> = {}): CleaningRules {
   const lastOffsets = new Map(Object.entries(last))
   return {
@@ -177,7 +180,7 @@ function clean(batch: Buffer, by: CleaningRules): Buffer | undefined {
   }
 }
 
-/** Records a, b, a, c at offsets 100 to 103; c is a tombstone. */
+/** Builds a batch with the keys a, b, a, c at offsets 100 to 103. The record for c is a tombstone. */
 function abac(options: BatchOptions = {}): Buffer {
   const records = [
     ['a', '1'],

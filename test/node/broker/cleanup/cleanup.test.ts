@@ -10,19 +10,19 @@ import { turns } from '../fixture.ts'
 
 const minute = 60_000
 
-/** One record of a key, or a tombstone, as a batch. */
+/** Builds a batch with a single record or tombstone for a key. */
 function record(key: string, value: string | null, timestamp: number = someTime): Buffer {
   return batchWith([{ key: Buffer.from(key), value: value === null ? null : Buffer.from(value), timestamp }])
 }
 
-/** Offset, key and value of each record in a node's log. */
+/** Returns the offset, key and value of each record in a node's log. */
 function content(w: World, id: NodeId, tp: TopicPartition): string[] {
   return w
     .log(id, tp)
     .batches.flatMap((batch) => readRecords(batch).map(({ offset, key, value }) => `${offset} ${key} ${value}`))
 }
 
-/** Advances the clock until a condition holds, with turns of the event loop for background work. */
+/** Advances the clock until a condition holds, yielding to the event loop so that background work can run. */
 async function passes(w: World, what: string, isSo: () => boolean, stepMs = minute): Promise<void> {
   await until(what, async () => {
     if (isSo()) return true
@@ -72,7 +72,7 @@ t.test('segments without timestamps are also rolled after segment.ms', async (t)
   t.ok(segments.length > 1 && logStartOffset > 0, 'old records are deleted although there are always new ones')
 })
 
-t.test('retention by size keeps retention.bytes, and waits for the high watermark', async (t) => {
+t.test('retention by size keeps at least retention.bytes, and never deletes above the high watermark', async (t) => {
   const w = await world(3, { cleanup: true })
   const tp = await w.topic('t', { retentionMs: -1, retentionBytes: 300, segmentBytes: 150 })
   w.cut(1, 2)
@@ -99,7 +99,7 @@ t.test('retention by size keeps retention.bytes, and waits for the high watermar
   )
 })
 
-t.test('every replica compacts; a new one fetches the remaining records, and consumers read across gaps', async (t) => {
+t.test('all replicas compact, a new replica fetches what remains, and consumers read across gaps', async (t) => {
   const w = await world(3, { cleanup: true })
   const tp = await w.topic('c', {
     compacted: true,
@@ -115,7 +115,7 @@ t.test('every replica compacts; a new one fetches the remaining records, and con
   })
   w.fence(3)
   w.kill(3)
-  // The active segment, and the batch that marks the end of the cleaned range: 18 and 19.
+  // Offsets 18 and 19 are in the active segment and in the batch that marks the end of the cleaned range.
   const compacted = ['15 k0 15', '16 k1 16', '17 k2 null', '18 k0 18', '19 k1 19']
   await passes(w, 'both compact', () => [1, 2].every((id) => content(w, id, tp).length === compacted.length))
   t.strictSame([content(w, 1, tp), content(w, 2, tp)], [compacted, compacted])
@@ -260,7 +260,9 @@ t.test('uncommitted records do not reappear in a gap that compaction left betwee
   t.strictSame(content(w, 1, tp), content(w, 3, tp))
 })
 
-/** Nodes 2 and 3 stop, node 1 compacts records in favour of later ones that only it has, then it stops, too. */
+/**
+ * Stops nodes 2 and 3, lets node 1 compact records in favour of newer records that only it has, and then stops node 1.
+ */
 async function fallenApart(
   t: Test,
 ): Promise<{ readonly w: World; readonly tp: TopicPartition; readonly leaves: (id: NodeId) => void }> {
@@ -298,7 +300,7 @@ async function fallenApart(
   return { w, tp, leaves }
 }
 
-t.test('after an unclean election, a log that compacted records in favour of lost ones is reset', async (t) => {
+t.test('after an unclean election, a log is reset if its compaction relied on lost records', async (t) => {
   const { w, tp, leaves } = await fallenApart(t)
   await w.start(2)
   w.lead(tp, 2, { isr: [2] })
@@ -315,9 +317,9 @@ t.test('after an unclean election, a log that compacted records in favour of los
   t.equal(content(w, 1, tp).at(-1), left, 'a clean election loses nothing')
 })
 
-t.test('a follower passes the gap at the end of a truncated log', async (t) => {
+t.test('a follower catches up across the gap at the end of a truncated log', async (t) => {
   const { w, tp } = await fallenApart(t)
-  // As after a power loss.
+  // This simulates a power loss.
   await w.log(1, tp).truncateTo(10)
   t.strictSame([w.log(1, tp).logEndOffset, w.log(1, tp).lastBatchEnd], [10, 2], 'the log ends in a gap')
   await w.start(1)

@@ -45,7 +45,7 @@ class History {
   acknowledged = 0
   /** Records that compaction removed from at least one replica. */
   compacted = 0
-  /** Whether the clean ends of the replicas differ. */
+  /** Whether the replicas have been compacted up to different offsets. */
   isUneven = false
 
   constructor(w: World, tp: TopicPartition, random: Seeded) {
@@ -86,12 +86,12 @@ class History {
     const id = random.below(2) === 0 && living.includes(before) ? before : random.pick(living)
     for (const other of nodes) if (other !== id) w.cut(id, other)
     this.#cut = true
-    // Records that only this node has.
+    // Write records that only this node has.
     for (let i = random.below(4); i > 0; i--) this.produce()
     await turns(10)
     if (random.below(2) === 0) {
       await this.pass(random.below(3))
-      // Its session may expire before it is back.
+      // The node's session may expire before the node returns.
       if (random.below(2) === 0) w.fence(id)
     } else {
       w.fence(id)
@@ -179,7 +179,7 @@ class History {
     }
   }
 
-  /** A later tombstone may have removed the value. */
+  /** Whether a later tombstone may have removed the value. */
   #isFollowed(offset: number, key: string): boolean {
     const isSure = this.#acknowledged.some((one) => one.key === key && one.offset > offset && one.value === null)
     return isSure || [...this.#unsure].some((one) => one.key === key)
@@ -228,7 +228,7 @@ t.test('the last value of every key is the same on all replicas', async (t) => {
     }
   }
   t.comment(`seeds from ${first}: ${JSON.stringify(sums)}`)
-  // A single history may lack a lost directory, or end with equal clean ends.
+  // A single history may not lose a directory, or may end with all replicas compacted to the same offset.
   const needed: readonly (keyof typeof sums)[] =
     histories === 1 ? ['acknowledged', 'compacted'] : ['acknowledged', 'compacted', 'elections', 'losses', 'uneven']
   t.strictSame(

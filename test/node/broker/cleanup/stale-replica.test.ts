@@ -19,7 +19,9 @@ async function put(w: World, topic: TopicPartition, key: string, value: string |
   await settled()
 }
 
-/** Lets the cleaner run several times. Each round adds a value that is too large to share a fetch with another one. */
+/**
+ * Lets the cleaner run several times. Each round adds a value that is too large to share a fetch with another value.
+ */
 async function compact(w: World, topic: TopicPartition): Promise<void> {
   for (let round = 0; round < 5; round++) {
     await put(w, topic, `filler ${round}`, 'x'.repeat(6000))
@@ -41,7 +43,7 @@ t.test('a replica that was moved away and back while it was down copies the log 
   await put(w, topic, 'alice', 'deleted later')
   w.kill(3)
   w.fence(3)
-  // The copy needs several fetches below the removed tombstone, and must not start again at each of them.
+  // The copy needs several fetches below the removed tombstone, and must not restart with each fetch.
   for (const key of ['bob', 'carol', 'dave']) await put(w, topic, key, 'x'.repeat(6000))
   await put(w, topic, 'alice', null)
   w.change(topic, { replicas: [1, 2] })
@@ -60,7 +62,7 @@ t.test('a replica that was moved away and back while it was down copies the log 
   )
 })
 
-t.test('a replica that missed no removed tombstone continues with its log', async (t) => {
+t.test('a replica that has seen all removed tombstones keeps its log', async (t) => {
   const w = await world(3, { cleanup: true })
   const topic = await w.topic('users', compacted)
   await put(w, topic, 'alice', 'overwritten later')

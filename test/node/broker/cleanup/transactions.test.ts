@@ -56,7 +56,7 @@ interface WrittenValue {
 class History {
   readonly #random: Seeded
   readonly #log: PartitionLog
-  /** Values of open transactions by producer, and the last committed ones. */
+  /** The values that each producer has written in its open transaction, and the last committed values. */
   readonly #open = new Map<number, Map<string, WrittenValue>>()
   readonly #sequences = new Map<number, number>()
   readonly #committed = new Map<string, WrittenValue>()
@@ -70,7 +70,7 @@ class History {
   }
 
   async run(steps: number): Promise<void> {
-    // This producer writes no more, so its last batch stays, without records.
+    // This producer does not write again, so its last batch is kept as an empty batch.
     await this.#append(9)
     await this.#end(9, this.#open.get(9) ?? new Map())
     for (let step = 0; step < steps; step++) await this.#step()
@@ -164,7 +164,7 @@ class History {
 
 t.test('read_committed consumers see the same values before and after compaction', async (t) => {
   await loadCodecs()
-  // Timers of the clock do not keep the process alive.
+  // The clock's timers do not keep the process alive.
   const alive = setInterval(() => undefined, 1000)
   t.teardown(() => clearInterval(alive))
   const seed = chooseSeed()

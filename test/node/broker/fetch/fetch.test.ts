@@ -22,7 +22,7 @@ import { HeldLogs } from '../held-logs.ts'
 const bases = (result: FetchResult): number[] => result.records.map((batch) => baseOffset(batch))
 const never = new AbortController().signal
 
-/** A fetch of several partitions from `offset` on. */
+/** Fetches several partitions starting at `offset`. */
 function fetchMany(
   { broker }: Fixture<HeldLogs>,
   partitions: readonly (readonly [TopicPartition, number, number?])[],
@@ -405,7 +405,7 @@ t.test('records that arrive during a disk read end the wait', async (t) => {
   t.ok(await fetch(a, 0))
 })
 
-t.test('a wait ends with a new leader, a raised log start, or a deleted partition', async (t) => {
+t.test('a fetch stops waiting on a leader change, a raised log start or a partition deletion', async (t) => {
   const { topic, produce, fetch, quorum, broker } = await heldBroker()
   const a = await topic('a', 1, {}, { replicas: [1, 2] })
   await produce(a, batchOf(2))

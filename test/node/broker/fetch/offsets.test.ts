@@ -84,7 +84,7 @@ t.test('ListOffsets uses the append time in a LogAppendTime topic', async (t) =>
   assertMatch(t, await broker.listOffset(l, 6, -1, 'readUncommitted'), { offset: 0, timestamp: someTime })
 })
 
-t.test('records above the high watermark are not found', async (t) => {
+t.test('ListOffsets does not return records above the high watermark', async (t) => {
   const { topic, produce, broker, logs } = await heldBroker()
   const a = await topic('a')
   await produce(a, batchOf(1, {}, someTime))

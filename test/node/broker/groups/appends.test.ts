@@ -41,7 +41,7 @@ t.test('a commit that is not replicated in time fails, but may still take effect
   t.equal(await committed(w, 1, 'g'), 5)
 })
 
-t.test('without enough in-sync replicas or disk space only reads are served, and no session expires', async (t) => {
+t.test('with too few in-sync replicas or a full disk, only reads are served and no session expires', async (t) => {
   const { w, log } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 3), 'NONE')
   t.equal(await join(w, 1, 'm'), 'NONE')
@@ -108,7 +108,7 @@ t.test('a failed write undoes its batch and all later ones', async (t) => {
   t.equal(await commit(w, 1, 'g', 3), 'NONE')
 })
 
-t.test('requests of one event loop turn share a batch, if they fit', async (t) => {
+t.test('requests in one event loop turn share a batch if they fit', async (t) => {
   const { w, log } = await groupsWorld({ maxMessageBytes: 2000 })
   const answers = await Promise.all(Array.from({ length: 5 }, (_, i) => commit(w, 1, `g${i}`, i)))
   t.strictSame(answers, Array<ErrorName>(5).fill('NONE'))
@@ -119,7 +119,7 @@ t.test('requests of one event loop turn share a batch, if they fit', async (t) =
   t.ok(w.log(1, log).batches.every((batch) => batch.length <= 2000))
 })
 
-t.test('requests during the replication of a batch share the next one, after at most 10 ms', async (t) => {
+t.test('requests that arrive while a batch is replicating share the next batch, and wait at most 10 ms', async (t) => {
   const { w, log } = await groupsWorld()
   w.logs.get(2)!.held = true
   const first = watched(commit(w, 1, 'g', 1))

@@ -1,4 +1,4 @@
-/** Three brokers with groups, and requests to their coordinators. */
+/** A three-broker cluster with group coordinators, and helpers that send requests to them. */
 import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinator.ts'
 import type { LogConfig } from '../../../../lib/node/broker/log-config.ts'
 import { ApiError, type ErrorName } from '../../../../lib/common/errors.ts'
@@ -16,7 +16,7 @@ let requests = 0
 const neverAborted = new AbortController().signal
 export const settled = (): Promise<void> => turns(30)
 
-/** The response, or the name of the error. */
+/** Sends a request, and returns the response or the error name. */
 export async function request<K extends RequestKind>(
   w: World,
   id: NodeId,
@@ -50,7 +50,7 @@ export async function commit(w: World, id: NodeId, groupId: string, offset: numb
   return typeof answer === 'string' ? answer : (answer.errors[0] ?? 'UNKNOWN_SERVER_ERROR')
 }
 
-/** The committed offset of a group, or an error. */
+/** Returns the committed offset of a group, or an error. */
 export async function committed(w: World, id: NodeId, groupId: string): Promise<number | ErrorName | undefined> {
   const answer = await request(w, id, 'offsetFetch', {
     groupId,
@@ -94,7 +94,7 @@ export async function join(w: World, id: NodeId, groupId: string): Promise<Error
   return typeof synced === 'string' ? synced : synced.error
 }
 
-/** The value of a promise, once it has resolved. */
+/** Returns an object whose `result` method returns the promise's value, or undefined while it is pending. */
 export function watched<T>(answer: Promise<T>): { readonly result: () => T | undefined } {
   let result: T | undefined
   void answer.then((value) => (result = value))
@@ -108,7 +108,7 @@ export async function advance(w: World, ms: number): Promise<void> {
   }
 }
 
-/** Three brokers; broker 1 coordinates all groups. */
+/** Starts three brokers, of which broker 1 coordinates all groups. */
 export async function groupsWorld(
   config: Partial<LogConfig> = {},
   options: WorldOptions = {},

@@ -1,6 +1,6 @@
 /**
- * Groups that are too large for a record are rejected, as in Kafka, without effect on other groups. Changes that need
- * more than one batch get several.
+ * Groups that are too large for a record are rejected, as in Kafka, without affecting other groups. Changes that do not
+ * fit into one batch are split across several batches.
  */
 import t from 'tap'
 import { ApiError, type ErrorName } from '../../../../lib/common/errors.ts'
@@ -20,7 +20,7 @@ import { turns } from '../fixture.ts'
 
 let requests = 0
 
-/** Requests to a coordinator in a cluster of three nodes. */
+/** Sends requests to a coordinator in a three-node cluster. */
 class Coordinator {
   readonly w: World
   readonly #log: TopicPartition
@@ -174,7 +174,7 @@ t.test('a record that fits after compression is stored', async (t) => {
   ])
 })
 
-t.test('a static member that returns with too much metadata starts a rebalance', async (t) => {
+t.test('a static member that rejoins with too much metadata triggers a rebalance', async (t) => {
   const c = await coordinator({ maxMessageBytes: 4000 })
   const waits = bystander(c)
   await c.pass(400)
@@ -187,7 +187,7 @@ t.test('a static member that returns with too much metadata starts a rebalance',
   t.equal(waits(), undefined)
 })
 
-t.test('a commit may need several batches', async (t) => {
+t.test('a large offset commit is split across several batches', async (t) => {
   const c = await coordinator({ maxMessageBytes: 20_000 })
   const waits = bystander(c)
   await c.pass(400)
@@ -223,7 +223,7 @@ t.test('a commit may need several batches', async (t) => {
   t.strictSame(new Map(stored as [string, number][]), new Map(topics.map((topic, at) => [topic, at])))
 })
 
-t.test('a new assignment may need several batches', async (t) => {
+t.test('a large assignment is split across several batches', async (t) => {
   const c = await coordinator({ maxMessageBytes: 2000 })
   const waits = bystander(c)
   await c.pass(400)

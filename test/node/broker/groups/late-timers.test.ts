@@ -1,9 +1,9 @@
-/** Sessions when the timer is late or the process was suspended. */
+/** Tests group sessions when the timer fires late or the process was suspended. */
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
 import { request, commit, committed, groupsWorld, join, advance, settled } from './groups-world.ts'
 
-t.test('a late timer lets the broker read heartbeats first', async (t) => {
+t.test('after a late timer, the broker reads pending heartbeats before it expires sessions', async (t) => {
   const { w } = await groupsWorld()
   t.equal(await join(w, 1, 'm'), 'NONE')
   const described = await request(w, 1, 'describeGroup', { groupId: 'm' })
@@ -13,7 +13,7 @@ t.test('a late timer lets the broker read heartbeats first', async (t) => {
   await advance(w, 8000)
   t.strictSame(await beat(), { error: 'NONE' })
   await advance(w, 8000)
-  // Longer than the rest of the session, but too short for a suspended process.
+  // This is longer than the remaining session time, but too short to count as a process suspension.
   w.clock.advance(4000)
   t.strictSame(await beat(), { error: 'NONE' })
   await advance(w, 9000)
@@ -22,7 +22,7 @@ t.test('a late timer lets the broker read heartbeats first', async (t) => {
   t.strictSame(await beat(), { error: 'UNKNOWN_MEMBER_ID' }, 'a silent member expires')
 })
 
-t.test('members survive a suspended process; offsets of deleted topics are removed', async (t) => {
+t.test('members survive a process suspension, and the offsets of deleted topics are removed', async (t) => {
   const { w } = await groupsWorld()
   t.equal(await join(w, 1, 'm'), 'NONE')
   t.equal(await commit(w, 1, 'g', 1), 'NONE')

@@ -1,4 +1,4 @@
-/** Which broker serves a group, and what happens to requests when that changes. */
+/** Tests which broker coordinates a group, and what happens to requests when the coordinator changes. */
 import t from 'tap'
 import { partitionOfKey } from '../../../../lib/common/partition-of-key.ts'
 import { encodeRecord } from '../../../../lib/node/broker/groups/record-codec.ts'
@@ -8,7 +8,7 @@ import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { batchWith } from '../batches.ts'
 import { request, commit, committed, groupsWorld, join, joining, advance, settled, watched } from './groups-world.ts'
 
-t.test('groups have the same partition as in Kafka', (t) => {
+t.test('a group id maps to the same offsets partition as in Kafka', (t) => {
   t.equal(partitionOfKey('', 50), 0)
   t.equal(partitionOfKey('hello', 50), 99_162_322 % 50)
   t.equal(partitionOfKey('Hello World', 50), 862_545_276 % 50, 'the sign of the hash is ignored')
@@ -17,7 +17,7 @@ t.test('groups have the same partition as in Kafka', (t) => {
   t.end()
 })
 
-t.test('a new coordinator has the committed offsets; other brokers reject requests', async (t) => {
+t.test('a new coordinator serves the committed offsets, and other brokers reject requests', async (t) => {
   const { w, log } = await groupsWorld()
   t.strictSame(w.brokers.get(2)?.groups.coordinatorOf('g'), { error: 'NONE', nodeId: 1 })
   t.equal(await commit(w, 1, 'g', 7), 'NONE')
@@ -46,24 +46,21 @@ t.test('a new coordinator has the committed offsets; other brokers reject reques
   t.equal(await committed(w, 2, 'g'), 'NOT_COORDINATOR', 'the old coordinator has resigned')
 })
 
-t.test(
-  'a coordinator that has lost contact with the controller rejects requests until contact is restored',
-  async (t) => {
-    const { w } = await groupsWorld()
-    t.equal(await commit(w, 1, 'g', 1), 'NONE')
-    t.equal(await join(w, 1, 'm'), 'NONE')
-    const waiting = watched(request(w, 1, 'joinGroup', { groupId: 'm', ...joining }))
-    await settled()
-    t.equal(waiting.result(), undefined)
-    w.brokers.get(1)?.controllerContactChanged(true)
-    t.equal(await committed(w, 1, 'g'), 'NOT_COORDINATOR')
-    await settled()
-    t.equal(waiting.result(), 'NOT_COORDINATOR')
-    w.brokers.get(1)?.controllerContactChanged(false)
-    await settled()
-    t.equal(await committed(w, 1, 'g'), 1)
-  },
-)
+t.test('a coordinator that has lost contact with the controller rejects requests until it reconnects', async (t) => {
+  const { w } = await groupsWorld()
+  t.equal(await commit(w, 1, 'g', 1), 'NONE')
+  t.equal(await join(w, 1, 'm'), 'NONE')
+  const waiting = watched(request(w, 1, 'joinGroup', { groupId: 'm', ...joining }))
+  await settled()
+  t.equal(waiting.result(), undefined)
+  w.brokers.get(1)?.controllerContactChanged(true)
+  t.equal(await committed(w, 1, 'g'), 'NOT_COORDINATOR')
+  await settled()
+  t.equal(waiting.result(), 'NOT_COORDINATOR')
+  w.brokers.get(1)?.controllerContactChanged(false)
+  await settled()
+  t.equal(await committed(w, 1, 'g'), 1)
+})
 
 t.test('a coordinator whose broker session has expired rejects requests, even before its timers run', async (t) => {
   const { w, log } = await groupsWorld()
@@ -106,7 +103,7 @@ t.test('pending requests end when the coordinator resigns or stops, or the clien
   t.equal(await commit(w, 2, 'g', 1), 'NOT_COORDINATOR')
 })
 
-t.test('a failed load is retried, and records of another writer cause a reload', async (t) => {
+t.test('a failed load is retried, and records from another writer cause a reload', async (t) => {
   const { w, log } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   w.log(2, log).broken = true

@@ -1,4 +1,4 @@
-/** Regular expressions of consumer groups: RE2 syntax, and no pattern that blocks the broker. */
+/** Tests the regular expressions of consumer groups. They use RE2 syntax, and no pattern may block the broker. */
 import { RE2JS } from 're2js'
 import t from 'tap'
 import { createMatchTopics } from '../../../../lib/node/broker/groups/match-topics.ts'
@@ -10,7 +10,7 @@ import { chooseSeed, seeded } from '../../../support/seed.ts'
 
 const nested = (depth: number): string => `${'('.repeat(depth)}a${')'.repeat(depth)}`
 
-/** The matching topics; undefined for an invalid pattern. */
+/** Returns the matching topics, or undefined for an invalid pattern. */
 function topicsOf(match: MatchTopics): (pattern: string, names: Iterable<string>) => readonly string[] | undefined {
   return (pattern, names) => {
     const matched = match(pattern, names)

@@ -73,8 +73,8 @@ t.test('a marker whose write fails is not acknowledged by the record that reuses
   t.equal(await committed(w, 1, 'g'), 2)
 })
 
-/** With `committed` and its required stability, -1 is an offset that is not there or not stable. */
-t.test('offsets are visible when the commit marker is replicated, also with a new coordinator', async (t) => {
+/** `committed` requires stable offsets, so it returns -1 for an offset that is missing or unstable. */
+t.test('offsets become visible once the commit marker is replicated, even after a coordinator change', async (t) => {
   const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   t.equal(await pend(w, 1, 2), 'NONE')
@@ -100,7 +100,7 @@ t.test('offsets are visible when the commit marker is replicated, also with a ne
   t.equal(await committed(w, 3, 'g'), 2, 'a load replays both markers')
 })
 
-t.test('the marker comes after the offsets that were accepted before it', async (t) => {
+t.test('the marker is written after the offsets that were accepted before it', async (t) => {
   const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
   const all = await Promise.all([commit(w, 1, 'g', 1), pend(w, 1, 2), pend(w, 1, 3), commit(w, 1, 'h', 9)])
   t.strictSame(all, ['NONE', 'NONE', 'NONE', 'NONE'])
@@ -112,7 +112,7 @@ t.test('the marker comes after the offsets that were accepted before it', async 
   t.strictSame([await committed(w, 2, 'g'), await committed(w, 2, 'h')], [3, 10])
 })
 
-t.test('the partition is part of the transaction before its first offsets', async (t) => {
+t.test('the offsets partition joins the transaction before the first offsets are written', async (t) => {
   const coordinator = new Coordinator()
   const { w, log } = await groupsWorld({}, { participation: coordinator })
   t.equal(await pend(w, 1, 1), 'NONE')

@@ -1,9 +1,9 @@
-/** Waits for acks=all end with the high watermark, an error or a timeout. */
+/** Tests that acks=all waits end when the high watermark advances, on an error, or on a timeout. */
 import t from 'tap'
 import { AckWaits } from '../../../../lib/node/broker/produce/ack-waits.ts'
 import { HeldClock } from '../fixture.ts'
 
-t.test('each wait ends once, with the first event', async (t) => {
+t.test('each wait completes exactly once, on whichever event comes first', async (t) => {
   const clock = new HeldClock()
   const waits = new AckWaits(clock)
   const answers: string[] = []

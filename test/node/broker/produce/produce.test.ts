@@ -151,7 +151,7 @@ t.test('compressed batches are stored unchanged', async (t) => {
   }
 })
 
-t.test('a topic with a codec recompresses batches', async (t) => {
+t.test('a topic with its own compression.type recompresses batches', async (t) => {
   const { topic, produce, logs } = await heldBroker()
   for (const [name, from, codec] of [
     ['z', 'none', 'zstd'],
@@ -199,7 +199,7 @@ t.test('invalid acks values are rejected, and every valid value waits for the wr
   }
 })
 
-t.test('with log.flush.before.ack, acknowledgements and high watermark wait for a flush', async (t) => {
+t.test('with log.flush.before.ack, acknowledgements and the high watermark wait for a flush', async (t) => {
   const { topic, produce, fetch, logs } = await heldBroker({ flushBeforeAck: true })
   const a = await topic('a')
   const flushed: (() => void)[] = []
@@ -215,7 +215,7 @@ t.test('with log.flush.before.ack, acknowledgements and high watermark wait for 
   assertMatch(t, await fetch(a, 0), { highWatermark: 1 })
 })
 
-t.test('pipelined requests keep their order, despite slow writes and an opening log', async (t) => {
+t.test('pipelined requests keep their order while writes are slow or the log is still opening', async (t) => {
   const { broker, topic, quorum, logs } = await heldBroker()
   const a = await topic('a')
   logs.opensHeld = true
@@ -263,7 +263,7 @@ t.test('acks=all is rejected while the ISR is below min.insync.replicas', async 
   assertMatch(t, await produce(lonely, batchOf(1), { acks: 1 }), { error: 'NONE' })
 })
 
-t.test('idempotent producers get duplicates detected and sequence gaps rejected', async (t) => {
+t.test('duplicates from idempotent producers are detected, and sequence gaps are rejected', async (t) => {
   const { topic, produce, logs } = await heldBroker()
   const a = await topic('a')
   const from = (baseSequence: number, producerEpoch = 0, producerId = 9): Buffer =>
@@ -421,7 +421,7 @@ t.test('a response has at most a thousand record errors', async (t) => {
   assertMatch(t, answer.message, /5000/)
 })
 
-t.test('a full disk stops writes, not reads, until there is space', async (t) => {
+t.test('a full disk blocks writes until there is space, but does not block reads', async (t) => {
   const { topic, produce, fetch, logs } = await heldBroker()
   const a = await topic('a')
   await produce(a, batchOf(2))
@@ -439,7 +439,7 @@ t.test('a full disk stops writes, not reads, until there is space', async (t) =>
   assertMatch(t, await fetch(a, 2), { highWatermark: 3, logStartOffset: 0 })
 })
 
-t.test('a log that accepts no appends can still be read, and others are not affected', async (t) => {
+t.test('a log that rejects appends can still be read, and other logs are not affected', async (t) => {
   const { topic, produce, fetch, logs } = await heldBroker()
   const a = await topic('a')
   const b = await topic('b')

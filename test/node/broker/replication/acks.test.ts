@@ -90,7 +90,7 @@ t.test('below min.insync.replicas nothing is acknowledged, and the high watermar
   )
 })
 
-t.test('a duplicate of an uncommitted batch waits like the original', async (t) => {
+t.test('a duplicate of an uncommitted batch waits for replication like the original', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   w.logs.get(2)!.held = true
@@ -119,7 +119,7 @@ t.test('with log.flush.before.ack a replica acknowledges records only after it h
   w.logs.get(2)!.releaseFlushes()
   await settled()
   assertMatch(t, waiting.result(), { error: 'NONE' })
-  // All nodes lose power at once. Acknowledged records are on every disk; others may be lost.
+  // All nodes lose power at once. Acknowledged records are on every disk; unacknowledged records may be lost.
   for (const id of [1, 2, 3]) w.logs.get(id)!.flushesHeld = true
   const unacknowledged = watched(w.produce(1, a, batchOf(1)))
   await settled()

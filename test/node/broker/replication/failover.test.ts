@@ -97,7 +97,7 @@ t.test('a new leader has the producer states, so it detects duplicates and rejec
   for (const id of [1, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@4', '3@5'])
 })
 
-t.test('a restarted leader restores its saved high watermark; without one it waits for its followers', async (t) => {
+t.test('a restarted leader restores its saved high watermark, or else waits for its followers', async (t) => {
   for (const saved of [true, false]) {
     const w = await world(3)
     const a = await w.topic('a')

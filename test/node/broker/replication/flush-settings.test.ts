@@ -5,7 +5,7 @@ import { batchOf } from '../batches.ts'
 import { World } from '../broker-world.ts'
 import { heldBroker, turns } from '../fixture.ts'
 
-t.test('flush.messages limits the acknowledged records that are not flushed', async (t) => {
+t.test('flush.messages limits the number of acknowledged but unflushed records', async (t) => {
   const { topic, produce, fetch, logs } = await heldBroker()
   const a = await topic('a', 1, { flushMessages: 5 })
   for (let i = 0; i < 2; i++) assertMatch(t, await produce(a, batchOf(2)), { error: 'NONE' })
@@ -85,7 +85,7 @@ t.test('flush.messages and flush.ms can be changed at any time', async (t) => {
   t.equal(logs.log(a).synced.end, 5)
 })
 
-t.test('a flush that fails on a full disk fails the waiting write, and is repeated later', async (t) => {
+t.test('a flush that fails on a full disk fails the waiting write, and is retried later', async (t) => {
   const { topic, produce, logs, clock } = await heldBroker()
   const [a, b] = [await topic('a', 1, { flushMessages: 3 }), await topic('b', 1, { flushMs: 100 })]
   assertMatch(t, await produce(a, batchOf(2)), { error: 'NONE' })

@@ -1,4 +1,4 @@
-/** Logs of followers that are damaged, too old, on a full disk, or removed. */
+/** Tests follower logs that are damaged, outdated, on a full disk, or removed. */
 import t from 'tap'
 import { computedCrc, storedCrc } from '../../../../lib/common/record-batch.ts'
 import { assertMatch } from '../../../support/assertions.ts'
@@ -6,7 +6,7 @@ import { batchOf, batchOfSize } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'
 import { watched } from '../fixture.ts'
 
-t.test('a follower behind the log start continues there with an empty log', async (t) => {
+t.test('a follower that is behind the log start offset empties its log and resumes from that offset', async (t) => {
   for (const flushBeforeAck of [false, true]) {
     const w = await world(3, { flushBeforeAck })
     const a = await w.topic('a')
@@ -26,7 +26,7 @@ t.test('a follower behind the log start continues there with an empty log', asyn
   }
 })
 
-t.test('deletions wait until no in-sync replica has the records', async (t) => {
+t.test('DeleteRecords waits until all in-sync replicas have deleted the records', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(1))
@@ -44,7 +44,7 @@ t.test('deletions wait until no in-sync replica has the records', async (t) => {
   assertMatch(t, await again, { error: 'NONE', logStartOffset: 2 }, 'it is not in sync any more')
 })
 
-t.test('a log that starts inside a batch gets the whole batch', async (t) => {
+t.test('a follower whose log starts inside a batch receives the whole batch', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   await w.produce(1, a, batchOf(4))
@@ -60,7 +60,7 @@ t.test('a log that starts inside a batch gets the whole batch', async (t) => {
   assertMatch(t, await w.fetch(3, a, 6), { error: 'NONE', records: { length: 2 } })
 })
 
-t.test('a damaged log is emptied and fetched again, but on a leader only once it has a successor', async (t) => {
+t.test('a damaged log is emptied and fetched again, but a leader first waits until it has been replaced', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))
@@ -114,7 +114,7 @@ t.test('a damaged log in the ISR or ELR is kept until the replica has left both'
   t.strictSame([...w.partition(a).isr].sort(), [1, 2, 3])
 })
 
-t.test('a log that a full disk kept from opening or resetting recovers once there is space', async (t) => {
+t.test('a log that could not be opened or reset on a full disk recovers once there is space', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))
@@ -132,7 +132,7 @@ t.test('a log that a full disk kept from opening or resetting recovers once ther
   t.strictSame([...w.partition(b).isr].sort(), [1, 2, 3])
 })
 
-t.test('a follower with a full disk pauses, also before a truncation, and continues once there is space', async (t) => {
+t.test('a follower with a full disk pauses, even before a truncation, and resumes once there is space', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   await w.produce(1, a, batchOf(1))

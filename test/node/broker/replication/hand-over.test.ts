@@ -23,7 +23,7 @@ t.test('a leader that reads a corrupt batch resigns, and copies the log once ano
   t.equal(w.resignations.length, 1, 'the repaired replica does not resign again')
 })
 
-t.test('a corrupt follower keeps its log until a new partition epoch has it outside the ISR', async (t) => {
+t.test('a corrupt follower keeps its log until a new partition epoch shows that it is outside the ISR', async (t) => {
   const w = await world(3)
   const topic = await w.topic('a')
   await w.produce(1, topic, batchOf(1))
@@ -45,7 +45,7 @@ t.test('a corrupt follower keeps its log until a new partition epoch has it outs
   t.equal(w.log(3, topic).logEndOffset, 0)
 })
 
-t.test('a replica whose log does not open resigns until it is outside the ISR', async (t) => {
+t.test('a replica whose log cannot be opened keeps resigning until it has left the ISR', async (t) => {
   const w = await world(3)
   const disk = w.logs.get(1) as HeldLogs
   disk.open = () => Promise.reject(new Error('too many open files'))
@@ -82,7 +82,7 @@ t.test('a leader with a stalled disk redirects producers, unless it is the only 
   t.equal(waitingAlone.result()?.error, 'NONE')
 })
 
-t.test('a leader with a stalled disk does not remove the followers that it has to hand over to', async (t) => {
+t.test('a leader with a stalled disk keeps its followers in the ISR, so that one of them can take over', async (t) => {
   const w = await world(3, { lagMs: 1000 })
   const topic = await w.topic('a')
   const disk = w.logs.get(1) as HeldLogs

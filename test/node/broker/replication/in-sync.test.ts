@@ -1,4 +1,4 @@
-/** A leader whose followers do not fetch: ISR changes, and its responses meanwhile. */
+/** Tests a leader whose followers do not fetch: its ISR changes, and its responses in the meantime. */
 import t from 'tap'
 import { ApiError } from '../../../../lib/common/errors.ts'
 import { assertMatch } from '../../../support/assertions.ts'
@@ -26,7 +26,7 @@ async function advance(clock: HeldClock, ms: number): Promise<void> {
   }
 }
 
-t.test('lagging replicas leave the ISR in one request, and pending writes are acknowledged then', async (t) => {
+t.test('one request removes lagging replicas from the ISR, and pending writes are then acknowledged', async (t) => {
   const { broker, topic, produce, fetch, quorum, clock } = await heldBroker()
   const a = await topic('a', 1, {}, all)
   const waiting = produce(a, batchOf(2), { timeoutMs: 1_000_000 })
@@ -144,7 +144,7 @@ t.test('a process that is not registered yet does not resume the leadership of i
   assertMatch(t, await fetch(a, 0), { error: 'NONE', highWatermark: 4 })
 })
 
-t.test('a start deletes a log only if current metadata records its deletion', async (t) => {
+t.test('at startup, a log is deleted only if the current metadata records its deletion', async (t) => {
   const logs = new HeldLogs()
   const quorum = new TestQuorum()
   const before = await brokerOver(logs, quorum)
@@ -166,7 +166,7 @@ t.test('a start deletes a log only if current metadata records its deletion', as
   await late.broker.close()
 })
 
-t.test('a consumer is sent to an unfenced in-sync replica in its rack (KIP-392)', async (t) => {
+t.test('a consumer is redirected to an unfenced in-sync replica in its rack (KIP-392)', async (t) => {
   const { topic, produce, quorum, fetch, broker } = await heldBroker({ rackAware: true })
   quorum.putBrokers(liveBroker(1, { rack: 'a' }), liveBroker(2, { rack: 'b' }), liveBroker(3, { rack: 'c' }))
   const a = await topic('a', 1, {}, { ...all, isr: [1] })
@@ -238,7 +238,7 @@ t.test(
   },
 )
 
-t.test('committed records can be read without contact to the controller', async (t) => {
+t.test('committed records can be read without contact with the controller', async (t) => {
   const { broker, topic, produce, fetch, clock } = await heldBroker()
   const a = await topic('a', 1, {}, { replicas: [1, 2], isr: [1, 2], partitionEpoch: 7 })
   const written = produce(a, batchOf(2), { timeoutMs: 1_000_000 })

@@ -26,14 +26,14 @@ export class MemoryReplicator implements Replicator {
   readonly #brokerEpoch: BrokerEpoch
   readonly #findReplica: FindReplica
   readonly #network: MemoryNetwork
-  /** Sessions with leaders and with followers. */
+  /** The fetch sessions with leaders and with followers. */
   readonly #leaders = new Map<NodeId, FetchSessionHandler<string>>()
   readonly #followers = new Map<NodeId, ReplicaFetchSession<string>>()
   readonly #inFlight = new Map<NodeId, SessionRequest<string>[]>()
   readonly #changed = new Set<Replica>()
   #stopped = false
   #scheduled = false
-  /** Requests and responses received. */
+  /** The number of requests and responses received. */
   messages = 0
   /** If set, changes the batches that a leader sends. */
   corrupt: ((batches: readonly Buffer[]) => readonly Buffer[]) | undefined
@@ -64,7 +64,7 @@ export class MemoryReplicator implements Replicator {
     this.#stopped = true
   }
 
-  /** The requests in flight to `other` are lost. */
+  /** Drops the requests in flight to `other`. */
   lost(other: NodeId): void {
     const session = this.#leaders.get(other)
     for (const request of this.#inFlight.get(other) ?? []) session?.failed(request)
@@ -115,7 +115,7 @@ export class MemoryReplicator implements Replicator {
     for (const [follower, session] of this.#followers) {
       const response = session.nextResponse((key, position) => {
         const replica = this.#find(key)
-        // The request may have arrived before this node learned that it leads.
+        // The request may have arrived before this node learned that it is the leader.
         if (position.highWatermark < 0) replica?.updateFollower(follower, session.brokerEpoch, position)
         return replica?.pendingResponse(follower, session.brokerEpoch, position)
       }, maxPartitions)

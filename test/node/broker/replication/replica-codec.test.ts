@@ -1,4 +1,4 @@
-/** Encoding of fetch sessions: round trips, and invalid messages. */
+/** Tests the encoding of fetch session messages with round trips and invalid messages. */
 import t, { type Test } from 'tap'
 import {
   decodeResponse,
@@ -36,7 +36,7 @@ t.test('requests and responses survive a round trip', async (t) => {
       topicId: random.pick(['AAAAAAAAAAAAAAAAAAAAAg', 'ABEiM0RVZneImaq7zN3u_w']),
       partition: small(0),
     })
-    // Followers of earlier versions do not report the log start that they hold.
+    // Followers that run earlier versions do not report their flushed log start.
     const reportsStart = random.below(2) === 0
     const position = (): FetchPosition => ({
       leaderEpoch: small(0),
@@ -111,7 +111,7 @@ t.test('requests and responses survive a round trip', async (t) => {
   }
 })
 
-t.test('batches are not copied', async (t) => {
+t.test('batches are encoded and decoded without being copied', async (t) => {
   const key = { topicPartition: { topicId: 'AAAAAAAAAAAAAAAAAAAAAg', partition: 0 } }
   const batch = Buffer.alloc(100)
   const response = {

@@ -73,7 +73,7 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
 const lead = (replicas: readonly ModelReplica[]): void => replicas.forEach((replica) => replica.lead())
 const follow = (replicas: readonly ModelReplica[]): void => replicas.forEach((replica) => replica.follow(1))
 
-t.test('small and large batches arrive unchanged', async (t) => {
+t.test('small and large batches are replicated unchanged', async (t) => {
   const leader = await startNode(t, 1, 0)
   lead(leader.replicas)
   const followers = [await startNode(t, 2, leader.port), await startNode(t, 3, leader.port)]
@@ -115,7 +115,7 @@ t.test('replication continues after a restart of the leader, or of a follower', 
   await until('node 2 counts again', () => again.replicas[2]?.highWatermark === 1 || undefined)
 })
 
-t.test('a node serves followers once its broker is running, and serves the quorum at all times', async (t) => {
+t.test('a node serves follower fetches once its broker is running, and quorum requests at all times', async (t) => {
   const leader = await startNode(t, 1, 0)
   const other = await startNode(t, 2, leader.port)
   const target = { nodeId: 1, address: `127.0.0.1:${leader.port}` }

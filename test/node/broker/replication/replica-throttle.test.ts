@@ -1,4 +1,4 @@
-/** Throttles of replication: rates, and lists of replicas. */
+/** Tests replication throttles: rates and throttled replica lists. */
 import t from 'tap'
 import {
   ByteBucket,
@@ -6,7 +6,7 @@ import {
   parseThrottledReplicas,
 } from '../../../../lib/node/broker/replication/replica-throttle.ts'
 
-t.test('a bucket fills at its rate, up to the bytes of one window', async (t) => {
+t.test('a token bucket fills at its rate, up to the capacity of one window', async (t) => {
   const bucket = new ByteBucket()
   t.equal(bucket.available(0), Infinity, 'no limit by default')
   bucket.take(1e9, 0)
@@ -24,7 +24,7 @@ t.test('a bucket fills at its rate, up to the bytes of one window', async (t) =>
   t.equal(bucket.available(12_500), 500)
 })
 
-t.test('a bucket keeps to its rate over an hour', async (t) => {
+t.test('a token bucket maintains its rate over an hour', async (t) => {
   const bucket = new ByteBucket()
   bucket.configure(10_000, 2000, 0)
   let [now, sent] = [0, 0]

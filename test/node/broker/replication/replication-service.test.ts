@@ -1,4 +1,4 @@
-/** Replication between nodes: messages, failures and costs. */
+/** Tests replication between nodes: message flow, failure handling and message counts. */
 import t from 'tap'
 import { decodeResponse, encodeRequest } from '../../../../lib/node/broker/replication/replica-codec.ts'
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
@@ -35,7 +35,7 @@ t.test('followers receive records and the high watermark, and the leader learns 
   world.close()
 })
 
-t.test('records that are stored late are reported with a second request, which ends the pending one', async (t) => {
+t.test('a follower reports records stored late in a second request, which ends the pending request', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 1, [2])
   const [leader, follower] = [world.replica(1), world.replica(2)]
@@ -88,7 +88,7 @@ t.test('a batch costs one request and one response per follower, and slow writes
   world.close()
 })
 
-t.test('a thousand idle partitions cost two messages per fetch wait', async (t) => {
+t.test('a thousand idle partitions cost only two messages per fetch wait interval', async (t) => {
   const world = new ReplicaWorld()
   ready(world, 1000)
   for (let p = 0; p < 1000; p++) world.replica(1, p).append(numbered(p))
@@ -183,7 +183,7 @@ t.test('requests to an unreachable leader back off, and resume immediately when 
   world.close()
 })
 
-t.test('a lost message is noticed within a second, and a slow leader gets more time', async (t) => {
+t.test('a lost message is detected within a second, and the timeout grows for a slow leader', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 1, [2])
   await world.clock.pass(2000)
@@ -217,7 +217,7 @@ t.test('a follower fetches from a new leader immediately, even if the old leader
   world.cut.add('3>1').add('2>1')
   world.disconnect(1)
   await world.clock.pass(3000)
-  // Before the new leader learns of its election; the follower's position counts from then on.
+  // The follower fetches before the new leader learns of its election. Its position counts from the election on.
   world.replica(3).follow(2, 8)
   await world.clock.pass(100)
   const before = world.clock.monotonic()
@@ -239,7 +239,7 @@ t.test('a follower fetches from a new leader immediately, even if the old leader
   world.close()
 })
 
-t.test('a fetch that arrived before the election is applied after it', async (t) => {
+t.test('a fetch that arrives before the leader learns of its election is applied afterwards', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.configure({})
   world.replica(2).follow(1, 8)
@@ -299,7 +299,7 @@ t.test('responses are limited in size, and partitions are served in turn', async
   world.close()
 })
 
-t.test('disk reads and unreadable partitions do not delay others', async (t) => {
+t.test('disk reads and unreadable partitions do not delay other partitions', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.settings = { ...world.settings, maxBytes: 10_000, maxPartitionBytes: 2000 }
   ready(world, 3, [2])
@@ -326,7 +326,7 @@ t.test('disk reads and unreadable partitions do not delay others', async (t) => 
   world.close()
 })
 
-t.test('buffers for a follower that lags in many partitions are limited', async (t) => {
+t.test('the leader limits the buffered bytes for a follower that lags in many partitions', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.settings = { ...world.settings, maxBytes: 10_000, maxPartitionBytes: 5000 }
   world.configure({})
@@ -397,7 +397,7 @@ for (const side of ['leader', 'follower'] as const) {
       100_000,
     )
     const tookMs = world.clock.monotonic()
-    // One window is sent at once, and a follower counts bytes only after it has received them.
+    // The first window's worth of bytes is sent immediately, and a follower counts bytes only after receiving them.
     t.ok(tookMs >= 8000 && tookMs <= 11_000, `1,000,000 bytes at 100,000 a second took ${tookMs} ms`)
     world.close()
   })

@@ -1,6 +1,6 @@
 /**
- * Nodes with real replication managers in one process, with simulated time and network. Replicas are models; their logs
- * have batches of one record.
+ * Nodes with real replication services in one process, with simulated time and network. The replicas are models whose
+ * logs contain single-record batches.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import type { NodeId, Offset, TopicPartition } from '../../../../lib/common/ids.ts'
@@ -16,7 +16,7 @@ import { PeerError, type Payload, type Peers } from '../../../../lib/node/rpc/ty
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
 
-/** There is one topic. */
+/** The name of the only topic. */
 export const topicName = 'orders'
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAg'
 const epoch = 7
@@ -27,7 +27,7 @@ export interface ModelHome {
   replicationOf(nodeId: NodeId): ReplicationService
 }
 
-/** A replica without ISR and truncation. */
+/** A simplified replica that has no ISR and never truncates. */
 export class ModelReplica implements Replica {
   readonly topicPartition: TopicPartition
   readonly topicName = topicName
@@ -46,9 +46,9 @@ export class ModelReplica implements Replica {
   holdStore = false
   highWatermark: Offset = 0
   leaderHighWatermark: Offset = -1
-  /** Held end offsets of followers, by node. */
+  /** The end offset that each follower has acknowledged, keyed by node. */
   readonly heldOffsets = new Map<NodeId, Offset>()
-  /** Batches below are read from disk. */
+  /** Batches below this offset are read from disk. */
   cachedFrom: Offset = 0
   failing = false
   reads = 0
@@ -202,7 +202,7 @@ export class ReplicaWorld implements ModelHome {
   readonly clock = new TurningClock()
   readonly seen: Seen[] = []
   readonly warnings: string[] = []
-  /** Pairs "from>to" without a connection. */
+  /** The disconnected node pairs, as "from>to". */
   readonly cut = new Set<string>()
   /** Returns whether a message is lost. */
   lose: (message: Seen) => boolean = () => false
@@ -237,7 +237,7 @@ export class ReplicaWorld implements ModelHome {
     return replica
   }
 
-  /** Restarts a node, with empty replicas unless `keep`. */
+  /** Restarts a node. Its replicas start empty unless `keep` is true. */
   restart(id: NodeId, keep = true): void {
     const node = this.node(id)
     node.replication.close()
@@ -301,7 +301,7 @@ export class ReplicaWorld implements ModelHome {
     for (const { replication } of this.#nodes.values()) replication.close()
   }
 
-  /** Number of messages of a kind since `from`. */
+  /** Returns the number of messages of the given kind since `from`. */
   count(kind: Seen['kind'], from = 0): number {
     return this.seen.slice(from).filter((message) => message.kind === kind).length
   }

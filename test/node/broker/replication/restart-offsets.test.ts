@@ -46,7 +46,7 @@ t.test('a replica joins the ISR only after it has flushed the log start', async 
   t.strictSame(w.partition(topic).isr, [1, 2, 3])
 })
 
-t.test('a follower whose full disk rejected the log start adopts it once there is space', async (t) => {
+t.test('a follower that could not store a new log start on a full disk adopts it once there is space', async (t) => {
   const w = await world(3)
   const topic = await w.topic('personal')
   await w.produce(1, topic, batchOf(5))
@@ -83,7 +83,7 @@ t.test('a deletion that reached only the former leader is completed when that no
 })
 
 for (const flushBeforeAck of [false, true]) {
-  t.test(`the last replica serves committed records after a restart (flushes: ${flushBeforeAck})`, async (t) => {
+  t.test(`the only live replica serves committed records after a restart (flushes: ${flushBeforeAck})`, async (t) => {
     const w = await world(3, { flushBeforeAck })
     const topic = await w.topic('orders')
     await w.produce(1, topic, batchOf(3))

@@ -1,4 +1,4 @@
-/** Bytes that were fetched and are not stored yet. */
+/** Tests the accounting of bytes that were fetched but are not stored yet. */
 import t from 'tap'
 import { UnstoredBytes } from '../../../../lib/node/broker/replication/unstored-bytes.ts'
 

@@ -21,7 +21,7 @@ async function begun({ broker }: Fixture<HeldLogs>, partitions: readonly number[
 }
 
 t.test(
-  'a transaction completes despite a short loss of controller contact while its decision is replicated',
+  'a transaction completes if controller contact is briefly lost while its outcome is being replicated',
   async (t) => {
     const f = await heldBroker()
     const { broker, topic, logs, clock } = f
@@ -31,7 +31,7 @@ t.test(
     logs.held = true
     const ended = watched(transaction.commit().catch(String))
     await turns()
-    // A process that was suspended notices both in one turn.
+    // A process that was suspended sees both the loss and the reconnect in one event loop turn.
     broker.controllerContactChanged(true)
     broker.controllerContactChanged(false)
     await turns()

@@ -160,7 +160,7 @@ t.test(
   },
 )
 
-t.test('newer producers must start each transaction at sequence 0, even if the log does not know them', async (t) => {
+t.test('newer producers must start each transaction at sequence 0, even without producer state', async (t) => {
   const f = await heldBroker({ participation: { join: async () => ['NONE'] } })
   const orders = await f.topic('orders')
   const adding = { ...inTransaction, joinMode: 'add' } as const

@@ -1,4 +1,4 @@
-/** Requests about transactions between nodes, which may run different releases. */
+/** Tests transaction requests between nodes, which may run different releases. */
 import t from 'tap'
 import { MessageOrder } from '../../../../lib/node/broker/transactions/message-order.ts'
 import {

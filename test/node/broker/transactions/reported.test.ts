@@ -37,7 +37,7 @@ async function remedyOf(call: Promise<unknown>): Promise<unknown> {
 
 let names = 0
 
-/** A producer, and a new topic for it. */
+/** Creates a producer and a new topic for it. */
 async function start(
   partitions = 1,
   transactionTimeoutMs = 60_000,
@@ -76,7 +76,7 @@ async function timeOut(topic: string, last: string): Promise<void> {
   await committed(topic, last)
 }
 
-/** Whether a single node no longer knows a transactional id. */
+/** Whether a single node has expired a transactional id. */
 async function isForgotten(address: string, transactionalId: string): Promise<boolean> {
   const wire = await Wire.open(Number(address.split(':')[1]))
   const answer = await wire.request(describeTransactions, 0, { transactionalIds: [transactionalId] })

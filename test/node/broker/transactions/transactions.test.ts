@@ -9,7 +9,7 @@ import { batchOf } from '../batches.ts'
 import { type Fixture, heldBroker, turns, watched } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
-/** A coordinator that lets all partitions join. */
+/** A coordinator that accepts all join requests. */
 const willing: Participation = { join: async (_id, _producer, _epoch, partitions) => partitions.map(() => 'NONE') }
 
 const data = (producerId: number, baseSequence: number, producerEpoch = 0, count = 1): Buffer =>
@@ -17,7 +17,7 @@ const data = (producerId: number, baseSequence: number, producerEpoch = 0, count
 
 const inTransaction = { transactionalId: 'orders' }
 
-/** Ends a transaction; returns the error. */
+/** Ends a transaction, and returns the error code. */
 async function end(
   { broker }: Fixture<HeldLogs>,
   topicPartition: MarkerPartition,
