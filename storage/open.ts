@@ -180,7 +180,7 @@ async function prepareDirectory(directory: string): Promise<boolean> {
     if (foreign !== undefined) {
       throw new StorageError(
         'format',
-        `${directory} contains ${foreign.name}, which is not from Samsa. Choose an empty data directory for this node.`,
+        `${directory} contains ${foreign.name}, which Samsa did not create. Choose an empty data directory for this node.`,
       )
     }
     return true

@@ -256,7 +256,7 @@ export function lostBatches(topicPartition: TopicPartition, from: Offset, to: Of
 function corruptRange(topicPartition: TopicPartition, from: Offset, to: Offset, fault: string): StorageError {
   const offsets = to === unknownEnd ? `offsets from ${from} on` : `offsets ${from} to ${to - 1}`
   const advice =
-    'Let this replica fetch its log again from the leader, or delete the records up to there with DeleteRecords.'
+    'Let this replica fetch its log again from the leader, or use DeleteRecords to delete all records through that range.'
   return new StorageError('corrupt', `${nameOf(topicPartition)}: ${offsets} are damaged: ${fault}. ${advice}`)
 }
 

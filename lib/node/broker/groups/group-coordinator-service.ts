@@ -142,7 +142,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     signal: AbortSignal,
   ): Promise<GroupResponse<K>> {
     if (!hasStorableTexts(request))
-      throw new ApiError('UNKNOWN_SERVER_ERROR', 'a string of the request is longer than 32767 bytes')
+      throw new ApiError('UNKNOWN_SERVER_ERROR', 'a string in the request is longer than 32767 bytes')
     const handle = () => this.#service.handle(request.groupId, request, caller, signal)
     return await (request.kind === 'txnOffsetCommit' ? this.#inTransaction(request, handle) : handle())
   }

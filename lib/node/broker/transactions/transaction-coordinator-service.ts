@@ -150,7 +150,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   async handle(request: TransactionRequest): Promise<TransactionResponse> {
     const { transactionalId } = request
     if (Buffer.byteLength(transactionalId) > maxIdBytes)
-      throw new ApiError('INVALID_REQUEST', `a transactional id may have ${maxIdBytes} bytes`)
+      throw new ApiError('INVALID_REQUEST', `a transactional id must not exceed ${maxIdBytes} bytes`)
     const response = await this.#service.handle(transactionalId, request, undefined)
     const mayNeedId = request.kind === 'initProducer' || request.kind === 'endTransaction'
     if (!mayNeedId || response.needsProducerId !== true) return response
