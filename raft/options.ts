@@ -1,7 +1,7 @@
 /**
  * Timeouts and limits, in ticks. lib/node/quorum/replica-options.ts derives them from Kafka's settings in milliseconds.
  */
-import type { Random } from '../lib/common/ports.ts'
+import type { Random } from '../lib/common/deps.ts'
 import type { NodeId, Ticks } from '../lib/common/ids.ts'
 
 /** Randomness for timeouts, and to pick a replica that may know the leader. */

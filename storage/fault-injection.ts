@@ -1,5 +1,5 @@
 /** Injected disk faults: a database and a reserve that behave as on a full or slow disk. */
-import type { Clock } from '../lib/common/ports.ts'
+import type { Clock } from '../lib/common/deps.ts'
 import type { Database, KeyRange, Operation } from './database.ts'
 import type { SpaceReserve } from './disk-reserve.ts'
 import { type DiskFault, type DiskFaults, StorageError } from './types.ts'

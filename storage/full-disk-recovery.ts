@@ -3,7 +3,7 @@
  * reopenable-database.ts), which needs space. The reserve is therefore released first, and all writes except appends
  * resume. Appends resume as soon as the space can be reserved again.
  */
-import type { Clock, Logger, Timer } from '../lib/common/ports.ts'
+import type { Clock, Logger, Timer } from '../lib/common/deps.ts'
 import type { Millis } from '../lib/common/ids.ts'
 import type { NodeLogStore } from './log/log-store.ts'
 import type { ReopenableDatabase } from './reopenable-database.ts'

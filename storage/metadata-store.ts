@@ -3,7 +3,7 @@
  * first. The first write deletes them and atomically marks this replica as recovering.
  */
 import type { Offset } from '../lib/common/ids.ts'
-import type { Logger } from '../lib/common/ports.ts'
+import type { Logger } from '../lib/common/deps.ts'
 import type { Database, Operation } from './database.ts'
 import {
   corruptIndex,

@@ -1,7 +1,7 @@
 /** Opens the store of a node, in a data directory or in memory: the journal, and its index in LevelDB. */
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
-import type { Clock, Logger } from '../lib/common/ports.ts'
+import type { Clock, Logger } from '../lib/common/deps.ts'
 import { bootIdentity } from './boot-id.ts'
 import { detectDataLoss } from './data-loss.ts'
 import { type Database, type DatabaseSizes, openLevel, openMemory, storageError } from './database.ts'

@@ -6,7 +6,7 @@
 import { errorCode } from '../common/errors.ts'
 import { FrameSplitter } from '../common/frame-splitter.ts'
 import type { Millis } from '../common/ids.ts'
-import type { Timer } from '../common/ports.ts'
+import type { Timer } from '../common/deps.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../protocol/frames.ts'
 import type { ApiSchema, RequestInput, ResponseOf, VersionRange } from '../protocol/schema.ts'
 import { apiVersions } from '../protocol/schemas/18-api-versions.ts'

@@ -1,6 +1,6 @@
 /** The injected dependencies of a client. Tests pass a fake network and a virtual clock. */
 import type { Address } from '../common/address.ts'
-import type { Clock, Random } from '../common/ports.ts'
+import type { Clock, Random } from '../common/deps.ts'
 import type { Login } from './sasl.ts'
 
 /** Receives the events of a channel. `onClose` is called exactly once, and no event follows it. */

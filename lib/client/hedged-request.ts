@@ -1,6 +1,6 @@
 /** Hedged requests, so that one hung broker does not block a request that another broker could handle. */
 import type { Millis } from '../common/ids.ts'
-import type { Clock, Timer } from '../common/ports.ts'
+import type { Clock, Timer } from '../common/deps.ts'
 
 /**
  * Resolves with the first success. The next attempt starts when the previous one fails or takes longer than `hedgeMs`.

@@ -1,6 +1,6 @@
 /** A delay that can be ended early. */
 import type { Millis } from '../common/ids.ts'
-import type { Clock, Timer } from '../common/ports.ts'
+import type { Clock, Timer } from '../common/deps.ts'
 
 /** An interruptible sleep that supports one waiter at a time. */
 export class InterruptibleDelay {

@@ -1,6 +1,6 @@
 /** SASL authentication (KIP-43, KIP-152) and session lifetimes (KIP-368). */
 import type { Millis } from '../common/ids.ts'
-import type { Random } from '../common/ports.ts'
+import type { Random } from '../common/deps.ts'
 import { errorName } from '../common/errors.ts'
 import type { ApiSchema, RequestInput, ResponseOf } from '../protocol/schema.ts'
 import { saslHandshake } from '../protocol/schemas/17-sasl-handshake.ts'

@@ -1,6 +1,6 @@
 /** Timeouts that apply regardless of whether a request is waiting for a hung broker, a connection or a retry. */
 import type { Millis } from '../common/ids.ts'
-import type { Clock, Timer } from '../common/ports.ts'
+import type { Clock, Timer } from '../common/deps.ts'
 import { ClientError } from './errors.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** Reads the format 2 entries since the last checkpoint and presents them as journal entries. */
-import type { Logger } from '../../lib/common/ports.ts'
+import type { Logger } from '../../lib/common/deps.ts'
 import { entryKind, hasIntactValue } from '../journal/entry.ts'
 import type { Scanned } from '../journal/scan.ts'
 import type { LogNumber } from '../keys.ts'

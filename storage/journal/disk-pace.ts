@@ -4,7 +4,7 @@
  * keep running then, because heartbeats, elections and cached reads do not need the disk.
  */
 import type { Millis } from '../../lib/common/ids.ts'
-import type { Clock } from '../../lib/common/ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
 
 /** Limits for synchronous writes. The kernel may throttle a write that is large or that follows much unsynced data. */
 const directBytes = 1 << 20

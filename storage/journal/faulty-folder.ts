@@ -1,5 +1,5 @@
 /** Injected disk faults: writes fail or are delayed, as on a full or slow disk. */
-import type { Clock } from '../../lib/common/ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
 import { type DiskFaults, StorageError } from '../types.ts'
 import { changedFile, type FileFolder, wrapFolder } from './folder.ts'
 

@@ -1,5 +1,5 @@
 /** Syncs the journal files. One fsync runs at a time, and it serves all callers that requested it before it started. */
-import type { Clock } from '../../lib/common/ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
 import { storageError } from '../database.ts'
 import type { StorageError } from '../types.ts'
 import type { DiskPace } from './disk-pace.ts'

@@ -6,7 +6,7 @@
  * Each process starts a new file. Bytes that a crash left after the last intact entry of an older file are ignored.
  */
 import { assert } from '../../lib/common/assert.ts'
-import type { Clock } from '../../lib/common/ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
 import { storageError } from '../database.ts'
 import type { StorageError } from '../types.ts'
 import { DiskPace } from './disk-pace.ts'

@@ -2,7 +2,7 @@
 import { assert } from '../../lib/common/assert.ts'
 import { messageOf } from '../../lib/common/errors.ts'
 import { type Offset, partitionKey, type TopicPartition } from '../../lib/common/ids.ts'
-import type { Clock, Logger, Timer } from '../../lib/common/ports.ts'
+import type { Clock, Logger, Timer } from '../../lib/common/deps.ts'
 import type { Operation } from '../database.ts'
 import type { IndexWriter, Manifest } from '../index-writer.ts'
 import { type Entry, entryKind, type Position } from '../journal/entry.ts'

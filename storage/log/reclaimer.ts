@@ -3,7 +3,7 @@
  * remaining batches out of files that are mostly unused. Batches become unused only at a checkpoint, so a crash can
  * neither restore a deleted batch nor leak its space.
  */
-import type { Clock, Logger, Timer } from '../../lib/common/ports.ts'
+import type { Clock, Logger, Timer } from '../../lib/common/deps.ts'
 import type { Database, Operation } from '../database.ts'
 import type { IndexWriter } from '../index-writer.ts'
 import { keyPart, type LogNumber, table, tableRange } from '../keys.ts'

@@ -1,6 +1,6 @@
 /** Loads the logs from the index database, in the state of the last checkpoint. */
 import type { Offset } from '../../lib/common/ids.ts'
-import type { Logger } from '../../lib/common/ports.ts'
+import type { Logger } from '../../lib/common/deps.ts'
 import type { Database } from '../database.ts'
 import type { BatchReader } from '../journal/reading.ts'
 import { keyPart, type LogNumber, table, tableRange } from '../keys.ts'

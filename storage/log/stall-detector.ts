@@ -1,6 +1,6 @@
 /** Detects a disk that does not complete the reads, writes and flushes for which clients wait. */
 import type { Millis } from '../../lib/common/ids.ts'
-import type { Clock, Logger } from '../../lib/common/ports.ts'
+import type { Clock, Logger } from '../../lib/common/deps.ts'
 
 /**
  * The time after which an operation is considered stalled. The metadata quorum leader resigns after the same timeout.

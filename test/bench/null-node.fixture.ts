@@ -5,10 +5,10 @@
 import { parseArgs } from 'node:util'
 import { configOf } from '../../lib/config/resolve.ts'
 import { startNode } from '../../lib/node/start/start.ts'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import { openStore } from '../../storage/open.ts'
 import type { Store } from '../../storage/types.ts'
-import type { Logger } from '../../lib/common/ports.ts'
+import type { Logger } from '../../lib/common/deps.ts'
 import { nullLogs } from './null-logs.ts'
 
 const { values } = parseArgs({
@@ -37,6 +37,7 @@ const store: Store = {
   metadata: memory.metadata,
   closedCleanly: false,
   keptLogs: true,
+  memoryUse: { tailCache: 0, writeQueue: 0 },
   history: undefined,
   saveHistory: () => Promise.resolve(),
   salvagedMetadata: () => memory.salvagedMetadata(),

@@ -7,7 +7,7 @@
 import { performance } from 'node:perf_hooks'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { systemRandom } from '../../lib/common/system-ports.ts'
+import { systemRandom } from '../../lib/common/system-deps.ts'
 import { startChild } from '../support/children.ts'
 import { until } from '../support/waiting.ts'
 import { type NullReplica, startBenchNode } from './null-replicas.ts'

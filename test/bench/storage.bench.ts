@@ -8,7 +8,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { open } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import { openStore, type StoreOptions } from '../../storage/open.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
 import { keepingLogger, partition } from '../storage/stores.ts'

@@ -4,7 +4,7 @@
  */
 import { type ErrorName, errorCode } from '../../lib/common/errors.ts'
 import { zeroUuid } from '../../lib/common/ids.ts'
-import type { Random } from '../../lib/common/ports.ts'
+import type { Random } from '../../lib/common/deps.ts'
 import {
   baseSequence,
   lastOffsetDelta,

@@ -1,7 +1,7 @@
 /** Virtual clock and network for client tests: fast, and deterministic for a seed. */
 import { type Address, formatAddress } from '../../lib/common/address.ts'
 import { FrameSplitter } from '../../lib/common/frame-splitter.ts'
-import type { Clock, Random } from '../../lib/common/ports.ts'
+import type { Clock, Random } from '../../lib/common/deps.ts'
 import type { Channel, ChannelListener, Connect } from '../../lib/client/deps.ts'
 import { correlationIdOf } from '../../lib/protocol/frames.ts'
 import { seeded } from '../support/seed.ts'

@@ -1,7 +1,7 @@
 /** The nodes of a simulated cluster. Each runs on its own machine, and starts as it does with `samsa node start`. */
 import type { Address } from '../../lib/common/address.ts'
 import type { Millis, NodeId, Uuid } from '../../lib/common/ids.ts'
-import type { Logger, Random } from '../../lib/common/ports.ts'
+import type { Logger, Random } from '../../lib/common/deps.ts'
 import type { RunningNode } from '../../lib/node/start/types.ts'
 import { current, earlier } from './releases.ts'
 import type { Shape } from './shape.ts'

@@ -4,27 +4,27 @@
  */
 import { verifyStored } from '../../lib/client/admin/stored-log.ts'
 import type { Millis } from '../../lib/common/ids.ts'
-import { delay } from '../../lib/tools/chaos/ports.ts'
+import { delay } from '../../lib/tools/chaos/deps.ts'
 import type { SimulatedNode } from './cluster.ts'
 import { repair } from './faults/disks.ts'
 import type { Scene } from './faults/scene.ts'
 import { inject } from './faults/schedule.ts'
-import type { JobPorts } from './jobs/job.ts'
+import type { JobDeps } from './jobs/job.ts'
 import { describeFault, type LastingFault } from './planned-fault.ts'
 import { Progress, stopAndWait, waitUntilWhole } from './progress.ts'
 
 /** Progress is checked several times, because some faults are detected only after a few writes. */
 const pausesMs: readonly Millis[] = [0, 2000, 7000]
 
-export async function outlastFault(fault: LastingFault, scene: Scene, ports: JobPorts): Promise<void> {
-  const progress = new Progress(ports)
-  await waitUntilWhole(scene, ports)
+export async function outlastFault(fault: LastingFault, scene: Scene, deps: JobDeps): Promise<void> {
+  const progress = new Progress(deps)
+  await waitUntilWhole(scene, deps)
   await progress.demandWrites('before a lasting fault', 'before')
-  await waitUntilWhole(scene, ports)
-  if (fault === 'last-replica') return readFromLastReplica(progress, scene, ports)
+  await waitUntilWhole(scene, deps)
+  if (fault === 'last-replica') return readFromLastReplica(progress, scene, deps)
   const end = inject(fault, scene)
   for (const pauseMs of pausesMs) {
-    await delay(ports.clock, pauseMs)
+    await delay(deps.clock, pauseMs)
     await progress.demandWrites(
       `during the ${describeFault(fault)}`,
       pauseMs === pausesMs.at(-1) ? 'during' : undefined,
@@ -33,13 +33,13 @@ export async function outlastFault(fault: LastingFault, scene: Scene, ports: Job
   end()
   const node = scene.cluster.nodes[fault.node] as SimulatedNode
   const isCorrupt = fault.kind === 'damaged-disk' || fault.kind === 'rotting-disk'
-  if (isCorrupt && !(await hasRepairedItself(node, ports))) repair(node, scene)
-  await waitUntilWhole(scene, ports)
+  if (isCorrupt && !(await hasRepairedItself(node, deps))) repair(node, scene)
+  await waitUntilWhole(scene, deps)
   await progress.demandWrites(`after the ${describeFault(fault)}`, 'after')
 }
 
 /** Whether a node has repaired its disk. It cannot repair corruption that prevents startup or is in unread records. */
-async function hasRepairedItself({ id: nodeId, running }: SimulatedNode, { newClient }: JobPorts): Promise<boolean> {
+async function hasRepairedItself({ id: nodeId, running }: SimulatedNode, { newClient }: JobDeps): Promise<boolean> {
   if (running === undefined) return false
   const cluster = newClient()
   const places = [...running.quorum.image.topicsById.values()].flatMap(({ name: topic, partitions }) =>
@@ -54,13 +54,13 @@ async function hasRepairedItself({ id: nodeId, running }: SimulatedNode, { newCl
 }
 
 /** Checks that the last live replica rejects writes but serves all committed records, even after a restart. */
-async function readFromLastReplica(progress: Progress, scene: Scene, ports: JobPorts): Promise<void> {
+async function readFromLastReplica(progress: Progress, scene: Scene, deps: JobDeps): Promise<void> {
   const { cluster } = scene
   const brokers = cluster.nodes.filter(({ isBroker }) => isBroker)
-  const last = ports.choice.pick(brokers)
+  const last = deps.choice.pick(brokers)
   // Followers learn the high watermark with a delay.
-  await delay(ports.clock, 3000)
-  for (const node of [...brokers.filter((broker) => broker !== last), last]) await stopAndWait(node, scene, ports)
+  await delay(deps.clock, 3000)
+  for (const node of [...brokers.filter((broker) => broker !== last), last]) await stopAndWait(node, scene, deps)
   cluster.start(last)
   await progress.demandReads(`with node ${last.id} as the last replica`)
   cluster.startAll()

@@ -8,18 +8,18 @@ import { BatchingProducer } from '../../lib/client/producer/producer.ts'
 import { withTimeLimit } from '../../lib/client/time-limit.ts'
 import type { NamedPartition } from '../../lib/client/topic-partition.ts'
 import type { Millis, Offset } from '../../lib/common/ids.ts'
-import { delay } from '../../lib/tools/chaos/ports.ts'
+import { delay } from '../../lib/tools/chaos/deps.ts'
 import type { SimulatedNode } from './cluster.ts'
 import type { Scene } from './faults/scene.ts'
-import { eventually, type JobPorts, readTopic } from './jobs/job.ts'
+import { eventually, type JobDeps, readTopic } from './jobs/job.ts'
 
 /** Twice `replica.lag.time.max.ms`, the longest timeout for which a faulty node can block progress. */
 export const progressMs: Millis = 60_000
 const attemptMs: Millis = 8000
 
 /** Waits until all nodes are ready, and each of them sees all replicas in sync. */
-export function waitUntilWhole({ cluster, operator }: Scene, ports: JobPorts): Promise<void> {
-  return eventually(ports, progressMs, async () => {
+export function waitUntilWhole({ cluster, operator }: Scene, deps: JobDeps): Promise<void> {
+  return eventually(deps, progressMs, async () => {
     if (operator.isMoving) return 'replicas are still being moved'
     for (const { id, running } of cluster.nodes) {
       if (running === undefined) return `node ${id} is not ready`
@@ -31,7 +31,7 @@ export function waitUntilWhole({ cluster, operator }: Scene, ports: JobPorts): P
 }
 
 /** Stops a node gracefully. */
-export async function stopAndWait(node: SimulatedNode, { cluster }: Scene, { clock }: JobPorts): Promise<void> {
+export async function stopAndWait(node: SimulatedNode, { cluster }: Scene, { clock }: JobDeps): Promise<void> {
   // The callback runs on the node's machine, and the clients must continue on theirs.
   let hasStopped = false
   cluster.stop(node, () => (hasStopped = true))
@@ -40,22 +40,22 @@ export async function stopAndWait(node: SimulatedNode, { cluster }: Scene, { clo
 
 /** Clients whose requests must succeed within a time limit. */
 export class Progress {
-  readonly #ports: JobPorts
+  readonly #deps: JobDeps
   /** The topics to write and read, and their numbers of partitions. */
   readonly #topics: Map<string, number>
   /** Values that were acknowledged, by topic, partition and offset. */
   readonly #written: { topic: string; partition: number; offset: Offset; value: string }[] = []
 
-  constructor(ports: JobPorts) {
-    this.#ports = ports
-    this.#topics = new Map([[ports.topic, ports.partitions]])
+  constructor(deps: JobDeps) {
+    this.#deps = deps
+    this.#topics = new Map([[deps.topic, deps.partitions]])
   }
 
   /** Requires a write and a read on every partition, and an offset commit, to succeed. `newTopic` gets 3 partitions. */
   demandWrites(when: string, newTopic: string | undefined): Promise<void> {
     return this.#demand(when, async (cluster) => {
       if (newTopic !== undefined && !this.#topics.has(newTopic)) {
-        const topic = { name: newTopic, partitions: 3, replicationFactor: this.#ports.replicas, configs: {} }
+        const topic = { name: newTopic, partitions: 3, replicationFactor: this.#deps.replicas, configs: {} }
         const results = await createTopics(cluster, [topic], attemptMs)
         throwError(results.filter(({ error }) => error?.error !== 'TOPIC_ALREADY_EXISTS'))
         this.#topics.set(newTopic, topic.partitions)
@@ -65,7 +65,7 @@ export class Progress {
         requestTimeoutMs: 2000,
         deliveryTimeoutMs: attemptMs,
       })
-      const offsets = [{ topic: this.#ports.topic, partition: 0, offset: 0 }]
+      const offsets = [{ topic: this.#deps.topic, partition: 0, offset: 0 }]
       await Promise.all([
         commitOffsets(new GroupCoordinator(cluster, 'progress'), offsets, attemptMs).then(throwError),
         ...this.#partitions.map((place) => this.#write(producer, place).then(() => this.#read(cluster, place))),
@@ -86,8 +86,8 @@ export class Progress {
 
   /** Fails the history unless one attempt succeeds in time. */
   #demand(when: string, attempt: (cluster: Cluster) => Promise<unknown>): Promise<void> {
-    const { clock, newClient, trace } = this.#ports
-    return eventually(this.#ports, progressMs, async () => {
+    const { clock, newClient, trace } = this.#deps
+    return eventually(this.#deps, progressMs, async () => {
       const cluster = newClient()
       const problem = await withTimeLimit(clock, attemptMs, 'the attempt timed out', attempt(cluster)).then(
         () => undefined,
@@ -100,13 +100,13 @@ export class Progress {
   }
 
   async #write(producer: BatchingProducer, { topic, partition }: NamedPartition): Promise<void> {
-    const value = `written at ${this.#ports.clock.monotonic()}`
+    const value = `written at ${this.#deps.clock.monotonic()}`
     const { offset } = await producer.send(topic, { partition, key: null, value: Buffer.from(value) })
     this.#written.push({ topic, partition, offset, value })
   }
 
   async #read(cluster: Cluster, { topic, partition }: NamedPartition): Promise<void> {
-    const { fail } = this.#ports
+    const { fail } = this.#deps
     const expected = this.#written.filter((written) => written.topic === topic && written.partition === partition)
     const { records, end } = await readTopic(cluster, topic, 'readUncommitted', partition)
     const gap = records.findIndex(({ offset }, at) => offset !== at)

@@ -1,10 +1,10 @@
 /** Runs the history of one seed: a cluster, its clients and its faults. */
-import { systemClock } from '../../lib/common/system-ports.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import type { Millis } from '../../lib/common/ids.ts'
 import { chaosClient } from '../../lib/tools/chaos/clients.ts'
-import type { ChaosPorts } from '../../lib/tools/chaos/ports.ts'
+import type { ChaosDeps } from '../../lib/tools/chaos/deps.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
 import { type Seeded, seeded } from '../support/seed.ts'
 import { random, SimulatedCluster, type Trace } from './cluster.ts'
@@ -21,7 +21,7 @@ import { mayLosePower, type PlannedFault } from './planned-fault.ts'
 import { current, earlier } from './releases.ts'
 import { shapes } from './shape.ts'
 import { consumerGroup } from './jobs/group.ts'
-import type { Finish, Job, JobPorts } from './jobs/job.ts'
+import type { Finish, Job, JobDeps } from './jobs/job.ts'
 import { ledger } from './jobs/ledger.ts'
 import { compareReplicas } from './jobs/replicas.ts'
 import { sequences } from './jobs/sequences.ts'
@@ -145,11 +145,11 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
   const mustEnd = (): boolean =>
     failure !== undefined || world.events.now > durationMs + 10 * recoveryMs || world.events.count > mostEvents
   await world.events.run(() => mustEnd() || cluster.nodes.every(({ running }) => running !== undefined))
-  const ports = jobPorts(scene, plan, choice, fail)
+  const deps = jobDeps(scene, plan, choice, fail)
   let isOver = false
   world.start('client', scene.clients, () => {
     const clients =
-      wrongDisk === undefined ? runClients(seed, plan, scene, ports) : playWrongDisk(wrongDisk, scene, ports)
+      wrongDisk === undefined ? runClients(seed, plan, scene, deps) : playWrongDisk(wrongDisk, scene, deps)
     clients.then(
       () => (isOver = true),
       (error: unknown) => fail(`the run: ${(error as Error).stack}`),
@@ -176,7 +176,7 @@ function newClient({ brokers }: SimulatedCluster, connect = connectTcp): Cluster
   return chaosClient([...brokers.slice(first), ...brokers.slice(0, first)], { connect, clock: systemClock, random })
 }
 
-function jobPorts(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) => void): JobPorts {
+function jobDeps(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) => void): JobDeps {
   const { cluster, internals, world } = scene
   return {
     topic: mainTopic,
@@ -220,13 +220,13 @@ function createScene(world: World, plan: Plan, trace: Trace, fail: (why: string)
 }
 
 /** Runs the chaos workload and the jobs during the faults, then checks the cluster that has recovered. */
-async function runClients(seed: number, plan: Plan, scene: Scene, ports: JobPorts): Promise<void> {
+async function runClients(seed: number, plan: Plan, scene: Scene, deps: JobDeps): Promise<void> {
   const { cluster, replicas } = scene
   const { brokers } = cluster
   let recovery: string | undefined
   const append = (line: string): void => {
     if (line.includes('"recovery"')) recovery = line
-    ports.trace(line)
+    deps.trace(line)
   }
   const observation = {
     pollMs: 6000,
@@ -236,33 +236,33 @@ async function runClients(seed: number, plan: Plan, scene: Scene, ports: JobPort
   }
   const nodes = cluster.nodes.map(({ id }) => id)
   const options = { ...runOptions, ...plan, observation, durationMs, seed, replicas, nodes, brokers }
-  const running = new ChaosRun(options, chaosPorts(cluster, append), new AbortController().signal).run()
-  const finishes = await startJobs(plan.jobs, ports)
+  const running = new ChaosRun(options, chaosDeps(cluster, append), new AbortController().signal).run()
+  const finishes = await startJobs(plan.jobs, deps)
   const verdict = await running
   if (!verdict.passed) {
     const { anomalies, ended } = verdict
-    return ports.fail(anomalies[0]?.what ?? `recovered ${ended?.recovered}, ${ended?.crashes} crashes; ${recovery}`)
+    return deps.fail(anomalies[0]?.what ?? `recovered ${ended?.recovered}, ${ended?.crashes} crashes; ${recovery}`)
   }
   await Promise.all(finishes.map((finish) => finish(recoveryMs)))
-  await compareReplicas(ports, recoveryMs)
+  await compareReplicas(deps, recoveryMs)
   if (plan.lastingFault === undefined) return
-  await outlastFault(plan.lastingFault, scene, ports)
-  await compareReplicas(ports, recoveryMs)
+  await outlastFault(plan.lastingFault, scene, deps)
+  await compareReplicas(deps, recoveryMs)
 }
 
 /** Starts the jobs once the topic of the chaos run exists, because they use it. */
-async function startJobs(names: readonly JobName[], ports: JobPorts): Promise<readonly Finish[]> {
-  const client = ports.newClient()
+async function startJobs(names: readonly JobName[], deps: JobDeps): Promise<readonly Finish[]> {
+  const client = deps.newClient()
   await client.retry(
     recoveryMs,
-    () => client.topic(ports.topic),
+    () => client.topic(deps.topic),
     () => true,
   )
-  return Promise.all(names.map((name) => jobs[name](ports)))
+  return Promise.all(names.map((name) => jobs[name](deps)))
 }
 
 /** Returns the dependencies of the chaos run, which injects no faults itself. */
-function chaosPorts(cluster: SimulatedCluster, append: (line: string) => void): ChaosPorts {
+function chaosDeps(cluster: SimulatedCluster, append: (line: string) => void): ChaosDeps {
   const nothing = (): Promise<void> => Promise.resolve()
   return {
     client: { connect: connectTcp, clock: systemClock, random },

@@ -2,7 +2,7 @@
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { systemRandom } from '../../lib/common/system-ports.ts'
+import { systemRandom } from '../../lib/common/system-deps.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch } from '../support/assertions.ts'
 import { ClusterNode } from '../support/cluster-processes.ts'

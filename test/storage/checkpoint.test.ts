@@ -1,7 +1,7 @@
 /** Checkpoints free disk space without losing data, even when they overlap with a full disk or a compaction. */
 import t from 'tap'
-import type { Clock } from '../../lib/common/ports.ts'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Database, Operation } from '../../storage/database.ts'
 import { type Deferred, deferred } from '../../storage/deferred.ts'
 import { logKey } from '../../storage/log/checkpoint.ts'

@@ -1,6 +1,6 @@
 /** An in-memory disk that fails on command and survives the processes that use it. */
-import type { Clock } from '../../lib/common/ports.ts'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import { type Database, openMemory, type Operation } from '../../storage/database.ts'
 import type { SpaceReserve } from '../../storage/disk-reserve.ts'
 import { FaultyDatabase } from '../../storage/fault-injection.ts'

@@ -1,6 +1,6 @@
 /** Injected disk faults, and databases that are reopened after a failed write. */
 import t from 'tap'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import { type Database, openMemory } from '../../storage/database.ts'
 import { FaultyDatabase } from '../../storage/fault-injection.ts'
 import { ReopenableDatabase } from '../../storage/reopenable-database.ts'

@@ -4,9 +4,9 @@
  * <offset> <crc>`, `entry <offset> <text>`, and `start <log> <offset>` before it deletes records.
  */
 import { createInterface } from 'node:readline'
-import type { Clock } from '../../lib/common/ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import { type PartitionLog, StorageError } from '../../storage/types.ts'
 import { seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'

@@ -1,6 +1,6 @@
 /** A journal sync covers every write that completed before it, and the directory entry of every new file. */
 import t from 'tap'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import { deferred } from '../../storage/deferred.ts'
 import { type Entry, entryKind, firstPosition } from '../../storage/journal/entry.ts'
 import { changedFile, type FileFolder, wrapFolder } from '../../storage/journal/folder.ts'

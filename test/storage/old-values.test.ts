@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Level } from 'level'
 import t, { type Test } from 'tap'
-import { systemClock, systemRandom } from '../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../lib/common/system-deps.ts'
 import type { Store } from '../../lib/tools/streams/core/types.ts'
 import { bucketRange, entryKey, entryPrefix, StateDatabase } from '../../lib/tools/streams/state/state-database.ts'
 import {

@@ -3,7 +3,7 @@
  * do not need the disk.
  */
 import t from 'tap'
-import type { Clock } from '../../lib/common/ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
 import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../storage/journal/folder.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
 import { SimulatedClock } from '../node/quorum/simulated-time.ts'

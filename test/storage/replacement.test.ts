@@ -4,8 +4,8 @@
  */
 import t, { type Test } from 'tap'
 import { baseOffset, nextOffset } from '../../lib/common/record-batch.ts'
-import type { Clock } from '../../lib/common/ports.ts'
-import { systemClock } from '../../lib/common/system-ports.ts'
+import type { Clock } from '../../lib/common/deps.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 import { changedFile, wrapFolder } from '../../storage/journal/folder.ts'
 import { type PartitionLog, type Store, StorageError } from '../../storage/types.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'

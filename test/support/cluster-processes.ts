@@ -5,7 +5,7 @@
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { nodeFlags } from '../../lib/node/start/process/garbage-collection.ts'
-import { systemRandom } from '../../lib/common/system-ports.ts'
+import { systemRandom } from '../../lib/common/system-deps.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { type Child, type Ending, startChild } from './children.ts'

@@ -193,7 +193,7 @@ export const pureFolders: readonly string[] = [
 ]
 
 /** The file that provides the system clock and random number generator. */
-export const realWorldFile = 'lib/common/system-ports.ts'
+export const realWorldFile = 'lib/common/system-deps.ts'
 
 /** Folders that may use the system clock and randomness directly. All others receive them as constructor arguments. */
 export const realWorldFolders: readonly string[] = [

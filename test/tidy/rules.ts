@@ -157,7 +157,7 @@ function impureImports(file: SourceFile, pure: boolean): string[] {
     }
     const random = one.specifier === 'node:crypto' ? one.names.filter((name) => randomImports.has(name)) : []
     return random.map(
-      (name) => `${where}: ${name} uses system randomness; take a Random (lib/common/ports.ts) as an argument`,
+      (name) => `${where}: ${name} uses system randomness; take a Random (lib/common/deps.ts) as an argument`,
     )
   })
 }
@@ -181,11 +181,11 @@ function impureSyntax(file: SourceFile, pure: boolean): string[] {
       found.push(`${where}: a pure folder uses async or await; return effects instead`)
     if (ts.isIdentifier(node) && names.has(node.text) && isGlobalUse(node) && !isConversion(node)) {
       found.push(
-        `${where}: ${node.text} is not allowed in ${folderOf(file.path)}; inject a dependency from lib/common/ports.ts`,
+        `${where}: ${node.text} is not allowed in ${folderOf(file.path)}; inject a dependency from lib/common/deps.ts`,
       )
     }
     if (ts.isPropertyAccessExpression(node) && node.getText(file.syntax) === 'Math.random') {
-      found.push(`${where}: Math.random is not allowed here; take a Random (lib/common/ports.ts) as an argument`)
+      found.push(`${where}: Math.random is not allowed here; take a Random (lib/common/deps.ts) as an argument`)
     }
   })
   return found

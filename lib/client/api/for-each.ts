@@ -1,6 +1,6 @@
 /** Processes several partitions concurrently, and the records of each partition in order. */
 import type { Millis } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import type { InFlightChunk } from '../consumer/in-flight-chunks.ts'
 import type { ConsumedRecord, RecordChunk } from '../consumer/fetched-batches.ts'
 import type { GroupConsumer } from '../consumer/group-consumer.ts'

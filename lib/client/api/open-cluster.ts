@@ -1,5 +1,5 @@
 /** Creates a `Cluster` from the options of a public client. */
-import { systemClock, systemRandom } from '../../common/system-ports.ts'
+import { systemClock, systemRandom } from '../../common/system-deps.ts'
 import { parseBootstrap } from '../bootstrap.ts'
 import { Cluster } from '../cluster.ts'
 import { loginOf } from '../sasl.ts'

@@ -1,7 +1,7 @@
 /** Emits process warnings for applications without `onRetry`, which would otherwise appear to hang. */
 import type { Millis } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
-import { warn } from '../../common/system-ports.ts'
+import type { Clock } from '../../common/deps.ts'
+import { warn } from '../../common/system-deps.ts'
 
 /** Errors that are further apart than this belong to separate outages. A connection attempt can take 10 s. */
 const outageGapMs: Millis = 15_000

@@ -4,7 +4,7 @@
  * close. A coordinator change does not cause records to be read again.
  */
 import type { LeaderEpoch, Millis, Offset } from '../../common/ids.ts'
-import type { Timer } from '../../common/ports.ts'
+import type { Timer } from '../../common/deps.ts'
 import type { Membership, NewOffset } from '../admin/group-offsets.ts'
 import type { Truncation } from '../api/records.ts'
 import type { Cluster } from '../cluster.ts'

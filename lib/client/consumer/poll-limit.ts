@@ -3,7 +3,7 @@
  * may be processing several tasks concurrently.
  */
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Timer } from '../../common/ports.ts'
+import type { Clock, Timer } from '../../common/deps.ts'
 
 /** The poll timer. It starts running on construction. */
 export class PollLimit {

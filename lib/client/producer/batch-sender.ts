@@ -9,7 +9,7 @@
 import { backoffMs } from '../../common/backoff.ts'
 import { type ErrorName, errorName } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { Timer } from '../../common/ports.ts'
+import type { Timer } from '../../common/deps.ts'
 import { addTo } from '../../common/lists.ts'
 import { type CodecName, loadCodecs } from '../../protocol/records/codecs.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'

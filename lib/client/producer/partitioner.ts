@@ -3,7 +3,7 @@
  * a sticky partition that changes with each batch (KIP-480), which produces large batches and still uses all
  * partitions.
  */
-import type { Random } from '../../common/ports.ts'
+import type { Random } from '../../common/deps.ts'
 import { partitionForKey } from '../../protocol/murmur2.ts'
 import type { TopicInfo } from '../cluster.ts'
 

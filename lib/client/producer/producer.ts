@@ -4,7 +4,7 @@
  * twice.
  */
 import type { Millis, Offset } from '../../common/ids.ts'
-import type { Timer } from '../../common/ports.ts'
+import type { Timer } from '../../common/deps.ts'
 import type { RecordInput } from '../../protocol/records/batch-builder.ts'
 import type { CodecName } from '../../protocol/records/codecs.ts'
 import {

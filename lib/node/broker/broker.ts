@@ -3,7 +3,7 @@
  * lib/node/server.
  */
 import type { BrokerEpoch, Millis, NodeId } from '../../common/ids.ts'
-import type { AgingClock, Clock, Logger, Timer } from '../../common/ports.ts'
+import type { AgingClock, Clock, Logger, Timer } from '../../common/deps.ts'
 import { createShard } from '../coordinator/groups/shard.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload } from '../rpc/types.ts'

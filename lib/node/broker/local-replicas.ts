@@ -11,7 +11,7 @@ import {
   type TopicId,
   type TopicPartition,
 } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import {
   type BrokerImage,
   configKey,

@@ -5,7 +5,7 @@
 import { AssertionError } from '../../common/assert.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset, Timestamp, TopicPartition } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import type { TransactionMarker } from '../../common/transaction-marker.ts'
 import type { PartitionImage } from '../metadata/image.ts'
 import { copiesForRepair } from '../metadata/log-repair.ts'

@@ -1,6 +1,6 @@
 /** The inputs and results of decisions. A decision takes effect only when its records are committed and replayed. */
 import { ApiError, type ErrorName } from '../../common/errors.ts'
-import type { Random } from '../../common/ports.ts'
+import type { Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'

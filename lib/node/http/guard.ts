@@ -4,7 +4,7 @@
  */
 import { isIP } from 'node:net'
 import { Hono, type MiddlewareHandler } from 'hono'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import { failureOf, HttpFailure, unknownFailure } from './failure.ts'
 import type { HttpOptions } from './types.ts'
 

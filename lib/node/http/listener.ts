@@ -5,7 +5,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import type { Address } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 
 const keepAliveMs: Millis = 60_000
 /** Connections beyond this limit are closed. */

@@ -2,7 +2,7 @@
 import type { Context } from 'hono'
 import { stream } from 'hono/streaming'
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger } from '../../common/deps.ts'
 import { failureOf, unknownFailure } from './failure.ts'
 
 /** Writes to the response, and resolves when the client can accept more data. */

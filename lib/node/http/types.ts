@@ -3,7 +3,7 @@ import type { TopicDescription } from '../../client/admin/partitions.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Address } from '../../common/address.ts'
 import type { NodeId, Timestamp } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import type { MetricFamily } from './metrics/families.ts'
 
 /** The server's options, which are fixed at startup. */

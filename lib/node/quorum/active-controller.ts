@@ -5,7 +5,7 @@
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
-import type { Clock, Logger, Random, Timer } from '../../common/ports.ts'
+import type { Clock, Logger, Random, Timer } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { activationRecords } from '../controller/activation.ts'
 import type { ControllerRequest, ControllerResponse, DecidedRequest, QuorumRequest } from '../controller/requests.ts'

@@ -1,6 +1,6 @@
 /** Collects the logs that brokers report to the active controller, and repeats their comparison while it is pending. */
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Timer } from '../../common/ports.ts'
+import type { Clock, Timer } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { areReportsMissing, isComparisonPending } from '../controller/best-replica.ts'
 import { LogReports, type ReportsOf } from '../controller/log-reports.ts'

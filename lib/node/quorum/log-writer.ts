@@ -1,7 +1,7 @@
 /** Writes the metadata log to disk. Raft writes and snapshot writes run sequentially. */
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Millis, Offset, Ticks } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import type { Raft, Ready, Write } from '../../../raft/raft.ts'
 import type { MetadataSnapshot, MetadataStore, MetadataWrite, QuorumState } from '../../../storage/types.ts'
 import type { EntryCache } from './entry-cache.ts'

@@ -5,7 +5,7 @@
  */
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Offset } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { type RecordGroup, type ReplayResult, replay } from '../metadata/replay.ts'
 import type { MetadataEntry, MetadataStore } from '../../../storage/types.ts'

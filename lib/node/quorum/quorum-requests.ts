@@ -5,7 +5,7 @@
 import { pause } from './pause.ts'
 import { unreachable } from '../../common/assert.ts'
 import type { Millis, NodeId, Timestamp } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import type { QuorumReplica, QuorumRequest, QuorumView } from '../controller/requests.ts'
 import type { ChangeQuotas } from '../quotas/change-quotas.ts'
 import type { VoterChangeResult } from '../../../raft/membership.ts'

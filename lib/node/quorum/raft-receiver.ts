@@ -3,7 +3,7 @@
  * downloads snapshots.
  */
 import type { Uuid } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { UnknownFormatError } from './record-codec.ts'
 import { MalformedMessageError } from '../rpc/message-codec.ts'

@@ -1,6 +1,6 @@
 /** Options of a replica of the metadata log, and their conversion from milliseconds to the ticks of raft/options.ts. */
 import type { Millis, Uuid } from '../../common/ids.ts'
-import type { Clock, Logger, Random } from '../../common/ports.ts'
+import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { Peers } from '../rpc/types.ts'
 import type { RaftOptions } from '../../../raft/options.ts'
 import type { Voter } from '../../../raft/replica.ts'

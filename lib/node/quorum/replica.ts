@@ -6,7 +6,7 @@
 import { pause } from './pause.ts'
 import { assert } from '../../common/assert.ts'
 import type { Epoch, NodeId, Offset, Timestamp } from '../../common/ids.ts'
-import type { Timer } from '../../common/ports.ts'
+import type { Timer } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload, PeerIdentity } from '../rpc/types.ts'
 import type { VoterChangeResult } from '../../../raft/membership.ts'

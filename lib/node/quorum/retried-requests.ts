@@ -5,7 +5,7 @@
 import { matchesFilter } from '../../common/acls.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Random, Timer } from '../../common/ports.ts'
+import type { Clock, Random, Timer } from '../../common/deps.ts'
 import { createdBefore } from '../controller/create-topics.ts'
 import { isReassigning, originalReplicas } from '../controller/reassignment.ts'
 import type { ItemError } from '../controller/item-error.ts'

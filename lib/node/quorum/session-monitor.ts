@@ -3,7 +3,7 @@
  * controller may become active.
  */
 import type { BrokerEpoch, NodeId, Uuid } from '../../common/ids.ts'
-import type { Clock, Timer } from '../../common/ports.ts'
+import type { Clock, Timer } from '../../common/deps.ts'
 import {
   type ExpiredSession,
   type SessionLimits,

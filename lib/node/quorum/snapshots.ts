@@ -3,7 +3,7 @@
  * that a follower that lags a little can still fetch entries.
  */
 import type { Offset } from '../../common/ids.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { SnapshotId } from '../../../raft/messages.ts'
 import type { MetadataSnapshot, MetadataStore } from '../../../storage/types.ts'

@@ -1,6 +1,6 @@
 /** Logs changes to this replica's role, epoch, leader and voters, and notifies listeners of them. */
 import type { Epoch } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'
 import { sameReplica, type Voter, type VoterSet } from '../../../raft/replica.ts'
 

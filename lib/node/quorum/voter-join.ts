@@ -5,7 +5,7 @@
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import type { ControllerRequest } from '../controller/requests.ts'
 import type { Voter } from '../../../raft/replica.ts'
 import type { NodeQuorum } from './quorum.ts'

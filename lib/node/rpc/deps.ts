@@ -1,6 +1,6 @@
 /** Dependencies and limits of peer connections. */
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
-import type { Clock, Logger, Random } from '../../common/ports.ts'
+import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { HistoryCheck } from './peer-history.ts'
 import type { PeerTransport } from './transport.ts'
 import type { PeerIdentity } from './types.ts'

@@ -4,7 +4,7 @@
  * connections for as long as it responds.
  */
 import type { Millis } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import type { Rejected } from './handshake.ts'
 import type { PeerConnection } from './peer-connection.ts'
 import type { PeerLimits } from './deps.ts'

@@ -1,6 +1,6 @@
 /** Applies injected faults to one direction of a connection: frames are delivered, dropped or delayed, in order. */
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import type { FaultDecision } from './deps.ts'
 
 /** One direction of a connection. */

@@ -8,7 +8,7 @@ import type { Socket } from 'node:net'
 import { messageOf, socketErrorMessage } from '../../common/errors.ts'
 import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { Timer } from '../../common/ports.ts'
+import type { Timer } from '../../common/deps.ts'
 import { FaultLine } from './fault-line.ts'
 import {
   decodeHello,

@@ -5,7 +5,7 @@
  */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { Timer } from '../../common/ports.ts'
+import type { Timer } from '../../common/deps.ts'
 import { frameSize } from './peer-frames.ts'
 import type { Ending, PeerConnection } from './peer-connection.ts'
 import type { PeerLimits, PeerDeps } from './deps.ts'

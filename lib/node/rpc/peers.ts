@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type OnReadOpts, type Server, type Sock
 import { parseAddress } from '../../common/address.ts'
 import { assert } from '../../common/assert.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
-import type { Timer } from '../../common/ports.ts'
+import type { Timer } from '../../common/deps.ts'
 import { DuplicateCheck } from './duplicate-check.ts'
 import type { Rejected, RejectionKind } from './handshake.ts'
 import { sendIntroduction, askIntroduction, type Introduction, watchFirstFrame } from './introduction.ts'

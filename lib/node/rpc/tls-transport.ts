@@ -7,7 +7,7 @@ import { connect as connectPlain, type Socket, type TcpNetConnectOpts } from 'no
 import { connect, type TLSSocket } from 'node:tls'
 import type { Millis } from '../../common/ids.ts'
 import { LogLimit } from '../../common/log-limit.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger } from '../../common/deps.ts'
 import { writeInSteps } from '../tls/write-in-steps.ts'
 import { TlsAcceptor, type TlsOptions } from '../tls/acceptor.ts'
 import type { PeerTransport } from './transport.ts'

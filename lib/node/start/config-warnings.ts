@@ -1,6 +1,6 @@
 /** Logs warnings about configs that are ineffective or unsafe, as found by lib/config/audit.ts. */
 import type { NodeId } from '../../common/ids.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import { auditConfig, auditStoredConfigs, type ConfigAudit } from '../../config/audit.ts'
 import { listenerConfig, plainUsers, protocolOf } from '../../config/listener-configs.ts'
 import { isLoopback } from '../../config/listeners.ts'

@@ -1,6 +1,6 @@
 /** The state that each phase of a node's startup passes to the next. */
 import type { Uuid } from '../../common/ids.ts'
-import type { Clock, Random } from '../../common/ports.ts'
+import type { Clock, Random } from '../../common/deps.ts'
 import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
 import type { Identity, Store } from '../../../storage/types.ts'

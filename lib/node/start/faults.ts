@@ -6,7 +6,7 @@
 import { unreachable } from '../../common/assert.ts'
 import type { Fault, FaultDirection, FaultPeers } from '../../common/faults.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { Clock, Random } from '../../common/ports.ts'
+import type { Clock, Random } from '../../common/deps.ts'
 import type { FaultDecision, PeerFaults } from '../rpc/deps.ts'
 import type { FaultControl } from '../server/handler.ts'
 import type { DiskFault, DiskFaults } from '../../../storage/types.ts'

@@ -1,6 +1,6 @@
 /** Derives the options of a node's components from its static configs and from the dynamic configs in the metadata. */
 import type { NodeId } from '../../common/ids.ts'
-import type { Random } from '../../common/ports.ts'
+import type { Random } from '../../common/deps.ts'
 import { brokerLayers, type ConfigTexts, effectiveBrokerConfig, topicConfig } from '../../config/effective.ts'
 import { groupValue } from '../../config/group-overrides.ts'
 import type { ListenerAddress } from '../../config/listeners.ts'

@@ -1,6 +1,6 @@
 /** Shuts down the components of a node, including when startup fails halfway. */
 import type { Millis } from '../../common/ids.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger } from '../../common/deps.ts'
 
 /** How long a shutdown waits for a component that is still being opened. A full disk may block it indefinitely. */
 const openingMs: Millis = 5000

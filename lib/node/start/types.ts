@@ -1,6 +1,6 @@
 /** The node interface, as seen by the code that starts a node. */
 import type { NodeId, Uuid } from '../../common/ids.ts'
-import type { AgingClock, Clock, Logger, Random } from '../../common/ports.ts'
+import type { AgingClock, Clock, Logger, Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { LocalNode } from '../http/types.ts'
 import type { Quorum } from '../quorum/types.ts'

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net'
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
 import { LogLimit } from '../../common/log-limit.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger } from '../../common/deps.ts'
 import { writeInSteps } from './write-in-steps.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 

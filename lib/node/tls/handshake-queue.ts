@@ -6,7 +6,7 @@
  */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import { SocketsByAddress } from './sockets-by-address.ts'
 
 /** The share of CPU time that unauthenticated connections may use. */

@@ -3,7 +3,7 @@
  * the fault and heals it. Tracks all active faults, so that none outlives the run.
  */
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import type { FaultEvent, HealedEvent } from './core/events.ts'
 import {
   type ApplicationFaultKind,
@@ -16,7 +16,7 @@ import {
   type NodeFaultKind,
   type PlannedFault,
 } from './core/schedule.ts'
-import { type ChaosPorts, delay } from './ports.ts'
+import { type ChaosDeps, delay } from './deps.ts'
 
 /** The part of a run's history that the fault injector writes to. */
 export interface FaultLog {
@@ -73,7 +73,7 @@ export interface FaultInForce {
 
 /** Injects and heals the faults of one run. */
 export class FaultInjector {
-  readonly #ports: ChaosPorts
+  readonly #deps: ChaosDeps
   readonly #cluster: ClusterState
   readonly #recorder: FaultLog
   readonly #clock: Clock
@@ -89,11 +89,11 @@ export class FaultInjector {
   #missed = 0
   #crashes = 0
 
-  constructor(ports: ChaosPorts, cluster: ClusterState, recorder: FaultLog, signal: AbortSignal) {
-    this.#ports = ports
+  constructor(deps: ChaosDeps, cluster: ClusterState, recorder: FaultLog, signal: AbortSignal) {
+    this.#deps = deps
     this.#cluster = cluster
     this.#recorder = recorder
-    this.#clock = ports.client.clock
+    this.#clock = deps.client.clock
     this.#signal = signal
   }
 
@@ -145,7 +145,7 @@ export class FaultInjector {
    * end.
    */
   async restore(): Promise<void> {
-    const { actions, processes } = this.#ports
+    const { actions, processes } = this.#deps
     const failures: unknown[] = []
     const attempt = async (work: () => Promise<void>): Promise<void> => {
       await work().catch((error: unknown) => failures.push(error))
@@ -215,7 +215,7 @@ export class FaultInjector {
   }
 
   async #make(shape: FaultShape): Promise<InjectedFault> {
-    const { actions } = this.#ports
+    const { actions } = this.#deps
     const all = this.#cluster.nodes
     const { kind } = shape
     if (isOfApplication(kind)) return this.#hitApplication(kind, shape.target)
@@ -234,7 +234,7 @@ export class FaultInjector {
     node: NodeId,
     shape: FaultShape & { readonly kind: Exclude<NodeFaultKind, 'kill-all'> },
   ): Promise<InjectedFault> {
-    const { actions } = this.#ports
+    const { actions } = this.#deps
     const all = this.#cluster.nodes
     const heal = { nodes: [node], heal: () => actions.heal() }
     switch (shape.kind) {
@@ -263,7 +263,7 @@ export class FaultInjector {
 
   /** Waits until other nodes have all of the node's data, so that the last complete replica is never destroyed. */
   async #loseDisk(kind: DiskLossKind, { target, isDuringOutage }: FaultShape): Promise<InjectedFault> {
-    const { actions, disks } = this.#ports
+    const { actions, disks } = this.#deps
     if (disks === undefined) throw new Error('the nodes have no directories')
     const all = this.#cluster.nodes
     const { node, as } = await this.#find(target, all)
@@ -288,7 +288,7 @@ export class FaultInjector {
 
   /** Injects a fault into an application process. No node is affected. */
   async #hitApplication(kind: ApplicationFaultKind, target: FaultTarget): Promise<InjectedFault> {
-    const { application } = this.#ports
+    const { application } = this.#deps
     if (application === undefined) throw new Error('there is no application')
     const instance = 1 + (target.who === 'process' ? target.place % application.count : 0)
     const as = application.count === 1 ? '' : ` process ${instance}`
@@ -306,7 +306,7 @@ export class FaultInjector {
     takeDown: (node: NodeId) => Promise<void>,
     how: 'gone' | 'paused',
   ): Promise<InjectedFault> {
-    const { actions } = this.#ports
+    const { actions } = this.#deps
     for (const node of nodes) this.#down.set(node, how)
     await Promise.all(nodes.map(takeDown))
     const heal = async (): Promise<void> => {
@@ -341,7 +341,7 @@ export class FaultInjector {
   async #wanted(target: FaultTarget): Promise<NodeId | undefined> {
     switch (target.who) {
       case 'controller':
-        return this.#ports.controller()
+        return this.#deps.controller()
       case 'leader':
         return this.#cluster.leaderOf(target.partition)
       case 'node':
@@ -354,10 +354,10 @@ export class FaultInjector {
 
   /** Counts and restarts nodes that exited unexpectedly, so that the run can continue. */
   async #reviveCrashed(): Promise<void> {
-    for (const [node, state] of await this.#ports.processes()) {
+    for (const [node, state] of await this.#deps.processes()) {
       if (state !== 'gone' || this.#down.has(node)) continue
       this.#crashed(node)
-      await this.#ports.actions.start(node).catch((error: unknown) => this.#recorder.trouble(`node ${node}`, error))
+      await this.#deps.actions.start(node).catch((error: unknown) => this.#recorder.trouble(`node ${node}`, error))
     }
   }
 

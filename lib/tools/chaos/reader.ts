@@ -6,10 +6,10 @@ import type { Cluster } from '../../client/cluster.ts'
 import { Fetcher } from '../../client/consumer/fetcher.ts'
 import type { RecordChunk } from '../../client/consumer/fetched-batches.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
-import type { Clock, Random } from '../../common/ports.ts'
+import type { Clock, Random } from '../../common/deps.ts'
 import type { ReadRun } from './core/events.ts'
 import { decodeValue } from './core/record-value.ts'
-import { delay } from './ports.ts'
+import { delay } from './deps.ts'
 import type { Recorder } from './recorder.ts'
 
 /** The access pattern of a reader. */

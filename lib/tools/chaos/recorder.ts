@@ -4,7 +4,7 @@
  */
 import { messageOf } from '../../common/errors.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import {
   type AckedEvent,
   type ChaosEvent,

@@ -16,7 +16,7 @@ import { finalReader, type ReadRun, type WorkloadKind } from './core/events.ts'
 import { HistoryChecker, type RecordCounts, type Verdict } from './core/history-checker.ts'
 import { drawSchedule, type FaultKind, type PlannedFault } from './core/schedule.ts'
 import { SeededRandom } from './core/seeded-random.ts'
-import { type ChaosPorts, delay } from './ports.ts'
+import { type ChaosDeps, delay } from './deps.ts'
 import { addRuns, Reader, readingOptions } from './reader.ts'
 import { Recorder } from './recorder.ts'
 import { defaultObservationRates, type ObservationRates } from './observation-rates.ts'
@@ -98,7 +98,7 @@ const producers = 2
 /** A single chaos run. An instance cannot be reused. */
 export class ChaosRun {
   readonly #options: RunOptions
-  readonly #ports: ChaosPorts
+  readonly #deps: ChaosDeps
   readonly #recorder: Recorder
   readonly #watcher: Watcher
   readonly #injector: FaultInjector
@@ -109,20 +109,20 @@ export class ChaosRun {
   #phase: Phase = 'starting'
 
   /** `signal` ends the run early; the cluster is healed and the history checked as usual. */
-  constructor(options: RunOptions, ports: ChaosPorts, signal: AbortSignal) {
+  constructor(options: RunOptions, deps: ChaosDeps, signal: AbortSignal) {
     this.#options = options
-    this.#ports = ports
+    this.#deps = deps
     this.#signal = signal
-    this.#recorder = new Recorder(ports.client.clock, (line) => ports.append(line), new HistoryChecker())
+    this.#recorder = new Recorder(deps.client.clock, (line) => deps.append(line), new HistoryChecker())
     const { observation = defaultObservationRates } = options
-    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, ports.client, observation)
+    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, deps.client, observation)
     const cluster = {
       nodes: options.nodes,
       brokers: options.brokers.map(({ id }) => id),
       leaderOf: (partition: number) => this.#watcher.partitions()[partition]?.leader,
       isHealthy: (sinceMs: Millis) => this.#isHealthy(sinceMs),
     }
-    this.#injector = new FaultInjector(ports, cluster, this.#recorder, signal)
+    this.#injector = new FaultInjector(deps, cluster, this.#recorder, signal)
   }
 
   /** Returns the current progress. */
@@ -204,7 +204,7 @@ export class ChaosRun {
       replicationFactor: this.#options.replicas,
       minInsyncReplicas,
       nodes,
-      wallClock: this.#ports.client.clock.now(),
+      wallClock: this.#deps.client.clock.now(),
       workload: this.#options.workload,
       ...(this.#options.isPeer === true ? { isPeer: true } : {}),
     })
@@ -228,14 +228,14 @@ export class ChaosRun {
         () => cluster.topic(topic),
         () => true,
       )
-    const workload = new Workload(clusters, { topic, partitions, rate }, this.#recorder, this.#ports.client.clock)
+    const workload = new Workload(clusters, { topic, partitions, rate }, this.#recorder, this.#deps.client.clock)
     workload.start()
     return workload
   }
 
   #startChain(): void {
     const random = new SeededRandom(this.#options.seed)
-    this.#chain = new Chain(this.#options, () => this.#client(), this.#recorder, this.#ports.client, random)
+    this.#chain = new Chain(this.#options, () => this.#client(), this.#recorder, this.#deps.client, random)
     this.#chain.start()
   }
 
@@ -243,9 +243,9 @@ export class ChaosRun {
     const { topic, partitions, seed, observation = defaultObservationRates } = this.#options
     const { readers, rereadRate } = observation
     const random = new SeededRandom(seed)
-    const source = { below: (bound: number) => random.below(bound), uuid: () => this.#ports.client.random.uuid() }
+    const source = { below: (bound: number) => random.below(bound), uuid: () => this.#deps.client.random.uuid() }
     const endOf = (partition: number): Offset => this.#watcher.endOf(partition)
-    const { clock } = this.#ports.client
+    const { clock } = this.#deps.client
     return readers.map(
       ([name, style]) =>
         new Reader(
@@ -304,7 +304,7 @@ export class ChaosRun {
   async #readPartition(partition: number, start: Offset, end: Offset): Promise<boolean> {
     const consumer = new Fetcher(this.#client(), { ...readingOptions, retryTimeoutMs: this.#options.recoveryMs })
     consumer.assign([{ topic: this.#options.topic, partition, offset: start }])
-    const timer = this.#ports.client.clock.after(this.#options.recoveryMs + end - start, () => consumer.close())
+    const timer = this.#deps.client.clock.after(this.#options.recoveryMs + end - start, () => consumer.close())
     let position = start
     try {
       while (position < end) {
@@ -339,14 +339,14 @@ export class ChaosRun {
   }
 
   #client(): Cluster {
-    const client = chaosClient(this.#options.brokers, this.#ports.client)
+    const client = chaosClient(this.#options.brokers, this.#deps.client)
     this.#clients.push(client)
     return client
   }
 
   /** Returns whether the condition was met in time. An interrupted run waits only if `mustWait`. */
   async #until(condition: () => boolean, timeoutMs: Millis, mustWait = false): Promise<boolean> {
-    const { clock } = this.#ports.client
+    const { clock } = this.#deps.client
     const deadline = clock.monotonic() + timeoutMs
     while (!condition()) {
       if (clock.monotonic() > deadline || (this.#signal.aborted && !mustWait)) return false

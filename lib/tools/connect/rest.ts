@@ -1,7 +1,7 @@
 /** Kafka Connect's REST API. Any worker can serve requests for its whole group. */
 import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import { failureOf, HttpFailure, unknownFailure } from '../../node/http/failure.ts'
 import { guarded } from '../../node/http/guard.ts'
 import { body } from '../../node/http/input.ts'

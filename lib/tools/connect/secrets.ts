@@ -1,5 +1,5 @@
 /** Redacts secrets from logs and REST API responses. */
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import type { Config, ResolvedConfig } from './settings.ts'
 import type { Settings } from './types.ts'
 

@@ -5,7 +5,7 @@ import type { NewTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { Fetcher } from '../../client/consumer/fetcher.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import { parseJson } from './json.ts'
 import { ensureTopic } from './topics.ts'
 

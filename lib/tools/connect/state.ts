@@ -5,7 +5,7 @@
 import type { Isolation } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { BatchingProducer } from '../../client/producer/producer.ts'
-import type { Logger } from '../../common/ports.ts'
+import type { Logger } from '../../common/deps.ts'
 import type { ConfigValues } from '../../config/define.ts'
 import { formatJson, parseJson } from './json.ts'
 import type { Config } from './settings.ts'

@@ -3,7 +3,7 @@
  * maximum backoff, because something that the config refers to, such as a password file, may appear later.
  */
 import { backoffMs } from '../../common/backoff.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 import { ConfigError, RetryError } from './types.ts'
 import { pause } from './waiting.ts'
 

@@ -10,7 +10,7 @@ import {
   type ConfigValues,
   define,
 } from '../../config/define.ts'
-import type { Clock, Logger } from '../../common/ports.ts'
+import type { Clock, Logger } from '../../common/deps.ts'
 
 /**
  * The data of a key or value. Connect's logical types Date and Timestamp are a Date, Time is a number of milliseconds,

@@ -1,5 +1,5 @@
 /** Waiting with a timeout or an abort signal. */
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 
 /** Waits for a promise, but resolves with undefined once `ms` have passed or the signal is aborted. */
 export function firstOf<T>(

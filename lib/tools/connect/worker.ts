@@ -3,7 +3,7 @@
  * partition, and the worker that is assigned that partition runs the task. Tasks keep running during a rebalance: a
  * source's new task fences the old one, and a sink's tasks coordinate through their own consumer group.
  */
-import type { Clock, Logger, Timer } from '../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { GroupConsumer } from '../../client/consumer/group-consumer.ts'
 import { KafkaError } from '../../client/errors.ts'

@@ -1,5 +1,5 @@
 /** Assigns ports to the nodes of a local cluster. */
-import { systemRandom } from '../../common/system-ports.ts'
+import { systemRandom } from '../../common/system-deps.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
 import { dataPath, dirFlag } from './cluster-files.ts'
 import type { PlannedNode } from './cluster-layout.ts'

@@ -5,7 +5,7 @@ import { enumeration } from '../../common/enumeration.ts'
 import type { Fault } from '../../common/faults.ts'
 import type { NodeId } from '../../common/ids.ts'
 import { nearest } from '../../common/nearest.ts'
-import { systemRandom } from '../../common/system-ports.ts'
+import { systemRandom } from '../../common/system-deps.ts'
 import type { TestNodes } from './nodes.ts'
 
 interface FaultOptions {

@@ -3,7 +3,7 @@
  * clients see use the real clock.
  */
 import type { Millis, Timestamp } from '../../common/ids.ts'
-import type { AgingClock, Clock, Timer } from '../../common/ports.ts'
+import type { AgingClock, Clock, Timer } from '../../common/deps.ts'
 
 /** The history of all time skips that apply to a cluster's data. */
 export class SkippedTime {

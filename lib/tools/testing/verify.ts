@@ -12,9 +12,9 @@ import {
   noticedKinds,
   possibleKinds,
 } from '../chaos/core/schedule.ts'
-import type { ApplicationProcesses } from '../chaos/ports.ts'
+import type { ApplicationProcesses } from '../chaos/deps.ts'
 import { Failure, exit, usageFailure } from '../common/failure.ts'
-import { systemRandom } from '../../common/system-ports.ts'
+import { systemRandom } from '../../common/system-deps.ts'
 import { localClientDeps } from '../local-cluster/node-client.ts'
 import { act } from './chaos.ts'
 import type { TestNodes } from './nodes.ts'

@@ -103,8 +103,8 @@ for (const name of ['commitTo', 'install'] as const)
 // Overwrite freed memory, as a debugging allocator does, so that a use after free shows without a well-timed read.
 after(ReusableMemory.prototype, 'giveBack', (_, [memory]) => void memory.fill(0xdb))
 
-export const produce: typeof realProduce = (ports, request) => {
-  const producing = realProduce(ports, request)
+export const produce: typeof realProduce = (deps, request) => {
+  const producing = realProduce(deps, request)
   onSuccess(producing, (results) => {
     for (const [at, { topicPartition, error, baseOffset }] of results.entries()) {
       const batch = request.partitions[at]?.records
@@ -115,10 +115,10 @@ export const produce: typeof realProduce = (ports, request) => {
   return producing
 }
 
-export const writeMarkers: typeof realWriteMarkers = (ports, markers) => {
-  const writing = realWriteMarkers(ports, markers)
+export const writeMarkers: typeof realWriteMarkers = (deps, markers) => {
+  const writing = realWriteMarkers(deps, markers)
   // The call appends the markers synchronously, so the log end offsets already include them.
-  const ends = markers.partitions.map((partition) => ports.replicas.get(partition)?.replica?.log.logEndOffset ?? 0)
+  const ends = markers.partitions.map((partition) => deps.replicas.get(partition)?.replica?.log.logEndOffset ?? 0)
   onSuccess(writing, (results) => {
     for (const [at, { topicPartition, error }] of results.entries())
       if (error === 'NONE') report('acknowledged', 'marker', topicPartition, ends[at] ?? 0)

@@ -4,17 +4,17 @@ import type { RecordChunk } from '../../../lib/client/consumer/fetched-batches.t
 import { GroupConsumer } from '../../../lib/client/consumer/group-consumer.ts'
 import type { Millis, Offset } from '../../../lib/common/ids.ts'
 import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
-import { eventually, type Job, type JobPorts } from './job.ts'
+import { eventually, type Job, type JobDeps } from './job.ts'
 
 const members = 2
 
-export const consumerGroup: Job = async (ports) => {
-  const group = new Group(ports)
+export const consumerGroup: Job = async (deps) => {
+  const group = new Group(deps)
   return (limitMs) => group.finish(limitMs)
 }
 
 class Group {
-  readonly #ports: JobPorts
+  readonly #deps: JobDeps
   readonly #running: readonly Promise<void>[]
   /** For each partition, the offset up to which the group has read without a gap. */
   readonly #read = new Map<number, Offset>()
@@ -24,14 +24,14 @@ class Group {
   #isCalm = false
   #isOver = false
 
-  constructor(ports: JobPorts) {
-    this.#ports = ports
-    const protocol = ports.choice.pick(['classic', 'consumer'] as const)
+  constructor(deps: JobDeps) {
+    this.#deps = deps
+    const protocol = deps.choice.pick(['classic', 'consumer'] as const)
     this.#running = Array.from({ length: members }, () => this.#keepReading(protocol))
   }
 
   async finish(limitMs: Millis): Promise<void> {
-    const { topic, partitions, newClient } = this.#ports
+    const { topic, partitions, newClient } = this.#deps
     this.#isCalm = true
     const wanted = Array.from({ length: partitions }, (_, partition) => ({
       topic,
@@ -39,7 +39,7 @@ class Group {
       timestamp: latestTimestamp,
     }))
     const ends = await listOffsets(newClient(), wanted, limitMs)
-    await eventually(this.#ports, limitMs, async () =>
+    await eventually(this.#deps, limitMs, async () =>
       ends.some(({ partition, offset }) => (this.#read.get(partition) ?? 0) < offset)
         ? `the group read only up to ${JSON.stringify([...this.#read])} of ${JSON.stringify(ends)}`
         : undefined,
@@ -50,7 +50,7 @@ class Group {
   }
 
   async #keepReading(protocol: 'classic' | 'consumer'): Promise<void> {
-    const { topic, newClient, clock, choice, trace } = this.#ports
+    const { topic, newClient, clock, choice, trace } = this.#deps
     while (!this.#isOver) {
       const cluster = newClient()
       const name = `member ${++this.#members}`
@@ -93,7 +93,7 @@ class Group {
     const before = this.#read.get(partition) ?? 0
     const first = records[0]?.offset ?? nextOffset
     if (first > before)
-      this.#ports.fail(`the group continued partition ${partition} at ${first}, but had only read up to ${before}`)
+      this.#deps.fail(`the group continued partition ${partition} at ${first}, but had only read up to ${before}`)
     this.#read.set(partition, Math.max(before, nextOffset))
   }
 }

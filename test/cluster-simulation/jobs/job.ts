@@ -8,13 +8,13 @@ import type { ConsumedRecord } from '../../../lib/client/consumer/fetched-batche
 import type { Connect } from '../../../lib/client/deps.ts'
 import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
 import type { Millis, Offset } from '../../../lib/common/ids.ts'
-import type { Clock } from '../../../lib/common/ports.ts'
-import { delay } from '../../../lib/tools/chaos/ports.ts'
+import type { Clock } from '../../../lib/common/deps.ts'
+import { delay } from '../../../lib/tools/chaos/deps.ts'
 import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
 import type { Seeded } from '../../support/seed.ts'
 
 /** Dependencies of a job. */
-export interface JobPorts {
+export interface JobDeps {
   /** The topic of the chaos run. */
   readonly topic: string
   readonly partitions: number
@@ -40,7 +40,7 @@ export interface JobPorts {
 export type Finish = (limitMs: Millis) => Promise<void>
 
 /** Starts a workload, and returns the function that finishes it. */
-export type Job = (ports: JobPorts) => Promise<Finish>
+export type Job = (deps: JobDeps) => Promise<Finish>
 
 /** Time within which a metadata change reaches all nodes, once the faults have ended. */
 export const metadataKnownMs: Millis = 1000
@@ -48,8 +48,8 @@ export const metadataKnownMs: Millis = 1000
 /**
  * Repeats a step at one in `every` moments on average, and only traces its errors. Returns a function that stops it.
  */
-export function repeat(ports: JobPorts, name: string, every: number, step: () => Promise<void>): () => Promise<void> {
-  const { clock, choice, trace, untilNextMoment } = ports
+export function repeat(deps: JobDeps, name: string, every: number, step: () => Promise<void>): () => Promise<void> {
+  const { clock, choice, trace, untilNextMoment } = deps
   let isOver = false
   let endPause = (): void => undefined
   const run = async (): Promise<void> => {
@@ -69,7 +69,7 @@ export function repeat(ports: JobPorts, name: string, every: number, step: () =>
 
 /** Polls until `findProblem` finds nothing, or fails with the last problem on timeout. An error counts as a problem. */
 export async function eventually(
-  { clock, fail }: JobPorts,
+  { clock, fail }: JobDeps,
   limitMs: Millis,
   findProblem: () => Promise<string | undefined>,
 ): Promise<void> {

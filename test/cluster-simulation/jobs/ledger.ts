@@ -5,7 +5,7 @@
 import { TransactionError } from '../../../lib/client/errors.ts'
 import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
-import { delay } from '../../../lib/tools/chaos/ports.ts'
+import { delay } from '../../../lib/tools/chaos/deps.ts'
 import { createTopic, eventually, type Job, patientProducer, readTopic, repeat } from './job.ts'
 
 const topic = 'ledger'
@@ -26,9 +26,9 @@ interface Transaction {
   outcome: 'not committed' | 'unknown' | 'committed'
 }
 
-export const ledger: Job = async (ports) => {
-  const { clock, choice, fail, trace } = ports
-  const cluster = ports.newClient()
+export const ledger: Job = async (deps) => {
+  const { clock, choice, fail, trace } = deps
+  const cluster = deps.newClient()
   await createTopic(cluster, topic, configs)
   const history: Transaction[] = []
   const filler = patientProducer(cluster)
@@ -79,7 +79,7 @@ export const ledger: Job = async (ports) => {
         fail(`${topic} shows at offset ${offset} a record of transaction ${String(value)}, which was not committed`)
     return new Map(entries.map(({ key, value }) => [String(key), value?.toString()]))
   }
-  const stop = repeat(ports, topic, 2, async () => {
+  const stop = repeat(deps, topic, 2, async () => {
     if (choice.below(4) === 0) await read()
     try {
       await transact().finally(() => producer.abort())
@@ -90,7 +90,7 @@ export const ledger: Job = async (ports) => {
   })
   return async (limitMs) => {
     await stop()
-    await eventually(ports, limitMs, async () => {
+    await eventually(deps, limitMs, async () => {
       // A new producer ends the transaction that an earlier one may have left open.
       await newProducer().begin()
       const values = await read()

@@ -14,7 +14,7 @@ import type { ConsumedRecord } from '../../../lib/client/consumer/fetched-batche
 import type { Millis, Offset, ProducerId } from '../../../lib/common/ids.ts'
 import { isControl, isTransactional, producerId } from '../../../lib/common/record-batch.ts'
 import { readMarker } from '../../../lib/common/transaction-marker.ts'
-import { eventually, type JobPorts } from './job.ts'
+import { eventually, type JobDeps } from './job.ts'
 
 const compactedTopics = /^(__|keys$|ledger$)/
 
@@ -30,14 +30,14 @@ interface Replica {
   readonly values: ReadonlyMap<string, Offset>
 }
 
-export async function compareReplicas(ports: JobPorts, limitMs: Millis): Promise<void> {
-  const cluster = ports.newClient()
-  await eventually(ports, limitMs, async () => {
+export async function compareReplicas(deps: JobDeps, limitMs: Millis): Promise<void> {
+  const cluster = deps.newClient()
+  await eventually(deps, limitMs, async () => {
     for (const { name: topic, partitions } of (await cluster.metadata(null)).topics) {
       for (const { partition, replicas, isr } of partitions) {
         if (isr.length < replicas.length) return `only ${isr.join(', ')} are in sync for ${topic}/${partition}`
         const found = await Promise.all(replicas.map((nodeId) => readReplica(cluster, { nodeId, topic, partition })))
-        const compactedTo = compactedTopics.test(topic) ? ports.compactedTo(`${topic}-${partition}`) : 0
+        const compactedTo = compactedTopics.test(topic) ? deps.compactedTo(`${topic}-${partition}`) : 0
         const problem = found.flatMap((one) => found.flatMap((other) => difference(one, other, compactedTo) ?? []))[0]
         if (problem !== undefined) return `${topic}/${partition}: ${problem}`
       }

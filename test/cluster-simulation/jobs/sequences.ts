@@ -14,9 +14,9 @@ const producerId = 1_000_000_000
 /** The last Produce version that identifies topics by name. */
 const maxVersion = 12
 
-export const sequences: Job = async (ports) => {
-  const { clock, choice, fail } = ports
-  const cluster = ports.newClient()
+export const sequences: Job = async (deps) => {
+  const { clock, choice, fail } = deps
+  const cluster = deps.newClient()
   await createTopic(cluster, topic, {})
   /** The number of acknowledged batches. Each has one record, so its sequence number is also its offset. */
   let acknowledged = 0
@@ -35,7 +35,7 @@ export const sequences: Job = async (ports) => {
     if (response.baseOffset !== sequence) fail(`${topic}: sequence ${sequence} got offset ${response.baseOffset}`)
     if (sequence === acknowledged) acknowledged++
   }
-  const stop = repeat(ports, topic, 2, async () => {
+  const stop = repeat(deps, topic, 2, async () => {
     // A leader accepts any sequence number from an unknown producer, so the first batch must be in sequence. The gap is
     // so wide that later batches never fill it.
     if (acknowledged > 0) await send(choice.pick([acknowledged - 1, acknowledged + 10_000]))
@@ -43,7 +43,7 @@ export const sequences: Job = async (ports) => {
   })
   return async (limitMs) => {
     await stop()
-    await eventually(ports, limitMs, async () => {
+    await eventually(deps, limitMs, async () => {
       await send(acknowledged)
       const values = (await readTopic(cluster, topic)).records.map(({ value }) => String(value))
       const isRight = values.length === acknowledged && values.every((value, offset) => value === String(offset))

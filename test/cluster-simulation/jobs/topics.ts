@@ -10,10 +10,10 @@ import { SentRequests } from './sent-requests.ts'
 /** The last acknowledged change of a topic. A topic has no known outcome while a change is unacknowledged. */
 type Outcome = 'created' | 'written' | 'deleted'
 
-export const briefTopics: Job = async (ports) => {
-  const { choice, trace } = ports
+export const briefTopics: Job = async (deps) => {
+  const { choice, trace } = deps
   const sent = new SentRequests()
-  const cluster = ports.newClient(sent.connect)
+  const cluster = deps.newClient(sent.connect)
   const outcomes = new Map<string, Outcome>()
   /** Topics whose creation was requested more than once. A delayed request may recreate them, empty. */
   const repeated = new Set<string>()
@@ -35,7 +35,7 @@ export const briefTopics: Job = async (ports) => {
     throwError(await deleteTopics(cluster, [name], 5000))
     if (!repeated.has(name)) note(name, 'deleted')
   }
-  const stop = repeat(ports, 'topics', 4, async () => {
+  const stop = repeat(deps, 'topics', 4, async () => {
     const existing = [...outcomes.keys()].filter((name) => outcomes.get(name) !== 'deleted')
     await (existing.length > choice.below(2) ? remove(choice.pick(existing)) : create(`brief-${++created}`))
   })
@@ -53,6 +53,6 @@ export const briefTopics: Job = async (ports) => {
   }
   return async (limitMs) => {
     await stop()
-    await eventually(ports, limitMs, findProblem)
+    await eventually(deps, limitMs, findProblem)
   }
 }

@@ -14,10 +14,10 @@ const topic = 'queue'
 /** Values are padded so that a few records fill a small journal file, which their deletion leaves mostly unused. */
 const valueAt = (offset: Offset): string => String(offset).padEnd(300, '.')
 
-export const trimmedLog: Job = async (ports) => {
-  const { clock, choice, fail, trace, wasAlone, isUpgraded } = ports
+export const trimmedLog: Job = async (deps) => {
+  const { clock, choice, fail, trace, wasAlone, isUpgraded } = deps
   const sent = new SentRequests()
-  const cluster = ports.newClient(sent.connect)
+  const cluster = deps.newClient(sent.connect)
   const hasRetention = choice.below(2) === 0
   await createTopic(cluster, topic, { 'segment.ms': '3000', 'retention.ms': hasRetention ? '8000' : '-1' })
   const producer = patientProducer(cluster)
@@ -43,7 +43,7 @@ export const trimmedLog: Job = async (ports) => {
     if (delivery.offset !== offset) fail(`record ${offset} of ${topic} was acknowledged at ${delivery.offset}`)
   }
   const isInSync = async (): Promise<boolean> =>
-    (await cluster.metadata([topic])).topics[0]?.partitions[0]?.isr.length === ports.replicas
+    (await cluster.metadata([topic])).topics[0]?.partitions[0]?.isr.length === deps.replicas
   const trim = async (): Promise<void> => {
     const before = asked + choice.below(written - asked + 1)
     const wasInSync = isUpgraded() && (await isInSync())
@@ -52,7 +52,7 @@ export const trimmedLog: Job = async (ports) => {
     trace(`${topic}: records below ${before} are deleted`)
     if (wasInSync && (await isInSync())) deleted = before
   }
-  const stop = repeat(ports, topic, 2, async () => {
+  const stop = repeat(deps, topic, 2, async () => {
     if (choice.below(3) === 0) await check()
     const count = 1 + choice.below(3)
     await Promise.all(Array.from({ length: count }, (_, at) => write(written + at))).catch((error: unknown) =>
@@ -64,6 +64,6 @@ export const trimmedLog: Job = async (ports) => {
   return async (limitMs) => {
     await stop()
     // Retention may delete records while they are read.
-    await eventually(ports, limitMs, check)
+    await eventually(deps, limitMs, check)
   }
 }

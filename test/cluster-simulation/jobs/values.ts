@@ -8,12 +8,12 @@ import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
 import { offsetCommit } from '../../../lib/protocol/schemas/08-offset-commit.ts'
 import { offsetFetch } from '../../../lib/protocol/schemas/09-offset-fetch.ts'
 import { incrementalAlterConfigs } from '../../../lib/protocol/schemas/44-incremental-alter-configs.ts'
-import { delay } from '../../../lib/tools/chaos/ports.ts'
+import { delay } from '../../../lib/tools/chaos/deps.ts'
 import {
   createTopic,
   type Finish,
   type Job,
-  type JobPorts,
+  type JobDeps,
   metadataKnownMs,
   patientProducer,
   readTopic,
@@ -35,8 +35,8 @@ interface Value {
   readonly read: () => Promise<readonly [value: number | undefined, ports: readonly number[]]>
 }
 
-function keepWriting(ports: JobPorts, { name, reads, every, write, read }: Value): Finish {
-  const { clock, choice, fail, wasAlone } = ports
+function keepWriting(deps: JobDeps, { name, reads, every, write, read }: Value): Finish {
+  const { clock, choice, fail, wasAlone } = deps
   const register = new Register(name)
   const check = async (): Promise<void> => {
     const begunAt = clock.monotonic()
@@ -48,7 +48,7 @@ function keepWriting(ports: JobPorts, { name, reads, every, write, read }: Value
     )
     if (problem !== undefined) fail(problem)
   }
-  const stop = repeat(ports, name, every, async () => {
+  const stop = repeat(deps, name, every, async () => {
     if (reads === 'each time' || (reads === 'at times' && choice.below(3) === 0)) await check()
     await register.write(write)
   })
@@ -59,11 +59,11 @@ function keepWriting(ports: JobPorts, { name, reads, every, write, read }: Value
   }
 }
 
-export const committedOffset: Job = async (ports) => {
+export const committedOffset: Job = async (deps) => {
   const sent = new SentRequests()
-  const coordinator = new GroupCoordinator(ports.newClient(sent.connect), 'register')
-  const place = { topic: ports.topic, partition: 0 }
-  return keepWriting(ports, {
+  const coordinator = new GroupCoordinator(deps.newClient(sent.connect), 'register')
+  const place = { topic: deps.topic, partition: 0 }
+  return keepWriting(deps, {
     name: 'the committed offset',
     reads: 'each time',
     every: 1,
@@ -73,12 +73,12 @@ export const committedOffset: Job = async (ports) => {
   })
 }
 
-export const topicConfig: Job = async (ports) => {
+export const topicConfig: Job = async (deps) => {
   const sent = new SentRequests()
-  const cluster = ports.newClient(sent.connect)
-  const resource = { type: 'topic', name: ports.topic } as const
+  const cluster = deps.newClient(sent.connect)
+  const resource = { type: 'topic', name: deps.topic } as const
   const name = 'delete.retention.ms'
-  return keepWriting(ports, {
+  return keepWriting(deps, {
     name,
     // Read only at the end, because during faults some nodes may not have the latest change.
     reads: 'finally',
@@ -94,10 +94,10 @@ export const topicConfig: Job = async (ports) => {
   })
 }
 
-export const compactedKeys: Job = async (ports) => {
+export const compactedKeys: Job = async (deps) => {
   const topic = 'keys'
   const sent = new SentRequests()
-  const cluster = ports.newClient(sent.connect)
+  const cluster = deps.newClient(sent.connect)
   const configs = { 'cleanup.policy': 'compact', 'segment.ms': '5000', 'min.cleanable.dirty.ratio': '0.01' }
   await createTopic(cluster, topic, configs)
   const producer = patientProducer(cluster)
@@ -106,7 +106,7 @@ export const compactedKeys: Job = async (ports) => {
     return last === undefined ? undefined : Number(String(last.value))
   }
   const finishes = ['a', 'b', 'c'].map((key) =>
-    keepWriting(ports, {
+    keepWriting(deps, {
       name: `key ${key}`,
       reads: 'at times',
       every: 4,

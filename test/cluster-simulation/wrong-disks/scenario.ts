@@ -3,10 +3,10 @@
  * record may be lost, and the cluster must recover completely without an operator.
  */
 import type { Millis } from '../../../lib/common/ids.ts'
-import { delay } from '../../../lib/tools/chaos/ports.ts'
+import { delay } from '../../../lib/tools/chaos/deps.ts'
 import type { SimulatedNode } from '../cluster.ts'
 import type { Scene } from '../faults/scene.ts'
-import { createTopic, eventually, type JobPorts } from '../jobs/job.ts'
+import { createTopic, eventually, type JobDeps } from '../jobs/job.ts'
 import { compareReplicas } from '../jobs/replicas.ts'
 import { Progress, progressMs, stopAndWait, waitUntilWhole } from '../progress.ts'
 import type { Disk } from '../world/disk.ts'
@@ -15,20 +15,20 @@ import type { WrongDiskCase } from './cases.ts'
 /** Longer than both the broker session timeout and the controller's wait for the logs of absent replicas. */
 const betweenStartsMs: Millis = 8000
 
-export async function playWrongDisk(mistake: WrongDiskCase, scene: Scene, ports: JobPorts): Promise<void> {
+export async function playWrongDisk(mistake: WrongDiskCase, scene: Scene, deps: JobDeps): Promise<void> {
   const { cluster } = scene
   const node = cluster.nodes[mistake.node - 1] as SimulatedNode
   const others = cluster.nodes.filter((other) => other !== node)
-  const progress = new Progress(ports)
-  await createTopic(ports.newClient(), ports.topic, {})
+  const progress = new Progress(deps)
+  await createTopic(deps.newClient(), deps.topic, {})
   await progress.demandWrites('before the copy', 'older')
-  const copy = await takeCopy(mistake, node, scene, ports)
+  const copy = await takeCopy(mistake, node, scene, deps)
   await progress.demandWrites('after the copy', 'newer')
-  await waitUntilWhole(scene, ports)
+  await waitUntilWhole(scene, deps)
   await progress.demandWrites('before the mistake', undefined)
 
   // The node stops last, so that the controller considers its replicas the most complete ones.
-  if (mistake.cluster === 'stopped') for (const one of [...others, node]) await stopAndWait(one, scene, ports)
+  if (mistake.cluster === 'stopped') for (const one of [...others, node]) await stopAndWait(one, scene, deps)
   if (mistake.cluster === 'killed') for (const one of cluster.nodes) cluster.kill(one)
   const clone = mistake.disk === 'clone' && copy !== undefined ? cluster.clone(node, copy) : undefined
   if (clone === undefined) cluster.replaceDisk(node, copy)
@@ -38,17 +38,17 @@ export async function playWrongDisk(mistake: WrongDiskCase, scene: Scene, ports:
   const writing = progress.demandWrites('while the nodes start', undefined)
   for (const id of mistake.order) {
     cluster.start((id === node.id ? clone : undefined) ?? (cluster.nodes[id - 1] as SimulatedNode))
-    await delay(ports.clock, betweenStartsMs)
+    await delay(deps.clock, betweenStartsMs)
   }
   await writing
-  if (clone !== undefined) await retireClone(clone, node, progress, scene, ports)
-  await waitUntilWhole(scene, ports)
+  if (clone !== undefined) await retireClone(clone, node, progress, scene, deps)
+  await waitUntilWhole(scene, deps)
   await progress.demandWrites('after the mistake', undefined)
-  await compareReplicas(ports, progressMs)
+  await compareReplicas(deps, progressMs)
 
   // The node must be a full replica and voter again.
-  await waitForVote(node, ports)
-  cluster.kill(ports.choice.pick(others))
+  await waitForVote(node, deps)
+  cluster.kill(deps.choice.pick(others))
   await progress.demandWrites('without one of the other nodes', 'last')
 }
 
@@ -56,15 +56,15 @@ async function takeCopy(
   { disk }: WrongDiskCase,
   node: SimulatedNode,
   scene: Scene,
-  ports: JobPorts,
+  deps: JobDeps,
 ): Promise<Disk | undefined> {
   if (disk === 'empty' || disk === 'empty-same-flags') return undefined
   if (disk === 'file-copy' || disk === 'snapshot')
     return node.machine.disk.copy(disk === 'snapshot' ? 'blocks' : 'files')
-  await stopAndWait(node, scene, ports)
+  await stopAndWait(node, scene, deps)
   const copy = node.machine.disk.copy('files')
   scene.cluster.start(node)
-  await waitUntilWhole(scene, ports)
+  await waitUntilWhole(scene, deps)
   return copy
 }
 
@@ -77,27 +77,27 @@ async function retireClone(
   original: SimulatedNode,
   progress: Progress,
   scene: Scene,
-  ports: JobPorts,
+  deps: JobDeps,
 ): Promise<void> {
   const { cluster } = scene
   const [first, second] = original.running === undefined ? [clone, original] : [original, clone]
-  await eventually(ports, progressMs, async () =>
+  await eventually(deps, progressMs, async () =>
     first.running === undefined ? `${first.machine.name} is not ready` : undefined,
   )
   const { process } = first
   cluster.start(second)
-  await delay(ports.clock, betweenStartsMs)
+  await delay(deps.clock, betweenStartsMs)
   await progress.demandWrites('while a clone runs', undefined)
   if (first.process !== process || first.running === undefined)
-    ports.fail(`${second.machine.name} has displaced ${first.machine.name}`)
-  if (second.running !== undefined) ports.fail(`${first.machine.name} and ${second.machine.name} are both running`)
+    deps.fail(`${second.machine.name} has displaced ${first.machine.name}`)
+  if (second.running !== undefined) deps.fail(`${first.machine.name} and ${second.machine.name} are both running`)
   cluster.retire(clone)
   cluster.start(original)
 }
 
 /** Waits until the node is a voter again. With a new directory id, it replaces its old entry in the voter set. */
-function waitForVote(node: SimulatedNode, ports: JobPorts): Promise<void> {
-  return eventually(ports, progressMs, async () => {
+function waitForVote(node: SimulatedNode, deps: JobDeps): Promise<void> {
+  return eventually(deps, progressMs, async () => {
     const { brokers, voters } = node.running?.quorum.image ?? {}
     const directoryId = brokers?.get(node.id)?.directoryId
     const isVoter = voters?.voters.some((voter) => voter.id === node.id && voter.directoryId === directoryId)

@@ -3,7 +3,7 @@
  * in the next event loop turn or are dropped. It contains a simple controller.
  */
 import type { BrokerEpoch, NodeId, TopicPartition } from '../../../lib/common/ids.ts'
-import type { Clock, Logger } from '../../../lib/common/ports.ts'
+import type { Clock, Logger } from '../../../lib/common/deps.ts'
 import { baseOffset, partitionLeaderEpoch } from '../../../lib/common/record-batch.ts'
 import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.ts'
 import type { CleanupOptions } from '../../../lib/node/broker/cleanup/cleanup.ts'
@@ -21,7 +21,7 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '../../../lib/node/metadata/image.ts'
-import { systemRandom } from '../../../lib/common/system-ports.ts'
+import { systemRandom } from '../../../lib/common/system-deps.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import {
   groupsOptions,

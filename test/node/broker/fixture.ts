@@ -1,6 +1,6 @@
 /** A single broker on `HeldLogs`, with metadata and a clock that the test controls. */
 import type { Millis, NodeId, TopicPartition } from '../../../lib/common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../lib/common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../lib/common/deps.ts'
 import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.ts'
 import type {
   AskNode,

@@ -1,6 +1,6 @@
 /** A controller for tests. Decisions are replayed immediately; ids and placement are sequential instead of random. */
 import { ApiError } from '../../../lib/common/errors.ts'
-import type { Random } from '../../../lib/common/ports.ts'
+import type { Random } from '../../../lib/common/deps.ts'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { decide } from '../../../lib/node/controller/decide.ts'

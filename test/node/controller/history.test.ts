@@ -5,7 +5,7 @@
  */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
-import type { Random } from '../../../lib/common/ports.ts'
+import type { Random } from '../../../lib/common/deps.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { activationRecords } from '../../../lib/node/controller/activation.ts'
 import { decide } from '../../../lib/node/controller/decide.ts'

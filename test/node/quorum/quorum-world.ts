@@ -2,7 +2,7 @@
  * Simulates a whole quorum in one process, with its clocks, disks and network. Nodes can be killed, hung and restarted.
  */
 import { ApiError } from '../../../lib/common/errors.ts'
-import type { Clock, Logger, Random } from '../../../lib/common/ports.ts'
+import type { Clock, Logger, Random } from '../../../lib/common/deps.ts'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import type { ControllerRequest } from '../../../lib/node/controller/requests.ts'

@@ -2,7 +2,7 @@
  * Simulates replicas of the metadata log in one process, with their clocks, disks and network. The same seed reproduces
  * the same history.
  */
-import type { Logger, Random } from '../../../lib/common/ports.ts'
+import type { Logger, Random } from '../../../lib/common/deps.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import { openReplica } from '../../../lib/node/quorum/replica.ts'

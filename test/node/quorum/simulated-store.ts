@@ -1,5 +1,5 @@
 /** A metadata store in memory with simulated latency and failures. Unfinished writes are lost when the node dies. */
-import type { Clock } from '../../../lib/common/ports.ts'
+import type { Clock } from '../../../lib/common/deps.ts'
 import type {
   MetadataEntry,
   MetadataSnapshot,

@@ -1,6 +1,6 @@
 /** A clock that only the test advances. It fires timers in order, and lets promises settle in between. */
 import { setImmediate as turn } from 'node:timers/promises'
-import type { Clock, Timer } from '../../../lib/common/ports.ts'
+import type { Clock, Timer } from '../../../lib/common/deps.ts'
 
 interface Alarm {
   readonly atMs: number

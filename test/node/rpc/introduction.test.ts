@@ -1,6 +1,6 @@
 /** Introduction requests, before and after a node knows its cluster, and alongside ordinary connections. */
 import t from 'tap'
-import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import { askIntroduction, type Introduction } from '../../../lib/node/rpc/introduction.ts'
 import { createPeers } from '../../../lib/node/rpc/peers.ts'
 import { until } from '../../support/waiting.ts'

@@ -1,6 +1,6 @@
 /** Test peers on loopback that record events and respond as the test specifies. */
-import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
-import type { Clock, Logger } from '../../../lib/common/ports.ts'
+import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
+import type { Clock, Logger } from '../../../lib/common/deps.ts'
 import { type PeerTlsOptions, TlsTransport } from '../../../lib/node/rpc/tls-transport.ts'
 import { createPeers, type PeerNode } from '../../../lib/node/rpc/peers.ts'
 import type { LocalPeer, PeerFaults, PeerLimits } from '../../../lib/node/rpc/deps.ts'

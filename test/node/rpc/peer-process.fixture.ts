@@ -4,7 +4,7 @@
  *
  * Arguments: cluster id, node id. Prints its port. Writing "cpu" to its stdin prints its CPU time in microseconds.
  */
-import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import { createPeers } from '../../../lib/node/rpc/peers.ts'
 import { silentLogger } from './peer-nodes.ts'
 

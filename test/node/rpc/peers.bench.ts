@@ -4,7 +4,7 @@
  */
 import { performance } from 'node:perf_hooks'
 import { resolve } from 'node:path'
-import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import { createPeers } from '../../../lib/node/rpc/peers.ts'
 import { startChild } from '../../support/children.ts'
 import { until } from '../../support/waiting.ts'

@@ -1,7 +1,7 @@
 /** A raw connection to a node, for frames that nodes never send. */
 import { connect, type Socket } from 'node:net'
 import { FrameSplitter } from '../../../lib/common/frame-splitter.ts'
-import { systemRandom } from '../../../lib/common/system-ports.ts'
+import { systemRandom } from '../../../lib/common/system-deps.ts'
 import { encodeHello } from '../../../lib/node/rpc/handshake.ts'
 import { decodeFrame, encodeFrame, frameKinds, helloMagic, type PeerFrame } from '../../../lib/node/rpc/peer-frames.ts'
 import type { LocalPeer } from '../../../lib/node/rpc/deps.ts'

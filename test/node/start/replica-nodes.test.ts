@@ -4,7 +4,7 @@
  */
 import t from 'tap'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
-import { systemRandom } from '../../../lib/common/system-ports.ts'
+import { systemRandom } from '../../../lib/common/system-deps.ts'
 import { replicaSettings } from '../../../lib/node/start/settings.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { configKey, emptyImage } from '../../../lib/node/metadata/image.ts'

@@ -1,6 +1,6 @@
 /** A node that is stopped during startup releases all its resources, regardless of the startup phase. */
 import t from 'tap'
-import type { Logger } from '../../../lib/common/ports.ts'
+import type { Logger } from '../../../lib/common/deps.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { startNode } from '../../../lib/node/start/start.ts'

@@ -1,8 +1,8 @@
 /** The scheduling of TLS handshakes. The simulated clock advances only during handshakes and waits. */
 import type { Socket } from 'node:net'
 import t from 'tap'
-import type { Clock } from '../../../lib/common/ports.ts'
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import type { Clock } from '../../../lib/common/deps.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { HandshakeQueue } from '../../../lib/node/tls/handshake-queue.ts'
 import { RemoteSocket } from '../../support/remote-socket.ts'
 

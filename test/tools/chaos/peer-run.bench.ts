@@ -16,9 +16,9 @@ import { parseBootstrap } from '../../../lib/client/bootstrap.ts'
 import { Admin } from '../../../lib/client/index.ts'
 import { connectTcp } from '../../../lib/client/tcp.ts'
 import { faultKinds } from '../../../lib/tools/chaos/core/schedule.ts'
-import type { ChaosActions, ProcessState } from '../../../lib/tools/chaos/ports.ts'
+import type { ChaosActions, ProcessState } from '../../../lib/tools/chaos/deps.ts'
 import { ChaosRun } from '../../../lib/tools/chaos/run.ts'
-import { systemClock, systemRandom } from '../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 
 const { values: options } = parseArgs({
   options: {

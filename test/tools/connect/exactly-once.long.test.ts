@@ -11,7 +11,7 @@ import { ConnectState, stateSettings } from '../../../lib/tools/connect/state.ts
 import { defineSink, defineSource, type Progress, RetryError } from '../../../lib/tools/connect/types.ts'
 import { Worker, workerSettings } from '../../../lib/tools/connect/worker.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'

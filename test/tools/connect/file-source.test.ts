@@ -6,7 +6,7 @@ import { fileSink } from '../../../lib/tools/connect/connectors/files/sink.ts'
 import { fileSource } from '../../../lib/tools/connect/connectors/files/source.ts'
 import type { Data, SourceContext } from '../../../lib/tools/connect/types.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 

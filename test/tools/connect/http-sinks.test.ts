@@ -7,7 +7,7 @@ import { searchSink } from '../../../lib/tools/connect/connectors/search-sink.ts
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import { type Data, RetryError, type SinkDefinition, type SinkRecord } from '../../../lib/tools/connect/types.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
 interface Request {

@@ -5,7 +5,7 @@
 import { appendFile, copyFile, mkdir, readdir, rename, symlink, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { fileSource } from '../../../lib/tools/connect/connectors/files/source.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'

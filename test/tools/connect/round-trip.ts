@@ -3,7 +3,7 @@
  * through JsonConverter and simulated partitions, but no cluster is involved.
  */
 import { spawn } from 'node:child_process'
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
 import { makeConverter } from '../../../lib/tools/connect/converters.ts'

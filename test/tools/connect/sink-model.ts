@@ -3,7 +3,7 @@
  * formats across several partitions. Its table must end up equal to the model, and only invalid records may be
  * rejected.
  */
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { parseAddress } from '../../../lib/tools/connect/connectors/sql/address.ts'
 import { type Database, openDatabase } from '../../../lib/tools/connect/connectors/sql/database.ts'

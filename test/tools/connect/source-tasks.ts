@@ -1,5 +1,5 @@
 /** Runs the PostgreSQL source without a cluster. Every batch counts as committed immediately. */
-import { systemClock } from '../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { postgresChanges } from '../../../lib/tools/connect/connectors/postgres-changes.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'

@@ -163,7 +163,7 @@ t.test('invalid options and arguments are rejected with an explanation', async (
   await assertRejects(t, createCluster({ topics: ['orders'] as never }), {
     message: /topics must be an object, not an array\.\n.*partitions: 6/,
   })
-  await assertRejects(t, createCluster({ set: { listeners: 'x' } }), { message: /Samsa sets listeners itself/ })
+  await assertRejects(t, createCluster({ set: { listeners: 'x' } }), { message: /listeners is managed by Samsa/ })
   await assertRejects(t, createCluster({ set: { 'num.partition': 1 } }), { message: /num\.partitions/ })
   await assertRejects(t, createCluster({ topics: { orders: { partitions: 0 } } }), {
     message: /topics: orders: partitions/,

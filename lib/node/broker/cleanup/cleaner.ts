@@ -3,7 +3,7 @@
  * to its high watermark.
  */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Logger, Random } from '../../../common/ports.ts'
+import type { Clock, Logger, Random } from '../../../common/deps.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import { largestSectionBytes } from '../../../protocol/records/batch-reader.ts'
 import { CodecError } from '../../../protocol/records/codec-error.ts'

@@ -1,6 +1,6 @@
 /** Background work on logs: retention and compaction. */
 import type { Millis } from '../../../common/ids.ts'
-import type { AgingClock, Logger, Random } from '../../../common/ports.ts'
+import type { AgingClock, Logger, Random } from '../../../common/deps.ts'
 import type { Partition } from '../partition.ts'
 import { Cleaner, type CleanerSettings } from './cleaner.ts'
 import { Retention } from './retention.ts'

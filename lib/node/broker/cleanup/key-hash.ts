@@ -4,7 +4,7 @@
  * the same hash as equal, and clients choose the keys, so the seed is random and secret. Node's own hashes take
  * microseconds per call, whereas this hash takes a few tenths of a microsecond.
  */
-import type { Random } from '../../../common/ports.ts'
+import type { Random } from '../../../common/deps.ts'
 
 const wordRange = 4294967296
 

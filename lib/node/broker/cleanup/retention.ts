@@ -4,7 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
-import type { AgingClock, Logger, Timer } from '../../../common/ports.ts'
+import type { AgingClock, Logger, Timer } from '../../../common/deps.ts'
 import { type LogSegment, type PartitionLog, StorageError } from '../../../../storage/types.ts'
 import type { Partition } from '../partition.ts'
 import { planDeletion } from './retention-rules.ts'

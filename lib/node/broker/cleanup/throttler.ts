@@ -1,7 +1,7 @@
 /** Throttles compaction. It yields to requests about once per millisecond, and limits the I/O rate. */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import { ByteBucket } from '../replication/replica-throttle.ts'
 
 /** The maximum time between two yields, which is the latency that compaction adds to a request. */

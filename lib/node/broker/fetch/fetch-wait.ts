@@ -1,6 +1,6 @@
 /** A Fetch that waits for records. It costs nothing until one of its partitions changes. */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Timer } from '../../../common/ports.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
 import type { Waitable } from './fetch-pass.ts'
 import type { ReadListener } from './readers.ts'
 

@@ -2,7 +2,7 @@
  * Serves consumer fetches with long polling and the limits of KIP-74. It reads the partitions, and if there is too
  * little data, it waits and then reads them again.
  */
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { FetchRequest, FetchResult } from '../types.ts'
 import { FetchPass } from './fetch-pass.ts'

@@ -1,7 +1,7 @@
 /** The group coordinator of a broker. It runs the group shards, and provides them with configs and topic metadata. */
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import type { TransactionMarker } from '../../../common/transaction-marker.ts'
 import type {
   Caller,

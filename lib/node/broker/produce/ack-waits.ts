@@ -1,7 +1,7 @@
 /** Tracks the producers that are waiting until all in-sync replicas of a partition have their records (acks=all). */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
-import type { Clock, Timer } from '../../../common/ports.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
 
 interface AckWait {
   readonly endOffset: Offset

@@ -3,7 +3,7 @@
  * batches that are large when decompressed, and lz4 frees its memory only between turns of the event loop.
  */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 
 /** Once appends have taken this long in one event loop turn, further appends wait for the next turn. */
 const maxTurnMs: Millis = 100

@@ -1,6 +1,6 @@
 /** Serves Produce. Batches are validated and appended in call order, usually synchronously. Only the responses wait. */
 import type { NodeId } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { LogStore } from '../../../../storage/types.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { Partition } from '../partition.ts'

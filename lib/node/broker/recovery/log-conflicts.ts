@@ -5,7 +5,7 @@
  */
 import { ApiError } from '../../../common/errors.ts'
 import { type BrokerEpoch, type NodeId, partitionKey } from '../../../common/ids.ts'
-import type { Logger } from '../../../common/ports.ts'
+import type { Logger } from '../../../common/deps.ts'
 import type { LogStore } from '../../../../storage/types.ts'
 import { quarantineRecords } from './quarantine.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'

@@ -1,6 +1,6 @@
 /** Reports this node's logs for leaderless partitions, so that the active controller can elect the best replica. */
 import type { BrokerEpoch, Millis, NodeId } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { Partition } from '../partition.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'
 

@@ -4,7 +4,7 @@
  */
 import { ApiError } from '../../../common/errors.ts'
 import type { BrokerEpoch, Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'
 

@@ -1,6 +1,6 @@
 /** The dependencies of a ReplicaDriver: its partition, and the services that all replicas of a node share. */
 import type { Millis, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { LogStore } from '../../../../storage/types.ts'
 import type { ResolveConflict } from '../recovery/truncation-guard.ts'
 import type { FlushScheduler } from './flush-scheduler.ts'

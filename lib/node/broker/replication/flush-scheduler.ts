@@ -4,7 +4,7 @@
  * it serves all replicas that requested a flush before it started.
  */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Timer } from '../../../common/ports.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
 import type { FlushMark } from '../../replication/flushed-end.ts'
 import { type Deferred, deferred } from '../../../../storage/deferred.ts'
 import { type LogStore, StorageError } from '../../../../storage/types.ts'

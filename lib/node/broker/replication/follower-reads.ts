@@ -4,7 +4,7 @@
  * yet are bounded.
  */
 import type { LeaderEpoch, Offset } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import type { FetchPosition } from '../../replication/fetch-messages.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import type { Replica } from './replicator.ts'

@@ -1,6 +1,6 @@
 /** The leader's side of replication to one follower node: its fetch session, its pending request, and the responses. */
 import type { Millis, NodeId, Offset, TopicId, TopicPartition } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { FetchPosition, FetchResult, SessionResponse } from '../../replication/fetch-messages.ts'
 import { ReplicaFetchSession } from '../../replication/replica-fetch-session.ts'
 import { MalformedMessageError } from '../../rpc/message-codec.ts'

@@ -3,7 +3,7 @@
  * outdated high watermark is harmless.
  */
 import type { Millis, Offset, TopicPartition } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { type LogStore, StorageError } from '../../../../storage/types.ts'
 
 /** A partition whose high watermark is saved. */

@@ -5,7 +5,7 @@
  */
 import { ApiError } from '../../../common/errors.ts'
 import { type BrokerEpoch, type Millis, type NodeId, partitionKey } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { IsrProposal, MetadataQuorum } from '../metadata-quorum.ts'
 
 /** A leader that may want to change its ISR. */

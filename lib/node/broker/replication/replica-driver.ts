@@ -4,7 +4,7 @@
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
-import type { Timer } from '../../../common/ports.ts'
+import type { Timer } from '../../../common/deps.ts'
 import type { FetchResponse, FetchPosition, FetchResult } from '../../replication/fetch-messages.ts'
 import type { FlushMark } from '../../replication/flushed-end.ts'
 import { PartitionReplica } from '../../replication/partition-replica.ts'

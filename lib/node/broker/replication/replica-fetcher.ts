@@ -4,7 +4,7 @@
  */
 import { backoffMs } from '../../../common/backoff.ts'
 import type { BrokerEpoch, Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { FetchResponse, FetchPosition, SessionRequest } from '../../replication/fetch-messages.ts'
 import { FetchSessionHandler } from '../../replication/fetch-session-handler.ts'
 import { MalformedMessageError } from '../../rpc/message-codec.ts'

@@ -1,6 +1,6 @@
 /** Ticks the leaders that have followers which may join the ISR or start lagging. Other partitions cost nothing. */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Timer } from '../../../common/ports.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
 
 /** A replica that needs periodic ticks. */
 export interface Ticking {

@@ -4,7 +4,7 @@
  * during the turn.
  */
 import type { BrokerEpoch, NodeId, TopicPartition } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
 import { MalformedMessageError } from '../../rpc/message-codec.ts'
 import type { Payload, PeerIdentity, Peers } from '../../rpc/types.ts'

@@ -1,5 +1,5 @@
 /** Logs new leaders and followers, and ISR changes. */
-import type { Logger } from '../../../common/ports.ts'
+import type { Logger } from '../../../common/deps.ts'
 import type { PartitionImage } from '../../metadata/image.ts'
 import type { ReplicaDriver } from './replica-driver.ts'
 

@@ -6,7 +6,7 @@
 import { backoffMs } from '../../../common/backoff.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis } from '../../../common/ids.ts'
-import type { Timer } from '../../../common/ports.ts'
+import type { Timer } from '../../../common/deps.ts'
 import type { TransactionMarker } from '../../../common/transaction-marker.ts'
 import type { CoordinatorShard, ShardTypes } from '../../coordinator/shard.ts'
 import { isCorruption } from '../../../../storage/types.ts'

@@ -6,7 +6,7 @@
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
 import { partitionOfKey } from '../../../common/partition-of-key.ts'
-import type { Clock, Timer } from '../../../common/ports.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
 import type { TransactionMarker } from '../../../common/transaction-marker.ts'
 import type { ShardTypes } from '../../coordinator/shard.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'

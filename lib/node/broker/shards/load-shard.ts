@@ -1,7 +1,7 @@
 /** Loads a shard by replaying its partition, including transaction markers. Records of unknown types are skipped. */
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import { isControl, isTransactional, producerId } from '../../../common/record-batch.ts'
 import { readMarker } from '../../../common/transaction-marker.ts'
 import type { CoordinatorShard, ShardTypes } from '../../coordinator/shard.ts'

@@ -4,7 +4,7 @@
  */
 import { messageOf, ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import type { TransactionMarker } from '../../../common/transaction-marker.ts'
 import type { CoordinatorShard, ShardReply, ShardResult, ShardTypes, Token } from '../../coordinator/shard.ts'
 import type { LogStore } from '../../../../storage/types.ts'

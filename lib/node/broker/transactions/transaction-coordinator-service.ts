@@ -6,7 +6,7 @@ import { unreachable } from '../../../common/assert.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import { type LeaderEpoch, type Millis, type NodeId, partitionKey } from '../../../common/ids.ts'
 import type { ProducerId, Timestamp, TopicPartition } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import type {
   ListedTransaction,
   TransactionResponse,

@@ -6,7 +6,7 @@ import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts
 import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import type { Range } from '../../../client/consumer/ranges.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { Kafka } from '../kafka.ts'
 
 /** The number of offsets read at first, per partition and in total. A partition's count quadruples with each read. */

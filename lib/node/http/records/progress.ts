@@ -1,7 +1,7 @@
 /** Reports the progress of a record stream. Only server-sent event streams have progress events. */
 import type { Range } from '../../../client/consumer/ranges.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import { eventText, type Write } from '../stream.ts'
 
 /** The interval between progress events. */

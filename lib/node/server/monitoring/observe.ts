@@ -1,5 +1,5 @@
 /** Observes requests for metrics and logging. An error in an observer is logged, and never changes the response. */
-import type { Logger } from '../../../common/ports.ts'
+import type { Logger } from '../../../common/deps.ts'
 
 /** Receives the outcome of a request. */
 export interface Observer<T> {

@@ -1,7 +1,7 @@
 /** Logs why a connection is closed when its client sends data that is not a Kafka request. */
 import type { BadFrameError } from '../../../common/frame-splitter.ts'
 import { LogLimit } from '../../../common/log-limit.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 
 /** Maximum number of log lines per minute for each reason. */
 const linesPerMinute = 10

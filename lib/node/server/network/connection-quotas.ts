@@ -5,7 +5,7 @@
  */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 
 /** The configured limits. */
 export interface QuotaLimits {

@@ -5,7 +5,7 @@
 import type { Authorizer } from '../../authorizer/authorizer.ts'
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
-import type { Logger } from '../../../common/ports.ts'
+import type { Logger } from '../../../common/deps.ts'
 import { decodeRequest, encodeResponse, readRequestHeader, type RequestHeader } from '../../../protocol/frames.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import { inRange, type ResponseInput, type ApiSchema } from '../../../protocol/schema.ts'

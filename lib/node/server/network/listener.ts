@@ -2,7 +2,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { assert } from '../../../common/assert.ts'
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
 import { BadFrames } from './bad-frames.ts'
 import { Connection, type ConnectionLimits, type ConnectionDeps } from './connection.ts'

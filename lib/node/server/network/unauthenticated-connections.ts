@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net'
 import type { Millis } from '../../../common/ids.ts'
 import { LogLimit } from '../../../common/log-limit.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { SocketsByAddress } from '../../tls/sockets-by-address.ts'
 
 /** The unauthenticated connections across all of a node's listeners. */

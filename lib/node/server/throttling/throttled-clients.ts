@@ -1,6 +1,6 @@
 /** Tracks which clients this node has throttled, and for how long. */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { QuotaKey } from '../../quotas/rules.ts'
 
 /** Limits memory usage if clients keep changing their client ids. The least recently throttled client is evicted. */

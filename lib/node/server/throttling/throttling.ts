@@ -6,7 +6,7 @@
  * gets one batch and is then throttled.
  */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { ChangeCount, CountedChanges } from '../../quotas/change-quotas.ts'
 import { type AppliedQuota, clientQuota, ipQuota, type QuotaKey, type QuotaMap } from '../../quotas/rules.ts'
 import { type QuotaUsage, type QuotaWindows, WindowedUsage } from '../../quotas/usage.ts'

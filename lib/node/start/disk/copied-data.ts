@@ -14,7 +14,7 @@ import { decodeEntry, encodeRecords } from '../../quorum/record-codec.ts'
 import { openStore, type StoreOptions } from '../../../../storage/open.ts'
 import type { MetadataEntry, MetadataStore } from '../../../../storage/types.ts'
 import { silentLogger } from '../process/logger.ts'
-import { systemClock } from '../../../common/system-ports.ts'
+import { systemClock } from '../../../common/system-deps.ts'
 import { StartError } from '../types.ts'
 
 /** Identity and addresses of the copied cluster. */

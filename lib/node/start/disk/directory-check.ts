@@ -4,7 +4,7 @@
  * and the metadata has the last registration of each broker. docs/recovery.md describes the effects.
  */
 import type { BrokerEpoch, NodeId, Uuid } from '../../../common/ids.ts'
-import type { Logger } from '../../../common/ports.ts'
+import type { Logger } from '../../../common/deps.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
 import { storedImage } from '../../quorum/stored-image.ts'

@@ -12,7 +12,7 @@ import { type QuarantinedLog, quarantinedLogs } from './quarantined-logs.ts'
 import { planRecovery, type QuorumRecovery } from './quorum-recovery.ts'
 import { StartError } from '../types.ts'
 import { silentLogger } from '../process/logger.ts'
-import { systemClock } from '../../../common/system-ports.ts'
+import { systemClock } from '../../../common/system-deps.ts'
 
 const formatFile = 'samsa-format'
 const pageBytes = 1 << 20

@@ -1,5 +1,5 @@
 /** The HTTP listener of a node, from its config. */
-import type { Clock, Logger, Random } from '../../../common/ports.ts'
+import type { Clock, Logger, Random } from '../../../common/deps.ts'
 import { type BrokerConfig, httpListener } from '../../../config/resolve.ts'
 import { HttpListener, type Secure } from '../../http/listener.ts'
 import type { HttpServer } from '../../http/server.ts'

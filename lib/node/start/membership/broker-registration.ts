@@ -5,7 +5,7 @@
 import { pause } from '../../quorum/pause.ts'
 import { ApiError, isRetriable } from '../../../common/errors.ts'
 import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { ControllerResponses } from '../../controller/requests.ts'
 import type { Endpoint } from '../../metadata/records.ts'
 import { noMajority } from '../../quorum/quorum.ts'

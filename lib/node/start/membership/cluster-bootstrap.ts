@@ -14,7 +14,7 @@
 import { pause } from '../../quorum/pause.ts'
 import { createHash } from 'node:crypto'
 import type { DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
-import type { Clock, Logger, Random } from '../../../common/ports.ts'
+import type { Clock, Logger, Random } from '../../../common/deps.ts'
 import type { ListedVoter } from '../../../config/quorum-addresses.ts'
 import type { Introduction } from '../../rpc/introduction.ts'
 import type { Identity, InitialVoter } from '../../../../storage/types.ts'

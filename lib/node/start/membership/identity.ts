@@ -3,7 +3,7 @@
  * verified at every startup. cluster-bootstrap.ts describes how a new directory gets its cluster.
  */
 import type { DirectoryId, NodeId, Uuid } from '../../../common/ids.ts'
-import type { Random } from '../../../common/ports.ts'
+import type { Random } from '../../../common/deps.ts'
 import type { ListedVoter } from '../../../config/quorum-addresses.ts'
 import type { Identity, InitialVoter, Store } from '../../../../storage/types.ts'
 import {

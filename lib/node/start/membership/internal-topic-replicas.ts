@@ -6,7 +6,7 @@
  */
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../common/ports.ts'
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { type ManagedTopic, managedTopics, replicasOf } from '../../../config/internal-topics.ts'
 import type { BrokerConfig } from '../../../config/resolve.ts'
 import { countActiveBrokers, partitionsToRaise } from '../../controller/raise-replicas.ts'

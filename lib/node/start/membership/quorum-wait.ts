@@ -1,7 +1,7 @@
 /** Makes a starting node wait for its metadata quorum. */
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import { noMajority } from '../../quorum/quorum.ts'
 import type { Quorum } from '../../quorum/types.ts'
 

@@ -9,7 +9,7 @@
  *   broker a little longer.
  */
 import type { Millis, NodeId } from '../../../common/ids.ts'
-import type { Clock, Timer } from '../../../common/ports.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 
 /**

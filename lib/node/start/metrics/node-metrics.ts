@@ -1,7 +1,7 @@
 /** Collects all metrics of a node for `/metrics`. */
 import type { MetricFamily, Sample } from '../../http/metrics/families.ts'
 import type { Broker } from '../../broker/types.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { BrokerConfig } from '../../../config/resolve.ts'
 import { nodeIdOf } from '../../../config/resolve.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'

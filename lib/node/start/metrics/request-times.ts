@@ -1,5 +1,5 @@
 /** Measures request latency per API, from the decoded request to its response, including long-poll waits. */
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import type { Sample } from '../../http/metrics/families.ts'
 import type { ApiHandler } from '../../server/handler.ts'
 import { observe } from '../../server/monitoring/observe.ts'

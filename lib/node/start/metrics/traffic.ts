@@ -1,7 +1,7 @@
 /** Counts the records and bytes that clients write and read, per topic. The counters only increase. */
 import type { Broker, FetchResult, ProducePartition, ProduceResult } from '../../broker/types.ts'
 import type { TopicId } from '../../../common/ids.ts'
-import type { Logger } from '../../../common/ports.ts'
+import type { Logger } from '../../../common/deps.ts'
 import { batchSizeBytes, recordCount } from '../../../common/record-batch.ts'
 import { observe } from '../../server/monitoring/observe.ts'
 

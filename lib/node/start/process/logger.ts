@@ -1,7 +1,7 @@
 /** The logger of a node: JSON lines, or coloured text for a terminal. */
 import type { Writable } from 'node:stream'
 import { LogLimit } from '../../../common/log-limit.ts'
-import type { Logger } from '../../../common/ports.ts'
+import type { Logger } from '../../../common/deps.ts'
 import type { LogDestination } from './log-file.ts'
 
 /** The log levels, from the most verbose to silent. */

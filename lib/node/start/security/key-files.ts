@@ -3,7 +3,7 @@ import { messageOf } from '../../../common/errors.ts'
 import { readFileSync, statSync } from 'node:fs'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import type { ListenerConfig } from '../../../config/listener-configs.ts'
 import { StartError } from '../types.ts'
 

@@ -1,5 +1,5 @@
 /** Builds the TLS and SASL settings of a listener from its configs. */
-import type { Clock, Logger, Random } from '../../../common/ports.ts'
+import type { Clock, Logger, Random } from '../../../common/deps.ts'
 import { LogLimit } from '../../../common/log-limit.ts'
 import { type ListenerConfig, listenerConfig, plainUsers, protocolOf } from '../../../config/listener-configs.ts'
 import { type BrokerConfig, explicit } from '../../../config/resolve.ts'

@@ -2,7 +2,7 @@
 import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock, Logger } from '../../../common/ports.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import type { FindKey } from '../../server/security/sasl/oauth.ts'
 
 /** A token with an unknown key id triggers a reload of the keys, but at most once in this interval. */

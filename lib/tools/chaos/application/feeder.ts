@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import { BatchingProducer } from '../../../client/producer/producer.ts'
 import type { MadeRecord } from '../core/application/sample.ts'
-import { delay } from '../ports.ts'
+import { delay } from '../deps.ts'
 
 /** The input topics, the records to send, and their rate. */
 export interface Feed {

@@ -5,7 +5,7 @@ import { readBatches } from '../../../client/consumer/ranges.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { nextOffset } from '../../../common/record-batch.ts'
-import { delay } from '../ports.ts'
+import { delay } from '../deps.ts'
 
 /** The offset at which reading a partition starts. */
 export interface Beginning {

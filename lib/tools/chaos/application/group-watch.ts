@@ -23,7 +23,7 @@ import { leaveGroup } from '../../../protocol/schemas/13-leave-group.ts'
 import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import type { CommitEvent, GoneEvent, MembersEvent } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
-import { delay } from '../ports.ts'
+import { delay } from '../deps.ts'
 import { Follower } from './follower.ts'
 
 const offsetsTopic = '__consumer_offsets'

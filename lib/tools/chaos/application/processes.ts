@@ -3,9 +3,9 @@
  * exit unexpectedly, and removes the group members that dead processes leave behind.
  */
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { ProcessEvent } from '../core/application/events.ts'
-import { type ApplicationProcesses, delay } from '../ports.ts'
+import { type ApplicationProcesses, delay } from '../deps.ts'
 import type { GroupWatch } from './group-watch.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 

@@ -1,7 +1,7 @@
 /** Writes the history of a run against an application, and keeps the events that the verdict needs. */
 import { messageOf } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { ApplicationRunEvent } from '../core/application/events.ts'
 import { Observation } from '../core/application/observation.ts'
 

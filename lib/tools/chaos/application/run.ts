@@ -16,7 +16,7 @@ import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
 import { drawSchedule, type FaultKind } from '../core/schedule.ts'
 import { chaosClient } from '../clients.ts'
 import { FaultInjector } from '../fault-injector.ts'
-import { type ApplicationProcesses, type ChaosPorts, delay } from '../ports.ts'
+import { type ApplicationProcesses, type ChaosDeps, delay } from '../deps.ts'
 import { TopicWatch } from '../topic-watch.ts'
 import { feed } from './feeder.ts'
 import { Follower } from './follower.ts'
@@ -55,7 +55,7 @@ export interface ApplicationRunOptions {
 }
 
 /** The dependencies of a run against an application. */
-export interface ApplicationPorts extends ChaosPorts {
+export interface ApplicationDeps extends ChaosDeps {
   readonly application: ApplicationProcesses
   /** Returns the results, if the application does not write them to topics. */
   readonly results?: () => Promise<readonly string[]>
@@ -98,7 +98,7 @@ const resultPollMs: Millis = 1000
 /** One run against an application. An instance cannot be reused. */
 export class ApplicationRun {
   readonly #options: ApplicationRunOptions
-  readonly #deps: ApplicationPorts
+  readonly #deps: ApplicationDeps
   readonly #signal: AbortSignal
   readonly #recorder: ApplicationRecorder
   readonly #clients: Cluster[] = []
@@ -112,7 +112,7 @@ export class ApplicationRun {
   readonly #results: Results
 
   /** Aborting `signal` ends the run early. */
-  constructor(options: ApplicationRunOptions, deps: ApplicationPorts, signal: AbortSignal) {
+  constructor(options: ApplicationRunOptions, deps: ApplicationDeps, signal: AbortSignal) {
     this.#options = options
     this.#deps = deps
     this.#signal = signal

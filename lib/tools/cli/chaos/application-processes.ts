@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ApplicationProcesses } from '../../chaos/ports.ts'
+import type { ApplicationProcesses } from '../../chaos/deps.ts'
 import { startFailure } from '../exec/command-process.ts'
 
 /** How long a process may take to exit after SIGTERM. */

@@ -27,7 +27,7 @@ import { type ClusterState, requireState } from '../../local-cluster/cluster-sta
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
-import { systemRandom } from '../../../common/system-ports.ts'
+import { systemRandom } from '../../../common/system-deps.ts'
 import { requireProgram } from '../exec/command-process.ts'
 import { environment, killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { Watchdog } from '../exec/watchdog.ts'

@@ -1,5 +1,5 @@
 /** Reports the state of node processes to chaos runs. */
-import type { ProcessState } from '../../chaos/ports.ts'
+import type { ProcessState } from '../../chaos/deps.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
 

@@ -1,6 +1,6 @@
 /** Shows the progress of a chaos run: a screen that is updated on a terminal, and a periodic line otherwise. */
 import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'
-import type { ProcessState } from '../../chaos/ports.ts'
+import type { ProcessState } from '../../chaos/deps.ts'
 import type { Phase, RunView } from '../../chaos/run.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { cutOff, say, styled, table } from '../shared/output.ts'

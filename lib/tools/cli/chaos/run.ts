@@ -4,9 +4,9 @@ import { deleteTopics } from '../../../client/admin/topics.ts'
 import { type FaultEvent, type HealedEvent, parseEvent } from '../../chaos/core/events.ts'
 import { HistoryChecker, type Verdict } from '../../chaos/core/history-checker.ts'
 import { isDiskLoss, runDefaults, runFaultKinds } from '../../chaos/core/schedule.ts'
-import type { ChaosPorts } from '../../chaos/ports.ts'
+import type { ChaosDeps } from '../../chaos/deps.ts'
 import { ChaosRun, UnhealthyClusterError, type RunOptions, scheduleOf, topicsOf } from '../../chaos/run.ts'
-import { systemRandom } from '../../../common/system-ports.ts'
+import { systemRandom } from '../../../common/system-deps.ts'
 import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
 import { progressNews, tellPages, verdictNews } from './run-news.ts'
 import { ChaosScreen } from './run-screen.ts'
@@ -52,7 +52,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
   const file = await HistoryFile.create(state.dir, options.seed, new Date())
   const stop = new AbortController()
   const names = new Map<number, string>()
-  const ports: ChaosPorts = {
+  const deps: ChaosDeps = {
     client: localClientDeps(state.dir),
     actions,
     disks: diskActions(state.dir, options.recoveryMs),
@@ -63,10 +63,10 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
       if (flags.json !== true && /^\{"e":"(?:fault|healed)"/.test(line)) showFault(line, names, screen)
     },
   }
-  const run = new ChaosRun(options, ports, stop.signal)
+  const run = new ChaosRun(options, deps, stop.signal)
   const release = stopOnSignal(stop, run)
   try {
-    const verdict = await runWithProgress(run, options, ports, state.dir, flags.json === true ? undefined : screen)
+    const verdict = await runWithProgress(run, options, deps, state.dir, flags.json === true ? undefined : screen)
     await tellPages(state.dir, verdictNews(verdict))
     await file.close()
     await report(verdict, flags, { history: file.path, repeat: repeatLine(options, flags) })
@@ -159,7 +159,7 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
 async function runWithProgress(
   run: ChaosRun,
   options: RunOptions,
-  ports: ChaosPorts,
+  deps: ChaosDeps,
   dir: string,
   screen: ChaosScreen | undefined,
 ): Promise<Verdict> {
@@ -170,7 +170,7 @@ async function runWithProgress(
     )
   let drawing: Promise<void> | undefined
   const draw = async (): Promise<void> => {
-    const processes = await ports.processes()
+    const processes = await deps.processes()
     const view = { ...run.view(), seed: options.seed, durationMs: options.durationMs, faultsPlanned, processes }
     screen?.show(view)
     await tellPages(dir, progressNews(view))

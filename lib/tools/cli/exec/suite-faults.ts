@@ -1,6 +1,6 @@
 /** `samsa exec --faults`: injects node faults while the command runs, and lists when they occurred. */
 import type { Cluster } from '../../../client/cluster.ts'
-import { systemClock } from '../../../common/system-ports.ts'
+import { systemClock } from '../../../common/system-deps.ts'
 import { messageOf } from '../../../common/errors.ts'
 import { chaosClient } from '../../chaos/clients.ts'
 import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'

@@ -5,7 +5,7 @@ import { isTransient } from '../../../client/errors.ts'
 import type { BatchingProducer, ProducerOptions } from '../../../client/producer/producer.ts'
 import { TransactionalProducer } from '../../../client/producer/transactional-producer.ts'
 import type { Millis } from '../../../common/ids.ts'
-import { systemRandom } from '../../../common/system-ports.ts'
+import { systemRandom } from '../../../common/system-deps.ts'
 import { exit, Failure, failureOf } from '../../common/failure.ts'
 
 /** The transaction timeout. It is Kafka's default maximum, because the user may be typing the records. */

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
 import { separateCopy } from '../../../node/start/disk/copied-data.ts'
-import { systemRandom } from '../../../common/system-ports.ts'
+import { systemRandom } from '../../../common/system-deps.ts'
 import { logPath, olderLogPath } from '../../local-cluster/cluster-files.ts'
 import {
   bootstrapText,

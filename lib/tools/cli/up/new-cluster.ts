@@ -1,5 +1,5 @@
 /** Lays out a new local cluster, or more nodes for one, with free ports. */
-import { systemRandom } from '../../../common/system-ports.ts'
+import { systemRandom } from '../../../common/system-deps.ts'
 import { planCluster } from '../../local-cluster/cluster-layout.ts'
 import { bootstrapText, type ClusterState, type LaidOutCluster } from '../../local-cluster/cluster-state.ts'
 import { folderIdentity } from '../../local-cluster/folder-identity.ts'

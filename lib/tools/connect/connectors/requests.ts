@@ -1,5 +1,5 @@
 /** HTTP requests for the HTTP sink and the search sink. */
-import type { Clock } from '../../../common/ports.ts'
+import type { Clock } from '../../../common/deps.ts'
 import { RetryError } from '../types.ts'
 
 /** The status and body of an HTTP response. */

@@ -5,7 +5,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Offset, Timestamp, TopicId } from '../../../common/ids.ts'
-import type { Clock, Random } from '../../../common/ports.ts'
+import type { Clock, Random } from '../../../common/deps.ts'
 import {
   type Database,
   type DatabaseSizes,

@@ -12,7 +12,7 @@ import { type CleaningResult, CleaningRound } from '../../../../lib/node/broker/
 import { KeyHash } from '../../../../lib/node/broker/cleanup/key-hash.ts'
 import { OffsetMap } from '../../../../lib/node/broker/cleanup/offset-map.ts'
 import { Throttler } from '../../../../lib/node/broker/cleanup/throttler.ts'
-import { systemClock } from '../../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../../lib/common/system-deps.ts'
 import { buildBatch, type RecordInput } from '../../../../lib/protocol/records/batch-builder.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../../../lib/protocol/records/codecs.ts'

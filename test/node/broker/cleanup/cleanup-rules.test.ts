@@ -2,7 +2,7 @@
  * Tests the retention and compaction rules: which segments are deleted, what is compacted, and what is left of a batch.
  */
 import t from 'tap'
-import type { Random } from '../../../../lib/common/ports.ts'
+import type { Random } from '../../../../lib/common/deps.ts'
 import * as recordBatch from '../../../../lib/common/record-batch.ts'
 import { type CompactedLog, planCleaning } from '../../../../lib/node/broker/cleanup/cleaning-plan.ts'
 import { KeyHash } from '../../../../lib/node/broker/cleanup/key-hash.ts'

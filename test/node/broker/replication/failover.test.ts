@@ -1,6 +1,6 @@
 /** Failover: a new leader, truncation on the others, and restarts. */
 import t from 'tap'
-import type { Logger } from '../../../../lib/common/ports.ts'
+import type { Logger } from '../../../../lib/common/deps.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'

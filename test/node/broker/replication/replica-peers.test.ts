@@ -2,7 +2,7 @@
 import t, { type Test } from 'tap'
 import { ReplicationService } from '../../../../lib/node/broker/replication/replication-service.ts'
 import { PeerRouter } from '../../../../lib/node/start/listeners/peer-router.ts'
-import { systemClock, systemRandom } from '../../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
 import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { createPeers } from '../../../../lib/node/rpc/peers.ts'
 import { PeerError, type PeerHandlers } from '../../../../lib/node/rpc/types.ts'

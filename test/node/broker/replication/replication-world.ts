@@ -4,7 +4,7 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import type { NodeId, Offset, TopicPartition } from '../../../../lib/common/ids.ts'
-import type { Clock, Logger } from '../../../../lib/common/ports.ts'
+import type { Clock, Logger } from '../../../../lib/common/deps.ts'
 import type { Replica } from '../../../../lib/node/broker/replication/replicator.ts'
 import {
   ReplicationService,

@@ -1,7 +1,7 @@
 /** Fetch sessions: creation, updates, epochs, eviction. */
 import t from 'tap'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
-import type { Random } from '../../../../lib/common/ports.ts'
+import type { Random } from '../../../../lib/common/deps.ts'
 import {
   FetchSessions,
   type FetchContext,

@@ -1,7 +1,7 @@
 /** Unauthenticated connections compete for slots only with each other. */
 import t from 'tap'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
-import { systemClock } from '../../../../lib/common/system-ports.ts'
+import { systemClock } from '../../../../lib/common/system-deps.ts'
 import { UnauthenticatedConnections } from '../../../../lib/node/server/network/unauthenticated-connections.ts'
 import { RemoteSocket } from '../../../support/remote-socket.ts'
 

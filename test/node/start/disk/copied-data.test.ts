@@ -2,7 +2,7 @@
 import t from 'tap'
 import { separateStore } from '../../../../lib/node/start/disk/copied-data.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
-import { systemClock, systemRandom } from '../../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
 import { decodeRecords } from '../../../../lib/node/quorum/record-codec.ts'
 import { MemoryDisk } from '../../../../storage/memory-disk.ts'
 import { openStore } from '../../../../storage/open.ts'

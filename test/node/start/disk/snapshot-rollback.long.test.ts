@@ -3,7 +3,7 @@
  * Only the followers can protect the records that the snapshot is missing.
  */
 import t from 'tap'
-import { systemClock, systemRandom } from '../../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
 import { configOf } from '../../../../lib/config/resolve.ts'
 import { storedImage } from '../../../../lib/node/quorum/stored-image.ts'
 import { quarantinedLogs } from '../../../../lib/node/start/disk/quarantined-logs.ts'

@@ -8,7 +8,7 @@ import { apiVersions } from '../../../../lib/protocol/schemas/18-api-versions.ts
 import { describeCluster } from '../../../../lib/protocol/schemas/60-describe-cluster.ts'
 import { bindPeers } from '../../../../lib/node/start/listeners/peer-listener.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
-import { systemClock, systemRandom } from '../../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { Wire } from '../../../support/wire.ts'
 

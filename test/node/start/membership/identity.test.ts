@@ -12,7 +12,7 @@ import {
   type ConfiguredIdentity,
 } from '../../../../lib/node/start/membership/identity.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
-import { systemClock, systemRandom } from '../../../../lib/common/system-ports.ts'
+import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
 import { quorumSettings } from '../../../../lib/node/start/settings.ts'
 import { startNode } from '../../../../lib/node/start/start.ts'
 import { StartError } from '../../../../lib/node/start/types.ts'

@@ -1,10 +1,10 @@
 /** Replicas of __consumer_offsets in clusters whose brokers start one after another. */
 import t, { type Test } from 'tap'
 import { errorName } from '../../../../lib/common/errors.ts'
-import type { Logger } from '../../../../lib/common/ports.ts'
+import type { Logger } from '../../../../lib/common/deps.ts'
 import type { BrokerConfigName } from '../../../../lib/config/broker-configs.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
-import { systemRandom } from '../../../../lib/common/system-ports.ts'
+import { systemRandom } from '../../../../lib/common/system-deps.ts'
 import { metadata } from '../../../../lib/protocol/schemas/03-metadata.ts'
 import { findCoordinator } from '../../../../lib/protocol/schemas/10-find-coordinator.ts'
 import { testNode } from '../../server/node.ts'

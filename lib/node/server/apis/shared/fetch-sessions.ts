@@ -5,7 +5,7 @@
  */
 import type { ErrorName } from '../../../../common/errors.ts'
 import { type LeaderEpoch, type Millis, type Offset, type TopicId, zeroUuid } from '../../../../common/ids.ts'
-import type { Random } from '../../../../common/ports.ts'
+import type { Random } from '../../../../common/deps.ts'
 import { maxTopicNameLength } from '../../../../common/topic-names.ts'
 
 /** The epoch of a full request that creates no session. */

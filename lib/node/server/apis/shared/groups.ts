@@ -1,7 +1,7 @@
 /** Functions shared by the group APIs: caller identity, authorization and per-group errors. */
 import type { AclOperation } from '../../../../common/acls.ts'
 import { ApiError } from '../../../../common/errors.ts'
-import type { Random } from '../../../../common/ports.ts'
+import type { Random } from '../../../../common/deps.ts'
 import type { Caller } from '../../../coordinator/groups/requests.ts'
 import type { RequestContext } from '../../handler.ts'
 import { authorize } from '../../security/authorization.ts'

@@ -5,7 +5,7 @@
  */
 import { errorCode } from '../../../../common/errors.ts'
 import type { Millis, Timestamp } from '../../../../common/ids.ts'
-import type { Clock } from '../../../../common/ports.ts'
+import type { Clock } from '../../../../common/deps.ts'
 import { decodeRequest, encodeResponse, readRequestHeader, type RequestHeader } from '../../../../protocol/frames.ts'
 import { DecodeError } from '../../../../protocol/reader.ts'
 import { inRange } from '../../../../protocol/schema.ts'

@@ -4,7 +4,7 @@
  */
 import { readdir, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import type { Clock, Logger } from '../../../../common/ports.ts'
+import type { Clock, Logger } from '../../../../common/deps.ts'
 import type { SourceCoordinates } from '../../types.ts'
 import { type FileMark, FollowedFile, minFingerprintBytes } from './followed-file.ts'
 

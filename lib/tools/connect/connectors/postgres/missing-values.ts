@@ -1,5 +1,5 @@
 /** Queries a table for the values that a change event omits, such as unchanged TOAST values. */
-import type { Clock } from '../../../../common/ports.ts'
+import type { Clock } from '../../../../common/deps.ts'
 import type { PgClient } from '../pg.ts'
 import { classifyError } from '../sql/error-kinds.ts'
 import type { MissingValues } from './events.ts'

@@ -1,5 +1,5 @@
 /** Reads the stream of a replication slot, and confirms progress so that the server can remove old WAL. */
-import type { Clock, Timer } from '../../../../common/ports.ts'
+import type { Clock, Timer } from '../../../../common/deps.ts'
 import type { PgClient } from '../pg.ts'
 import { literal, quote } from './catalog.ts'
 import { decodeMessage, epochMs, type Message } from './pgoutput.ts'

@@ -1,7 +1,7 @@
 /** The system clock and random source. Most modules must not import them, and receive them as dependencies instead. */
 import { randomBytes, randomInt } from 'node:crypto'
 import { zeroUuid } from './ids.ts'
-import type { Clock, Random } from './ports.ts'
+import type { Clock, Random } from './deps.ts'
 
 /** The real clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = {

@@ -1,7 +1,7 @@
 /** Dependencies of a chaos run: control over nodes, client connections, and a file for the history. */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
-import type { Clock } from '../../common/ports.ts'
+import type { Clock } from '../../common/deps.ts'
 
 /** Direction in which frames between a node and its peers are lost. */
 export type CutDirection = 'both' | 'in' | 'out'
@@ -75,7 +75,7 @@ export interface ApplicationProcesses {
 }
 
 /** Dependencies of a chaos run. */
-export interface ChaosPorts {
+export interface ChaosDeps {
   readonly client: ClientDeps
   readonly actions: ChaosActions
   readonly controller: FindController
