@@ -292,6 +292,15 @@ t.test(
   },
 )
 
+t.test('a later controller does not reissue producer ids whose allocation was lost from the metadata', async (t) => {
+  const cluster = new Cluster([{ id: 1 }])
+  const allocate = () => cluster.do({ kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 0 }).first
+  const rolledBack = cluster.image
+  t.equal(allocate(), 0)
+  cluster.image = { ...rolledBack, epoch: 2 }
+  t.equal(allocate(), 1_000_000)
+})
+
 t.test('producer id blocks never overlap', (t) => {
   const cluster = new Cluster([{ id: 1 }])
   const request = (brokerId: number, brokerEpoch: number) =>

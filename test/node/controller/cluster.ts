@@ -91,7 +91,7 @@ export class Cluster {
   }
 
   replayUnchecked(records: readonly MetadataRecord[]): void {
-    this.image = replay(this.image, [{ epoch: 1, records }]).image
+    this.image = replay(this.image, [{ epoch: Math.max(1, this.image.epoch), records }]).image
   }
 
   replay(records: readonly MetadataRecord[]): void {
