@@ -70,7 +70,10 @@ export class OffsetIndex {
     return this.#tail.endOffset
   }
 
-  /** End of the last batch (exclusive). If the last page has no batches, this offset may include a trailing gap. */
+  /**
+   * End of the last batch (exclusive). If the last page has no batches, this is the offset at which that page starts,
+   * which is higher if a gap follows the last batch.
+   */
   get lastBatchEnd(): Offset {
     return this.#tail.ends.at(-1) ?? this.#full.at(-1)?.endOffset ?? this.#tail.firstOffset
   }

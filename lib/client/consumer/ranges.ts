@@ -133,7 +133,7 @@ export async function* readBatches(
     retryTimeoutMs,
     maxWaitMs: follow ? Math.min(mostWaitMs, Math.max(leastWaitMs, active.length * waitEachMs)) : leastWaitMs,
     onTruncation: (truncation) => {
-      // After a truncation, the end of the range no longer refers to the same log.
+      // The end offset was chosen before the truncation, so the range may now cover different records or none.
       if (!follow) throw new ResponseError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation))
     },
   })

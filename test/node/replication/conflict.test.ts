@@ -62,7 +62,7 @@ t.test('does not mistake gaps left by compaction for missing records', (t) => {
   t.end()
 })
 
-t.test('keeps a log that extends the log of an unverified leader, regardless of the high watermark', (t) => {
+t.test('does not truncate records past the end of a possibly outdated leader, even above the high watermark', (t) => {
   const longer = { from: 2, isCommitted: false, replaceableIn: 7 }
   t.strictSame(conflict(logOf('1111'), 0, logOf('11'), { unverifiedEnd: 2 }), longer)
   t.strictSame(conflict(logOf('1122'), 0, logOf('115'), { unverifiedEnd: 2 }), longer)

@@ -34,7 +34,10 @@ export interface Operator {
 export interface OperatorHost {
   readonly partition: number
   readonly state: StateStore
-  /** The look-ahead rows of each joined table. See rows-ahead.ts. */
+  /**
+   * For each joined table, the rows that were in its topic at startup but that the task has not processed yet. A join
+   * falls back to them if a key has no current row. See rows-ahead.ts.
+   */
   readonly rowsAhead: ReadonlyMap<string, { get(key: string): StateValue | undefined }>
   send(record: OutputRecord): void
   /** Counts a late record, and sends it to the late-record topic if one is configured. */

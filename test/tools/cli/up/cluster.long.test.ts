@@ -266,7 +266,7 @@ t.test('voters can be added and removed, transfer leadership, and rejoin after l
   assertMatch(t, await must('topic list -q'), /^five$/m)
 })
 
-t.test('after a cluster grows from one to three nodes, up prints advice until it is followed', async (t) => {
+t.test('after growing from one to three nodes, up suggests follow-up commands until they have been run', async (t) => {
   const { run, must, status } = await clusterOf(t)
   assertExcludes(t, (await run('up --nodes 1 --port 0')).stderr, /To make full use/)
   await must('topic create orders --partitions 6')
