@@ -75,6 +75,7 @@ export async function loadSimulator(name = 'plain', edits: readonly Edit[] = [])
     const { simulate } = (await import(pathToFileURL(outfile).href)) as { readonly simulate: Simulate }
     return simulate
   } finally {
-    rmSync(outdir, { recursive: true, force: true })
+    // A coverage report needs the bundle and its source map after the process has exited.
+    if (process.env['NODE_V8_COVERAGE'] === undefined) rmSync(outdir, { recursive: true, force: true })
   }
 }

@@ -234,9 +234,7 @@ export class GroupConsumer {
     if (this.#loss !== undefined) throw this.#loss
   }
 
-  /**
-   * Commits processed records. Throws ResponseError, for example if the partitions were reassigned, and ClientError.
-   */
+  /** Commits processed records. Throws ClientError, or ResponseError if, for example, partitions were reassigned. */
   async commit(): Promise<void> {
     this.assertNotLost()
     await this.#commit(this.#assigned.all)

@@ -8,7 +8,7 @@ import type { LeaderEpoch, Millis, Offset, Timestamp, TopicPartition } from '../
 import type { Logger } from '../../common/deps.ts'
 import type { TransactionMarker } from '../../common/transaction-marker.ts'
 import type { PartitionImage } from '../metadata/image.ts'
-import { copiesForRepair } from '../metadata/log-repair.ts'
+import { hasSpareCopies } from '../metadata/log-repair.ts'
 import type { ClusterView, ReplicationOptions, Role } from '../replication/state.ts'
 import { isCorruption, type PartitionLog, StorageError } from '../../../storage/types.ts'
 import { endOfEpoch } from './fetch/epoch-end.ts'
@@ -345,8 +345,7 @@ export class Partition implements ReplicaOwner {
     if (before === undefined) return
     // The leader may add this replica to the ISR after any fetch in the current partition epoch, so the log is emptied
     // only at the beginning of a new partition epoch.
-    const isRepairable =
-      this.defect === 'damaged' || (this.defect === 'unreadable' && image.isr.length >= copiesForRepair)
+    const isRepairable = this.defect === 'damaged' || (this.defect === 'unreadable' && hasSpareCopies(image.isr))
     if (isRepairable && image.partitionEpoch > before.partitionEpoch && this.#mayResetLog) {
       this.#opened.close()
       this.#state = 'opening'

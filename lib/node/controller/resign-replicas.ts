@@ -1,7 +1,7 @@
 /** Removes replicas with corrupt or offline logs from the ISR, and moves leadership to a complete replica. */
 import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { copiesForRepair } from '../metadata/log-repair.ts'
+import { hasSpareCopies } from '../metadata/log-repair.ts'
 import type { PartitionChangeRecord } from '../metadata/records.ts'
 import { registeredBroker } from './brokers.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
@@ -45,7 +45,7 @@ function changeFor(
   // If no complete replica can lead, the rest of this log is the best available copy.
   if (leader === -1 || leader === id) return undefined
   // One unreadable batch does not justify rejecting all writes, or relying on fewer copies than the topic requires.
-  const required = Math.max(copiesForRepair, minInSyncOf(rules, topic.name, partition))
-  if (resignation.isWritable && isr.length < required) return undefined
+  const hasEnoughCopies = hasSpareCopies(isr) && isr.length >= minInSyncOf(rules, topic.name, partition)
+  if (resignation.isWritable && !hasEnoughCopies) return undefined
   return change
 }

@@ -1,7 +1,8 @@
 /** The rule that the controller and the broker share for emptying a log that has a corrupt batch. */
+import type { NodeId } from '../../common/ids.ts'
 
 /**
- * The number of other in-sync replicas that must exist. Corruption is only detected on read, so a single other copy may
- * be corrupt at an offset where this log is intact.
+ * Whether enough other replicas are in sync. Corruption is only found by reading, so a single other copy may be corrupt
+ * at an offset where this log is intact.
  */
-export const copiesForRepair = 2
+export const hasSpareCopies = (isr: readonly NodeId[]): boolean => isr.length >= 2
