@@ -8,7 +8,7 @@ import { logKey } from '../../storage/log/checkpoint.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { pageKey } from '../../storage/log/page-store.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
-import { assertRejects } from '../support/assertions.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
 import { Disk, type Faults, noSpace, reserveOf, sound } from './failing-disk.ts'
 import { appendOne, openTestStore, partition, readAll } from './stores.ts'
@@ -250,4 +250,38 @@ t.test('no data is lost when a log is compacted and reset while a checkpoint sav
   t.ok(next.keptLogs, 'nothing is missing after a kill')
   await next.logs.open(partition(300))
   await next.close()
+})
+
+t.test('a journal file with compacted batches is deleted after their log is deleted', async (t) => {
+  const disk = new SlowDisk(await Disk.make())
+  const store = await disk.open()
+  const log = await store.logs.open(partition(1))
+  for (let i = 0; i < 10; i++) await appendOne(log)
+  t.ok(await log.replace(2, 8, await readAll(log, 6, 1 << 20, 8)))
+  for (let i = 0; i < 2; i++) await appendOne(log, { payload: Buffer.alloc(100_000) })
+  await disk.reclaim(store, 0)
+  t.pass('the file is deleted')
+  await store.close()
+})
+
+t.test('a saved producer snapshot stays usable after a checkpoint fails to overwrite it', async (t) => {
+  const disk = new SlowDisk(await Disk.make())
+  const store = await disk.open()
+  const [log, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
+  await appendOne(log, { producerId: 7, producerEpoch: 0, sequence: 0 })
+  const producer = log.producers.get(7)
+  // Without its batch, the producer can only be restored from the snapshot at offset 1.
+  await log.deleteTo(1)
+  await checkpoint(store)
+  await appendOne(log)
+  await log.truncateTo(1)
+
+  disk.faults.write = noSpace
+  await assertRejects(t, Promise.all([appendOne(other), checkpoint(store)]), { message: /no space/ })
+  disk.faults.write = undefined
+  await until('there is space', () => store.logs.state === 'open')
+  await appendOne(log, { producerId: 7, producerEpoch: 0, sequence: 1 })
+  await log.truncateTo(1)
+  assertMatch(t, log.producers.get(7), { ...producer })
+  await store.close()
 })

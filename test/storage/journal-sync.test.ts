@@ -5,8 +5,11 @@ import { deferred } from '../../storage/deferred.ts'
 import { type Entry, entryKind, firstPosition } from '../../storage/journal/entry.ts'
 import { changedFile, type FileFolder, wrapFolder } from '../../storage/journal/folder.ts'
 import { Journal } from '../../storage/journal/journal.ts'
+import type { NodeLogStore } from '../../storage/log/log-store.ts'
+import { SimulatedClock } from '../node/quorum/simulated-time.ts'
 import { CachedDisk } from '../support/page-cache.ts'
 import { seeded } from '../support/seed.ts'
+import { appendOne, openTestStore, partition } from './stores.ts'
 
 const entry: Entry = { kind: entryKind.roll, log: 1, offset: 0, epoch: 0, value: Buffer.alloc(100) }
 
@@ -70,4 +73,18 @@ t.test('a write that was in flight during a sync is covered by the next sync', a
   await journal.sync()
   t.equal(journal.synced, journal.end)
   t.strictSame(await machine.rangesAfterPowerLoss(), rangesOf(journal))
+})
+
+t.test('a store syncs every append within a second, even if nobody requests a flush', async (t) => {
+  const clock = new SimulatedClock()
+  const store = await openTestStore(undefined, { clock })
+  t.teardown(() => store.close())
+  const { journal } = store.logs as NodeLogStore
+  const log = await store.logs.open(partition(1))
+  for (let i = 0; i < 2; i++) {
+    await appendOne(log)
+    t.ok(journal.synced < journal.end, 'the append itself does not sync')
+    await clock.pass(1000)
+    t.equal(journal.synced, journal.end)
+  }
 })

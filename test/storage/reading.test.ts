@@ -5,6 +5,8 @@ import { changedFile, MemoryFolder } from '../../storage/journal/folder.ts'
 import { fileHeaderBytes, type JournalFile } from '../../storage/journal/journal-file.ts'
 import { type BatchLocation, BatchReads } from '../../storage/journal/reading.ts'
 import { chooseSeed, type Seeded, seeded } from '../support/seed.ts'
+import { tinyBatch } from '../support/tiny-batch.ts'
+import { openTestStore, partition } from './stores.ts'
 
 const fileBytes = 400_000
 
@@ -72,4 +74,15 @@ t.test('reads of interleaved logs are coalesced into one disk read', async (t) =
   const [first = []] = await Promise.all([batches.read(even), batches.read(odd)])
   t.equal(reads(), 1)
   t.equal(first[1]?.byteOffset, 8900, 'next to each other in memory')
+})
+
+t.test('a read from disk stops at the log end if its end offset is higher', async (t) => {
+  const store = await openTestStore(undefined, { tailCacheBytes: 0 })
+  t.teardown(() => store.close())
+  const log = await store.logs.open(partition(1))
+  const batches = [0, 1, 2].map((base) => tinyBatch({ base }))
+  await log.append(batches)
+  const limits = { maxBytes: 1000, endOffset: 10, atLeastOne: true }
+  t.equal(log.readCached(0, limits), undefined, 'the batches are not cached')
+  t.strictSame((await log.read(0, limits)).batches, batches)
 })

@@ -128,3 +128,28 @@ t.test('verification reports batches that were found missing at startup', async 
     { from: 128, to: 256, fault: 'batches that were stored are missing' },
   ])
 })
+
+t.test('verification reports an index page with the expected number of batches but a different size', async (t) => {
+  const it = await opened()
+  const { key, value } = await pageAt(it, 128)
+  const page = unpackPage(decodeValue(key, value, 'a page'))
+  page.sizes[9] = 160
+  await it.index.write([{ type: 'put', key, value: encodeValue(key, page.pack()) }], true)
+  t.strictSame(await faultsOf(it), [
+    { from: 128, to: 256, fault: 'the index page is outdated' },
+    { from: 137, to: 138, fault: 'the batch header does not match the index' },
+  ])
+})
+
+t.test('verification reports an index page that lists a journal entry twice', async (t) => {
+  const it = await opened()
+  const { key, value } = await pageAt(it, 128)
+  const page = unpackPage(decodeValue(key, value, 'a page'))
+  const position = page.positions[9] as number
+  page.positions[10] = position
+  await it.index.write([{ type: 'put', key, value: encodeValue(key, page.pack()) }], true)
+  t.strictSame(await faultsOf(it), [
+    { from: 138, to: 139, fault: `the index has journal entry ${position} twice` },
+    { from: 138, to: 139, fault: 'the batch header does not match the index' },
+  ])
+})

@@ -291,3 +291,30 @@ void test('records are not sent twice if a request and a response cross in fligh
   t.ok(response)
   t.end()
 })
+
+void test('a fetch response has at most the given number of partitions, and the next response has the rest', (t) => {
+  const leader = new ReplicaFetchSession<string>()
+  const request = { brokerEpoch: 1, sessionId: 1, forgotten: [] }
+  const nextKeys = () =>
+    leader
+      .nextResponse(() => ({ kind: 'records', endOffset: 5, highWatermark: 0, logStartOffset: 0 }), 2)
+      ?.partitions.map(({ key }) => key)
+  const changed = ['a', 'b', 'c'].map((key) => ({ key, position: position(0) }))
+  leader.receive({ ...request, sequence: 0, seen: -1, changed })
+  t.strictSame(nextKeys(), ['a', 'b'])
+  leader.receive({ ...request, sequence: 1, seen: 0, changed: [] })
+  t.strictSame(nextKeys(), ['c'])
+  t.end()
+})
+
+void test('a follower sends no request for changes that are undone before its next request', (t) => {
+  const follower = new FetchSessionHandler<string>(1)
+  follower.setPosition('a', position(0))
+  t.ok(follower.nextRequest())
+  follower.setPosition('a', undefined)
+  follower.setPosition('a', position(0))
+  follower.setPosition('b', position(0))
+  follower.setPosition('b', undefined)
+  t.equal(follower.nextRequest(), undefined)
+  t.end()
+})
