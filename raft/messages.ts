@@ -53,7 +53,7 @@ export interface BeginEpochRequest {
   readonly leader: Voter
 }
 
-/** Tells a leader that its epoch is out of date. There is no response to a current leader. */
+/** Notifies a leader that its epoch is out of date. There is no response to a current leader. */
 export interface BeginEpochResponse {
   readonly type: 'beginEpochResponse'
   readonly epoch: Epoch

@@ -8,8 +8,9 @@
  * entries) are held back until `persisted`.
  *
  * The core knows entries by offset and epoch only. The driver keeps the bytes of proposed and fetched entries under
- * that key; a write's `append` says which of them go to disk, since a response may be ignored or overtaken by another
- * leader. It attaches the bytes to fetch responses (`clipEntries` if it sends fewer entries) and to snapshot chunks.
+ * that key; a write's `append` specifies which of them go to disk, since a response may be ignored or overtaken by
+ * another leader. It attaches the bytes to fetch responses (`clipEntries` if it sends fewer entries) and to snapshot
+ * chunks.
  */
 import { assert, unreachable } from '../lib/common/assert.ts'
 import type { Epoch, NodeId, Offset } from '../lib/common/ids.ts'

@@ -44,7 +44,7 @@ export interface Prospective {
   readonly refused: Set<NodeId>
   /** The members of `granted` whose disks are unverified. */
   readonly unverified: Set<NodeId>
-  /** Remaining time until the pre-vote starts again. */
+  /** Remaining time until the pre-vote is retried. */
   electionTicks: Ticks
   retryTicks: Ticks
 }

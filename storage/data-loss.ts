@@ -19,7 +19,7 @@ export async function detectDataLoss(
   recovered: RecoveryResult,
 ): Promise<boolean> {
   const { manifest } = writer
-  // If the journal is shorter than it was when a write failed, its end did not survive in the page cache.
+  // If the journal is shorter than it was when a write failed, its last entries were lost from the page cache.
   const pageCacheSurvived =
     isComplete || recovered.closedCleanly || (journal.isOfThisBoot && recovered.end >= journal.failedWrites.journalEnd)
   // Losing data that was never flushed does not matter if the last process acknowledged only flushed writes.

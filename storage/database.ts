@@ -26,7 +26,8 @@ export type Pairs = readonly (readonly [Buffer, Buffer])[]
 export interface Database {
   get(key: Buffer): Promise<Buffer | undefined>
   /**
-   * Reads a value synchronously. This blocks the event loop, so use it only for a small value that cannot be awaited.
+   * Reads a value synchronously. This blocks the event loop, so use it only for a small value, when the caller cannot
+   * await.
    */
   getSync(key: Buffer): Buffer | undefined
   /** Returns the values in the order of `keys`, with undefined for a missing key. */
@@ -235,7 +236,7 @@ export class MemoryDatabase {
   async copy(): Promise<MemoryDatabase> {
     const isOpen = this.#level.status === 'open'
     if (!isOpen) await this.#level.open()
-    // An iterator reads a snapshot.
+    // An iterator reads from a snapshot.
     const pairs = await this.#level.iterator().all()
     if (!isOpen) await this.#level.close()
     const copy = new MemoryDatabase()

@@ -42,7 +42,8 @@ export class DiskReserve implements SpaceReserve {
   }
 
   async hold(spareBytes: number): Promise<boolean> {
-    // Do not try to write if the file system reports too little space, because that would fill the disk for others.
+    // Do not try to write if the file system reports too little space, because that would fill the disk for other
+    // processes.
     if ((await this.#freeBytes()) < this.#missingBytes() + spareBytes) return false
     if (spareBytes > 0 && !(await this.#canWrite(spareBytes))) return false
     if (this.#fileBytes === 0) return true

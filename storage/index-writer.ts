@@ -1,7 +1,7 @@
 /**
- * The only writer of the index database. Pending commits share one flushed write, which also updates the manifest and
- * adds a numbered commit entry. LevelDB silently drops corrupt parts of its write-ahead log, and a gap in the commit
- * numbers reveals such a loss.
+ * The only writer of the index database. Pending commits are combined into one flushed write, which also updates the
+ * manifest and adds a numbered commit entry. LevelDB silently drops corrupt parts of its write-ahead log, and a gap in
+ * the commit numbers reveals such a loss.
  */
 import type { DirectoryId, Epoch, NodeId, Offset } from '../lib/common/ids.ts'
 import { corruptStoreAdvice, type Database, type Operation, storageError } from './database.ts'
@@ -74,7 +74,7 @@ export const emptyManifest: Manifest = {
 
 /**
  * A commit entry is kept while its commit may still be in a write-ahead log. LevelDB has at most two memtables, so
- * keeping four memtables' worth of commits leaves a safety margin.
+ * keeping entries for four memtables' worth of commits leaves a safety margin.
  */
 const coveredMemtables = 4
 

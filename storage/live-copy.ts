@@ -13,8 +13,8 @@ export async function fileIdentity(path: string): Promise<string | undefined> {
 }
 
 /**
- * Detects a copy of a directory that was not closed, and records it as data loss. Such a copy looks like the directory
- * of a killed process, but the original may have acknowledged more writes afterwards.
+ * Detects a directory that was copied while its store was open, and records a data loss. Such a copy looks like the
+ * directory of a killed process, but the original may have acknowledged more writes afterwards.
  */
 export async function detectLiveCopy(
   writer: IndexWriter,

@@ -1,6 +1,6 @@
 /**
- * The MetadataStore implementation, which uses the index database. Corrupt entries found at startup are ignored at
- * first. The first write deletes them and atomically marks this replica as recovering.
+ * The MetadataStore implementation, which uses the index database. Corrupt entries found at startup are initially
+ * ignored. The first write deletes them and atomically marks this replica as recovering.
  */
 import type { Offset } from '../lib/common/ids.ts'
 import type { Logger } from '../lib/common/deps.ts'

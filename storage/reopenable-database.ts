@@ -1,7 +1,7 @@
 /**
  * A database that can be reopened while it is in use. After a failed write LevelDB accepts further writes, but silently
- * drops them when it is next opened, because its write-ahead log counts bytes that are not in the file. So writes run
- * one at a time, and after a failure all of them are rejected until the database is reopened.
+ * drops them when it is next opened, because its write-ahead log counts bytes that are not in the file. Writes
+ * therefore run one at a time, and after a failure all writes are rejected until the database is reopened.
  */
 import { type Database, type KeyRange, type Operation, storageError } from './database.ts'
 import { StorageError } from './types.ts'

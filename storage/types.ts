@@ -63,7 +63,7 @@ export interface PartitionLog {
   /** End of the log (exclusive), including appends that are still being written. */
   readonly logEndOffset: Offset
   /**
-   * End of the stored batches (exclusive): they survive a kill of the process, though not a power loss. Invariant:
+   * End of the stored batches (exclusive). They survive a process crash, but not a power loss. Invariant:
    * logStartOffset ≤ storedEndOffset ≤ logEndOffset.
    */
   readonly storedEndOffset: Offset
@@ -95,9 +95,9 @@ export interface PartitionLog {
    * Appends batches with base offsets and leader epochs already set. Each must begin at or above the end of the
    * previous one: compaction on the leader leaves gaps. Only the first batch of an empty log may begin below the log
    * end, if it contains that offset. Anything else throws an AssertionError.
-   * Offsets, epochs and producers are updated immediately. The promise resolves when the batches are stored; one write
-   * serves all partitions. It rejects with StorageError, and then the log is as it was before the append.
-   * The store owns the buffers from now on.
+   * Offsets, epochs and producers are updated immediately. The promise resolves when the batches are stored; appends to
+   * all partitions are combined into one write. If the promise rejects with StorageError, the append has been rolled
+   * back. The store owns the buffers from now on.
    */
   append(batches: readonly Buffer[]): Promise<void>
 
@@ -129,12 +129,12 @@ export interface PartitionLog {
   roll(): void
   /**
    * Replaces the stored batches in [from, to) after compaction. Both bounds must be batch boundaries, or the start or
-   * end of the log, at or below `storedEndOffset`. The new batches lie within the bounds in ascending order and may
-   * leave gaps; only a batch across the log start may begin below `from`. Log end, epochs and producers do not change.
-   * Resolves with true when the replacement survives a power loss: a crash leaves all old or all new batches. Resolves
-   * with false, with nothing changed, if the range was truncated, deleted or reset in the meantime, or if a bound lies
-   * inside a batch.
-   * One replacement at a time per log, of a few MB. The store owns the buffers from now on.
+   * end of the log, at or below `storedEndOffset`. The new batches are within the bounds in ascending order and may
+   * leave gaps; only a batch that spans the log start may begin below `from`. Log end, epochs and producers do not
+   * change. Resolves with true when the replacement survives a power loss: a crash leaves all old or all new batches.
+   * Resolves with false, with nothing changed, if the range was truncated, deleted or reset in the meantime, or if a
+   * bound is inside a batch. A log runs one replacement at a time, and each replacement should be only a few MB. The
+   * store owns the buffers from now on.
    */
   replace(from: Offset, to: Offset, batches: readonly Buffer[]): Promise<boolean>
   /**
@@ -146,10 +146,14 @@ export interface PartitionLog {
   setCleanedTo(offset: Offset): void
   /**
    * Compaction may have removed tombstones and transaction markers below this offset: in this log, or in the log from
-   * which compacted batches were appended. A replica whose log ends below it cannot continue from this one.
+   * which compacted batches were appended. A replica whose log ends below this offset cannot resume replication from
+   * this log.
    */
   readonly purgedTo: Offset
-  /** Raises `purgedTo`. Call it before the `replace` that removes the records, which stores the value atomically. */
+  /**
+   * Raises `purgedTo`. Call it before the `replace` that removes the records. That `replace` stores the value
+   * atomically.
+   */
   setPurgedTo(offset: Offset): void
 
   /** Returns the first non-empty batch below `endOffset` whose largest timestamp is at least `timestamp`. */

@@ -12,7 +12,7 @@ import type { Sequence } from './entry-keys.ts'
 
 /** Contents of the file. */
 export interface SavedProgress {
-  /** Last commit of the index. */
+  /** The number of the last index commit. */
   readonly commit: number
   /** The sequence number of the last entry, or 0 if the machine has rebooted since the file was written. */
   readonly sequence: Sequence

@@ -157,7 +157,7 @@ class DiskFile implements GrowingFile {
     this.#open.delete(this)
   }
 
-  /** Closes the file after the pending calls. */
+  /** Closes the file once the calls in flight have completed. */
   retire(): void {
     this.#isRetired = true
     this.closeIdle()

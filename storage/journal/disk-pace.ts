@@ -6,7 +6,10 @@
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Clock } from '../../lib/common/deps.ts'
 
-/** Limits for synchronous writes. The kernel may throttle a write that is large or that follows much unsynced data. */
+/**
+ * Limits for synchronous writes. The kernel may throttle a write that is large or that is issued while a lot of data is
+ * unsynced.
+ */
 const directBytes = 1 << 20
 const directUnsyncedBytes = 64 << 20
 

@@ -6,9 +6,9 @@
  * the pages are evicted. On ext4, even rewriting the data in place does not help. Every startup therefore copies the
  * possibly unsynced part of the journal to new files, and relies on it only after those files are synced.
  *
- * If pages were evicted before the restart, some data is already missing. A mark file tells the next startup to expect
- * this. The mark is an empty file, so it needs no data write, and its name contains the position at which the journal
- * ended.
+ * If pages were evicted before the restart, some data is already missing. A mark file records this possibility for the
+ * next startup. The mark is an empty file, so it needs no data write, and its name contains the position at which the
+ * journal ended.
  */
 import { storageError } from '../database.ts'
 import type { Position } from './entry.ts'

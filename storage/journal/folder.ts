@@ -13,7 +13,7 @@ export interface GrowingFile {
   readSync(target: Buffer, offset: number): number
   /** Makes everything written so far survive a power loss. */
   sync(): Promise<void>
-  /** Shortens the file; blocks the event loop. */
+  /** Truncates the file; blocks the event loop. */
   truncate(size: number): void
 }
 
@@ -26,7 +26,7 @@ export interface FileFolder {
   remove(name: string): Promise<void>
   /** Renames a file, replacing any existing file with the new name. Returns the renamed file. */
   rename(name: string, newName: string): Promise<GrowingFile>
-  /** Makes creations and deletions survive a power loss. */
+  /** Makes file creations and deletions survive a power loss. */
   sync(): Promise<void>
   close(): void
 }

@@ -24,7 +24,8 @@ export interface JournalFile {
   /** The boot id of the machine when the file was written, or undefined if unknown. */
   readonly bootId: string | undefined
   /**
-   * True if the file was written since the machine booted. Its end may then be torn by a kill, but not by a power loss.
+   * True if the file was written since the machine booted. It may then have a torn tail because the process was killed,
+   * but not because of a power loss.
    */
   readonly isOfThisBoot: boolean
   isSynced: boolean

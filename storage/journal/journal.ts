@@ -174,7 +174,7 @@ export class Journal implements BatchReader {
   /** Whether a write of this size may block the event loop. */
   #mayBlock(bytes: number): boolean {
     const unsynced = this.#end - Math.max(this.#sync.synced, this.#began)
-    // A write blocks while an fsync is running, which lasts as long as the disk is stalled.
+    // A write blocks while an fsync is running, and the fsync does not finish while the disk is stalled.
     return !this.#sync.isRunning && this.#pace.mayBlock(bytes, unsynced)
   }
 
@@ -236,7 +236,7 @@ export class Journal implements BatchReader {
     return info?.file.readSync(batch, offset) === size ? batch : undefined
   }
 
-  /** Whether the file of a batch exists and is long enough. */
+  /** Whether the journal file for a batch exists and is long enough to contain the batch. */
   contains({ position, size }: BatchLocation): boolean {
     if (position < firstPosition) return this.#older !== undefined
     const info = this.fileOf(position)

@@ -107,7 +107,10 @@ async function entryIn(window: Window, position: Position): Promise<StoredEntry 
   return bytes.length < headerBytes + valueBytes ? 'torn' : entryAt(bytes, 0)
 }
 
-/** Finds the next intact entry after a hole, and determines whether a later entry proves that the hole was synced. */
+/**
+ * Finds the next intact entry after a hole, and determines whether a later entry proves that the missing bytes had been
+ * synced.
+ */
 async function findEntryAfter(
   files: readonly JournalFile[],
   hole: Position,

@@ -109,7 +109,7 @@ function saveProducers(state: LogState, operations: Operation[]): Pick<LogCheckp
 
 /**
  * Returns the index of the producer snapshot to drop. A truncation replays the batches after the nearest snapshot below
- * it. Short truncations should replay few batches, so older snapshots are spaced further apart than recent ones.
+ * it. Truncating only a few batches should be cheap, so older snapshots are spaced further apart than recent ones.
  */
 function leastUseful(offsets: readonly Offset[], startOffset: Offset): number {
   const end = offsets.at(-1) as Offset

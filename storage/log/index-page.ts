@@ -12,7 +12,7 @@ import type { LogNumber } from '../keys.ts'
 /** The number of entries in a full page. */
 export const pageEntries = 128
 
-/** Position deltas are stored modulo this number, because replaced batches make some deltas negative. */
+/** Position deltas are stored modulo this number, because replacing batches makes some deltas negative. */
 const positionModulus = 2 ** 52
 
 /** The column that all empty pages share. This saves memory, because most logs of a large cluster are empty. */
@@ -53,7 +53,7 @@ export class IndexPage {
   }
 
   /**
-   * The position of the newest batch, or 0 if the page is empty. This is not always the last batch, because replaced
+   * The position of the newest batch, or 0 if the page is empty. This is not always the last batch, because replacement
    * batches have newer positions.
    */
   get newestPosition(): Position {

@@ -158,7 +158,7 @@ export class LogState {
     ]
     const before = this.endOffset
     if (base < this.index.endOffset) this.index = this.index.emptyAt(base)
-    // Offsets without records were compacted away on the leader, and any of them may have been a tombstone.
+    // The records at the missing offsets were compacted away on the leader, and any of them may have been a tombstone.
     if (recordBatch.recordCount(batch) < end - base) this.purgedTo = end
     else if (base > before) this.purgedTo = base
     const timestamp = recordBatch.maxTimestamp(batch)
@@ -199,7 +199,7 @@ export class LogState {
       epochs = last.epochs ?? epochs
     }
     this.truncateIndex(offset, load)
-    // Restore the epochs without records that existed before the appends, because the truncation removed them.
+    // The truncation also removed empty epochs that existed before the appends, so restore them.
     this.epochs.restore(epochs, this.startOffset)
   }
 

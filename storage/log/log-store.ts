@@ -207,7 +207,7 @@ export class NodeLogStore implements LogStore, LogHost {
     return this.stalls.watch(this.sync())
   }
 
-  /** Flushes for the store's own purposes. No client waits for this flush, so a slow one is not reported as a stall. */
+  /** Performs an internal flush. No client waits for it, so a slow flush is not reported as a stall. */
   async sync(): Promise<void> {
     await this.queue.stored()
     try {
@@ -251,7 +251,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.#fullListeners.push(listener)
   }
 
-  /** Calls `listener` when a full disk stops all writes. The listener must free space and call `restart`. */
+  /** Calls `listener` when a full disk stops all writes. The listener must free disk space and call `restart`. */
   onHalt(listener: () => void): void {
     this.#onHalt = listener
     if (this.#isHalted) listener()
@@ -359,8 +359,8 @@ export class NodeLogStore implements LogStore, LogHost {
   }
 
   /**
-   * Stops background work, stores all queued entries and marks the store as closed. On a full disk the marker cannot be
-   * written, so the next startup treats the shutdown as a crash.
+   * Stops background work, stores all queued entries and writes the clean shutdown marker. On a full disk the marker
+   * cannot be written, so the next startup treats the shutdown as a crash.
    */
   async close(): Promise<void> {
     this.#closed = true

@@ -298,7 +298,8 @@ export class OffsetIndex {
         for (const page of pages)
           if (page !== tail && this.#unsaved?.get(page.firstOffset) === page) this.#unsaved?.delete(page.firstOffset)
         if (this.#tail === tail && isTailUnchanged()) this.#isTailSaved = true
-        // The saved tail page has since been closed without gaining an entry, so its saved version is complete.
+        // The tail page was closed after the save began, but no entry was added to it, so its saved version is
+        // complete.
         if (this.#tail !== tail && isTailUnchanged() && this.#unsaved?.get(tail.firstOffset) === tail)
           this.#unsaved?.delete(tail.firstOffset)
         this.#obsolete = this.#obsolete.filter((obsoletePage) => !taken.has(obsoletePage))

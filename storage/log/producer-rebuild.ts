@@ -13,7 +13,7 @@ import type { CachedTail } from './tail-cache.ts'
 
 /**
  * Rebuilds the producer states at the log end. This blocks the event loop, but truncations are rare, and the snapshots
- * are spaced so that a short truncation reads few batches.
+ * are spaced so that few batches are read after a small truncation.
  */
 export function rebuildProducers(state: LogState, pages: PageStore, batches: BatchReader, tail: CachedTail): void {
   if (state.producers.size === 0 && state.producersAt.length === 0) return

@@ -165,7 +165,7 @@ export class Reclaimer {
 
   async #deleteFiles(): Promise<boolean> {
     const { journal, live, writer } = this.#parts
-    // Keep the files after the last checkpoint, because recovery replays their entries.
+    // Keep the files that have entries after the last checkpoint, because recovery replays those entries.
     const files = journal.files.slice(0, -1).filter((file) => file.end <= writer.manifest.applied && !live.uses(file))
     await journal.remove(files)
     for (const file of files) {

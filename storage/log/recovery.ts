@@ -1,6 +1,6 @@
 /**
  * Recovers the logs at startup: loads the last checkpoint from the index, and then replays the journal. A log that has
- * lost stored batches is marked as damaged and rejects reads of them. It is never silently shortened.
+ * lost stored batches is marked as damaged and rejects reads of them. It is never silently truncated.
  */
 import type { Journal } from '../journal/journal.ts'
 import { scan } from '../journal/scan.ts'
@@ -35,7 +35,7 @@ export async function recover(source: RecoverySource): Promise<RecoveryResult> {
   return replay({ ...source, live, findMissing }, saved, entries)
 }
 
-/** Marks batches as lost if their journal file is missing or too short. */
+/** Marks batches as lost if their journal file is missing or truncated. */
 function findMissingBatches(journal: Journal, state: LogState, page: IndexPage): void {
   for (let i = 0; i < page.count; i++) {
     const [base, end] = [page.bases[i] as number, page.ends[i] as number]

@@ -82,7 +82,7 @@ export async function loadPages(state: LogState, pages: PageStore, { from, to }:
       offset = endOffset
     }
   }
-  // Also load the page before the range, because it is merged if it is small.
+  // Also load the page before the range, because a small preceding page is merged with the new pages.
   await load(Math.max(state.index.firstOffset, from - 1), to)
   for (const { baseOffset, endOffset } of state.segments.list(state.endOffset)) {
     if (baseOffset >= to || endOffset <= from) continue

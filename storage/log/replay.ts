@@ -53,7 +53,7 @@ class Replay {
   readonly #source: ReplaySource
   readonly #saved: SavedLogs
   readonly #changed = new Set<LogState>()
-  /** Logs whose end is certain, because they have an entry after the last gap in the journal. */
+  /** Logs whose end offset is known, because they have an entry after the last gap in the journal. */
   #confirmed = new Set<LogState>()
   /** Logs whose last batch is corrupt. */
   readonly #endDamaged = new Set<LogState>()

@@ -34,7 +34,7 @@ export interface SavedLogs {
 }
 
 /**
- * Reads all logs. Calls `onPage` with each index page, except those of deleted logs.
+ * Reads all logs. Calls `onPage` with each index page that does not belong to a deleted log.
  * @throws {StorageError} corrupt, if the index cannot be trusted
  */
 export async function readSavedLogs(
@@ -87,7 +87,7 @@ async function readPages(
   for await (const pairs of source.index.scan(tableRange(table.page), false)) {
     for (const [key, value] of pairs) {
       const state = logs.get(keyPart(key, 0))
-      // Skip pages below the first page, which are being deleted. The replay detects a missing log record by its
+      // Skip pages below the first page, which are being deleted. The replay detects a missing log record by its log
       // number.
       if (state === undefined || keyPart(key, 1) < state.index.firstOffset) continue
       const page = readPage(key, value)

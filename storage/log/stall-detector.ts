@@ -7,7 +7,8 @@ import type { Clock, Logger } from '../../lib/common/deps.ts'
  */
 const stallMs: Millis = 5000
 /**
- * The delay that confirms a stall. When a suspended process resumes, its timers fire before its I/O completions arrive.
+ * The additional delay before a stall is reported. When a suspended process resumes, its timers fire before its I/O
+ * completions arrive.
  */
 const confirmMs: Millis = 200
 

@@ -346,7 +346,7 @@ export class StoredLog implements PartitionLog, ReadableLog, StoredListener {
     // Leave corrupt batches where they are, so that reads report the corruption.
     if (batches.length < locations.length) return { next, bytes: 0 }
     const start = Math.max(page.bases[first] as Offset, startOffset)
-    // Batches that were truncated or compacted in the meantime must not come back.
+    // Batches that were truncated or compacted in the meantime must not be restored.
     const hasMoved = await this.#replaceIf(() => generation === this.#generation, start, next, batches)
     return { next, bytes: hasMoved ? bytes : 0 }
   }

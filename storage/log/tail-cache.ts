@@ -3,8 +3,9 @@
  * stored yet can be read only from this cache. The cache size is limited per node. The oldest batch is evicted first,
  * but never before it is stored.
  *
- * Logs without readers, such as follower replicas, keep their batches only until they are stored. This leaves more room
- * for other logs. V8 also frees such young buffers quickly, whereas evicted buffers wait for a major collection.
+ * Logs without readers, such as follower replicas, cache their batches only until the batches are stored. This leaves
+ * more room for other logs. V8 also frees such young buffers quickly, whereas evicted buffers wait for a major
+ * collection.
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { Offset } from '../../lib/common/ids.ts'
@@ -13,7 +14,7 @@ import type { Position } from '../journal/entry.ts'
 /** A cached batch. */
 export interface CachedBatch {
   readonly base: Offset
-  /** Exclusive. */
+  /** The end offset of the batch (exclusive). */
   readonly end: Offset
   readonly position: Position
   readonly bytes: Buffer
@@ -127,7 +128,10 @@ export class TailCache {
   /** The batches in journal order. The oldest come first, and unstored batches come last. */
   #queue: { readonly tail: CachedTail; batch: CachedBatch }[] = []
   #first = 0
-  /** The number of large batches in each allocation, such as a request with the batches of many partitions. */
+  /**
+   * The number of large batches in each allocation. For example, the batches of many partitions may share the buffer of
+   * one Produce request.
+   */
   readonly #allocations = new Map<ArrayBufferLike, number>()
 
   constructor(maxBytes: number) {

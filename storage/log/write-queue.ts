@@ -180,7 +180,7 @@ export class WriteQueue {
         const writing = this.#journal.append(group.entries)
         if (writing !== undefined) await this.#stalls.watch(writing)
       } catch (error) {
-        // The rollback will shorten the logs, so first let the replicas process the notifications of earlier writes.
+        // The rollback will truncate the logs, so first let the replicas process the notifications of earlier writes.
         await new Promise<void>((resolve) => setImmediate(resolve))
         this.#writing = false
         this.#undoesWrite = false

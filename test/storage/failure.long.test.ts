@@ -73,7 +73,7 @@ async function compact(log: PartitionLog, random: Seeded): Promise<void> {
   if (from < to) await log.replace(from, to, fresh)
 }
 
-t.test('a batch is reported as stored before a later write fails and shortens the log', async (t) => {
+t.test('a successful append resolves before the failure of a later write truncates the log', async (t) => {
   let writesLeft = Infinity
   const store = await openTestStore(temporaryDirectory(), {
     openJournal: (open) =>

@@ -8,9 +8,9 @@ import type { ControllerResponses, DecidedRequest } from './requests.ts'
 const producerIdBlock = 1000
 
 /**
- * Each epoch of the metadata quorum starts at a multiple of this number. A voter that was rolled back to a disk
- * snapshot can make the quorum forget its latest allocations, and the batches of a producer with a reused id could be
- * discarded as duplicates.
+ * In each epoch of the metadata quorum, producer ids start at a multiple of this number. A voter that was rolled back
+ * to a disk snapshot can make the quorum lose its latest allocations, and the batches of a producer with a reused id
+ * could be discarded as duplicates.
  */
 const producerIdsPerEpoch = 1_000_000
 

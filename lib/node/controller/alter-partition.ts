@@ -1,7 +1,7 @@
 /**
  * AlterPartition (KIP-497): a leader changes the ISR. The request must be based on the current leader and partition
  * epochs, and on the members' current broker epochs (KIP-841, KIP-903). An accepted ISR is written even if it is
- * unchanged: the new partition epoch invalidates older copies of the request.
+ * unchanged: the new partition epoch invalidates delayed duplicates of the request.
  */
 import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'

@@ -67,7 +67,7 @@ export function alterQuotas(
   return decision(records, {})
 }
 
-/** Builds the decision. The records are independent of each other, so a very large decision may be split. */
+/** Builds the decision. The records are independent of each other, so they may be split across log entries. */
 function decision<Response>(records: readonly SecurityRecord[], response: Response): Decision<Response> {
   return { records, atomic: records.length <= maxAtomicRecords, response }
 }

@@ -88,8 +88,8 @@ export function partitionRecords(
   const rules = leaderRules(image, config)
   return assignments.map((replicas, i) => {
     const isr = initialIsr(rules, replicas)
-    // An ISR below the minimum cannot commit anything, so the other replicas are complete too. Putting them in the ELR
-    // keeps the partition available if the leader loses its disk.
+    // Nothing can be committed while the ISR is below its minimum size, so the other replicas are complete too. Putting
+    // them in the ELR keeps the partition available if the leader loses its disk.
     const isFrozen = rules.hasElr && isr.length < Math.min(minInSync ?? rules.minInSync(name), replicas.length)
     return {
       type: 'partition',

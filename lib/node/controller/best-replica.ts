@@ -1,7 +1,8 @@
 /**
  * Elects the replica with the best log when no replica of a partition is known to be complete. The controller
- * normally waits for the logs of all replicas, because any of them may have the most records. It settles for the live
- * replicas only if the last leader has returned with its original disk, or if the topic allows unclean elections.
+ * normally waits for log reports from all replicas, because any replica may have the most records. It limits the
+ * comparison to the live replicas only if the last leader has returned with its original disk, or if the topic allows
+ * unclean elections.
  */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { MetadataImage, PartitionImage, TopicImage } from '../metadata/image.ts'
@@ -18,7 +19,7 @@ const absentReplicaWaitMs: Millis = 5000
 /** How long to wait for a live replica to report its log. Brokers of earlier releases never send a report. */
 const reportWaitMs: Millis = 5000
 
-/** Elects a leader for each partition for which enough logs have been reported. */
+/** Elects a leader for each partition for which enough replicas have reported their logs. */
 export function electBestReplicas(image: MetadataImage, { config, reportsOf }: DecisionInputs): Decision<object> {
   const rules = leaderRules(image, config)
   const records: MetadataRecord[] = []
@@ -94,8 +95,8 @@ function bestReplica(
   const { waitedMs, logOf } = reports
   const live = rankLiveReplicas(rules, partition, reports)
   if (live.length > 1 && live.some((id) => logOf(id) === undefined) && waitedMs < reportWaitMs) return undefined
-  // A replica that is being added may be empty, so it is elected automatically only if it was compared with an original
-  // replica.
+  // A replica that is being added may be empty, so it is elected automatically only if its log was compared with an
+  // original replica's log.
   const [id] = live
   if (id === undefined || live.every((replica) => addingReplicas.includes(replica))) return undefined
   const hasAll = replicas.every((replica) => live.includes(replica) || !image.brokers.has(replica))

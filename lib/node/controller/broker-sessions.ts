@@ -27,7 +27,7 @@ export interface ExpiredSession {
 
 interface Session {
   readonly brokerEpoch: BrokerEpoch
-  /** Time of the last heartbeat, or the start of this epoch. */
+  /** Time of the last heartbeat, or the start time of this epoch. */
   contactMs: Millis
   /** Whether there was a heartbeat in this epoch. */
   heard: boolean

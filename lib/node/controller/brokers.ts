@@ -29,9 +29,9 @@ export function registeredBroker(image: MetadataImage, brokerId: NodeId, brokerE
 
 /**
  * Registers an incarnation of a broker. Repeating a registration has no effect. The broker epoch is the offset of the
- * registration. A new incarnation replaces the previous one only if the previous one is dead: either its session has
- * expired, or it is disconnected and the new incarnation has the same data directory, which only one process can open.
- * The broker is removed from every ISR, and also from every ELR if it has lost data. Throws ApiError
+ * registration record. A new incarnation replaces the previous one only if the previous one is dead: either its session
+ * has expired, or it is disconnected and the new incarnation has the same data directory, which only one process can
+ * open. The broker is removed from every ISR, and also from every ELR if it has lost data. Throws ApiError
  * DUPLICATE_BROKER_REGISTRATION.
  */
 export function registerBroker(
@@ -205,7 +205,10 @@ function unfencingRecords(
   ]
 }
 
-/** Marks the records as atomic unless there are too many of them. They are also safe to split. */
+/**
+ * Marks the records to be written atomically, unless there are too many. They are also safe to write in several
+ * entries.
+ */
 function group(records: MetadataRecord[]): { readonly records: MetadataRecord[]; readonly atomic: boolean } {
   return { records, atomic: records.length <= maxAtomicRecords }
 }

@@ -16,9 +16,9 @@ type Result = Decision<ControllerResponses['challengeLeader']>
  * usual rules elect the next leader.
  *
  * If the records are not known to be committed, the leader may be complete. The follower then replaces the leader only
- * while the ISR is too small to commit anything, because only then is the follower's log certain to include everything
- * that the leader has committed. Otherwise, ELECTION_NOT_NEEDED tells the follower to truncate. Throws ApiError for a
- * stale broker epoch.
+ * while the ISR is too small for any record to be committed, because only then is the follower's log certain to include
+ * everything that the leader has committed. Otherwise, ELECTION_NOT_NEEDED tells the follower to truncate. Throws
+ * ApiError for a stale broker epoch.
  */
 export function challengeLeader(
   image: MetadataImage,
@@ -39,7 +39,7 @@ export function challengeLeader(
     atomic: true,
     response: { failed: undefined },
   })
-  // Replicas join the ISR by copying the leader, so they are missing the same records.
+  // Replicas join the ISR by copying the leader's log, so they are missing the same records.
   if (challenge.isCommitted)
     return change({ incomplete: isr.includes(brokerId) ? [leader] : isr }, 'leaderLackedRecords')
   if (isr.length > 1 || isr.length >= minInSyncOf(rules, topic.name, partition))

@@ -1,7 +1,7 @@
 /**
  * The partition changes that result from config changes. If a lower min.insync.replicas makes the ISR large enough, the
- * high watermark advances again, so the ELR may no longer have all acknowledged records and must be cleared. Enabling
- * unclean.leader.election.enable may give a partition a leader.
+ * high watermark advances again, so the replicas in the ELR may no longer have all acknowledged records, and the ELR
+ * must be cleared. Enabling unclean.leader.election.enable may give a partition a leader.
  */
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { MetadataImage, TopicImage } from '../metadata/image.ts'
@@ -11,8 +11,8 @@ import { leaderRules } from './leader-rules.ts'
 import { hasChanges, partitionChange } from './partition-change.ts'
 
 /**
- * The partition changes to write before and after the config records. This order is safe wherever the records are
- * split.
+ * The partition changes to write before and after the config records. This order remains safe no matter how the records
+ * are split across log entries.
  */
 export interface ConfigEffects {
   readonly before: readonly PartitionChangeRecord[]

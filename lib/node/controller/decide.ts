@@ -1,4 +1,4 @@
-/** Dispatches each request to the function that decides it, against an image that includes all earlier decisions. */
+/** Dispatches each request to its handler. The handler sees a metadata image that includes all earlier decisions. */
 import { unreachable } from '../../common/assert.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { alterConfigs } from './alter-configs.ts'
@@ -20,7 +20,7 @@ import { raiseReplicas } from './raise-replicas.ts'
 import type { ControllerResponse, ControllerResponses, DecidedRequest } from './requests.ts'
 import { resignReplicas } from './resign-replicas.ts'
 
-/** Decides `request` without side effects. Throws ApiError if the whole request is rejected. */
+/** Computes the decision for `request`, without side effects. Throws ApiError if the whole request is rejected. */
 export function decide<R extends DecidedRequest>(
   image: MetadataImage,
   request: R,

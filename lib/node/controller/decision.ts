@@ -16,21 +16,21 @@ export interface DecisionInputs {
   readonly random: Random
   /** The state of a broker's session. */
   readonly session: (broker: BrokerImage) => SessionState
-  /** The logs that replicas have reported. */
+  /** The log reports that replicas have sent. */
   readonly reportsOf: ReportsOf
 }
 
 /** The records to commit, and the response to send once they are committed. */
 export interface Decision<Response> {
   readonly records: readonly MetadataRecord[]
-  /** Whether the records must be in one entry of the log. Otherwise they may be split anywhere. */
+  /** Whether the records must be in one entry of the log. Otherwise they may be split across entries at any point. */
   readonly atomic: boolean
-  /** The indexes at which an atomic decision may be split into independent parts. */
+  /** The indexes at which the records of an atomic decision may be split into independent parts. */
   readonly parts?: readonly number[]
   readonly response: Response
 }
 
-/** A decision with more records than this is split into several entries, if splitting is safe. */
+/** If a decision has more records than this, they are split across several log entries, provided that this is safe. */
 export const maxAtomicRecords = 10_000
 
 /** Creates the error for one item of a request, such as a topic or a partition. */

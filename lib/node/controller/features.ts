@@ -21,7 +21,7 @@ export interface SupportedFeature {
 
 /**
  * The supported features, with the same ranges as in Kafka 4.3.
- * - `metadata.version` only tells clients how new the cluster is, because Samsa has its own metadata format.
+ * - `metadata.version` only indicates the cluster's version to clients, because Samsa has its own metadata format.
  * - `kraft.version` 1: voters have directory ids (KIP-853).
  * - `eligible.leader.replicas.version` 1: the last members of an ISR may lead after it has become empty (KIP-966).
  * - `group.version` 1: the new consumer group protocol is enabled (KIP-848).

@@ -7,7 +7,7 @@ import { snapshotRecords } from '../metadata/snapshot.ts'
 
 /**
  * The lost voters may have committed changes that the survivor never received. Every counter therefore skips more
- * values than they can plausibly have used, so that no value is used twice and the old quorum is fenced.
+ * values than those voters can plausibly have used, so that no value is used twice and the old quorum is fenced.
  */
 const gaps = { epoch: 100_000, offset: 100_000_000, partitionEpoch: 100_000, producerIds: 100_000_000 } as const
 

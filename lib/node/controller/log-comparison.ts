@@ -29,7 +29,7 @@ export function rankByLog(replicas: readonly ReplicaLogReport[]): readonly NodeI
     if (log === undefined) return [-1]
     const { epoch, endOffset } = positionAt(log, log.logEndOffset)
     const reaches = committed === undefined || endOfEpoch(log, committed.epoch) >= committed.endOffset
-    // A corrupt log rejects appends, so it wins only if no intact log has all committed records.
+    // A corrupt log rejects appends, so its replica wins only if no intact log has all committed records.
     return [Number(reaches), Number(!log.isDamaged), epoch, endOffset]
   }
   return replicas

@@ -1,6 +1,6 @@
 /**
- * The logs that brokers have reported for partitions without a leader. They are kept in memory only: brokers repeat
- * their reports for as long as a partition has no leader. There is at most one report for each replica.
+ * The log reports that brokers have sent for partitions without a leader. The reports are kept in memory only: brokers
+ * repeat their reports for as long as a partition has no leader. There is at most one report for each replica.
  */
 import { type BrokerEpoch, type LeaderEpoch, type Millis, type NodeId, partitionKey } from '../../common/ids.ts'
 import type { TopicPartition } from '../../common/ids.ts'

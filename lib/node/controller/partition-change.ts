@@ -35,7 +35,7 @@ export interface PartitionTarget {
   readonly leader?: NodeId
   /** Replicas that are known to be missing committed records. */
   readonly incomplete?: readonly NodeId[]
-  /** A replica that replaces the current leader because it has all of the leader's log and more. */
+  /** A replica that replaces the current leader because its log contains all of the leader's records, and more. */
   readonly successor?: NodeId
   /** The replica to elect if no complete replica is available. Any records that it is missing are lost. */
   readonly best?: { readonly id: NodeId; readonly election: 'lastKnown' | 'unclean' } | undefined
@@ -115,7 +115,8 @@ interface NextState extends Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr' 
 function nextState(rules: LeaderRules, topic: string, partition: PartitionImage, target: PartitionTarget): NextState {
   const { replicas = partition.replicas, lost, incomplete = noNodes } = target
   const isWiped = (id: NodeId): boolean => incomplete.includes(id) || (id === lost?.id && lost.isWiped)
-  // Without ELR, a partition waits for the last ISR member even if it has lost records, unless its whole disk is gone.
+  // Without ELR, a partition waits for the last ISR member even if it has lost records, unless it has lost all its
+  // data.
   const isLost = (id: NodeId): boolean => isWiped(id) || (id === lost?.id && rules.hasElr)
   const isr = inSync(
     rules,

@@ -44,7 +44,8 @@ export function placeReplicas(
   const loads = emptyLoads(candidates)
   return Array.from({ length: partitions }, (_, partition) => {
     const chosen: Load[] = []
-    // Followers shift by one in every round, so that the partitions of a failed broker move to several other brokers.
+    // The followers shift by one position in every round, so that a failed broker's leaderships move to several other
+    // brokers.
     const round = Math.floor(partition / loads.length)
     for (let i = 0; i < replicationFactor; i++) {
       const from = start + partition + (i === 0 ? 0 : i + round)

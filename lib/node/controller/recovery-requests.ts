@@ -33,7 +33,8 @@ const resignation = message({
   topicId: [1, text],
   partition: [2, sint32],
   /**
-   * The partition epoch, which identifies a stale duplicate of the request that arrives after the replica was repaired.
+   * The partition epoch. The controller uses it to detect a duplicate request that arrives after the replica was
+   * repaired.
    */
   partitionEpoch: [3, sint32],
   /** Whether the log still accepts appends, and only some of its batches are unreadable. */
@@ -45,7 +46,7 @@ export type Resignation = ValueOf<typeof resignation>
 
 /** The recovery requests. A controller of an earlier release rejects them with UNSUPPORTED_VERSION. */
 export const recoveryApis = {
-  /** Reports the logs of partitions that have no leader, and elects the best replica where enough logs are known. */
+  /** Reports the log state of leaderless partitions. The best replica is elected once enough replicas have reported. */
   reportLogs: call(40, { ...broker, logs: [3, list(logReport)] }, {}),
   /** Retries the best-replica election when a timeout may have passed. Sent by the active controller itself. */
   compareLogs: call(41, {}, {}),

@@ -163,7 +163,7 @@ const electionType = wordOf('preferred', 'unclean')
 /** The type of an ElectLeaders request. */
 export type ElectionType = ValueOf<typeof electionType>
 
-/** Requests that the controller decides against the metadata image. */
+/** Requests that the controller evaluates against the metadata image. */
 const decidedApis = {
   createTopics: call(
     10,
@@ -229,8 +229,8 @@ const decidedApis = {
     {
       ...broker,
       /**
-       * The end offset of the metadata that the broker has replayed. The broker is unfenced once this includes its
-       * registration.
+       * The end offset of the metadata that the broker has replayed. The broker is unfenced once the replayed metadata
+       * includes its registration record.
        */
       metadataEndOffset: [3, offset],
       wantFence: [4, bool],
@@ -353,7 +353,7 @@ const quorumApis = {
 /** All requests with their responses. A controller rejects an unknown request with UNSUPPORTED_VERSION. */
 export const controllerApis = { ...decidedApis, ...quorumApis }
 
-/** A request that the controller decides against the metadata image. */
+/** A request that the controller evaluates against the metadata image. */
 export type DecidedRequest = CallRequest<typeof decidedApis>
 
 /** A request that the quorum leader handles itself. */

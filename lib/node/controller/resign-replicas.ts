@@ -14,8 +14,8 @@ type Request = Extract<DecidedRequest, { kind: 'resignReplicas' }>
 
 /**
  * Handles each partition independently. The broker retries resignations that have no effect. An accepted resignation is
- * written even if it changes only the partition epoch, because the new epoch tells the broker that it may empty the
- * log. Throws ApiError for a stale broker epoch.
+ * written even if it changes only the partition epoch, because the new epoch signals to the broker that it may reset
+ * the log. Throws ApiError for a stale broker epoch.
  */
 export function resignReplicas(
   image: MetadataImage,
@@ -42,7 +42,7 @@ function changeFor(
   const target = { isr: partition.isr.filter((other) => other !== id), lost: { id, isWiped: false } }
   const change = partitionChange(rules, topic, partition, target, { reason: 'brokerLostLog', because: id })
   const { leader = partition.leader, isr = partition.isr } = change
-  // If no complete replica can lead, the rest of this log is the best available copy.
+  // If no complete replica can lead, the intact part of this log is the best available copy.
   if (leader === -1 || leader === id) return undefined
   // One unreadable batch does not justify rejecting all writes, or relying on fewer copies than the topic requires.
   const hasEnoughCopies = hasSpareCopies(isr) && isr.length >= minInSyncOf(rules, topic.name, partition)

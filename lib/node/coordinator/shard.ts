@@ -62,8 +62,8 @@ export interface TransactionalProducer {
 /** The result of one call to a shard. */
 export interface ShardResult<T extends ShardTypes> {
   /**
-   * The records to append, in order. They are appended atomically if they fit into one batch. Otherwise, a failure may
-   * keep only a prefix of them, so every prefix must leave a valid state.
+   * The records to append, in order. They are appended atomically if they fit into one batch. Otherwise, only a prefix
+   * of them may survive a failure, so every prefix must leave a valid state.
    */
   readonly records: readonly T['record'][]
   /** Set if the records are part of this producer's transaction. */
@@ -86,7 +86,7 @@ export interface CoordinatorShard<T extends ShardTypes> {
   handle(request: T['request'], caller: T['caller'], token: Token, context: T['context']): ShardResult<T>
   /** Runs a bounded number of expired timers. Any that remain are due immediately. */
   tick(context: T['context']): ShardResult<T>
-  /** When to call `tick`, by the monotonic clock. */
+  /** The time at which `tick` must be called next, on the monotonic clock. */
   readonly nextDeadlineMs: Millis | undefined
   /** Called when topics or configs may have changed. `deletedTopics` no longer exist. */
   metadataChanged(deletedTopics: readonly string[], context: T['context']): ShardResult<T>

@@ -10,8 +10,8 @@ const recordBytes = 130
 const maxUtf8BytesPerCharacter = 3
 
 /**
- * Once an operation has this many records, it runs no more timers, because each timer may spend a whole budget, and
- * several budgets would not fit into one batch.
+ * Once an operation has this many records, it runs no more timers. Each timer may use up a whole budget, and the
+ * records from several such timers would not fit into one batch.
  */
 export const maxRecordsOfTimers = 1000
 

@@ -13,7 +13,10 @@ interface Entry<Context> extends Timer {
   /** A sequence number that orders timers with the same deadline. */
   readonly number: number
   isDone: boolean
-  /** Replaced when the timer ends, because a cancelled entry stays in the heap and would keep a member in memory. */
+  /**
+   * The callback. It is replaced when the timer ends, because a cancelled entry stays in the heap, where the callback
+   * would keep a group member from being garbage collected.
+   */
   run: (context: Context) => void
 }
 

@@ -1,5 +1,5 @@
 /**
- * Decides whether a follower may truncate its log when its leader tells it to. It must not truncate if the leader is
+ * Decides whether a follower may truncate its log at its leader's request. It must not truncate if the leader is
  * missing records that it should have, which happens when a leader has started from an older copy of its disk.
  */
 import type { LeaderEpoch, Offset, PartitionEpoch } from '../../common/ids.ts'
@@ -15,7 +15,7 @@ export interface GuardedLog extends ReplicaLog {
   }
 }
 
-/** A response that tells a follower to remove records. */
+/** A response that instructs a follower to remove records. */
 export type TruncatingResult = Extract<FetchResult, { readonly kind: 'diverging' | 'outOfRange' }>
 
 /** Records that a follower has, and that its leader should have too. */

@@ -6,7 +6,7 @@
 import type { LeaderEpoch, Offset } from '../../common/ids.ts'
 import type { EpochEnd, ReplicaLog } from './replica-log.ts'
 
-/** How a follower shortens its log. `reset` deletes all records; the empty log starts at `to`. */
+/** A truncation of a follower's log. `reset` deletes all records; the empty log starts at `to`. */
 export interface Truncation {
   readonly kind: 'truncate' | 'reset'
   readonly to: Offset

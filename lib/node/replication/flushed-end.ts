@@ -22,7 +22,7 @@ export class FlushedEnd {
   #startOffset: Offset = 0
   #truncations = 0
   /**
-   * The truncations whose offset is lower than that of every later truncation, so their offsets increase. A flush
+   * The truncations that are at a lower offset than every later truncation, so their offsets increase. A flush
    * covers only the records below the lowest truncation that happened after its mark.
    */
   #lowest: { readonly number: number; readonly offset: Offset }[] = []

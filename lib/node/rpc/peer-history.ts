@@ -9,7 +9,7 @@ import type { PeerIdentity } from './types.ts'
 export const peerHistory = message({
   /** The run number, which increases at every startup. It is 0 on nodes that are not controllers. */
   runNumber: [1, uint64],
-  /** Identifies the bootstrap of the cluster, which tells apart two clusters that were given the same id. */
+  /** Identifies the bootstrap of the cluster, which distinguishes two clusters that were given the same id. */
   origin: [2, optional(text)],
   /** The latest run of each voter that the sender has been connected to. */
   voterRuns: [

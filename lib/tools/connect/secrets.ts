@@ -13,7 +13,7 @@ const variablesOnly = /^(\$\{[^}]*\})+$/
 const secretsInside = (value: string): readonly string[] =>
   Array.from(value.matchAll(secretInside), ([, login, parameter, header]) => login ?? parameter ?? header ?? '')
 
-/** A value that consists only of variables is not a secret, because it only says where the secret is stored. */
+/** A value that consists only of variables is not a secret, because it only specifies where the secret is stored. */
 function isSecret(name: string, value: string, settings: Settings): boolean {
   if (value === '' || variablesOnly.test(value)) return false
   return settings[name]?.type === 'password' || secretName.test(name) || secretsInside(value).length > 0

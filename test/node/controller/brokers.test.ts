@@ -254,7 +254,7 @@ t.test(
 )
 
 t.test(
-  'a large decision may be split anywhere: each part is consistent, and the next controller completes the rest',
+  'if the records that fence or unfence a broker are only partly written, the next controller writes the rest',
   (t) => {
     const config = configOf({})
     const cluster = new Cluster([{ id: 1 }, { id: 2 }])

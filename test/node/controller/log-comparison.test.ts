@@ -48,7 +48,7 @@ t.test('prefers committed records to uncommitted records of a later epoch', (t) 
   t.end()
 })
 
-t.test('elects a corrupt log only if no other log has the committed records', (t) => {
+t.test('elects a replica with a corrupt log only if no other replica has the committed records', (t) => {
   t.strictSame(rank(logOf([1, 1, 1], 2, true), logOf([1, 1], 2)), [2, 1])
   t.strictSame(rank(logOf([1, 1, 1], 3, true), logOf([], 0)), [1, 2])
   t.end()

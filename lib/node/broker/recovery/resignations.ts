@@ -1,5 +1,5 @@
 /**
- * Tells the controller about replicas whose logs are damaged or offline, so that they leave the ISR and other replicas
+ * Notifies the controller of replicas whose logs are damaged or offline, so that they leave the ISR and other replicas
  * lead. A damaged log is then emptied and copied from the leader.
  */
 import { ApiError } from '../../../common/errors.ts'

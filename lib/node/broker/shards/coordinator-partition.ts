@@ -135,7 +135,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
   }
 
   metadataChanged(deletedTopics: readonly string[]): void {
-    // A load that starts later sees the current topics. Deletions during a load must be applied after it.
+    // A load that starts later sees the current topics. Topic deletions during a load must be applied once it finishes.
     if (this.#state.kind === 'idle') return
     this.#hasNewMetadata = true
     if (deletedTopics.length > 0) this.#deletedTopics = [...this.#deletedTopics, ...deletedTopics]

@@ -49,7 +49,7 @@ const suspendedMs: Millis = 3000
  */
 const lateMs: Millis = 250
 const readFirstMs: Millis = 25
-/** The time after which a tick continues in another event loop turn, because many sessions may expire together. */
+/** A tick yields to the event loop after this long, because many sessions may expire at the same time. */
 const maxBlockingMs: Millis = 8
 
 /** A coordinator, which lives from the start of the broker until `close`. */
@@ -69,7 +69,7 @@ export class CoordinatorService<T extends ShardTypes> {
   #timer: { readonly at: Millis; readonly timer: Timer } | undefined
   /** Index of the partition at which an interrupted tick continues; otherwise 0. */
   #tickFrom = 0
-  /** Whether the sockets have been read since the timer fired late. */
+  /** Whether a late tick has already been postponed once, so that heartbeats waiting in the sockets could be read. */
   #hasReadSockets = false
   #metadataChanged = false
   #deletedTopics: string[] = []
@@ -114,7 +114,7 @@ export class CoordinatorService<T extends ShardTypes> {
     if (isChanged || delta.deletedTopics.some(({ name }) => name === this.#options.topic)) this.#findPartitions()
   }
 
-  /** Tells all shards at the end of the event loop turn that topics or configs have changed. */
+  /** Notifies all shards at the end of the event loop turn that topics or configs have changed. */
   metadataChanged(deletedTopics: readonly string[]): void {
     this.#metadataChanged = true
     this.#deletedTopics.push(...deletedTopics)
@@ -240,7 +240,8 @@ export class CoordinatorService<T extends ShardTypes> {
   }
 
   /**
-   * Moves the timer to the partition's next deadline if that is earlier. An interrupted tick has already set the timer.
+   * Reschedules the timer for the partition's next deadline if that is earlier. An interrupted tick has already set the
+   * timer.
    */
   #schedule(partition: CoordinatorPartition<T>): void {
     if (this.#tickFrom > 0) return
@@ -274,7 +275,7 @@ export class CoordinatorService<T extends ShardTypes> {
     for (const partition of this.#partitions) if (partition !== undefined) this.#schedule(partition)
   }
 
-  /** Ticks the partitions, resuming where an interrupted tick left off. */
+  /** Calls `tick` on each partition, resuming where an interrupted tick left off. */
   #tickPartitions(now: Millis): void {
     const { clock } = this.#deps
     for (let index = this.#tickFrom; index < this.#partitions.length; index++) {

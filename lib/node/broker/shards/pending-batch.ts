@@ -15,7 +15,7 @@ const recordOverheadBytes = 27
 
 /** A batch that is not appended yet. */
 export class PendingBatch<T extends ShardTypes> {
-  /** Responses that depend on this batch or an earlier one. */
+  /** Responses that wait for this batch or an earlier batch to be committed. */
   readonly replies: ShardReply<T>[] = []
   /** The events to emit once this batch is committed. */
   readonly events: T['event'][] = []

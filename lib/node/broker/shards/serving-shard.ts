@@ -1,6 +1,6 @@
 /**
  * A loaded shard that serves requests. It appends the records of its operations in batches, and sends responses once
- * they cannot be undone. If the shard and the log might differ, its owner reloads it.
+ * their results can no longer be rolled back. If the shard and the log might differ, its owner reloads it.
  */
 import { messageOf, ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset } from '../../../common/ids.ts'
@@ -195,8 +195,8 @@ export class ServingShard<T extends ShardTypes> {
   }
 
   /**
-   * Runs expired timers. Returns 'reload' if they were blocked for too long. Heartbeats were rejected during that time
-   * too, so no session may expire.
+   * Runs expired timers. Returns 'reload' if the timers were blocked for too long. Heartbeats were also rejected during
+   * that time, so the sessions must be restarted instead of expired.
    */
   tick(nowMs: Millis): 'done' | 'blocked' | 'reload' {
     const isDue = (this.#shard.nextDeadlineMs ?? Infinity) <= nowMs
@@ -249,7 +249,7 @@ export class ServingShard<T extends ShardTypes> {
     if (result.records.length > 0) this.#collect(result, cause)
     for (const reply of result.replies) this.#takeReply(reply)
     if (result.events.length > 0) this.#takeEvents(result.events)
-    // Append a transactional batch immediately. It cannot hold other records, and the transaction may end at any
+    // Append a transactional batch immediately. The batch cannot hold other records, and the transaction may end at any
     // moment.
     if (result.transaction !== undefined) this.flush()
     return result
@@ -308,7 +308,7 @@ export class ServingShard<T extends ShardTypes> {
     if (batch.length > maxMessageBytes)
       return this.#recordsTooLarge(pending.cause, `${batch.length} bytes, but max.message.bytes is ${maxMessageBytes}`)
     const appended = partition.append(batch)
-    // This can happen only in a transaction, when a newer epoch of its producer was appended first.
+    // This can happen only in a transaction, when a batch with a newer producer epoch was appended first.
     if (appended.error !== 'NONE') return this.#owner.diverged(this, appended.error)
     this.#appended(appended)
     this.#sendWhenCommitted(appended.endOffset, pending.replies, pending.events)
@@ -341,8 +341,8 @@ export class ServingShard<T extends ShardTypes> {
   }
 
   /**
-   * Handles a failed write. The log was truncated to its state before the batch, which a newer shard may already have
-   * loaded.
+   * Handles a failed write. The failed batch was truncated from the log, but a newer shard may already have loaded that
+   * batch.
    */
   #notStored(): void {
     if (!this.#ended) return this.#owner.diverged(this, 'NOT_COORDINATOR')

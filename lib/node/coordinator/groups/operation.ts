@@ -32,7 +32,7 @@ export interface Operation extends ShardState, ShardContext {
   apply(record: CoordinatorRecord): void
   /** Like `apply`, for an offset in a producer's transaction. An operation cannot mix this with other records. */
   applyPending(record: OffsetCommitRecord, producer: TransactionalProducer): void
-  /** Queues a record for the log whose change has already been made to the state. */
+  /** Queues a record for the log without applying it. The caller has already updated the state. */
   append(record: CoordinatorRecord): void
   readonly events: FinishedRebalance[]
   /** Whether this operation has produced records. */

@@ -61,9 +61,9 @@ type Described<Group> = Omit<WithErrorName<Group>, 'groupId' | 'authorizedOperat
 /** A JoinGroup request. In version 0, the session timeout is also the rebalance timeout. */
 export interface JoinGroupRequest extends Request<typeof joinGroup> {
   readonly kind: 'joinGroup'
-  /** Whether a new dynamic member first gets an id and then joins with it (version 4 on, KIP-394). */
+  /** Whether a new dynamic member first gets an id and then joins with it (v4+, KIP-394). */
   readonly requiresKnownMemberId: boolean
-  /** Whether the leader may be told to skip its assignor (version 9 on, KIP-814). */
+  /** Whether the leader may be instructed to skip its assignor (v9+, KIP-814). */
   readonly supportsSkippingAssignment: boolean
 }
 

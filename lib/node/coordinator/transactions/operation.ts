@@ -14,7 +14,7 @@ import { isPrepared, outcomeOf, type Transaction, type TransactionRecord } from 
 
 /**
  * How long a request may wait for the markers of the previous transaction. After that, the client gets
- * CONCURRENT_TRANSACTIONS, which Kafka returns immediately, and retries.
+ * CONCURRENT_TRANSACTIONS and retries. Kafka returns this error without waiting.
  */
 const maxWaitMs: Millis = 1000
 
@@ -107,7 +107,10 @@ export class Operation implements TransactionResult {
     }
   }
 
-  /** Responds once the log is committed, because a new coordinator must know everything that a producer was told. */
+  /**
+   * Responds once the log is committed, because a new coordinator must be able to load all state that was reported to a
+   * producer.
+   */
   reply(token: Token, answer: Partial<TransactionResponse>): void {
     this.replies.push({
       token,

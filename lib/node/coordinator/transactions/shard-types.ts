@@ -42,7 +42,7 @@ export interface TransactionSettings {
 /** An action that the broker performs once the decision is replicated and can no longer be undone. */
 export type TransactionEvent = WriteMarkersEvent | TimedOutEvent
 
-/** Tells the broker to write the markers of a decided transaction, and then to send `markersWritten`. */
+/** Instructs the broker to write the markers of a decided transaction, and then to send `markersWritten`. */
 export interface WriteMarkersEvent {
   readonly kind: 'writeMarkers'
   readonly transactionalId: string
@@ -55,7 +55,7 @@ export interface WriteMarkersEvent {
   readonly partitions: readonly NamedPartitions[]
 }
 
-/** Tells the broker to log that a transaction timed out and was aborted. */
+/** Instructs the broker to log that a transaction timed out and was aborted. */
 export interface TimedOutEvent {
   readonly kind: 'timedOut'
   readonly transactionalId: string

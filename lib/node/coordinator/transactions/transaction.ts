@@ -56,8 +56,8 @@ export function isExhausted(epoch: number): boolean {
 }
 
 /**
- * Whether markers are being written. Requests that change the transaction wait for them before ids and epochs are
- * compared: the producer may already have its next id and epoch.
+ * Whether markers are being written. Requests that change the transaction wait for the markers before ids and epochs
+ * are compared, because the producer may already have its next id and epoch.
  */
 export function isPrepared(transaction: Transaction | undefined): boolean {
   return transaction?.state === 'PrepareCommit' || transaction?.state === 'PrepareAbort'

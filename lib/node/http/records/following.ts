@@ -18,7 +18,7 @@ export interface Followed {
   readonly topic: string
   readonly partition: number | undefined
   /**
-   * The start position for partitions that had no leader at first. Partitions added later are read from the beginning.
+   * The start position for partitions that initially had no leader. Partitions added later are read from the beginning.
    */
   readonly start: Start
   readonly silent: TopicRanges['silent']

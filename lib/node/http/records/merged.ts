@@ -9,7 +9,10 @@ import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { Kafka } from '../kafka.ts'
 
-/** The number of offsets read at first, per partition and in total. A partition's count quadruples with each read. */
+/**
+ * The number of offsets that the first read covers, per partition and in total. Each later read of a partition covers
+ * four times as many offsets as the previous read.
+ */
 const firstCount = 4
 const firstOfAll = 200
 const growth = 4

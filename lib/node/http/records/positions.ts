@@ -37,7 +37,10 @@ export function parsePositions(text: string, topicId: TopicId): Positions | unde
   return new Map(offsets.map((offset, index) => [Number(first) + index, offset]))
 }
 
-/** Returns a fast encoder for cursors that differ only in one partition's offset, as those of a batch's records do. */
+/**
+ * Returns a fast encoder for cursors that differ only in one partition's offset, such as the cursors for the records in
+ * one batch.
+ */
 export function positionsAround(topicId: TopicId, positions: Positions, partition: number): (offset: Offset) => string {
   // No real offset has this many digits, so the marker can be found in the encoded cursor.
   const mark = Number.MAX_SAFE_INTEGER

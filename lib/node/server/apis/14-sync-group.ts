@@ -2,7 +2,7 @@
  * SyncGroup (14), versions 0–5.
  *
  * The group leader sends the assignment, and the other members wait for it. While the coordinator is loading, members
- * are told to rejoin, as in Kafka before 4.0, because Java consumers fail on COORDINATOR_LOAD_IN_PROGRESS here.
+ * are instructed to rejoin, as in Kafka before 4.0, because Java consumers fail on COORDINATOR_LOAD_IN_PROGRESS here.
  *
  * v5: the protocol type and name are required (KIP-559).
  */

@@ -40,7 +40,7 @@ export function isUnknownRun(history: DirectoryHistory, seen: VoterRun): boolean
 }
 
 /**
- * Continues the run numbers above those of another copy of the directory, whose latest known run is `otherRun`. Reports
+ * Advances the run number past `otherRun`, the latest known run on another copy of the directory. Reports
  * of that copy's runs are ignored from then on.
  */
 export function supersede(history: DirectoryHistory, otherRun: number): DirectoryHistory {

@@ -54,7 +54,7 @@ export class NodeMetrics {
     this.#isr = isr
   }
 
-  /** Returns all metric families, omitting those of components that have not started. */
+  /** Returns the metric families of all components that have started. */
   async families(quorum: NodeQuorum | undefined, broker: Broker | undefined): Promise<readonly MetricFamily[]> {
     const own = this.#process.families()
     const disk = this.#dataDir === undefined ? [] : await diskMetrics(this.#dataDir).catch(() => [])

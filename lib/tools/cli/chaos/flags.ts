@@ -114,7 +114,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
     .option('--partitions <count>', 'partitions of the test topic', integer(1, 1000), runDefaults.partitions)
     .option(
       '--replication-factor <count>',
-      'replication factor of the test topic (default: 3, or one per broker if fewer)',
+      'replication factor of the test topic (default: 3, or the number of brokers if there are fewer than 3)',
       integer(1, 99),
     )
     .option(

@@ -3,7 +3,7 @@ import type { Millis } from '../../../common/ids.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { SendWindow } from './send-window.ts'
 
-/** The total delay after which the user is told the reason. */
+/** The total delay after which the reason is reported to the user. */
 const noticeableMs = 3000
 /** Without a quota, a rate below this (in bytes per second) indicates a slow network or disk. */
 const slowRate = 1e6

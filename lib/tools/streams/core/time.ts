@@ -37,7 +37,7 @@ export class TaskTime {
     return lowest
   }
 
-  /** Advances the source time to that of a record or of the wall clock. */
+  /** Advances the source time to a record's timestamp or to the wall-clock time. */
   advance(time: number): void {
     if (this.#hasOwn && time > this.#own) this.#own = time
   }

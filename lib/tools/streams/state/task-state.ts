@@ -118,7 +118,7 @@ class StoreState {
   readonly #buckets: Map<number, Set<string> | undefined>
   #lowestBucket: number
   #generation: number
-  /** Cached entries used in the current generation. `#older` holds those of the previous generation. */
+  /** Cached entries used in the current generation. `#older` holds the entries from the previous generation. */
   #recent: Entries = new Map()
   #older: Entries = new Map()
   #changes: Entries = new Map()

@@ -54,7 +54,7 @@ async function end(
   return (await w.brokers.get(id)?.writeMarkers(markers))?.[0]?.error
 }
 
-t.test('a marker whose write fails is not acknowledged by the record that reuses its offset', async (t) => {
+t.test('a failed marker write returns an error even if a later record is committed at its offset', async (t) => {
   const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   t.equal(await pend(w, 1, 2), 'NONE')

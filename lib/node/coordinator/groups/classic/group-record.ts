@@ -76,7 +76,7 @@ export function metadataOf(member: ClassicMember, protocolName: string | undefin
   return member.protocols.find((protocol) => protocol.name === protocolName)?.metadata ?? noBytes
 }
 
-/** Topics that the group is subscribed to; undefined if they are unknown. */
+/** Returns the topics that the group is subscribed to, or undefined if they are unknown. */
 export function subscribedTopicsOf(group: ClassicGroup, protocol: ConsumerProtocol): ReadonlySet<string> | undefined {
   if (group.protocolType !== consumerProtocolType) return undefined
   const topics = new Set<string>()

@@ -57,9 +57,9 @@ export class ClassicGroup implements GroupKind {
   readonly groupId: string
   /** The members, in the order in which they joined. */
   readonly members = new Map<string, ClassicMember>()
-  /** Member ids that were handed out (KIP-394) but not used yet. */
+  /** Member ids that were issued (KIP-394) but not used yet. */
   readonly pendingMembers = new Map<string, Timer>()
-  /** Members that have joined the generation but not sent SyncGroup. */
+  /** Members that have joined the generation but have not sent SyncGroup. */
   readonly pendingSync = new Set<string>()
   generation = 0
   /** Start of the rebalance that is in progress. */

@@ -6,7 +6,7 @@ import type { Token } from '../../shard.ts'
 import type { Operation } from '../operation.ts'
 import { restartSession } from './rebalance.ts'
 
-/** Restarts the member's session, and tells it to rejoin during a rebalance. */
+/** Restarts the member's session. During a rebalance, the response instructs the member to rejoin. */
 export function heartbeatClassicGroup(
   op: Operation,
   group: Group | undefined,

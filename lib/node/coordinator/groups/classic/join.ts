@@ -110,9 +110,10 @@ function rejoin(op: Operation, group: ClassicGroup, request: JoinGroupRequest, c
   const member = group.members.get(memberId)
   if (error !== 'NONE' || !member) return respond(joinError(error, memberId))
   const isChanged = !isSameProtocols(member.protocols, request.protocols)
-  // The member has not changed and has joined this generation: its response was lost.
+  // The member has already joined this generation with the same protocols, so it must have missed the response.
   if (group.state === 'CompletingRebalance' && !isChanged) return respond(joinResponse(group, memberId))
-  // A rejoining leader always starts a rebalance, because topics may have changed, which member metadata does not show.
+  // A rejoining leader always starts a rebalance, because topics may have changed. Such changes do not appear in the
+  // member metadata.
   if (group.state === 'Stable' && !isChanged && group.leader !== memberId) return respond(joinResponse(group, memberId))
   if (group.state === 'Empty') return respond(joinError('UNKNOWN_MEMBER_ID', memberId))
   updateMember(op, group, member, request, token)
@@ -180,10 +181,11 @@ function replaceStaticMember(
   const member = group.replaceStaticMember(old, memberId)
   updateMember(op, group, member, request, token)
   restartSession(op, group, member, member.sessionTimeoutMs)
-  // The leader may be assigning partitions to the old id, so only a stable group can skip the rebalance, and only if it
-  // would still select the same protocol.
+  // The leader may be assigning partitions to the old id, so only a stable group can skip the rebalance. The group must
+  // also still select the same protocol.
   if (group.state !== 'Stable' || selectProtocol(group) !== group.protocolName) return triggerRebalance(op, group)
-  // New metadata may make the group's record too large: the rebalance then rejects the assignment for all members.
+  // New metadata may make the group's record too large. In that case, start a rebalance, in which the assignment is
+  // rejected for all members.
   const record = groupMetadataRecord(group)
   if (!op.hasRoomFor([record])) return triggerRebalance(op, group)
   group.stopAwaitingJoin(member)
@@ -193,8 +195,9 @@ function replaceStaticMember(
 }
 
 /**
- * Builds the response for a static member that keeps its assignment. A leader receives the member list and is told to
- * skip its assignor (KIP-814). An older client would run the assignor anyway, so it is not told that it is the leader.
+ * Builds the response for a static member that keeps its assignment. A leader receives the member list and is
+ * instructed to skip its assignor (KIP-814). An older client would run the assignor anyway, so the response does not
+ * identify it as the leader.
  */
 function staticMemberResponse(
   group: ClassicGroup,

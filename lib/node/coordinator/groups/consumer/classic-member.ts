@@ -243,7 +243,7 @@ function findMember(
   }
 }
 
-/** Whether JoinGroup would take the member to a newer epoch. A member that revokes partitions rejoins anyway. */
+/** Whether JoinGroup would advance the member's epoch. A member that is revoking partitions rejoins anyway. */
 function isBehind(op: Operation, group: ConsumerGroup, memberId: string): boolean {
   const { memberEpoch, state } = group.currentOf(memberId)
   if (state === 'unrevokedPartitions') return false

@@ -58,7 +58,7 @@ function classicRecord(op: Operation, group: ConsumerGroup, members: Members, pr
       protocol,
       currentStateTimestamp: op.now.wallMs,
       members: members.map(([memberId, member]) => toStoredMember(op, group, memberId, member, protocol)),
-      // Without a leader, a coordinator that loads this record starts a rebalance too.
+      // Store no leader, so that a coordinator that loads this record also starts a rebalance.
       leader: null,
     },
   }

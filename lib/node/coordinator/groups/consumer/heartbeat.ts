@@ -163,7 +163,8 @@ function checkMember(
 function checkEpoch(group: ConsumerGroup, memberId: string, received: number, owned: PartitionSet | undefined): void {
   const { memberEpoch, previousMemberEpoch, assigned } = group.currentOf(memberId)
   if (received === memberEpoch) return
-  // The response with the new epoch may have been lost. The retry is safe if the member owns nothing else.
+  // The response with the new epoch may have been lost. The retry is safe if the member owns only partitions that are
+  // still assigned to it.
   if (received < memberEpoch && received === previousMemberEpoch && owned !== undefined && isSubset(owned, assigned))
     return
   throw new ApiError(

@@ -26,8 +26,8 @@ export function startTimer(
 }
 
 /**
- * Postpones a timer, which is cheaper than restarting it. Returns false if there is no timer, or if its deadline is
- * later.
+ * Postpones a timer, which is cheaper than restarting it. Returns false if there is no timer, or if its current
+ * deadline is later than the new deadline.
  */
 export function postponeTimer(
   op: Operation,

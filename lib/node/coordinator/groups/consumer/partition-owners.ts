@@ -8,7 +8,8 @@ interface Owner {
   readonly memberId: string
   /**
    * The member epoch at which the partition was assigned. Commits with earlier epochs may come from a previous owner
-   * (KIP-1251). It is not stored, so a compacted log may yield a later epoch, which only rejects more commits.
+   * (KIP-1251). This epoch is not stored, so loading a compacted log may yield a later epoch. That is safe, because it
+   * only causes more commits to be rejected.
    */
   readonly sinceEpoch: number
 }

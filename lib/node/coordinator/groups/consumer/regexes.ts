@@ -7,7 +7,7 @@ import type { ConsumerGroup } from './group.ts'
 /** After topics have changed, a group's expressions are resolved again at most this often. */
 const refreshIntervalMs: Millis = 1000
 
-/** Limits the work per step, because each expression may take several milliseconds. */
+/** Limits the work per step, because resolving one expression may take several milliseconds. */
 const maxRegexesPerStep = 4
 
 /**

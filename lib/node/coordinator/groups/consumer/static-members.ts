@@ -25,7 +25,7 @@ export function requireMember(group: ConsumerGroup, memberId: string, instanceId
 
 /**
  * Replaces a static member that has restarted, perhaps with a new id. It keeps its partitions, so that other members
- * are not affected. It starts at epoch 0, from which its first reconciliation takes it to the target epoch.
+ * are not affected. The member starts at epoch 0, and its first reconciliation advances it to the target epoch.
  */
 export function replaceStaticMember(op: Operation, group: ConsumerGroup, oldId: string, memberId: string): void {
   const { groupId } = group

@@ -39,7 +39,7 @@ export function upgrade(op: Operation, group: ClassicGroup): void {
   op.apply({ kind: 'targetAssignment', groupId, value: { assignmentEpoch: generation, assignmentTimestamp: 0 } })
 }
 
-/** Cancels the timers of a classic group that is replaced, and tells members with pending requests to rejoin. */
+/** Cancels the timers of a classic group that is replaced, and instructs members with pending requests to rejoin. */
 export function endClassicGroup(op: Operation, group: ClassicGroup): void {
   op.timers.cancel(group.joinTimer)
   op.timers.cancel(group.syncTimer)

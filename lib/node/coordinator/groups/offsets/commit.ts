@@ -13,7 +13,10 @@ import type { Operation } from '../operation.ts'
 /** First version of OffsetCommit with GROUP_ID_NOT_FOUND (KIP-848). */
 const firstVersionOfMissingGroups = 9
 
-/** Offsets with an expiry time use an older format, which limits strings to 32,767 bytes (up to 3 per character). */
+/**
+ * Offsets with an expiry time use an older format, which limits strings to 32,767 bytes (a character takes up to 3
+ * bytes).
+ */
 const maxMetadataLengthWithExpiry = 10_922
 
 /** OffsetCommit: stores each valid offset. */
@@ -79,8 +82,8 @@ function toOffsetRecord(
   const { topic, partition, offset, leaderEpoch } = committed
   const metadata = committed.metadata ?? ''
   const commitTimestamp = op.now.wallMs
-  // The format with an expiry time stores neither epoch nor topic id, and memory must match what the next coordinator
-  // loads.
+  // The format with an expiry time stores neither the epoch nor the topic id. Omit them here too, so that the in-memory
+  // state matches what the next coordinator loads.
   const rest =
     expireTimestamp === -1
       ? { leaderEpoch, topicId: resolveTopicId(op, committed) }

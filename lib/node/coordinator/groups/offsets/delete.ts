@@ -56,7 +56,7 @@ export function expireOffsets(op: Operation, group: Group, limit: number): numbe
 
 /**
  * Whether an offset has expired. In an empty group, retention starts when the group became empty or when the offset was
- * committed, whichever is later, so that an offset that an administrator sets for a stopped group does not expire
+ * committed, whichever is later. Otherwise, an offset that an administrator sets for a stopped group could expire
  * immediately.
  */
 function hasExpired(offset: CommittedOffset, base: ExpiryBase, retentionMs: Millis, now: Timestamp): boolean {

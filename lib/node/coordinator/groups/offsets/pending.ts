@@ -1,6 +1,6 @@
 /**
  * Offsets committed in open transactions (TxnOffsetCommit). They take effect with the producer's commit marker, unless
- * a later record has replaced them, because compaction might keep only that later record.
+ * a later record has replaced them. The later record must win, because compaction might keep only that record.
  */
 import type { ProducerId } from '../../../../common/ids.ts'
 import type { TransactionOutcome } from '../../../../common/transaction-marker.ts'

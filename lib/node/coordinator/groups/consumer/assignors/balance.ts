@@ -18,8 +18,8 @@ export function balance(shares: readonly MemberShare[]): void {
   const subscribers = new Map<TopicId, MemberShare[]>()
   for (const share of shares) for (const topicId of share.member.topics) addTo(subscribers, topicId, share)
   // Start with the member that has the most partitions. If it has no chain, every member that it can reach has at most
-  // one partition fewer, and these members can pass partitions only among themselves. No chain from a smaller member
-  // can end there, so they are all settled.
+  // one partition fewer, and these members can pass partitions only among themselves. No chain from a member with fewer
+  // partitions can end at one of these members, so they are all settled.
   const settled = new Set<MemberShare>()
   for (let visits = 0; visits < maxVisits;) {
     const from = largest(shares, settled)
