@@ -169,7 +169,7 @@ t.test('a log stays intact when a checkpoint removes batches below its start dur
   await store.close()
 })
 
-t.test('a damaged log does not prevent freeing the space of other logs', async (t) => {
+t.test('a corrupt log does not prevent reclaiming the disk space of other logs', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const first = await disk.open()
   const logs = await Promise.all([0, 1, 2].map((n) => first.logs.open(partition(n))))
@@ -187,7 +187,7 @@ t.test('a damaged log does not prevent freeing the space of other logs', async (
   await store.close()
 })
 
-t.test('verification and truncation succeed while the page below the log start is being deleted', async (t) => {
+t.test('verification and truncation succeed while an index page below the log start is being deleted', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const store = await disk.open()
   const log = await store.logs.open(partition(0))

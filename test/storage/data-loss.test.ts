@@ -38,7 +38,7 @@ async function keeps(
   return store.keptLogs
 }
 
-t.test('a clean shutdown loses nothing, even if the machine restarts', async (t) => {
+t.test('a clean shutdown is not reported as data loss, even if the machine reboots', async (t) => {
   const directory = newDirectory()
   t.ok(await keeps(directory, monday), 'a new store has lost nothing')
   t.ok(await keeps(directory, tuesday))
@@ -60,7 +60,7 @@ t.test('a power loss soon after startup is detected, even if the previous shutdo
   t.notOk(await keeps(copy, tuesday))
 })
 
-t.test('logs count as complete after a kill, but not after a kill and a reboot', async (t) => {
+t.test('possible data loss is reported after a kill and a reboot, but not after a kill alone', async (t) => {
   t.ok(await keeps(await killed(monday), monday))
   t.notOk(await keeps(await killed(monday), tuesday))
   t.notOk(await keeps(await killed(undefined), undefined), 'the boot id is unknown')
@@ -75,7 +75,7 @@ t.test('no loss is reported if the last process flushed before acknowledging', a
   t.notOk(await keeps(before, tuesday, { flushesBeforeAck: true }), 'only the next process flushes')
 })
 
-t.test('a loss is reported at every startup until `lossReported` is called', async (t) => {
+t.test('data loss is reported at every startup until `lossReported` is called', async (t) => {
   const directory = await killed(monday)
   for (const start of ['the first', 'after a clean shutdown', 'another'])
     t.notOk(await keeps(directory, tuesday), start)

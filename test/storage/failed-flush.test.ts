@@ -217,7 +217,7 @@ t.test('all flushes fail after one flush has failed', async (t) => {
   await store.close()
 })
 
-t.test('a failed startup leaves a marker for the next startup', async (t) => {
+t.test('after a startup fails with an I/O error, the next startup reports possible data loss', async (t) => {
   const machine = new Machine(seeded(3), immortal(await openMemory()), false)
   const { disk } = machine
   const log = await (await machine.open()).logs.open(partition(1))
@@ -265,7 +265,7 @@ t.test(`acknowledged records survive or the loss is reported in ${roundCount} ra
   t.ok(roundCount < 20 || seen.size === 8, 'every kind of event occurred')
 })
 
-t.test('the random histories detect a store that trusts the page cache', async (t) => {
+t.test('the randomized tests detect a planted bug: startup trusts unsynced data in the page cache', async (t) => {
   t.intercept(Journal.prototype, 'secure', { value: () => Promise.resolve() })
   const faults: string[] = []
   for (let seed = first; seed < first + roundCount; seed++) {

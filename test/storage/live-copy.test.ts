@@ -14,7 +14,7 @@ async function stateOf(name) {
   return { keptLogs: store.keptLogs, suspicion: store.history.suspicion }
 }
 
-t.test('a copy of a running store is treated as data loss, but other copies and moves are not', async (t) => {
+t.test('opening a copy of a running store reports data loss, unlike a moved or cleanly closed store', async (t) => {
   const store = await openTestStore(join(root, 'original'), { flushesBeforeAck: true })
   await store.saveHistory(emptyHistory)
   copy('original', 'running')

@@ -292,11 +292,11 @@ async function history(
   return twin.replacements
 }
 
-t.test('the store matches the model in memory', async () => {
+t.test('an in-memory store behaves like the reference model', async () => {
   await history(seeded(seed), async (old) => old ?? openTestStore(undefined, small), 400)
 })
 
-t.test('the store matches the model on disk, across restarts', async (t) => {
+t.test('an on-disk store behaves like the reference model, across restarts', async (t) => {
   let replacements = 0
   for (let round = 0; round < 2; round++) {
     const directory = temporaryDirectory()

@@ -6,7 +6,7 @@ import { LogState, restoreLog } from '../../storage/log/log-state.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { appendOne, copyRunningStore, openTestStore, partition, temporaryDirectory } from './stores.ts'
 
-t.test('the purged offset is stored with the replacement, and survives a kill and a clean shutdown', async (t) => {
+t.test('the purged offset is stored with the compacted batches, and survives a kill and a shutdown', async (t) => {
   const home = temporaryDirectory()
   const [data, killed] = [join(home, 'data'), join(home, 'killed')]
   const store = await openTestStore(data)

@@ -91,7 +91,7 @@ function checkRange(
   if (above.some((one, i) => baseOffset(one) !== 10 + i)) t.fail(`${where}: ${shown(above).join()} above`)
 }
 
-t.test('a replacement is atomic when the process crashes at any of its writes', async (t) => {
+t.test('replacing batches during compaction is atomic if the process crashes at any write', async (t) => {
   let crashes = 0
   for (let writes = 15; ; writes++) {
     const disk = await Disk.make()
@@ -127,7 +127,7 @@ t.test('a replacement is atomic when the process crashes at any of its writes', 
   t.ok(crashes > 20, `${crashes} crashes`)
 })
 
-t.test('a disk failure at any write or sync of a replacement stops the node', async (t) => {
+t.test('a disk failure at any write or sync while compaction replaces batches stops the node', async (t) => {
   let failures = 0
   for (let calls = 15; ; calls++) {
     let callsLeft = calls

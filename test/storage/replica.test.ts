@@ -85,7 +85,7 @@ async function shown(log: PartitionLog): Promise<unknown> {
   }
 }
 
-t.test('an empty log may begin inside its first batch', async (t) => {
+t.test('an empty log accepts a first batch that starts below the log start offset and ends above it', async (t) => {
   const directory = temporaryDirectory()
   const store = await openTestStore(directory, small)
   const log = await store.logs.open(a)
@@ -128,7 +128,7 @@ t.test('an empty log may begin inside its first batch', async (t) => {
   }
 })
 
-t.test('a log that a truncation emptied may begin inside its first batch', async (t) => {
+t.test('a log emptied by truncation accepts a first batch that starts below the log start offset', async (t) => {
   // The new leader's batches may have different boundaries.
   for (const base of [1, 0]) {
     const directory = temporaryDirectory()

@@ -78,7 +78,7 @@ t.test('segments are updated after a truncation, a deletion and a reset', async 
   await store.close()
 })
 
-t.test('a replacement updates segment sizes and merges empty segments', async (t) => {
+t.test('replacing batches during compaction updates segment sizes and merges empty segments', async (t) => {
   const store = await openTestStore(undefined, small)
   const log = await store.logs.open(partition(1))
   log.setSegmentLimits({ segmentBytes: 400, segmentMs: 1e9 })

@@ -36,7 +36,7 @@ t.test('a truncation does not reopen transactions whose marker was removed by co
   await store.close()
 })
 
-t.test('a log that lost an aborted transaction does not serve its records', async (t) => {
+t.test('a log whose aborted transaction index has lost an entry is marked corrupt and rejects reads', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory)
   let log = await store.logs.open(partition(1))

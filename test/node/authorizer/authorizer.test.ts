@@ -46,7 +46,7 @@ t.test('decisions on random ACL sets match those recorded from Apache Kafka 4.3.
   t.end()
 })
 
-t.test('an ACL change applies to the next decision', (t) => {
+t.test('an ACL change applies to the next authorization check', (t) => {
   let acls = mapOf([])
   const authorizer = new StandardAuthorizer({ superUsers: [], allowsWithoutAcls: false }, () => acls)
   const app = { principal: 'User:app', host: '10.0.0.1' }

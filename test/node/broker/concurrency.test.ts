@@ -175,7 +175,7 @@ t.test('concurrent producers and consumers see every acknowledged record once an
   }
 })
 
-t.test('new records wake a consumer regardless of whether the append or the wait comes first', async (t) => {
+t.test('new records complete a delayed fetch, whether the append or the fetch comes first', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const { broker, topic, logs, produce } = await heldBroker()

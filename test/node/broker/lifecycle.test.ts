@@ -100,7 +100,7 @@ t.test('an added partition is opened, and a replica that moves to another node i
   t.strictSame(logs.partitions(), [])
 })
 
-t.test('requests that wait for replication fail when the leadership ends', async (t) => {
+t.test('requests that wait for replication fail when the broker loses leadership', async (t) => {
   const { topic, produce, quorum, logs } = await heldBroker()
   const replicas = { replicas: [1, 2], isr: [1, 2] }
   const a = await topic('a', 1, {}, replicas)
@@ -134,7 +134,7 @@ t.test('config changes take effect immediately', async (t) => {
   )
 })
 
-t.test('producer ids are unique, and blocks are requested ahead of time', async (t) => {
+t.test('producer ids are unique, and the next producer id block is prefetched', async (t) => {
   const { broker, quorum } = await heldBroker()
   const ids = await Promise.all(Array.from({ length: 25 }, () => broker.nextProducerId()))
   t.strictSame(new Set(ids).size, 25)
@@ -192,7 +192,7 @@ t.test('closing the broker ends pending requests and timers, and finishes pendin
   assertMatch(t, await produce(a, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
 
-t.test('a write that throws midway stops the node, because the log is in doubt', async (t) => {
+t.test('an append that throws midway stops the node, because the state of the log is unknown', async (t) => {
   const failures: string[] = []
   const { topic, produce, logs } = await heldBroker({ onFailure: ({ message }) => void failures.push(message) })
   const a = await topic('a')

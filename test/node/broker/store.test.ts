@@ -157,7 +157,7 @@ t.test('lookups by timestamp find only records that have not been removed', asyn
   await store.close()
 })
 
-t.test('a log that is truncated inside a gap ends at the truncation offset, and readers reach that end', async (t) => {
+t.test('a log truncated inside a compaction gap ends at the truncation offset, and stays readable', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-broker-'))
   let store = await open(directory)
   const quorum = new TestQuorum()

@@ -17,7 +17,7 @@ const broker = (brokerId: number, brokerEpoch = 1, incarnationId = 'first'): Bro
 
 const limits = { timeoutMs: 3000, graceMs: 150 }
 
-t.test('the session of a silent broker expires after the timeout, and is reported once', (t) => {
+t.test('a broker session expires after the timeout without heartbeats, and is reported once', (t) => {
   const sessions = new BrokerSessions(limits, [broker(1), broker(2)], 1000)
   sessions.touch(1, 1, 1000)
   sessions.touch(2, 1, 2000)

@@ -68,7 +68,7 @@ t.test(
   },
 )
 
-t.test('a partition created with too few in-sync replicas survives the loss of their disks', (t) => {
+t.test('a partition created below min.insync.replicas can elect a leader after its ISR loses its disks', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2, fenced: true }, { id: 3, fenced: true }])
   const assignments = [{ partition: 0, replicas: [1, 2, 3] }]
   cluster.create([
@@ -292,7 +292,7 @@ t.test(
   },
 )
 
-t.test('a later controller does not reissue producer ids whose allocation was lost from the metadata', async (t) => {
+t.test('a new controller does not reissue producer ids whose allocation record was lost', async (t) => {
   const cluster = new Cluster([{ id: 1 }])
   const allocate = () => cluster.do({ kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 0 }).first
   const rolledBack = cluster.image

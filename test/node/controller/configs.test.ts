@@ -36,7 +36,7 @@ function alter(
 const topic = ['topic', 'a'] as const
 const own = (cluster: Cluster, key = 'topic/a'): object => Object.fromEntries(cluster.image.configs.get(key) ?? [])
 
-t.test('applies the set, append, subtract and delete operations', (t) => {
+t.test('incremental config changes support the set, append, subtract and delete operations', (t) => {
   const cluster = withTopic()
   t.equal(alter(cluster, topic, [change('retention.ms', 'set', '1000'), change('segment.ms', 'set', '70000')]), 'ok')
   t.equal(alter(cluster, topic, [change('cleanup.policy', 'append', 'compact')]), 'ok')
@@ -64,7 +64,7 @@ t.test('applies the set, append, subtract and delete operations', (t) => {
   t.end()
 })
 
-t.test('append starts from the effective value, wherever it is set', (t) => {
+t.test('appending to a list config starts from its effective value, even if that is inherited', (t) => {
   const cluster = withTopic()
   t.equal(alter(cluster, ['broker', ''], [change('log.cleanup.policy', 'set', 'compact')]), 'ok')
   t.equal(alter(cluster, topic, [change('cleanup.policy', 'append', 'delete')]), 'ok')
@@ -72,7 +72,7 @@ t.test('append starts from the effective value, wherever it is set', (t) => {
   t.end()
 })
 
-t.test("invalid changes are rejected with Kafka's error messages", (t) => {
+t.test("invalid config changes are rejected with Kafka's error messages", (t) => {
   const cluster = withTopic()
   const refused: readonly (readonly [readonly [ConfigResourceType, string], readonly ConfigChange[], string])[] = [
     [
@@ -127,7 +127,7 @@ t.test("invalid changes are rejected with Kafka's error messages", (t) => {
   t.end()
 })
 
-t.test('each resource succeeds or fails separately, and only differences are written', (t) => {
+t.test('each config resource succeeds or fails separately, and only changed values are written', (t) => {
   const cluster = withTopic()
   const changes = [change('retention.ms', 'set', '5')]
   const request = {

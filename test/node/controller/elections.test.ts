@@ -112,7 +112,7 @@ function isrChanger(
   }
 }
 
-t.test('a leader can change the ISR only with the current epochs', (t) => {
+t.test('an ISR change is accepted only from a leader with the current epochs', (t) => {
   const cluster = three()
   const alter = isrChanger(cluster)
   const { leaderEpoch, partitionEpoch } = cluster.found('a')

@@ -54,7 +54,7 @@ t.test('elects a replica with a corrupt log only if no other replica has the com
   t.end()
 })
 
-t.test('a broker with an outdated directory is neither eligible nor the last known leader', (t) => {
+t.test('a broker restarted from an outdated data directory leaves the ELR and is not elected', (t) => {
   const { cluster, restart } = threeBrokers()
   for (const id of [3, 2, 1]) cluster.fence(id)
   t.equal(cluster.partition('a'), '-1 /1,2,3 elr 1,2 last 1')
@@ -67,7 +67,7 @@ t.test('a broker with an outdated directory is neither eligible nor the last kno
   t.end()
 })
 
-t.test('waits for the logs of all replicas if the last complete replica has lost its disk', (t) => {
+t.test("an election waits for every replica's log report if the last complete replica lost its disk", (t) => {
   const { cluster, report, restart } = threeBrokers(1)
   for (const id of [3, 2, 1]) cluster.fence(id)
   restart(1, { isOutdated: true })
@@ -122,7 +122,7 @@ t.test('an unclean election chooses the live replica with the best log', (t) => 
   t.end()
 })
 
-t.test('a partition waits for an operator if its only replica has an outdated directory', (t) => {
+t.test('no leader is elected automatically if the only replica has an outdated data directory', (t) => {
   const { cluster, restart } = threeBrokers(1, [1])
   restart(1, { keptLogs: false })
   t.equal(cluster.partition('a'), '1 1/1', 'after a power loss it leads immediately')
@@ -132,7 +132,7 @@ t.test('a partition waits for an operator if its only replica has an outdated di
   t.end()
 })
 
-t.test('a leader that is missing committed records loses its leadership and its eligibility', (t) => {
+t.test('a leader that is missing committed records loses its leadership and does not join the ELR', (t) => {
   const { cluster, challenge, restart } = threeBrokers()
   for (const id of [3, 2, 1]) cluster.fence(id)
   restart(1)
@@ -144,7 +144,7 @@ t.test('a leader that is missing committed records loses its leadership and its 
   t.end()
 })
 
-t.test('a follower with a longer log takes over only while the leader cannot commit', (t) => {
+t.test('a follower with a longer log replaces the leader only while the ISR is below its minimum', (t) => {
   for (const [minInSync, error, partition] of [
     [2, undefined, '3 3/1,2,3 elr 1,2'],
     [1, 'ELECTION_NOT_NEEDED', '1 1/1,2,3'],

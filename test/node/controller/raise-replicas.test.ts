@@ -85,7 +85,7 @@ t.test('only active brokers are counted and assigned new replicas', (t) => {
   t.end()
 })
 
-t.test('defers partitions that have no leader or are being reassigned', (t) => {
+t.test('the replication factor increase skips partitions while they are leaderless or being reassigned', (t) => {
   const on = grown([2, 3, 4], 2)
   reassign(on, 1, [4])
   on.replay([
@@ -112,7 +112,7 @@ t.test('defers partitions that have no leader or are being reassigned', (t) => {
   t.end()
 })
 
-t.test('a manual replication factor change disables the automatic increase', (t) => {
+t.test('a manual reassignment disables the automatic replication factor increase', (t) => {
   const lowered = grown([2, 3], 1)
   raise(lowered)
   catchUp(lowered)

@@ -65,7 +65,7 @@ function shown(on: Cluster, name: string): string {
   return `${leader} ${[...isr].sort().join()}/${replicas.join()}${eligible} +${addingReplicas.join()} -${removingReplicas.join()}`
 }
 
-t.test('the old replicas are removed once all new ones are in sync', (t) => {
+t.test('a reassignment removes the old replicas once all new replicas are in sync', (t) => {
   const on = cluster()
   topic(on, 'a', [1, 2, 3])
   t.equal(reassign(on, 'a', [4, 5]), 'ok')
@@ -133,7 +133,7 @@ t.test('replicas that are being added do not raise the minimum ISR', (t) => {
   t.end()
 })
 
-t.test('a redirected reassignment removes the replicas that it no longer needs', (t) => {
+t.test('changing the target replicas of a reassignment removes replicas that are no longer needed', (t) => {
   const on = cluster()
   topic(on, 'a', [1, 2])
   reassign(on, 'a', [3, 4])

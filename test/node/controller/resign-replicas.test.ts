@@ -16,14 +16,14 @@ function resign(cluster: Cluster, brokerId: number, isWritable: boolean, epochsA
   return cluster.partition('a')
 }
 
-t.test('resigning replicas leave the ISR without joining the ELR, but the last replica stays', async (t) => {
+t.test('a replica that asks to leave the ISR does not join the ELR, and the last ISR member stays', async (t) => {
   const cluster = threeReplicas()
   t.equal(resign(cluster, 1, false), '2 2,3/1,2,3')
   t.equal(resign(cluster, 3, false), '2 2/1,2,3')
   t.equal(resign(cluster, 2, false), '2 2/1,2,3')
 })
 
-t.test('a leader resigns in favour of an eligible replica only once that replica is alive', async (t) => {
+t.test('a leader that asks to leave the ISR is replaced by an ELR member only once that is unfenced', async (t) => {
   const cluster = threeReplicas()
   cluster.fence(3)
   cluster.fence(2)
@@ -32,19 +32,19 @@ t.test('a leader resigns in favour of an eligible replica only once that replica
   t.equal(resign(cluster, 1, false), '2 2/1,2,3')
 })
 
-t.test('a writable replica resigns only if min.insync.replicas other replicas stay in sync', async (t) => {
+t.test('a replica that can still write may leave the ISR only if min.insync.replicas others remain', async (t) => {
   const cluster = threeReplicas()
   t.equal(resign(cluster, 1, true), '2 2,3/1,2,3')
   t.equal(resign(cluster, 2, true), '2 2,3/1,2,3')
 })
 
-t.test('a writable replica does not resign if only one other replica is in sync', async (t) => {
+t.test('a replica that can still write may not leave the ISR if only one other replica is in sync', async (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '1' })
   cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   t.equal(resign(cluster, 1, true), '1 1,2/1,2')
 })
 
-t.test('resigning outside the ISR bumps the partition epoch, and a stale request is ignored', async (t) => {
+t.test('a request to leave the ISR bumps the partition epoch for a non-member, and is ignored if stale', async (t) => {
   const cluster = threeReplicas()
   cluster.setIsr('a', [1, 2])
   const { partitionEpoch } = cluster.found('a')

@@ -149,7 +149,7 @@ t.test('creates topics with manual assignments, and rejects invalid assignments'
   t.end()
 })
 
-t.test('validates configs at creation', (t) => {
+t.test('CreateTopics validates topic configs', (t) => {
   const cluster = three()
   const create = (configs: readonly { name: string; value: string | null }[]): string | undefined =>
     cluster.create([{ name: 'p', configs }], true)[0]
@@ -326,7 +326,7 @@ t.test('CreatePartitions adds partitions', (t) => {
   t.end()
 })
 
-t.test('the records of a CreateTopics request may be split only between topics', async (t) => {
+t.test('CreateTopics keeps all metadata records of one topic in the same atomic group', async (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
   const topic = (name: string, partitions: number) => ({
     name,

@@ -37,7 +37,7 @@ function short(result: ReadonlyMap<string, PartitionSet>): Record<string, string
 }
 
 t.test(
-  'range assigns consecutive partitions, co-partitions topics of equal size, and puts static members first',
+  'the range assignor assigns consecutive partitions, co-partitions topics of equal size, and puts static members first',
   (t) => {
     t.strictSame(
       short(assignByRange(input({ a: 5, b: 5, c: 2 }, [member('y', ['a', 'b', 'c']), member('x', ['a', 'b'])]))),
@@ -67,7 +67,7 @@ t.test(
   },
 )
 
-t.test("uniform balances across all topics, and moves the last partitions of a member's largest topics first", (t) => {
+t.test('the uniform assignor balances all topics, moving the last partitions of the largest topics first', (t) => {
   t.strictSame(short(assignUniformly(input({ a: 3, b: 3 }, [member('x', ['a', 'b']), member('y', ['a', 'b'])]))), {
     x: 'a:0,2 b:1',
     y: 'a:1 b:0,2',
@@ -88,7 +88,7 @@ t.test("uniform balances across all topics, and moves the last partitions of a m
   t.end()
 })
 
-t.test('uniform balances members with different subscriptions by moving partitions along chains of members', (t) => {
+t.test('the uniform assignor balances different subscriptions by moving partitions along chains of members', (t) => {
   // z can only get b from y, which then gets a from x.
   const members = [
     member('x', ['a'], [{ topicId: 'a', partitions: [0, 1, 2, 3] }]),

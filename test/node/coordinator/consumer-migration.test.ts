@@ -71,7 +71,7 @@ t.test(
   },
 )
 
-t.test('an upgrade keeps the offsets and completes pending requests', (t) => {
+t.test('upgrading a classic group to a consumer group keeps its offsets and completes pending requests', (t) => {
   const { c, id } = classicGroup()
   const commit = (memberId: string, epoch: number) =>
     c.request({
@@ -167,7 +167,7 @@ t.test('a group that was migrated and deleted does not reappear after a coordina
   t.end()
 })
 
-t.test('after a coordinator failure during a migration, the offsets remain as a simple group', (t) => {
+t.test('a coordinator failover during a protocol migration leaves an empty group with its offsets', (t) => {
   const c = new Coordinator({ a: 1 })
   c.join('new', ['a'])
   t.equal(commit(c, 'new', 2), 'NONE')
@@ -223,7 +223,7 @@ t.test(
   },
 )
 
-t.test('a session timeout also triggers a downgrade, unless the policy forbids it', (t) => {
+t.test('a session timeout also downgrades a consumer group, unless the migration policy forbids it', (t) => {
   const { c, id } = classicGroup()
   c.join('new', ['a'])
   const revoked = c.joined(c.classicJoin(id, ['a'], { owned: topic([0, 1]) }))

@@ -5,7 +5,7 @@ import type { MatchTopics } from '../../../lib/node/coordinator/groups/shard-typ
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatResponse, parts } from './consumer-members.ts'
 
-t.test('regular expressions are resolved when they are new and when topics change', (t) => {
+t.test('a subscription regex is resolved when it is first used and whenever the topics change', (t) => {
   const c = new Coordinator({ 'orders-1': 1, 'orders-22': 1, other: 1 }, { consumerAssignmentIntervalMs: 0 })
   const regex = { subscribedTopicNames: null, subscribedTopicRegex: 'orders-\\d+' }
   t.strictSame(c.join('x', [], regex), heartbeatResponse('x', 2, { 'orders-1': [0], 'orders-22': [0] }))
@@ -37,7 +37,7 @@ t.test('regular expressions are resolved when they are new and when topics chang
   t.end()
 })
 
-t.test('slow regular expressions are resolved over several operations', (t) => {
+t.test('a slow subscription regex is resolved incrementally, over several coordinator operations', (t) => {
   let calls = 0
   const all = createMatchTopics()
   const few: MatchTopics = (pattern, names, from = 0) => {

@@ -101,7 +101,7 @@ function leave(world: ShardWorld, groupId: string, memberId: string): void {
   world.request('leaveGroup', { groupId, members: [{ memberId, groupInstanceId: null, reason: null }] })
 }
 
-t.test('a commit without a member creates a simple group', async (t) => {
+t.test('an offset commit without group membership creates an empty classic group (a simple group)', async (t) => {
   const world = new ShardWorld()
   const id = world.topic('a', 3)
   t.strictSame(
@@ -154,7 +154,7 @@ t.test('a commit without a member creates a simple group', async (t) => {
   t.strictSame(all(world, 'g'), ['a/0=3', 'a/1=-1', 'a/2=7'], 'an offset can move backwards')
 })
 
-t.test('a commit with a generation to an unknown group fails with an error that depends on the version', async (t) => {
+t.test('committing offsets with a generation to an unknown group returns a version-dependent error', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const asMember = { memberId: 'x', generationIdOrMemberEpoch: 3 }
@@ -256,7 +256,7 @@ t.test('OffsetDelete deletes offsets only for topics that the group is not subsc
   t.strictSame(all(world, 'g'), ['a/1=2'])
 })
 
-t.test('DeleteGroups deletes the offsets in small steps', async (t) => {
+t.test("DeleteGroups deletes a group's offsets incrementally, in small batches", async (t) => {
   const world = new ShardWorld()
   world.topic('a', 10_000)
   commit(
@@ -394,7 +394,7 @@ t.test('offsets are deleted with their topic, but offsets of a new topic with th
   t.strictSame([all(world, 'g'), all(world, 'h')], [['b/0=1'], ['a/0=5']])
 })
 
-t.test('many offsets of a deleted topic are removed in small steps', async (t) => {
+t.test('the committed offsets of a deleted topic are removed incrementally, in small batches', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 300)
   for (let group = 0; group < 50; group++)
@@ -417,7 +417,7 @@ t.test('many offsets of a deleted topic are removed in small steps', async (t) =
   )
 })
 
-t.test('deletion steps stay small even with long group ids', async (t) => {
+t.test('offset deletion batches stay small even with long group ids', async (t) => {
   const topic = 't'.repeat(249)
   const longest = 30_000
   for (const way of ['expiry', 'deleted topic', 'deleted group']) {

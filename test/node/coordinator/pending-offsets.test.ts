@@ -64,7 +64,7 @@ t.test('a transactional offset takes effect once its transaction is committed', 
   t.strictSame([fetched(world), fetched(world, true)], [5, 5])
 })
 
-t.test('the member, generation and instance id are validated if the request includes them', async (t) => {
+t.test('TxnOffsetCommit validates the member id, generation and instance id if they are present', async (t) => {
   const world = oneTopic()
   t.strictSame(
     pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: 3 }),
@@ -92,7 +92,7 @@ t.test('the member, generation and instance id are validated if the request incl
   t.strictSame(pend(world, 7, 1, { ...member, memberId: 'other', groupInstanceId: null }), ['UNKNOWN_MEMBER_ID'])
 })
 
-t.test('a stale member epoch is reported as ILLEGAL_GENERATION', async (t) => {
+t.test('a transactional offset commit with a stale member epoch fails with ILLEGAL_GENERATION', async (t) => {
   const world = oneTopic()
   const beat = {
     groupId: 'g',
@@ -114,7 +114,7 @@ t.test('a stale member epoch is reported as ILLEGAL_GENERATION', async (t) => {
   ])
 })
 
-t.test('a pending offset keeps the committed offset and its group from expiring', async (t) => {
+t.test('a pending transactional offset keeps the committed offset and its group from expiring', async (t) => {
   const world = oneTopic({ offsetsRetentionMs: 60 * minute })
   pend(world, 7, 1)
   world.endTransaction(7, 'commit')
@@ -190,7 +190,7 @@ const bugs: Readonly<Record<string, Edit>> = {
 }
 
 for (const [name, edit] of Object.entries(bugs)) {
-  t.test(`the histories detect the planted bug: ${name}`, async (t) => {
+  t.test(`the randomized offset tests detect the planted bug: ${name}`, async (t) => {
     const mutant = (await loadMutant(name, [edit], 'test/node/coordinator/pending-history.ts')) as {
       readonly runPendingHistory: typeof runPendingHistory
     }

@@ -4,7 +4,7 @@ import { SharedLists } from '../../../lib/node/coordinator/groups/consumer/share
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator } from './consumer-members.ts'
 
-t.test('equal lists are shared while they are in use', (t) => {
+t.test('identical topic lists share one array until its last user releases it', (t) => {
   const lists = new SharedLists()
   const first = lists.take(['a', 'b'])
   t.equal(lists.take(['a', 'b']), first)

@@ -142,7 +142,7 @@ const bugs: Readonly<Record<string, Edit>> = {
 }
 
 for (const [name, edit] of Object.entries(bugs)) {
-  t.test(`the histories detect the planted bug: ${name}`, async (t) => {
+  t.test(`the randomized transaction tests detect the planted bug: ${name}`, async (t) => {
     const mutant = (await loadMutant(name, [edit], 'test/node/coordinator/transaction-history.ts')) as {
       readonly runTransactionHistory: typeof runTransactionHistory
     }

@@ -125,7 +125,7 @@ const differences: readonly { readonly cells: RegExp; readonly answer?: string; 
   { cells: /^replaced . last: .* next$/, why: 'No producer has this epoch: it only fences the last one.' },
 ]
 
-t.test('every response matches Kafka, except for the documented differences', async (t) => {
+t.test("transaction coordinator responses match Kafka's, except for the documented differences", async (t) => {
   const kafka = read(readFileSync('test/node/coordinator/kafka-transactions.txt', 'utf8'))
   const [actual, expected]: Record<string, string | undefined>[] = [{}, {}]
   const used = new Set<unknown>()

@@ -205,7 +205,7 @@ t.test('requests to unknown groups retain no memory once their pending members t
   t.end()
 })
 
-t.test('a group is deleted with its last pending member, unless it has stored state', (t) => {
+t.test('a group is deleted when its last pending member leaves, unless it has persisted state', (t) => {
   const world = new ShardWorld()
   world.topic('a', 1)
   const giveOut = (groupId: string): string => world.request('joinGroup', { ...joining, groupId }).memberId

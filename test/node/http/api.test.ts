@@ -121,7 +121,7 @@ t.test('deletes all records of a topic, and explains why an offset has no record
   await ask('DELETE', '/api/topics/full')
 })
 
-t.test('streams changes to topics and partitions', async (t) => {
+t.test('streams topic and partition changes as server-sent events', async (t) => {
   const ends = await eventsUntil(`${url}/api/live?topics=&partitions=orders:0`, (event, data) => {
     if (event === 'topics' && data['all'] === true) void ask('POST', '/api/topics', { name: 'new' })
     if (event !== 'partitions') return undefined

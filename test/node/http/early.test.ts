@@ -11,7 +11,7 @@ import { testNode } from '../server/node.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
 
-t.test('serves requests normally after receiving some while the node was starting', async (t) => {
+t.test('HTTP requests received during node startup do not break later requests', async (t) => {
   const [address, url] = [`127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`]
   const [clusterId, directoryId] = [systemRandom.uuid(), systemRandom.uuid()]
   const common = { 'controller.listener.names': 'PEERS', 'controller.quorum.bootstrap.servers': address }

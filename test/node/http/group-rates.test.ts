@@ -27,7 +27,7 @@ t.test('reports steady rates for a client that commits every five seconds', asyn
   t.strictSame([...new Set(fast.slice(30).map((rate) => catchUpMs(1000, rate)))], [50_000])
 })
 
-t.test('does not mistake a temporarily unresponsive leader for traffic', async (t) => {
+t.test('the reported produce rate stays steady after a leader was temporarily unresponsive', async (t) => {
   const rates = ratesOf(33, (second) => second > 20 && second < 40)
   t.strictSame([...new Set(rates.slice(30).map(({ producedPerSecond }) => producedPerSecond))], [40])
 })

@@ -63,7 +63,7 @@ t.test('survives failures to load the server or to accept a connection', async (
   for (const time of ['once', 'again']) t.equal(server?.emit('error', new Error('accept EMFILE')), true, time)
 })
 
-t.test('stops the other parts of a stream when one part fails', async (t) => {
+t.test("a failure in a streaming response sends an error and aborts the response's other tasks", async (t) => {
   const app = new Hono()
   let others: AbortSignal | undefined
   app.get('/', (context) =>

@@ -96,7 +96,7 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
     )
   })
 
-  await t.test("applies each user's permissions in samsa http too", async (t) => {
+  await t.test('the standalone samsa http server also authenticates users and applies their ACLs', async (t) => {
     const bootstrap = parseAddresses(cluster.bootstrap)
     const logIn = clusterLogin(bootstrap, clientDeps())
     const options = { bootstrap: () => bootstrap, allowedHosts: [], node: undefined, logIn }

@@ -143,7 +143,7 @@ t.test('resumes a stream from its last event id in all partitions', async (t) =>
   assertMatch(t, (await gone).at(-1), { event: 'failure' }, 'tailing a deleted topic ends with a failure event')
 })
 
-t.test('searches the decoded text, and reports when it has read all records', async (t) => {
+t.test('record search matches the decoded text, and reports when it has scanned all records', async (t) => {
   await ask('POST', '/api/topics', { name: 'cities' })
   const stored = [
     '{"city": "\\u6771\\u4eac"}',

@@ -51,7 +51,7 @@ t.test('random changes give the same result as with a plain map', (t) => {
   t.end()
 })
 
-t.test('a draft without changes returns the same map', (t) => {
+t.test('finishing a MapDraft without changes returns the original map', (t) => {
   const plain = new Map([['a', {}]])
   t.equal(new MapDraft(plain).finish(), plain)
   const draft = new MapDraft(plain)

@@ -116,7 +116,7 @@ function at(answer: HistoryResult, offset: number): PartitionEvent {
   return found
 }
 
-t.test('the history lists each leader and the reason for each change', (t) => {
+t.test('the partition history lists each leader and the reason for each change', (t) => {
   const history = failoverLog().request()
   t.strictSame(
     kinds(history),
@@ -163,7 +163,7 @@ t.test('the history lists each leader and the reason for each change', (t) => {
   t.end()
 })
 
-t.test('state before the log start is reported as unknown, but epochs are still derived', (t) => {
+t.test('partition state from before the metadata log start is unknown, but epochs are still derived', (t) => {
   const log = failoverLog()
   const history = log.request({}, 5)
   t.strictSame(kinds(history), ['changed@6', 'changed@7', 'configured@8', 'changed@10'])
@@ -185,7 +185,7 @@ t.test('state before the log start is reported as unknown, but epochs are still 
   t.end()
 })
 
-t.test('the history spans a deleted topic and its successor', (t) => {
+t.test('the partition history covers both a deleted topic and a recreated topic with the same name', (t) => {
   const log = failoverLog()
   log.add({ type: 'removeTopic', topicId: 'id-a' })
   t.strictSame(kinds(log.request()).slice(-2), ['changed@10', 'deleted@11'], 'a deleted topic has a history, too')
@@ -235,7 +235,7 @@ t.test('queries are limited by time, offset and number of events', (t) => {
   t.end()
 })
 
-t.test('entries beyond the image are left out', (t) => {
+t.test('the partition history omits log entries that are newer than the metadata image', (t) => {
   const log = failoverLog()
   const history = new PartitionHistory(everything, log.images[6] as MetadataImage)
   for (const entry of log.entries) history.add(entry)

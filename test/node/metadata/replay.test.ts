@@ -43,14 +43,14 @@ const topic = (name: string, topicId = `id-${name}`): MetadataRecord[] => [
   },
 ]
 
-t.test('a group of records advances the end offset by one', (t) => {
+t.test('replaying several metadata records as one log entry advances the end offset by one', (t) => {
   const image = after(after(emptyImage), ...topic('a'), ...topic('b'))
   t.equal(image.endOffset, 2)
   t.equal(image.epoch, 1)
   t.end()
 })
 
-t.test("a broker's epoch is the offset of its record group, unless the record specifies one", (t) => {
+t.test("a broker's epoch is the offset of its registration, unless the record specifies an epoch", (t) => {
   const image = after(after(emptyImage, { type: 'noOp' }), registration(1), {
     ...registration(2),
     brokerEpoch: 99,
@@ -82,7 +82,7 @@ t.test("a broker's epoch is the offset of its record group, unless the record sp
   t.end()
 })
 
-t.test('the newest voter set applies, and snapshots keep its offset', (t) => {
+t.test("the metadata image has the newest voter set, and snapshots preserve that record's offset", (t) => {
   const voters = [{ id: 1, directoryId: 'd', address: 'h:1' }]
   const image = after(after(emptyImage, { type: 'noOp' }), { type: 'voters', voters, offset: undefined })
   t.strictSame(emptyImage.voters, { offset: -1, voters: [] })
@@ -193,7 +193,7 @@ t.test(
   },
 )
 
-t.test('invalid images are detected', (t) => {
+t.test('validation detects metadata images with inconsistent topics, partitions or voters', (t) => {
   const sound = after(after(emptyImage, registration(1)), ...topic('a'))
   const withPartition = (change: object): MetadataImage => {
     const old = sound.topicsById.get('id-a')

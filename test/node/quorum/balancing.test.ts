@@ -48,7 +48,7 @@ async function unbalancedPartition(settings: Settings) {
   return { world, leader, a, b, partition }
 }
 
-t.test('the preferred replica is elected within the interval', async (t) => {
+t.test('automatic leader balancing elects the preferred replica within the check interval', async (t) => {
   const { world, a, b, partition } = await unbalancedPartition({})
   t.equal(partition().leader, b, 'not immediately')
   await world.clock.until('the preferred one leads', () => partition().leader === a, 10_500)

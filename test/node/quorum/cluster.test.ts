@@ -205,7 +205,7 @@ t.test('a node does not report voters that it never contacted as unreachable', a
   )
 })
 
-t.test("no new attempt starts after the request's deadline", async (t) => {
+t.test('a controller request is not retried after its deadline', async (t) => {
   const {
     world,
     leader,
@@ -216,7 +216,7 @@ t.test("no new attempt starts after the request's deadline", async (t) => {
   assertMatch(t, error, /^NOT_CONTROLLER: .*did not answer: node is down$/, 'so the outcome and its reason stay known')
 })
 
-t.test('a leader that has lost its majority reports the outcome as unknown', async (t) => {
+t.test("a quorum leader that has lost its majority reports a request's outcome as unknown", async (t) => {
   const {
     world,
     leader,
@@ -276,7 +276,7 @@ t.test("the next controller fences the broker on the failed controller's node", 
     t.equal(world.quorum(a).image.brokers.get(id)?.fenced, false, 'no other broker is fenced')
 })
 
-t.test('an idle cluster writes nothing', async (t) => {
+t.test('an idle cluster writes nothing to the metadata log', async (t) => {
   const { world } = await three()
   await world.settled()
   const before = world.quorum(1).image.endOffset

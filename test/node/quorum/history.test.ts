@@ -44,7 +44,7 @@ async function setAll(
   return offsets
 }
 
-t.test('all nodes return the same history, from any offset', async (t) => {
+t.test('all nodes return the same metadata log history, from any offset', async (t) => {
   const world = new ReplicaWorld(31)
   await world.form(3)
   const leader = await world.leader()
@@ -67,7 +67,7 @@ t.test('all nodes return the same history, from any offset', async (t) => {
   t.strictSame(await historyOf(world, leader, 1e6), [])
 })
 
-t.test('the history has only committed entries', async (t) => {
+t.test('the metadata log history contains only committed entries', async (t) => {
   const world = new ReplicaWorld(32)
   await world.form(3)
   const leader = await world.leader()

@@ -56,7 +56,7 @@ t.test('changes become visible, and responses are sent, only when durable', asyn
   assertMatch(t, await world.done('created', creation), { topics: [{ name: 'a', partitions: 2 }] })
 })
 
-t.test('decisions build on earlier decisions that are not durable yet, and share disk writes', async (t) => {
+t.test('controller requests see earlier changes that are not yet durable, and share disk writes', async (t) => {
   const { world, quorum, store } = await singleVoter()
   const writes = store.writes
   const first = quorum.request(create('a'))
@@ -69,7 +69,7 @@ t.test('decisions build on earlier decisions that are not durable yet, and share
   t.equal(quorum.image.topicsById.size, 21)
 })
 
-t.test('an error rejects the whole request, and the next request still succeeds', async (t) => {
+t.test('a controller request that fails with an error does not affect the next request', async (t) => {
   const { world, quorum, brokerEpoch } = await singleVoter()
   assertMatch(
     t,
@@ -170,7 +170,7 @@ t.test('a node that was suspended does not fence its own broker', async (t) => {
   t.equal(quorum.image.endOffset, before, 'it was not fenced meanwhile')
 })
 
-t.test('a request for many topics is split into several entries, but never within a topic', async (t) => {
+t.test('the metadata records for many topics are split into log entries only at topic boundaries', async (t) => {
   const { world, quorum } = await singleVoter()
   const request = create('many')
   const topics = Array.from({ length: 250 }, (_, i) => ({

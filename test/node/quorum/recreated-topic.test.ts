@@ -23,13 +23,13 @@ async function createWithFailover(meanwhile: 'keep' | 'delete'): Promise<{ creat
   return { created: topics, id: world.quorum(sender).image.topicsByName.get('a')?.topicId }
 }
 
-t.test('the retry succeeds with the topic that the first attempt created', async (t) => {
+t.test('a CreateTopics retry after a failover returns the topic that the first attempt created', async (t) => {
   const { created, id } = await createWithFailover('keep')
   t.equal(id, firstId)
   t.strictSame(created, [{ name: 'a', topicId: firstId, partitions: 1, replicationFactor: 1 }])
 })
 
-t.test("the retry uses a new topic id if the first attempt's topic was deleted", async (t) => {
+t.test("a CreateTopics retry uses a new topic id if the first attempt's topic was deleted", async (t) => {
   const { created, id } = await createWithFailover('delete')
   t.not(id, firstId)
   t.strictSame(created, [{ name: 'a', topicId: id, partitions: 1, replicationFactor: 1 }])

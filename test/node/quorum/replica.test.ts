@@ -32,7 +32,7 @@ async function finish<T>(world: ReplicaWorld, what: string, promise: Promise<T>)
   return promise
 }
 
-t.test('a single voter leads immediately, including after a restart', async (t) => {
+t.test('a single voter becomes leader immediately, including after a restart', async (t) => {
   const world = new ReplicaWorld(1)
   await world.form(1)
   const leader = await world.leader(200)
@@ -47,7 +47,7 @@ t.test('a single voter leads immediately, including after a restart', async (t) 
   t.equal(settings(again.image).get('a'), 'a')
 })
 
-t.test('proposals in one turn of the event loop share a write', async (t) => {
+t.test('entries proposed in one event loop turn share a disk write', async (t) => {
   const world = new ReplicaWorld(2)
   await world.form(1)
   const leader = await world.leader()
@@ -122,7 +122,7 @@ t.test('a replica does not replay its own proposed entries twice', async (t) => 
   assertThrows(t, () => leader.propose([{ bytes, replayed: made }]), { message: /prepared for another offset/ })
 })
 
-t.test('all replicas restart from their disks', async (t) => {
+t.test('all quorum replicas recover their state from disk after a restart', async (t) => {
   const world = new ReplicaWorld(6)
   await world.form(3)
   const leader = await world.leader()
@@ -342,7 +342,7 @@ t.test('an observer finds the quorum by address, and never votes', async (t) => 
   t.equal(settings(world.replica(9).image).get('a'), 'a', 'its image stays')
 })
 
-t.test('messages for another directory are dropped', async (t) => {
+t.test('Raft messages addressed to another directory id are dropped', async (t) => {
   const world = new ReplicaWorld(18)
   await world.form(3)
   const leader = await world.leader()

@@ -55,7 +55,7 @@ for (const request of requests)
     t.end()
   })
 
-t.test('a retry still fails for changes that the first attempt did not make', (t) => {
+t.test('a retried controller request keeps its error if the first attempt did not make the change', (t) => {
   const on = cluster()
   on.do(reassign(null))
   const before = on.image

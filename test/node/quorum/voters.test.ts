@@ -140,7 +140,7 @@ t.test('leadership is transferred on request, and before a shutdown', async (t) 
   )
 })
 
-t.test('a node that has lost its directory replaces its old voter', async (t) => {
+t.test('a node that has lost its data directory replaces its old entry in the voter set', async (t) => {
   const world = new QuorumWorld(seed, autoJoin)
   await world.form(3)
   const leader = await world.leader()
@@ -210,7 +210,7 @@ t.test('a second node with the id of a live voter does not replace it', async (t
   assertMatch(t, await send(), { kind: 'answered' }, 'it replaces a dead voter')
 })
 
-t.test('a removed voter rejoins only after a restart, and a new address is registered', async (t) => {
+t.test('a removed voter auto-joins only after a restart, and a changed voter address is updated', async (t) => {
   const world = new QuorumWorld(seed, autoJoin)
   await world.form(3)
   const leader = await world.leader()

@@ -68,7 +68,7 @@ t.test('a client that honours its throttle times achieves the rate of its quota'
   t.end()
 })
 
-t.test('mutations may come in bursts, and one of them may exceed the remaining quota', (t) => {
+t.test('the controller mutation quota allows bursts, and one request may exceed the remaining quota', (t) => {
   const bucket = new TokenBucket(windows)
   bucket.record(12, 0, 1)
   t.equal(bucket.pauseMs(0, 1), 1000)

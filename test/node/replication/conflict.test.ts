@@ -47,7 +47,7 @@ t.test('rejects a truncation below the high watermark', (t) => {
   t.end()
 })
 
-t.test('does not replace a leader that has committed other records, or does not describe its log', (t) => {
+t.test('a follower does not replace a leader that has committed other records or sent no log details', (t) => {
   const kept = { from: 2, isCommitted: true, replaceableIn: undefined }
   t.strictSame(conflict(logOf('1111'), 3, logOf('11555'), { highWatermark: 3 }), kept)
   t.strictSame(conflict(logOf('1111'), 3, logOf('11'), null), kept)

@@ -31,7 +31,7 @@ function hello(as: Partial<LocalPeer> = {}, wanted?: number, versions?: { oldest
   return read
 }
 
-t.test("a hello carries the peer's identity", (t) => {
+t.test("the peer handshake's hello message carries the node's identity", (t) => {
   t.strictSame(hello({ nodeId: 7, release: '1.2.3' }, 1), {
     oldestVersion: 1,
     newestVersion: 1,
@@ -83,7 +83,7 @@ t.test('accepts compatible peers and rejects incompatible peers', (t) => {
   t.end()
 })
 
-t.test('rejects invalid hellos', (t) => {
+t.test('rejects invalid hello messages in the peer handshake', (t) => {
   for (const as of [
     { nodeId: -1 },
     { clusterId: 'short' },

@@ -16,7 +16,7 @@ const own: Introduction = {
 }
 const ask = (port: number): Promise<Introduction | undefined> => askIntroduction(`127.0.0.1:${port}`, 1000, systemClock)
 
-t.test('a node introduces itself before and after serve()', async (t) => {
+t.test('a node responds to identity requests from peers both before and after serve()', async (t) => {
   const peers = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
   t.teardown(() => peers.cut())
   const port = await peers.listen('127.0.0.1', 0)

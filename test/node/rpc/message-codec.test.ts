@@ -101,7 +101,7 @@ t.test('random messages encode to the same bytes as with protobufjs', async (t) 
   }
 })
 
-t.test('handles omitted fields, boxed values and enum codes', async (t) => {
+t.test('the codec handles omitted fields, wrapped values and enum codes, and rejects invalid input', async (t) => {
   const type = message({
     word: [1, wordOf('on', 'off')],
     code: [2, codeOf({ red: 1, green: 2 })],

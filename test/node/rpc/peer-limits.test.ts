@@ -146,7 +146,7 @@ t.test('a peer that sends requests without reading is disconnected', async (t) =
   assertMatch(t, one.reasons[0], /the peer does not read responses/)
 })
 
-t.test('limits requests in flight', async (t) => {
+t.test('the number of in-flight peer requests is limited', async (t) => {
   const limits = { maxRequests: 3, maxRequestBytes: 100_000 }
   const one = await start(t, 1, { limits })
   const answers: ((answer: Payload) => void)[] = []

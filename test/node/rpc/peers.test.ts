@@ -51,7 +51,7 @@ t.test('one connection carries messages and requests in both directions', async 
   t.ok(one.peers.isConnected(2) && two.peers.isConnected(1) && !one.peers.isConnected(3))
 })
 
-t.test('requests use an outgoing connection once there is one', async (t) => {
+t.test('peer requests switch from the incoming to the outgoing connection once it is established', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   const accepted = await openRaw(t, one)
   accepted.hello(two.local)
@@ -273,7 +273,7 @@ t.test('messages sent before stop() are delivered, and later messages are not', 
   t.equal(again.port, one.port, 'its port is free')
 })
 
-t.test('early connections wait for serve()', async (t) => {
+t.test('a peer request that arrives before serve() is called is processed afterwards', async (t) => {
   const { peers, port } = await start(t, 1)
   peers.cut()
   const { createPeers } = await import('../../../lib/node/rpc/peers.ts')

@@ -94,7 +94,7 @@ t.test('retention deletes whole segments by age and size, below the high waterma
   }
 })
 
-t.test('the cleaning plan covers the dirty segments that may be compacted', async (t) => {
+t.test('the compaction plan covers only the dirty segments that are eligible for compaction', async (t) => {
   const log: CompactedLog = {
     segments: segments([100, 4000], [100, 3000], [100, 2000], [100, 1000]),
     cleanedTo: 0,

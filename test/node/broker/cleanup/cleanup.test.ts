@@ -32,7 +32,7 @@ async function passes(w: World, what: string, isSo: () => boolean, stepMs = minu
   })
 }
 
-t.test('the leader deletes old records, and its followers adopt the log start', async (t) => {
+t.test('retention deletes old records on the leader, and followers adopt its log start offset', async (t) => {
   const w = await world(3, { cleanup: true })
   // A segment has room for two batches.
   const tp = await w.topic('t', { retentionMs: 10 * minute, segmentBytes: 150 })
@@ -163,7 +163,7 @@ t.test('all replicas compact, a new replica fetches what remains, and consumers 
   }
 })
 
-t.test('a broker without recent metadata keeps tombstones', async (t) => {
+t.test('a broker with stale metadata keeps tombstones when it compacts a log', async (t) => {
   const w = await world(3, { cleanup: true })
   const tp = await w.topic('c', {
     compacted: true,

@@ -36,7 +36,7 @@ function valuesOf(w: World, id: NodeId, topic: TopicPartition, key: string): (st
   return records.filter((record) => String(record.key) === key).map(({ value }) => value && String(value))
 }
 
-t.test('a replica that was moved away and back while it was down copies the log again', async (t) => {
+t.test('a replica that was reassigned away and back while it was down fetches the whole log again', async (t) => {
   const logger = keepingLogger()
   const w = await world(3, { cleanup: true, logger })
   const topic = await w.topic('users', compacted)
@@ -62,7 +62,7 @@ t.test('a replica that was moved away and back while it was down copies the log 
   )
 })
 
-t.test('a replica that has seen all removed tombstones keeps its log', async (t) => {
+t.test('a restarted replica keeps its log if it has not missed a tombstone that compaction removed', async (t) => {
   const w = await world(3, { cleanup: true })
   const topic = await w.topic('users', compacted)
   await put(w, topic, 'alice', 'overwritten later')

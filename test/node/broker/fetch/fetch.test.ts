@@ -101,7 +101,7 @@ for (const cached of [true, false]) {
       })
     })
 
-    await t.test('the size limit is shared by the partitions in request order', async (t) => {
+    await t.test('the fetch size limit is shared by the partitions in request order', async (t) => {
       const b = await topic('b')
       for (let i = 0; i < 5; i++) await produce(b, batchOf(2))
       const answer = async (...args: Parameters<typeof fetchMany>): Promise<number[]> =>
@@ -168,7 +168,7 @@ for (const cached of [true, false]) {
   })
 }
 
-t.test('records are returned only once they are stored', async (t) => {
+t.test('a fetch returns records only after they are written to the log', async (t) => {
   const { topic, produce, fetch, logs } = await heldBroker()
   const a = await topic('a')
   logs.held = true
@@ -244,7 +244,7 @@ t.test("a fetch validates the client's leader epoch and reports divergence", asy
   assertMatch(t, await fetch(a, 4, { lastFetchedEpoch: 9 }), { error: 'OFFSET_OUT_OF_RANGE' })
 })
 
-t.test('a fetch waits for minBytes, and various events end the wait', async (t) => {
+t.test('a delayed fetch completes when minBytes is reached, maxWaitMs expires or it is aborted', async (t) => {
   const f = await heldBroker()
   const { topic, produce, fetch, broker, clock, logs } = f
   const a = await topic('a')
@@ -360,7 +360,7 @@ t.test('a fetch waits for minBytes, and various events end the wait', async (t) 
   t.strictSame(bases(racing.result()!), [22])
 })
 
-t.test('a finished wait leaves no listeners', async (t) => {
+t.test('a completed delayed fetch removes its callbacks', async (t) => {
   const clock = new HeldClock()
   const logs = new HeldLogs()
   const partition = new Partition({ topicId: 'id', partition: 0 }, 'a', plainConfig, loneDeps(clock, logs))
@@ -375,7 +375,7 @@ t.test('a finished wait leaves no listeners', async (t) => {
   t.equal(watching.size, 0)
 })
 
-t.test('records that arrive during a disk read end the wait', async (t) => {
+t.test('records that arrive during a disk read complete a delayed fetch', async (t) => {
   const f = await heldBroker()
   const { topic, produce, logs, fetch } = f
   const a = await topic('a')
@@ -426,7 +426,7 @@ t.test('a fetch stops waiting on a leader change, a raised log start or a partit
   assertMatch(t, gone.result(), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
 
-t.test('a damaged log causes an error only for its partition', async (t) => {
+t.test('a corrupt log causes a fetch error only for its own partition', async (t) => {
   const f = await heldBroker()
   const { topic, produce, logs } = f
   const a = await topic('a')

@@ -98,7 +98,7 @@ t.test('ListOffsets does not return records above the high watermark', async (t)
   assertMatch(t, await broker.listOffset(a, someTime + 5, -1, 'readUncommitted'), { offset: 1 })
 })
 
-t.test('DeleteRecords raises the log start', async (t) => {
+t.test('DeleteRecords advances the log start offset', async (t) => {
   const { topic, produce, fetch, broker } = await heldBroker()
   const a = await topic('a')
   for (let i = 0; i < 3; i++) await produce(a, batchOf(1))

@@ -6,7 +6,7 @@ import { recordCount } from '../../../../lib/common/record-batch.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { request, commit, committed, groupsWorld, join, joining, advance, settled, watched } from './groups-world.ts'
 
-t.test('a response waits until all state that it reveals is committed', async (t) => {
+t.test('the group coordinator responds only once the state in its response is replicated', async (t) => {
   const { w, log } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   w.cut(1, 2)
@@ -27,7 +27,7 @@ t.test('a response waits until all state that it reveals is committed', async (t
   t.equal(await committed(w, 2, 'g'), 1)
 })
 
-t.test('a commit that is not replicated in time fails, but may still take effect', async (t) => {
+t.test('an offset commit that is not replicated in time fails, but may still take effect', async (t) => {
   const { w } = await groupsWorld()
   w.cut(1, 2)
   w.cut(1, 3)
@@ -79,7 +79,7 @@ t.test('with too few in-sync replicas or a full disk, only reads are served and 
   t.equal(await commit(w, 1, 'g', 5), 'NONE')
 })
 
-t.test('a commit that is accepted but not yet appended when the disk fills up fails and has no effect', async (t) => {
+t.test('an offset commit that is still queued when the disk fills up fails and has no effect', async (t) => {
   const { w } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   const written = watched(commit(w, 1, 'g', 2))
@@ -91,7 +91,7 @@ t.test('a commit that is accepted but not yet appended when the disk fills up fa
   t.equal(await commit(w, 1, 'g', 3), 'NONE')
 })
 
-t.test('a failed write undoes its batch and all later ones', async (t) => {
+t.test('a failed coordinator write rolls back the state changes of its batch and all later batches', async (t) => {
   const { w, log } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   const logs = w.logs.get(1)!
@@ -108,7 +108,7 @@ t.test('a failed write undoes its batch and all later ones', async (t) => {
   t.equal(await commit(w, 1, 'g', 3), 'NONE')
 })
 
-t.test('requests in one event loop turn share a batch if they fit', async (t) => {
+t.test('coordinator writes in one event loop turn share a record batch, up to max.message.bytes', async (t) => {
   const { w, log } = await groupsWorld({ maxMessageBytes: 2000 })
   const answers = await Promise.all(Array.from({ length: 5 }, (_, i) => commit(w, 1, `g${i}`, i)))
   t.strictSame(answers, Array<ErrorName>(5).fill('NONE'))
@@ -146,7 +146,7 @@ t.test('requests that arrive while a batch is replicating share the next batch, 
   t.equal(w.log(1, log).batches.length, 4, 'the next batch waits 10 ms at most')
 })
 
-t.test('a commit that does not fit into a batch fails without affecting other requests', async (t) => {
+t.test('an offset commit that exceeds the batch size limit fails without affecting other requests', async (t) => {
   const { w, log } = await groupsWorld({ maxMessageBytes: 2000 })
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   const before = commit(w, 1, 'h', 2)
@@ -170,7 +170,7 @@ t.test('a commit that does not fit into a batch fails without affecting other re
   t.equal(onItsWay.result(), 'NONE', 'appended records are not affected')
 })
 
-t.test('requests larger than a batch are rejected without a reload', async (t) => {
+t.test('group requests that exceed the batch size limit are rejected without reloading the coordinator', async (t) => {
   const { w } = await groupsWorld({ maxMessageBytes: 20_000 })
   t.equal(await join(w, 1, 'm'), 'NONE')
   const waiting = watched(request(w, 1, 'joinGroup', { groupId: 'm', ...joining }))

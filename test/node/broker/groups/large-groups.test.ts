@@ -125,7 +125,7 @@ function bystander(c: Coordinator): () => ErrorName | undefined {
   return () => answer
 }
 
-t.test('an assignment that makes the record too large is rejected for all members', async (t) => {
+t.test('an assignment that makes the group metadata record too large is rejected for all members', async (t) => {
   const c = await coordinator({ maxMessageBytes: 4000 })
   const waits = bystander(c)
   await c.pass(400)
@@ -166,7 +166,7 @@ t.test('an assignment that makes the record too large is rejected for all member
   t.equal(waits(), undefined)
 })
 
-t.test('a record that fits after compression is stored', async (t) => {
+t.test('a group metadata record is stored if it is within max.message.bytes after compression', async (t) => {
   const c = await coordinator({ maxMessageBytes: 2000, codec: 'gzip' })
   const [member] = joinedOf(await c.settle(c.join('g', Buffer.alloc(1500))))
   assertMatch(t, await c.settle(c.sync('g', member!, null, [member!.memberId], 1500)), [
@@ -259,7 +259,7 @@ t.test('a large assignment is split across several batches', async (t) => {
   })
 })
 
-t.test('a group is not migrated if its records would be too large', async (t) => {
+t.test('a group is not migrated to another protocol if its metadata records would be too large', async (t) => {
   const c = await coordinator({ maxMessageBytes: 2500 })
   const waits = bystander(c)
   await c.pass(400)

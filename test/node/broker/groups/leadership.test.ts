@@ -75,7 +75,7 @@ t.test('a coordinator whose broker session has expired rejects requests, even be
   t.equal(await committed(w, 1, 'g'), 1)
 })
 
-t.test('pending requests end when the coordinator resigns or stops, or the client disconnects', async (t) => {
+t.test('pending group requests complete when the coordinator resigns or stops, or on a disconnect', async (t) => {
   const { w, log } = await groupsWorld()
   t.equal(await join(w, 1, 'm'), 'NONE')
   const gone = new AbortController()
@@ -103,7 +103,7 @@ t.test('pending requests end when the coordinator resigns or stops, or the clien
   t.equal(await commit(w, 2, 'g', 1), 'NOT_COORDINATOR')
 })
 
-t.test('a failed load is retried, and records from another writer cause a reload', async (t) => {
+t.test('a failed coordinator load is retried, and records from another writer cause a reload', async (t) => {
   const { w, log } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   w.log(2, log).broken = true
@@ -132,7 +132,7 @@ t.test('a failed load is retried, and records from another writer cause a reload
   t.equal(await committed(w, 2, 'g'), 'COORDINATOR_NOT_AVAILABLE', 'an invalid record makes the load fail')
 })
 
-t.test('a shard is reloaded after a request throws inside the coordinator', async (t) => {
+t.test('a coordinator shard is reloaded after a request handler throws', async (t) => {
   const { w } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 7), 'NONE')
   const impossible: Caller = {

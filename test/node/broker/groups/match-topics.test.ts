@@ -54,7 +54,7 @@ function randomPattern(random: ReturnType<typeof seeded>, depth: number): string
   return text
 }
 
-t.test('patterns match whole names, in RE2 syntax', (t) => {
+t.test('subscription patterns use RE2 syntax and must match the whole topic name', (t) => {
   const match = topicsOf(createMatchTopics())
   const names = ['orders', 'orders-1', 'my-orders-1', 'ORDERS-2', 'x.y', '']
   t.strictSame(match('orders', names), ['orders'])
@@ -126,7 +126,7 @@ t.test('expensive patterns are rejected before they are compiled', (t) => {
   t.end()
 })
 
-t.test('the estimated program size is not far below the real size', (t) => {
+t.test('the estimated size of a compiled pattern is not far below its real size', (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   let compared = 0
@@ -147,7 +147,7 @@ t.test('the estimated program size is not far below the real size', (t) => {
   t.end()
 })
 
-t.test('a slow match is split across several calls', (t) => {
+t.test('matching a pattern against many topics pauses after 10 ms and resumes in the next call', (t) => {
   let nowMs = 0
   const match = createMatchTopics(() => nowMs++)
   const names = Array.from({ length: 100 }, (_, at) => `n${at}`)

@@ -35,7 +35,7 @@ function commit({ broker }: Fixture<HeldLogs>, groupId: string): Promise<unknown
 const groupsOf = async ({ broker }: Fixture<HeldLogs>): Promise<readonly string[]> =>
   (await broker.groups.list()).groups.map(({ groupId }) => groupId)
 
-t.test('groups that expire together are deleted over several event loop turns, without a reload', async (t) => {
+t.test('groups that expire together are deleted over several event loop turns, without a shard reload', async (t) => {
   const f = await heldBroker()
   await f.topic(offsetsTopic, partitions)
   await turns(20)

@@ -100,7 +100,7 @@ t.test('offsets become visible once the commit marker is replicated, even after 
   t.equal(await committed(w, 3, 'g'), 2, 'a load replays both markers')
 })
 
-t.test('the marker is written after the offsets that were accepted before it', async (t) => {
+t.test('a transaction marker is written after the offset commits that were accepted before it', async (t) => {
   const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
   const all = await Promise.all([commit(w, 1, 'g', 1), pend(w, 1, 2), pend(w, 1, 3), commit(w, 1, 'h', 9)])
   t.strictSame(all, ['NONE', 'NONE', 'NONE', 'NONE'])
@@ -112,7 +112,7 @@ t.test('the marker is written after the offsets that were accepted before it', a
   t.strictSame([await committed(w, 2, 'g'), await committed(w, 2, 'h')], [3, 10])
 })
 
-t.test('the offsets partition joins the transaction before the first offsets are written', async (t) => {
+t.test('the offsets partition is added to the transaction before the first offset commit is written', async (t) => {
   const coordinator = new Coordinator()
   const { w, log } = await groupsWorld({}, { participation: coordinator })
   t.equal(await pend(w, 1, 1), 'NONE')
@@ -131,7 +131,7 @@ t.test('the offsets partition joins the transaction before the first offsets are
   t.equal(await committed(w, 1, 'g'), 2)
 })
 
-t.test('a transaction is joined only for groups that this broker coordinates', async (t) => {
+t.test('a transactional offset commit with a wrong coordinator or invalid group id adds no partition', async (t) => {
   const coordinator = new Coordinator()
   const { w } = await groupsWorld({}, { participation: coordinator })
   t.equal(await pend(w, 2, 1), 'NOT_COORDINATOR')

@@ -3,7 +3,7 @@ import t from 'tap'
 import { AckWaits } from '../../../../lib/node/broker/produce/ack-waits.ts'
 import { HeldClock } from '../fixture.ts'
 
-t.test('each wait completes exactly once, on whichever event comes first', async (t) => {
+t.test('a delayed produce completes exactly once: on replication, on timeout or on an error', async (t) => {
   const clock = new HeldClock()
   const waits = new AckWaits(clock)
   const answers: string[] = []

@@ -15,7 +15,7 @@ t.test('decompression bombs are rejected for every codec', async (t) => {
   }
 })
 
-t.test('an expensive request yields to the event loop and keeps the append order', async (t) => {
+t.test('an expensive produce request yields to the event loop and keeps the append order', async (t) => {
   const { topic, broker, produce, logs, clock } = await heldBroker()
   const a = await topic('a', 20)
   let now = 0

@@ -239,7 +239,7 @@ t.test('pipelined requests keep their order while writes are slow or the log is 
   t.equal(quorum.image.topicsById.size, 2)
 })
 
-t.test('a partition that cannot accept writes responds with the matching error', async (t) => {
+t.test('producing to an unknown partition or to a broker that is not its leader returns an error', async (t) => {
   const { topic, produce } = await heldBroker()
   const a = await topic('a', 2)
   assertMatch(t, await produce({ topicId: 'unknown', partition: 0 }, batchOf(1)), {
@@ -413,7 +413,7 @@ t.test("a LogAppendTime topic stamps the batch with the broker's time", async (t
   t.notOk(recordBatch.isLogAppendTime(logs.log(a).batches[0] as Buffer), 'a CreateTime topic resets the timestamp type')
 })
 
-t.test('a response has at most a thousand record errors', async (t) => {
+t.test('a produce response contains at most 1,000 record errors', async (t) => {
   const { topic, produce } = await heldBroker()
   const c = await topic('c', 1, { compacted: true })
   const answer = await produce(c, batchWith(Array.from({ length: 5000 }, () => ({ value: null }))))

@@ -152,7 +152,7 @@ t.test('a failed write is not acknowledged, although the next write reuses its o
   for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3'])
 })
 
-t.test('the leader waits for a replica whose ISR expansion is pending', async (t) => {
+t.test('acks=all also waits for a replica whose addition to the ISR is still pending', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   await w.produce(1, a, batchOf(1))

@@ -60,7 +60,7 @@ t.test('a follower whose log starts inside a batch receives the whole batch', as
   assertMatch(t, await w.fetch(3, a, 6), { error: 'NONE', records: { length: 2 } })
 })
 
-t.test('a damaged log is emptied and fetched again, but a leader first waits until it has been replaced', async (t) => {
+t.test('a corrupt log is emptied and fetched again, but a leader first waits for a new leader', async (t) => {
   const w = await world(3)
   const a = await w.topic('a')
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))
@@ -85,7 +85,7 @@ t.test('a damaged log is emptied and fetched again, but a leader first waits unt
   for (const id of [1, 2, 3]) t.strictSame(contents(w, id, a), ['0@3', '2@3', '4@3', '6@4'])
 })
 
-t.test('a damaged log in the ISR or ELR is kept until the replica has left both', async (t) => {
+t.test('a replica keeps its corrupt log until it has left both the ISR and the ELR', async (t) => {
   const w = await world(3, { lagMs: 1000 })
   const a = await w.topic('a')
   for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))

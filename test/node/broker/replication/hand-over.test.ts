@@ -45,7 +45,7 @@ t.test('a corrupt follower keeps its log until a new partition epoch shows that 
   t.equal(w.log(3, topic).logEndOffset, 0)
 })
 
-t.test('a replica whose log cannot be opened keeps resigning until it has left the ISR', async (t) => {
+t.test('a replica whose log cannot be opened keeps asking to leave the ISR until it is removed', async (t) => {
   const w = await world(3)
   const disk = w.logs.get(1) as HeldLogs
   disk.open = () => Promise.reject(new Error('too many open files'))

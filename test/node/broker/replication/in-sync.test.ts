@@ -26,7 +26,7 @@ async function advance(clock: HeldClock, ms: number): Promise<void> {
   }
 }
 
-t.test('one request removes lagging replicas from the ISR, and pending writes are then acknowledged', async (t) => {
+t.test('one ISR change request removes lagging replicas, and pending writes are then acknowledged', async (t) => {
   const { broker, topic, produce, fetch, quorum, clock } = await heldBroker()
   const a = await topic('a', 1, {}, all)
   const waiting = produce(a, batchOf(2), { timeoutMs: 1_000_000 })
@@ -55,7 +55,7 @@ t.test('one request removes lagging replicas from the ISR, and pending writes ar
   t.equal(quorum.isrChanges.length, 1, 'the leader is alone in the ISR')
 })
 
-t.test('a failed ISR request is retried after a backoff', async (t) => {
+t.test('a failed ISR change request is retried after a backoff', async (t) => {
   const { topic, produce, quorum, clock } = await heldBroker()
   const a = await topic('a', 1, {}, all)
   quorum.refusal = new ApiError('NOT_CONTROLLER')
@@ -120,7 +120,7 @@ t.test(
   },
 )
 
-t.test('a batch is not acknowledged after its leader was replaced', async (t) => {
+t.test('a pending produce request fails with NOT_LEADER_OR_FOLLOWER when another leader is elected', async (t) => {
   const { topic, produce, quorum } = await heldBroker()
   const a = await topic('a', 1, {}, all)
   const waiting = produce(a, batchOf(2))
@@ -129,7 +129,7 @@ t.test('a batch is not acknowledged after its leader was replaced', async (t) =>
   assertMatch(t, await waiting, { error: 'NOT_LEADER_OR_FOLLOWER' })
 })
 
-t.test('a process that is not registered yet does not resume the leadership of its predecessor', async (t) => {
+t.test('a restarted broker does not resume its previous leaderships until it has registered', async (t) => {
   const logs = new HeldLogs()
   const quorum = new TestQuorum()
   const before = await brokerOver(logs, quorum)

@@ -132,7 +132,7 @@ const rows = list(message({ topicId: [1, text], numbers: [2, list(sint64)] }))
 const rowsOfRequest = messageCodec(message({ rows: [6, rows] }))
 const rowsOfResponse = messageCodec(message({ rows: [5, rows] }))
 
-t.test('numbers out of range, incomplete rows and stray batches are rejected', async (t) => {
+t.test('replica fetch messages with out-of-range numbers, missing fields or extra batches are rejected', async (t) => {
   const topicId = 'AAAAAAAAAAAAAAAAAAAAAg'
   const request = (numbers: number[], id = topicId): Payload => ({
     header: rowsOfRequest.encode({ rows: [{ topicId: id, numbers }] }),

@@ -17,7 +17,7 @@ const ready = (world: ReplicaWorld, partitions: number, followers: readonly numb
   }
 }
 
-t.test('followers receive records and the high watermark, and the leader learns their offsets', async (t) => {
+t.test('followers receive records and the high watermark, and the leader tracks their fetch offsets', async (t) => {
   const world = new ReplicaWorld()
   ready(world, 1)
   const leader = world.replica(1)
@@ -35,7 +35,7 @@ t.test('followers receive records and the high watermark, and the leader learns 
   world.close()
 })
 
-t.test('a follower reports records stored late in a second request, which ends the pending request', async (t) => {
+t.test('after a slow write, a follower reports its new offset without waiting for its pending fetch', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 1, [2])
   const [leader, follower] = [world.replica(1), world.replica(2)]
@@ -118,7 +118,7 @@ t.test('a thousand idle partitions cost only two messages per fetch wait interva
   world.close()
 })
 
-t.test('changes in one turn of the event loop are sent in one request', async (t) => {
+t.test('partition changes in one event loop turn are sent in one replica fetch request', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 100, [2])
   await world.clock.pass(20)
@@ -239,7 +239,7 @@ t.test('a follower fetches from a new leader immediately, even if the old leader
   world.close()
 })
 
-t.test('a fetch that arrives before the leader learns of its election is applied afterwards', async (t) => {
+t.test('a follower fetch that arrives before the leader learns of its election is processed later', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.configure({})
   world.replica(2).follow(1, 8)
@@ -251,7 +251,7 @@ t.test('a fetch that arrives before the leader learns of its election is applied
   world.close()
 })
 
-t.test('a restarted follower or leader opens a new session', async (t) => {
+t.test('a restarted follower or leader opens a new fetch session', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 2, [2])
   world.replica(1).append(numbered(0))
@@ -267,7 +267,7 @@ t.test('a restarted follower or leader opens a new session', async (t) => {
   world.close()
 })
 
-t.test('responses are limited in size, and partitions are served in turn', async (t) => {
+t.test('replica fetch responses are limited in size, and partitions are served round-robin', async (t) => {
   const world = new ReplicaWorld([1, 2])
   world.settings = { ...world.settings, maxBytes: 10_000, maxPartitionBytes: 4000 }
   ready(world, 20, [2])
@@ -449,7 +449,7 @@ t.test('invalid fetch requests are rejected and logged', async (t) => {
   await assertRejects(t, send(0), { message: 'this node is stopping' })
 })
 
-t.test('a removed replica is no longer fetched, until it is added again', async (t) => {
+t.test('a follower stops fetching a removed partition, and resumes when it is added again', async (t) => {
   const world = new ReplicaWorld([1, 2])
   ready(world, 2, [2])
   world.replica(1).append(numbered(0))

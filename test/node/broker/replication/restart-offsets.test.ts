@@ -63,7 +63,7 @@ t.test('a follower that could not store a new log start on a full disk adopts it
   t.strictSame(response.result(), { error: 'NONE', logStartOffset: 5 })
 })
 
-t.test('a deletion that reached only the former leader is completed when that node is in sync again', async (t) => {
+t.test('a DeleteRecords that only the former leader applied reaches all replicas once it is in sync', async (t) => {
   const w = await world(3)
   const topic = await w.topic('personal')
   await w.produce(1, topic, batchOf(5))

@@ -33,7 +33,7 @@ const data = (baseSequence: number, producerEpoch = 0, producerId = 1): Buffer =
 
 const inTransaction = { transactionalId: 'orders' }
 
-t.test("the joining producer's batches wait in order, while other producers are not blocked", async (t) => {
+t.test("while a partition is added to a transaction, only that producer's batches wait, in order", async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders', 2)
@@ -55,7 +55,7 @@ t.test("the joining producer's batches wait in order, while other producers are 
   await f.broker.close()
 })
 
-t.test('join errors are mapped to errors that each client version understands', async (t) => {
+t.test('errors from adding a partition to a transaction are mapped for each client version', async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')
@@ -85,7 +85,7 @@ t.test('join errors are mapped to errors that each client version understands', 
   await f.broker.close()
 })
 
-t.test('after a rejected join, later batches do not overtake the first batch', async (t) => {
+t.test('after transaction verification fails for a batch, later batches cannot overtake its retry', async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')
@@ -102,7 +102,7 @@ t.test('after a rejected join, later batches do not overtake the first batch', a
   await f.broker.close()
 })
 
-t.test("a marker between the coordinator's response and the append invalidates the join", async (t) => {
+t.test('a batch is rejected if a marker arrives between its transaction verification and its append', async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')
@@ -121,7 +121,7 @@ t.test("a marker between the coordinator's response and the append invalidates t
   await f.broker.close()
 })
 
-t.test('the marker of the previous transaction may arrive while the partition joins the next one', async (t) => {
+t.test("the previous transaction's marker may arrive while the partition is added to the next one", async (t) => {
   const participation = new HeldCoordinator()
   const f = await heldBroker({ participation })
   const orders = await f.topic('orders')

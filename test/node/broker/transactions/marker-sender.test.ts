@@ -44,7 +44,7 @@ function senderWithHeldRequests() {
   }
 }
 
-t.test('sends the marker of a transaction that is decided in the same millisecond as the previous one', async (t) => {
+t.test('sends the marker of a transaction that commits in the same millisecond as the previous one', async (t) => {
   const sender = senderWithHeldRequests()
   await sender.commit(1000)
   await sender.acknowledge(0)
@@ -52,7 +52,7 @@ t.test('sends the marker of a transaction that is decided in the same millisecon
   t.equal(sender.requests.length, 2)
 })
 
-t.test('does not send a marker in flight again after the previous transaction completes late', async (t) => {
+t.test('does not resend an in-flight marker when the previous transaction completes late', async (t) => {
   const sender = senderWithHeldRequests()
   await sender.commit(1000)
   await sender.commit(2000)

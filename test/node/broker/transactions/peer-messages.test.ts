@@ -10,7 +10,7 @@ import {
 import { PeerError, type PeerErrorKind } from '../../../../lib/node/rpc/types.ts'
 import { heldBroker, liveBroker } from '../fixture.ts'
 
-t.test('markers include the leader epoch that the sender knows', (t) => {
+t.test('transaction marker requests include the partition leader epoch known to the sender', (t) => {
   const orders = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 3 }
   const request = (leaderEpoch: number): PeerRequest => ({
     kind: 'markers',
@@ -36,7 +36,7 @@ t.test('markers include the leader epoch that the sender knows', (t) => {
   t.end()
 })
 
-t.test('overtaken marker messages are detected, even from a process that has since exited', (t) => {
+t.test('out-of-order marker requests are rejected, even from a sender that has since restarted', (t) => {
   const order = new MessageOrder()
   const accepts = (startedMs: number, number: number): boolean => order.accepts({ sender: 1, startedMs, number })
   t.ok(accepts(100, 5))

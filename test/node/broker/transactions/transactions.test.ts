@@ -42,7 +42,7 @@ const seen = ({ records, abortedTransactions, lastStableOffset, highWatermark }:
   offsets: [lastStableOffset, highWatermark],
 })
 
-t.test('consumers read up to the oldest open transaction, and learn what was aborted', async (t) => {
+t.test('read_committed fetches stop at the last stable offset and list the aborted transactions', async (t) => {
   const f = await heldBroker({ participation: willing })
   const orders = await f.topic('orders')
   const read = async (offset: number): Promise<unknown> =>

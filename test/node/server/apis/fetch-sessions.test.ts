@@ -59,7 +59,7 @@ const partitionsOf = (scope: FetchContext) =>
     ? scope.error
     : scope.partitions.map(({ partition, fetchOffset }) => `${partition}@${fetchOffset}`)
 
-t.test('epoch -1 closes a session, and epoch 0 creates a new one', async (t) => {
+t.test('fetch session epoch -1 closes a session, and epoch 0 creates a new one', async (t) => {
   const sessions = sessionsOf()
   const plain = sessions.begin(request(0, -1, [requested(0)]), 0)
   assertMatch(t, plain, { kind: 'full', session: undefined })

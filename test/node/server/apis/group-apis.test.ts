@@ -101,7 +101,7 @@ t.test('NOT_COORDINATOR is reported in the right field in every version', async 
   t.strictSame(node.bugs, [])
 })
 
-t.test('coordinator errors that clients treat as fatal are replaced, as in Kafka', async (t) => {
+t.test('OffsetFetch and Heartbeat map coordinator errors to the codes that Kafka returns', async (t) => {
   const node = several()
   node.groups.answers.set('offsetFetch', new ApiError('COORDINATOR_NOT_AVAILABLE'))
   for (let version = offsetFetch.versions.min; version <= offsetFetch.versions.max; version++) {

@@ -33,7 +33,7 @@ function failover(): NodeOfSeveral {
 const request = (node: NodeOfSeveral, more: object = {}) =>
   node.request(describePartitionHistory, 0, { topic: 't', ...more })
 
-t.test('the response includes the events, the current partitions and their brokers', async (t) => {
+t.test('the partition history response includes the events, the current partitions and their brokers', async (t) => {
   const response = await request(failover())
   t.equal(response.errorCode, 0)
   assertMatch(t, response.events, [
@@ -141,7 +141,7 @@ t.test('unknown topics and partitions are reported as errors', async (t) => {
   })
 })
 
-t.test('requests read the log one at a time, and the number of pending requests is limited', async (t) => {
+t.test('partition history requests run one at a time, and are rejected if too many are pending', async (t) => {
   const node = failover()
   let release = (): void => undefined
   node.quorum.mayRead = new Promise((resolve) => (release = resolve))

@@ -151,7 +151,7 @@ t.test(
   },
 )
 
-t.test('a node reports itself as the controller or, while it is fenced, a live broker', async (t) => {
+t.test("a broker reports its own id as the controller id, or a live broker's id while it is fenced", async (t) => {
   const node = damagedCluster()
   const named = async () => [
     (await node.request(metadata, 12, { topics: [] })).controllerId,

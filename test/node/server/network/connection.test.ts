@@ -46,7 +46,7 @@ async function settledOn(t: Test, figure: () => number): Promise<void> {
   }
 }
 
-t.test('overlapping requests start immediately, and responses are sent in request order', async (t) => {
+t.test('pipelined Produce requests run concurrently, and responses are sent in request order', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   client.send(produceFrame(1), produceFrame(2), produceFrame(3))
@@ -65,7 +65,7 @@ t.test('overlapping requests start immediately, and responses are sent in reques
   t.equal(fixture.memory.heldBytes, 0, 'all memory is released')
 })
 
-t.test('non-overlapping requests wait for all earlier requests', async (t) => {
+t.test('a request that cannot run concurrently waits for all earlier requests on its connection', async (t) => {
   const fixture = await Fixture.start(t)
   const client = await fixture.client(t)
   client.send(produceFrame(1), clusterFrame(2), produceFrame(3), versionsFrame(4))

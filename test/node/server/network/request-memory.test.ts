@@ -11,7 +11,7 @@ class Reader implements FrameReader {
   }
 }
 
-t.test('readers pause at the memory limit, and resume when requests complete', async (t) => {
+t.test('connections stop reading at the request memory limit, and resume when requests complete', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   memory.hold(150)
@@ -27,7 +27,7 @@ t.test('readers pause at the memory limit, and resume when requests complete', a
   t.ok(memory.admits(a))
 })
 
-t.test('if no request is being processed, one reader at a time may exceed the limit', async (t) => {
+t.test('if no request is being processed, one connection at a time may exceed the memory limit', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   a.partialBytes = 60
@@ -56,7 +56,7 @@ t.test('a closed connection releases its memory and its exemption from the limit
   t.equal(b.woken, 1)
 })
 
-t.test('long polls cannot block readers forever', async (t) => {
+t.test('long polls that hold request memory cannot block reads from other connections forever', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   memory.hold(150)

@@ -17,7 +17,7 @@ import { createTopic } from '../../../support/topics.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
 
-t.test('denied requests and changes are logged, but secrets are not', async (t) => {
+t.test('the audit log records denied requests and changes, but no secrets', async (t) => {
   let node = await startNodeProcess({
     set: { 'authorizer.class.name': standardAuthorizer, 'allow.everyone.if.no.acl.found': true },
   })

@@ -3,7 +3,7 @@ import t from 'tap'
 import { distinguishedName, principalMapping } from '../../../../lib/node/server/security/principal-mapping.ts'
 import { assertThrows } from '../../../support/assertions.ts'
 
-t.test('the first rule that matches the whole subject applies', (t) => {
+t.test('the first principal mapping rule that matches the whole certificate subject applies', (t) => {
   const rules =
     'RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/, RULE:^CN=(.*?),OU=(.*?),O=(.*?),L=(.*?),ST=(.*?),C=(.*?)$/$1@$2/L, RULE:^.*[Cc][Nn]=([a-zA-Z0-9.]*).*$/$1/U,DEFAULT'
   const nameOf = principalMapping(rules)

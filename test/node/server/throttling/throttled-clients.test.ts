@@ -3,7 +3,7 @@ import t from 'tap'
 import { ThrottledClients } from '../../../../lib/node/server/throttling/throttled-clients.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 
-t.test('overlapping throttle periods count once, and old clients are evicted', (t) => {
+t.test('overlapping throttle periods count once, and the oldest of over 1,000 clients is evicted', (t) => {
   let now = 1000
   const clients = new ThrottledClients({ now: () => 0, monotonic: () => now, after: () => ({ cancel: () => {} }) })
   const app = { user: 'app', clientId: 'a' }

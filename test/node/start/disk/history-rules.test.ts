@@ -12,7 +12,7 @@ import {
 const afterRuns = (...ids) => ids.reduce(withRun, emptyHistory)
 const run = (runNumber, incarnationId, directoryId = 'd') => ({ nodeId: 1, directoryId, runNumber, incarnationId })
 
-t.test('an older copy and an empty directory do not recognize a run that a peer has seen', (t) => {
+t.test('a restored or empty data directory is outdated if a peer has seen an incarnation that it lacks', (t) => {
   t.equal(isUnknownRun(afterRuns('a', 'b', 'c'), run(2, 'b')), false)
   t.equal(isUnknownRun(afterRuns('a', 'restored'), run(2, 'b')), true)
   t.equal(isUnknownRun(afterRuns('a', 'restored', 'restarted', 'again'), run(2, 'b')), true)
@@ -31,14 +31,14 @@ t.test('a peer that missed many restarts does not cause the directory to be repo
   t.end()
 })
 
-t.test('a directory that has caught up is not reported as outdated again for the runs that it missed', (t) => {
+t.test('a data directory that has caught up is not reported as outdated again for missed incarnations', (t) => {
   const history = withRun(supersede(afterRuns('a', 'restored'), 2), 'next')
   t.equal(isUnknownRun(history, run(5, 'a later run of the lost directory')), false)
   t.equal(isUnknownRun(history, run(history.runNumber, 'a clone')), true)
   t.end()
 })
 
-t.test('detects a missed registration unless the directory recorded its broker epoch or run', (t) => {
+t.test('a broker registration counts as missed unless the data directory has its epoch or incarnation', (t) => {
   const history = { ...afterRuns('a', 'killed', 'b'), brokerEpoch: 10 }
   t.equal(missedRegistration(history, undefined), false)
   t.equal(missedRegistration(history, { brokerEpoch: 10, incarnationId: 'earlier release' }), false)
@@ -48,7 +48,7 @@ t.test('detects a missed registration unless the directory recorded its broker e
   t.end()
 })
 
-t.test('a run from an older copy does not replace a later recorded run', (t) => {
+t.test("an incarnation from a restored data directory does not replace a voter's later incarnation", (t) => {
   const history = withVoterRun(emptyHistory, run(2, 'b'))
   t.equal(withVoterRun(history, run(2, 'restored')), history)
   t.strictSame(withVoterRun(history, run(3, 'c')).voterRuns, [run(3, 'c')])

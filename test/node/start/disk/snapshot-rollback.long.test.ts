@@ -85,7 +85,7 @@ async function rolledBackLeader(t, minInSync) {
 
 t.setTimeout(300_000)
 for (const minInSync of [1, 2]) {
-  t.test(`the follower keeps its records and takes over, with min.insync.replicas=${minInSync}`, async (t) => {
+  t.test(`after the leader's disk is rolled back, the follower takes over (min ISR ${minInSync})`, async (t) => {
     const { start, inSync, values } = await rolledBackLeader(t, minInSync)
     await start(2)
     await inSync()
@@ -93,7 +93,7 @@ for (const minInSync of [1, 2]) {
   })
 }
 
-t.test('the follower quarantines its records if the rolled-back leader has committed others', async (t) => {
+t.test('a follower quarantines its records if a leader with a rolled-back disk has committed others', async (t) => {
   const { disks, start, stop, write, inSync, values } = await rolledBackLeader(t, 1)
   await write('new')
   await start(2)

@@ -12,7 +12,7 @@ import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts
 import { assertMatch } from '../../../support/assertions.ts'
 import { Wire } from '../../../support/wire.ts'
 
-t.test('an admin client gets an explanatory error immediately', async (t) => {
+t.test('an admin client that connects to the controller listener is told to use --bootstrap-server', async (t) => {
   const listener = { name: 'CONTROLLER', host: '127.0.0.1', port: 0 }
   const peers = await bindPeers(listener, [], { clock: systemClock, random: systemRandom, logger: silentLogger })
   t.teardown(() => peers.stop())

@@ -102,7 +102,7 @@ function testBroker() {
   }
 }
 
-t.test('registration reports whether logs are complete, and records that a loss was reported', async (t) => {
+t.test('broker registration reports whether logs were lost, and then marks the loss as reported', async (t) => {
   const whole = testBroker()
   await whole.broker.register()
   assertMatch(t, whole.requests, [{ kind: 'registerBroker', keptLogs: true }])

@@ -53,7 +53,7 @@ async function replicas(wire: Wire): Promise<number | undefined> {
   return counts.size === 1 ? [...counts][0] : undefined
 }
 
-t.test('waits for enough brokers if the replication factor is configured, and logs that once', async (t) => {
+t.test('offsets topic creation waits for enough brokers for a configured replication factor', async (t) => {
   const warnings: string[] = []
   const logger: Logger = { ...silentLogger, warn: (_, message) => warnings.push(message), child: () => logger }
   const start = await controller(t, { 'offsets.topic.replication.factor': '3', 'offsets.topic.num.partitions': '5' })
@@ -71,7 +71,7 @@ t.test('waits for enough brokers if the replication factor is configured, and lo
   )
 })
 
-t.test('by default the topic is created with one broker, and later brokers get replicas', async (t) => {
+t.test('by default the offsets topic starts with one replica and grows to three as brokers join', async (t) => {
   const start = await controller(t, { 'offsets.topic.num.partitions': '12' })
   const wire = await start(1)
   await until('the group has a coordinator', async () => (await request(wire)) === 'NONE')

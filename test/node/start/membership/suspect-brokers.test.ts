@@ -39,12 +39,12 @@ async function isOver(wait: Promise<void> | undefined): Promise<boolean> {
   return over
 }
 
-t.test('does not wait while all brokers are connected', async (t) => {
+t.test('there is no wait for suspect brokers while all brokers are connected', async (t) => {
   const { suspects } = suspectBrokers()
   t.equal(suspects.settled(), undefined)
 })
 
-t.test('a wait ends when the disconnected broker is fenced', async (t) => {
+t.test('the wait for a disconnected broker ends when that broker is fenced', async (t) => {
   const { suspects, image } = suspectBrokers()
   suspects.disconnected(2)
   const wait = suspects.settled()
@@ -56,7 +56,7 @@ t.test('a wait ends when the disconnected broker is fenced', async (t) => {
   t.equal(suspects.settled(), undefined)
 })
 
-t.test('a wait ends when the broker is unregistered or reconnects, or the node stops', async (t) => {
+t.test('the wait for a disconnected broker ends if it is unregistered or reconnects, or on shutdown', async (t) => {
   const ends: readonly ((suspects: SuspectBrokers) => void)[] = [
     (suspects) => suspects.apply(imageWith({ 1: false, 3: false })),
     (suspects) => suspects.connected(2),
@@ -72,7 +72,7 @@ t.test('a wait ends when the broker is unregistered or reconnects, or the node s
   }
 })
 
-t.test('a wait for two brokers ends only when both are settled', async (t) => {
+t.test('the wait for two disconnected brokers ends only when each is fenced or has reconnected', async (t) => {
   const { suspects } = suspectBrokers()
   suspects.disconnected(2)
   suspects.disconnected(3)
@@ -83,7 +83,7 @@ t.test('a wait for two brokers ends only when both are settled', async (t) => {
   t.ok(await isOver(wait))
 })
 
-t.test('a wait times out after a second, even if reconnect attempts keep failing', async (t) => {
+t.test('the wait for a disconnected broker times out after a second, even if reconnects keep failing', async (t) => {
   const { clock, suspects } = suspectBrokers()
   suspects.disconnected(2)
   const wait = suspects.settled()

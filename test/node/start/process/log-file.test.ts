@@ -9,7 +9,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { noSmallDisk, withOwnMounts } from '../../../support/small-disk.ts'
 
-t.test('rotates a full log, even if other processes write to it, and keeps one old file', async (t) => {
+t.test('rotates a log file at its size limit, even with other writers, and keeps one old file', async (t) => {
   const dir = await temporaryFolder()
   t.teardown(() => removeFolder(dir))
   const [path, olderPath] = [join(dir, 'a.log'), join(dir, 'a.log.1')]
@@ -24,7 +24,7 @@ t.test('rotates a full log, even if other processes write to it, and keeps one o
 })
 
 t.test(
-  'a full disk drops lines without stopping the writer, and the count is logged later',
+  'log lines are dropped while the disk is full, and the number of dropped lines is logged later',
   { skip: noSmallDisk },
   async (t) => {
     const dir = await temporaryFolder()
