@@ -22,23 +22,33 @@ export const groupConfigs = {
     'How long a coordinator accumulates records before it writes them; -1 adapts to the load.',
     { min: -1 },
   ),
-  'group.coordinator.cached.buffer.max.bytes': define('int', '1048588', 'Kafka: maximum size of a reusable buffer.', {
-    min: 524288,
-    effect: 'none',
-  }),
+  'group.coordinator.cached.buffer.max.bytes': define(
+    'int',
+    '1048588',
+    'Kafka: maximum size of an append buffer that the group coordinator reuses.',
+    {
+      min: 524288,
+      effect: 'none',
+    },
+  ),
   'offsets.commit.timeout.ms': define('int', '5000', 'Maximum time that an offset commit waits for replication.', {
     min: 1,
     importance: 'high',
   }),
-  'offsets.load.buffer.size': define('int', '5242880', 'Kafka: read size for loading a coordinator.', {
-    min: 1,
-    importance: 'high',
-    effect: 'none',
-  }),
+  'offsets.load.buffer.size': define(
+    'int',
+    '5242880',
+    'Kafka: buffer size for reading __consumer_offsets when a coordinator loads.',
+    {
+      min: 1,
+      importance: 'high',
+      effect: 'none',
+    },
+  ),
   'offsets.topic.replication.factor': define(
     'short',
     '3',
-    'Replication factor of __consumer_offsets. If it is set, groups are unavailable until there are enough brokers. Otherwise, a smaller cluster gets one replica on each broker. Missing replicas are added once there are enough brokers.',
+    'Replication factor of __consumer_offsets. If it is set explicitly, groups are unavailable until the cluster has that many brokers. Otherwise, a cluster with fewer brokers gets one replica on each broker. Missing replicas are added once there are enough brokers.',
     { min: 1, importance: 'high' },
   ),
   'offsets.topic.num.partitions': define('int', '50', 'Number of partitions of __consumer_offsets.', {
@@ -76,7 +86,11 @@ export const groupConfigs = {
     '1800000',
     'Maximum session timeout that a member of a classic group can request.',
   ),
-  'group.initial.rebalance.delay.ms': define('int', '3000', 'How long a new classic group waits for more members.'),
+  'group.initial.rebalance.delay.ms': define(
+    'int',
+    '3000',
+    'How long a new classic group waits for more members before its first rebalance.',
+  ),
   'group.max.size': define('int', maxIntText, 'Maximum number of members in a classic group.', { min: 1 }),
   'group.consumer.session.timeout.ms': define(
     'int',
@@ -114,7 +128,7 @@ export const groupConfigs = {
   'group.consumer.assignment.interval.ms': define(
     'int',
     '1000',
-    'Minimum time between two assignments of a consumer group.',
+    'Minimum time between assignment updates for a consumer group.',
     { min: 0, scope: 'cluster-wide' },
   ),
   'group.consumer.min.assignment.interval.ms': define(
@@ -185,7 +199,7 @@ export const groupConfigs = {
   'group.share.assignment.interval.ms': define(
     'int',
     '1000',
-    'Minimum time between two assignments of a share group.',
+    'Minimum time between assignment updates for a share group.',
     { min: 0, scope: 'cluster-wide', effect: 'planned' },
   ),
   'group.share.min.assignment.interval.ms': define(
@@ -263,7 +277,7 @@ export const groupConfigs = {
   'group.streams.assignment.interval.ms': define(
     'int',
     '1000',
-    'Minimum time between two assignments of a streams group.',
+    'Minimum time between assignment updates for a streams group.',
     { min: 0, scope: 'cluster-wide', effect: 'planned' },
   ),
   'group.streams.min.assignment.interval.ms': define(
@@ -298,7 +312,7 @@ export const groupConfigs = {
   'group.consumer.migration.policy': define(
     'string',
     'bidirectional',
-    'Allowed conversions between classic and consumer groups.',
+    'Allowed directions for migrating a group between the classic and consumer protocols.',
     { oneOf: ['disabled', 'upgrade', 'downgrade', 'bidirectional'] },
   ),
   'group.share.assignors': define('list', 'simple', 'Assignors of share groups.', { effect: 'planned' }),
@@ -389,7 +403,7 @@ export const groupConfigs = {
     min: 1,
     effect: 'planned',
   }),
-  'group.streams.num.standby.replicas': define('int', '0', "Standby copies of a stream task's state.", {
+  'group.streams.num.standby.replicas': define('int', '0', 'Number of standby replicas for each stream task.', {
     min: 0,
     effect: 'planned',
   }),
@@ -405,7 +419,7 @@ export const groupConfigs = {
   'group.streams.initial.rebalance.delay.ms': define(
     'int',
     '3000',
-    'How long a new streams group waits for more members.',
+    'How long a new streams group waits for more members before its first rebalance.',
     { min: 0, effect: 'planned' },
   ),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>

@@ -9,10 +9,15 @@ type Texts = ReadonlyMap<string, string>
 
 /** All group configs. Share groups and streams groups are not supported. */
 export const groupOverrides = {
-  'consumer.assignment.interval.ms': define('int', '1000', 'Minimum time between two assignments of the group.', {
-    min: 0,
-    scope: 'cluster-wide',
-  }),
+  'consumer.assignment.interval.ms': define(
+    'int',
+    '1000',
+    'Minimum time between partition assignment updates for the group.',
+    {
+      min: 0,
+      scope: 'cluster-wide',
+    },
+  ),
   'consumer.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval for members of the group.', {
     min: 1,
     scope: 'cluster-wide',

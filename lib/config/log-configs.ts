@@ -28,7 +28,7 @@ export const logConfigs = {
     'Overrides log.dir. Only one directory is supported, so combine several disks into one file system.',
     { importance: 'high' },
   ),
-  'cordoned.log.dirs': define('list', '', 'Kafka: directories that get no new partitions.', {
+  'cordoned.log.dirs': define('list', '', 'Kafka: log directories in which no new partitions are placed.', {
     scope: 'per-broker',
     refusal: 'Samsa does not support cordoned directories',
   }),
@@ -130,9 +130,14 @@ export const logConfigs = {
     scope: 'cluster-wide',
     importance: 'high',
   }),
-  'log.retention.check.interval.ms': define('long', '300000', 'Interval at which retention checks all logs.', {
-    min: 1,
-  }),
+  'log.retention.check.interval.ms': define(
+    'long',
+    '300000',
+    'Interval at which logs are checked for segments to delete.',
+    {
+      min: 1,
+    },
+  ),
   'log.segment.bytes': define('int', '1073741824', 'Default for the topic config segment.bytes.', {
     min: minSegmentBytes,
     scope: 'cluster-wide',
@@ -200,11 +205,16 @@ export const logConfigs = {
     'Minimum time between two flushes that flush.ms triggers. By default there is no minimum.',
     { min: 1, importance: 'high' },
   ),
-  'log.flush.offset.checkpoint.interval.ms': define('int', '60000', 'Kafka: how often recovery points are written.', {
-    min: 0,
-    importance: 'high',
-    effect: 'none',
-  }),
+  'log.flush.offset.checkpoint.interval.ms': define(
+    'int',
+    '60000',
+    'Kafka: how often recovery points are checkpointed.',
+    {
+      min: 0,
+      importance: 'high',
+      effect: 'none',
+    },
+  ),
   'log.flush.start.offset.checkpoint.interval.ms': define(
     'int',
     '60000',
@@ -217,10 +227,15 @@ export const logConfigs = {
     importance: 'high',
     effect: 'none',
   }),
-  'num.replica.alter.log.dirs.threads': define('int', null, 'Kafka: threads that move replicas between directories.', {
-    effect: 'none',
-  }),
-  'remote.log.storage.system.enable': define('boolean', 'false', 'Kafka: tiered storage.', {
+  'num.replica.alter.log.dirs.threads': define(
+    'int',
+    null,
+    'Kafka: number of threads that move replicas between log directories.',
+    {
+      effect: 'none',
+    },
+  ),
+  'remote.log.storage.system.enable': define('boolean', 'false', 'Kafka: enable tiered storage.', {
     refusal: 'tiered storage is not supported',
     hidden: true,
   }),
@@ -266,7 +281,7 @@ export const logConfigs = {
     scope: 'cluster-wide',
     effect: 'none',
   }),
-  'log.cleaner.backoff.ms': define('long', '15000', 'Time to wait when no log needs compaction.', {
+  'log.cleaner.backoff.ms': define('long', '15000', 'Time that the log cleaner sleeps when no log needs compaction.', {
     min: 0,
     scope: 'cluster-wide',
   }),

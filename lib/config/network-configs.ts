@@ -58,13 +58,13 @@ export const networkConfigs = {
   'controller.quorum.election.timeout.ms': define(
     'int',
     '500',
-    "Minimum time that a candidate waits for votes. The actual time is random, up to twice this value. Kafka's default is 1000, whereas Samsa's suits one machine or one rack.",
+    "Minimum time that a candidate waits for votes. The actual time is random, up to twice this value. Kafka's default is 1000. Samsa's lower default suits nodes on one machine or in one rack.",
     { min: 50, importance: 'high' },
   ),
   'controller.quorum.fetch.timeout.ms': define(
     'int',
     '1000',
-    "Time without a response from the leader after which a voter starts an election. A leader without a majority resigns after 1.5 times this value. Closed connections are detected sooner. Kafka's default is 2000.",
+    "Time without a response from the leader after which a voter starts an election. A leader that cannot reach a majority resigns after 1.5 times this value. Closed connections are detected sooner. Kafka's default is 2000.",
     { min: 100, importance: 'high' },
   ),
   'controller.quorum.election.backoff.max.ms': define(
@@ -130,24 +130,29 @@ export const networkConfigs = {
     'Maximum time between snapshots while there are new records; 0 means no limit.',
     { min: 0, importance: 'high' },
   ),
-  'metadata.log.segment.bytes': define('int', '1073741824', "Kafka: size of the metadata log's files.", {
+  'metadata.log.segment.bytes': define('int', '1073741824', 'Kafka: maximum size of a metadata log segment.', {
     min: 8388608,
     wasLax: true,
     effect: 'none',
   }),
-  'metadata.log.segment.ms': define('long', '604800000', 'Kafka: age at which a file of the metadata log is closed.', {
-    effect: 'none',
-  }),
+  'metadata.log.segment.ms': define(
+    'long',
+    '604800000',
+    'Kafka: age at which the metadata log rolls to a new segment.',
+    {
+      effect: 'none',
+    },
+  ),
   'metadata.max.retention.bytes': define(
     'long',
     '104857600',
-    'Kafka: bytes of metadata log and snapshots to keep. Samsa deletes everything that the newest snapshot contains.',
+    'Kafka: maximum total size of the metadata log and snapshots. Samsa deletes all log entries that the latest snapshot covers.',
     { importance: 'high', effect: 'none' },
   ),
   'metadata.max.retention.ms': define(
     'long',
     '604800000',
-    'Kafka: age of metadata log and snapshots to keep. Samsa deletes everything that the newest snapshot contains.',
+    'Kafka: retention time for the metadata log and snapshots. Samsa deletes all log entries that the latest snapshot covers.',
     { importance: 'high', effect: 'none' },
   ),
   'metadata.max.idle.interval.ms': define(
@@ -183,7 +188,7 @@ export const networkConfigs = {
   'inter.broker.listener.name': define(
     'string',
     null,
-    'Listener whose network carries the traffic between brokers. That traffic uses the port of the listener in controller.listener.names, so both listeners must have the same host.',
+    'Listener whose host is used for inter-broker traffic. That traffic uses the port of the listener in controller.listener.names, so both listeners must have the same host.',
   ),
   'early.start.listeners': define('list', null, 'Kafka: listeners that open before the node is ready.', {
     importance: 'low',
@@ -204,7 +209,7 @@ export const networkConfigs = {
   'socket.request.max.bytes': define(
     'int',
     '104857600',
-    'Maximum size of a request. A connection that announces a larger request is closed.',
+    'Maximum size of a request. A connection is closed if its request declares a larger size.',
     { min: 1, importance: 'high' },
   ),
   'socket.listen.backlog.size': define('int', '50', 'Maximum number of connections that can wait to be accepted.', {
@@ -279,19 +284,19 @@ export const networkConfigs = {
     importance: 'high',
     effect: 'planned',
   }),
-  'num.network.threads': define('int', '3', 'Kafka: network threads. Samsa has one thread.', {
+  'num.network.threads': define('int', '3', 'Kafka: number of network threads. Samsa has one thread.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
     effect: 'none',
   }),
-  'num.io.threads': define('int', '8', 'Kafka: request threads. Samsa has one thread.', {
+  'num.io.threads': define('int', '8', 'Kafka: number of request handler threads. Samsa has one thread.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',
     effect: 'none',
   }),
-  'background.threads': define('int', '10', 'Kafka: threads for background work.', {
+  'background.threads': define('int', '10', 'Kafka: number of threads for background tasks.', {
     min: 1,
     scope: 'cluster-wide',
     importance: 'high',

@@ -33,7 +33,7 @@ export const replicationConfigs = {
   'replica.fetch.backoff.ms': define(
     'int',
     '1000',
-    'Maximum backoff of a follower after failed fetches. The backoff starts at 20 ms, and is reset when the follower reconnects.',
+    'Maximum time that a follower waits before retrying a failed fetch. The backoff starts at 20 ms, and is reset when the follower reconnects.',
     { min: 0 },
   ),
   'num.replica.fetchers': define('int', '1', 'Kafka: number of fetcher threads per leader.', {
@@ -49,14 +49,19 @@ export const replicationConfigs = {
     "Maximum time that a follower waits for a response from a slow leader. The timeout starts at the fetch's maximum wait plus 0.6 seconds, and grows up to this value.",
     { importance: 'high' },
   ),
-  'replica.socket.receive.buffer.bytes': define('int', '65536', 'Kafka: receive buffer of a follower.', {
-    importance: 'high',
-    effect: 'none',
-  }),
+  'replica.socket.receive.buffer.bytes': define(
+    'int',
+    '65536',
+    'Kafka: socket receive buffer size for replica fetchers.',
+    {
+      importance: 'high',
+      effect: 'none',
+    },
+  ),
   'replica.high.watermark.checkpoint.interval.ms': define(
     'long',
     '5000',
-    'Interval at which high watermarks are saved.',
+    'Interval at which high watermarks are checkpointed to disk.',
     { importance: 'high' },
   ),
   'replica.selector.class': define(
@@ -130,7 +135,7 @@ export const replicationConfigs = {
   'replica.alter.log.dirs.io.max.bytes.per.second': define(
     'long',
     maxLongText,
-    'Kafka: bytes per second when replicas move between directories.',
+    'Kafka: maximum bytes per second for moving replicas between log directories.',
     { min: 0, scope: 'cluster-wide', effect: 'none' },
   ),
   'quota.window.num': define('int', '11', 'Number of samples over which client quotas are measured.', {
@@ -150,7 +155,7 @@ export const replicationConfigs = {
   'replication.quota.window.size.seconds': define(
     'int',
     '1',
-    'Burst size of a replication throttle, in seconds of its rate.',
+    'Burst size of a replication throttle: this many seconds of traffic at the throttled rate.',
     { min: 1, importance: 'low' },
   ),
   'controller.quota.window.num': define(

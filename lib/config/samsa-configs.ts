@@ -12,7 +12,7 @@ export const samsaConfigs = {
   'chaos.enabled': define(
     'boolean',
     'false',
-    'Let clients inject faults into this node (`samsa chaos`): broken or slow links, a full or slow disk, a wrong clock. `samsa up` enables it; use it only with clients you trust.',
+    'Let clients inject faults into this node (`samsa chaos`): broken or slow network links, a full or slow disk, and clock skew. `samsa up` enables it; use it only with clients you trust.',
     { importance: 'low' },
   ),
   'cluster.id': define(
@@ -30,13 +30,13 @@ export const samsaConfigs = {
   'samsa.disk.reserve.bytes': define(
     'long',
     '20971520',
-    'Disk space that the node reserves so that it can still write deletions, votes and metadata when the disk is full. This lets you free space by deleting a topic. 0 disables the reserve.',
+    'Disk space that the node reserves so that it can still write deletions, quorum votes and metadata when the disk is full. This lets you free space by deleting a topic. 0 disables the reserve.',
     { min: 0 },
   ),
   'samsa.fetch.response.bytes': define(
     'long',
     '8388608',
-    'Maximum bytes in one response to Fetch, even if the client allows more. It limits the memory for consumers that read from disk.',
+    'Maximum bytes in one response to Fetch, even if the client allows more. It limits the memory used to serve consumers whose records are read from disk.',
     { min: 1048576 },
   ),
   'samsa.connection.max.requests': define(
@@ -94,7 +94,7 @@ export const samsaConfigs = {
   'samsa.http.allowed.origins': define(
     'list',
     '',
-    'Origins of other web pages that can call the HTTP listener from a browser (CORS), such as the development server `http://localhost:5173`. Such a page has all permissions of its user.',
+    'Origins of other web pages that can call the HTTP listener from a browser (CORS), such as the development server `http://localhost:5173`. Such a page acts with all permissions of the authenticated user.',
     { importance: 'low' },
   ),
   'samsa.log.level': define('string', 'info', 'Minimum log level.', {

@@ -37,10 +37,12 @@ export const saslConfigs = {
     null,
     'Location of the keys that verify OAUTHBEARER tokens: a JWKS file (file:///…) or an HTTPS URL.',
   ),
-  'sasl.oauthbearer.expected.audience': define('list', null, 'Tokens must be for one of these audiences.', {
+  'sasl.oauthbearer.expected.audience': define('list', null, 'Accepted values for the aud claim of a token.', {
     importance: 'low',
   }),
-  'sasl.oauthbearer.expected.issuer': define('string', null, 'Tokens must be from this issuer.', { importance: 'low' }),
+  'sasl.oauthbearer.expected.issuer': define('string', null, 'Required value of the iss claim of a token.', {
+    importance: 'low',
+  }),
   'sasl.oauthbearer.clock.skew.seconds': define(
     'int',
     '30',
@@ -53,14 +55,14 @@ export const saslConfigs = {
   'sasl.oauthbearer.sub.claim.name': define('string', 'sub', 'The token claim that contains the user name.', {
     importance: 'low',
   }),
-  'sasl.oauthbearer.scope.claim.name': define('string', 'scope', "Kafka: the claim with a token's scopes.", {
+  'sasl.oauthbearer.scope.claim.name': define('string', 'scope', 'Kafka: the token claim that contains the scopes.', {
     importance: 'low',
     effect: 'none',
   }),
   'sasl.oauthbearer.jwks.endpoint.refresh.ms': define(
     'long',
     '3600000',
-    'How often the OAUTHBEARER keys are reloaded. They are also reloaded when a token has an unknown key.',
+    'How often the OAUTHBEARER keys are reloaded. They are also reloaded when a token is signed with an unknown key.',
     { min: 1000, importance: 'low' },
   ),
   'sasl.server.callback.handler.class': define('class', null, 'Kafka: a class that verifies credentials.', {

@@ -14,7 +14,7 @@ export const tlsConfigs = {
   'ssl.keystore.location': define(
     'string',
     null,
-    'File with the private key and the certificates of this node: PKCS#12, or PEM with both in one file. When it changes, new connections use the new content.',
+    'File with the private key and the certificates of this node: PKCS#12, or PEM with both in one file. When the file changes, new connections use the new key and certificates.',
     { importance: 'high' },
   ),
   'ssl.keystore.password': define('password', null, 'Password of the PKCS#12 file in ssl.keystore.location.', {

@@ -69,7 +69,7 @@ export const topicConfigs = {
     'Number of unflushed records after which a partition is flushed to disk, before the last of them is acknowledged. A value of 1 is the per-topic equivalent of log.flush.before.ack.',
     { min: 1 },
   ),
-  'flush.ms': define('long', maxLongText, 'Time after which a record is flushed to disk in the background.', {
+  'flush.ms': define('long', maxLongText, 'Maximum time that a record stays unflushed before a background fsync.', {
     min: 0,
   }),
   'follower.replication.throttled.replicas': define(
@@ -98,7 +98,12 @@ export const topicConfigs = {
     min: -2,
     effect: 'none',
   }),
-  'max.compaction.lag.ms': define('long', maxLongText, 'Maximum time before a record is compacted.', { min: 1 }),
+  'max.compaction.lag.ms': define(
+    'long',
+    maxLongText,
+    'Maximum time that a record remains ineligible for compaction.',
+    { min: 1 },
+  ),
   'max.decompressed.message.bytes': define(
     'int',
     maxRecordBytesText,
@@ -135,7 +140,7 @@ export const topicConfigs = {
     'Fraction of a log that must be uncompacted before the log is compacted again.',
     { min: 0, max: 1 },
   ),
-  'min.compaction.lag.ms': define('long', '0', 'Minimum time before a record is compacted.', { min: 0 }),
+  'min.compaction.lag.ms': define('long', '0', 'Minimum time that a record remains uncompacted.', { min: 0 }),
   'min.insync.replicas': define(
     'int',
     '1',
@@ -148,21 +153,26 @@ export const topicConfigs = {
   'remote.copy.lag.bytes': define(
     'long',
     '-1',
-    'Tiered storage: amount of newer data after which a segment is copied.',
+    'Tiered storage: a segment is uploaded to remote storage once this many newer bytes follow it in the log.',
     {
       min: -1,
       effect: 'none',
     },
   ),
-  'remote.copy.lag.ms': define('long', '0', 'Tiered storage: age at which a segment is copied.', {
+  'remote.copy.lag.ms': define('long', '0', 'Tiered storage: age at which a segment is uploaded to remote storage.', {
     min: -1,
     effect: 'none',
   }),
-  'remote.log.copy.disable': define('boolean', 'false', 'Tiered storage: stop copying new data.', { effect: 'none' }),
+  'remote.log.copy.disable': define(
+    'boolean',
+    'false',
+    'Tiered storage: stop uploading new segments to remote storage.',
+    { effect: 'none' },
+  ),
   'remote.log.delete.on.disable': define(
     'boolean',
     'false',
-    'Tiered storage: delete the remote data when it is switched off.',
+    'Tiered storage: delete the remote segments when tiered storage is disabled for the topic.',
     { effect: 'none' },
   ),
   'remote.storage.enable': define('boolean', 'false', 'Kafka: move old segments to tiered storage.', {
@@ -187,7 +197,7 @@ export const topicConfigs = {
   'segment.bytes': define(
     'int',
     '1073741824',
-    'Size at which a new segment is started. Retention and compaction work on whole segments.',
+    'Segment size at which the log rolls to a new segment. Retention and compaction work on whole segments.',
     { min: minSegmentBytes },
   ),
   'segment.index.bytes': define('int', '10485760', "Kafka: size of a segment's index file.", {
@@ -203,7 +213,7 @@ export const topicConfigs = {
   'segment.ms': define(
     'long',
     '604800000',
-    'Age at which a new segment is started, even if the active one is not full. Only closed segments are deleted and compacted.',
+    'Segment age at which the log rolls to a new segment, even if the active segment is not full. Only closed segments are deleted and compacted.',
     { min: 1 },
   ),
   'unclean.leader.election.enable': define(

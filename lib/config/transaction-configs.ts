@@ -32,7 +32,7 @@ export const transactionConfigs = {
   'transaction.partition.verification.enable': define(
     'boolean',
     'true',
-    'Check with the coordinator that a partition belongs to the transaction.',
+    'Check with the coordinator that a partition was added to the transaction before writing to it.',
     { scope: 'cluster-wide', importance: 'low' },
   ),
   'transaction.two.phase.commit.enable': define(
@@ -61,11 +61,16 @@ export const transactionConfigs = {
     min: 1,
     importance: 'high',
   }),
-  'transaction.state.log.load.buffer.size': define('int', '5242880', 'Kafka: read size for loading a coordinator.', {
-    min: 1,
-    importance: 'high',
-    effect: 'none',
-  }),
+  'transaction.state.log.load.buffer.size': define(
+    'int',
+    '5242880',
+    'Kafka: buffer size for reading __transaction_state when a coordinator loads.',
+    {
+      min: 1,
+      importance: 'high',
+      effect: 'none',
+    },
+  ),
   'add.partitions.to.txn.retry.backoff.ms': define(
     'int',
     '20',

@@ -120,7 +120,7 @@ function brokerSection(title: string, table: Table): string {
 
 function withoutEffect(): string {
   const text =
-    "Samsa recognizes these keys so that Kafka's config files and tools work.\n*Never*: the key has no meaning in Samsa.\n*Not yet*: the feature is not implemented.\n*Rejected*: only the default value is accepted."
+    "Samsa recognizes these keys so that Kafka's config files and tools work.\n*Never*: the key has no meaning in Samsa.\n*Not yet*: the feature is not implemented.\n*Rejected*: only the default value is accepted.\n\nA description that starts with `Kafka:` or `Tiered storage:` first explains what the key does in Apache Kafka."
   const tables = [['topic', topicConfigs] as const, ...brokerTables.map(([, table]) => ['broker', table] as const)]
   const rows = tables.flatMap(([of, table]) =>
     sorted(table).flatMap(([name, definition]) =>
