@@ -63,7 +63,7 @@ t.test('errors are reported per topic, and a request is resent to the controller
 })
 
 t.test(
-  'after a lost response, the change is retried on another broker, and an earlier success is recognized',
+  'an admin request whose response is lost is retried on another broker, and detects its earlier success',
   async (t) => {
     const fake = new FakeCluster(3)
     const cluster = fake.client({ bootstrap })
@@ -175,7 +175,7 @@ t.test('topics are deleted by id, so that a retry cannot delete a new topic of t
   ])
 })
 
-t.test('a deletion by name is not retried if its response is lost', async (t) => {
+t.test('deleting a topic by name is not retried if the response is lost', async (t) => {
   const fake = new FakeCluster(1)
   let deletions = 0
   fake.intercept(deleteTopicsApi, () => (deletions++, 'close'))
@@ -208,7 +208,7 @@ t.test('the client waits for a hung broker only while the cluster metadata lists
   t.ok(took < 6000, `${took} ms`)
 })
 
-t.test('a change is retried on another broker when the first one hangs and leaves the metadata', async (t) => {
+t.test('an admin request is retried elsewhere when a hung broker is removed from the cluster metadata', async (t) => {
   const fake = new FakeCluster(3)
   fake.intercept(createTopicsApi, ({ topics }) => ({
     topics: topics.map(({ name }) => ({ name, errorCode: 0, errorMessage: null, configs: null })),

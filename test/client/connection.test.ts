@@ -41,7 +41,7 @@ function negotiating(rest: Server): Server {
   }
 }
 
-t.test('bootstrap lists are parsed, and invalid ones are rejected', async (t) => {
+t.test('bootstrap server lists are parsed, and invalid lists are rejected', async (t) => {
   t.strictSame(parseBootstrap('a:1, b ,[::1]:3'), [
     { host: 'a', port: 1 },
     { host: 'b', port: 9092 },

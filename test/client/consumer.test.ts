@@ -200,7 +200,7 @@ t.test('the consumer abandons a hung leader once a new leader is elected', async
   consumer.close()
 })
 
-t.test('a persistent error is thrown after the retry timeout', async (t) => {
+t.test('a persistent fetch error is thrown after the retry timeout', async (t) => {
   const { fake, consumer } = setup(1, 1, { retryTimeoutMs: 3000 })
   fake.intercept(fetch, () => 'close')
   consumer.assign([{ topic: 't', partition: 0, offset: 0 }])

@@ -132,7 +132,7 @@ function causeOf(seen: Seen): string | undefined {
 const worker = member('worker')
 const poisoned = [...records(100, 103), record(103, '')]
 
-t.test('healthy groups produce no findings', (t) => {
+t.test('diagnosing healthy consumer groups reports no problems', (t) => {
   t.equal(causeOf({ members: [worker] }), 'none', 'all records are consumed')
   const arriving = partition({ committed: 190, unread: [record(190, 'x', 3)] })
   t.equal(causeOf({ members: [worker], partitions: [arriving] }), 'none', 'records of the last seconds')
@@ -226,7 +226,7 @@ t.test('a handler that exceeds the poll interval is reported', (t) => {
   t.end()
 })
 
-t.test('hung, dead, flapping and idle members are reported', (t) => {
+t.test('hung, dead, flapping and idle group members are reported', (t) => {
   const partitions = [stuck({ member: worker })]
   const commits = [
     [60, 100],
@@ -377,7 +377,7 @@ t.test('growing lag, a backlog and quota throttling are reported', (t) => {
   t.end()
 })
 
-t.test('the difference between an unusual record and its predecessors is described', (t) => {
+t.test('a suspected poison record is described by how it differs from the preceding records', (t) => {
   const differenceOf = (value: string | null, before = records(0, 20)) =>
     unusualRecord(before, [record(20, value)])?.difference
   t.equal(differenceOf('{"id":7}'), undefined)

@@ -108,7 +108,7 @@ t.test('a handler error stops forEach cleanly, and the failed record is redelive
   t.equal(await committed(), 10 * partitions)
 })
 
-t.test('forEach resumes where a loop stopped, and a loop resumes where forEach stopped', async (t) => {
+t.test('forEach and a for-await loop each resume at the record where the other stopped', async (t) => {
   await fill(10)
   const consumer = new Consumer({ ...options, groupId: undefined })
   const seen = new Set<string>()
@@ -202,7 +202,7 @@ t.test('pause and seek take effect from the next record', async (t) => {
   await running
 })
 
-t.test('each partition is processed in order while members join and leave', async (t) => {
+t.test('each partition is processed in order while members join and leave the group', async (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   await fill(200)
@@ -235,7 +235,7 @@ t.test('each partition is processed in order while members join and leave', asyn
   t.equal(await committed(), 200 * partitions)
 })
 
-t.test('a handler that exceeds maxPollIntervalMs loses the partitions until it finishes', async (t) => {
+t.test('a member whose handler exceeds maxPollIntervalMs loses its partitions until the handler ends', async (t) => {
   await fill(10)
   const lost: number[] = []
   let release = (): void => undefined

@@ -179,7 +179,7 @@ t.test('a partition is revoked only after its records are processed and committe
   world.end()
 })
 
-t.test('only processed records are committed, even in the middle of a chunk', async (t) => {
+t.test('only processed records are committed, even in the middle of a fetched batch', async (t) => {
   const world = new World('consumer', 1)
   const log = world.fake.topics.get('t')?.[0]
   log?.batches.push(

@@ -36,7 +36,7 @@ function paged(events: readonly Event[], size: number) {
   }
 }
 
-t.test('history pages are combined, oldest first, up to the event limit', async (t) => {
+t.test('pages of partition history are combined, oldest first, up to the event limit', async (t) => {
   const fake = new FakeCluster(2)
   fake.intercept(
     describePartitionHistory,
@@ -60,7 +60,7 @@ t.test('history pages are combined, oldest first, up to the event limit', async 
   t.ok(some.isCutOff)
 })
 
-t.test('a node that repeats a page does not cause an endless loop', async (t) => {
+t.test('paging through partition history ends even if a node returns the same page again', async (t) => {
   const fake = new FakeCluster(2)
   let requests = 0
   fake.intercept(describePartitionHistory, () => (requests++, response([deleted(7)], true)))
@@ -68,7 +68,7 @@ t.test('a node that repeats a page does not cause an endless loop', async (t) =>
   t.equal(requests, 2)
 })
 
-t.test('unknown values are returned as null, and an unknown event kind throws', async (t) => {
+t.test('unknown values in a partition history event become null, and an unknown event kind throws', async (t) => {
   const fake = new FakeCluster(2)
   const none = {
     leader: -2,

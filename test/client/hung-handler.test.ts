@@ -5,7 +5,7 @@ import { assertRejects } from '../support/assertions.ts'
 import { assignedPartitions, World } from './group-world.ts'
 
 for (const protocol of ['consumer', 'classic'] as const) {
-  t.test(`${protocol}: a hung handler loses its partitions, and the member rejoins when it returns`, async (t) => {
+  t.test(`${protocol}: a member with a hung handler loses its partitions, and rejoins when it returns`, async (t) => {
     const world = new World(protocol, 4)
     const events: string[] = []
     let release: (() => void) | undefined
@@ -69,7 +69,7 @@ for (const protocol of ['consumer', 'classic'] as const) {
     world.end()
   })
 
-  t.test(`${protocol}: records processed before the hung one are committed before the member leaves`, async (t) => {
+  t.test(`${protocol}: records processed before a handler hangs are committed before the member leaves`, async (t) => {
     const world = new World(protocol, 1)
     let release: (() => void) | undefined
     const stuck = world.member({ maxPollIntervalMs: 5000, autoCommitMs: undefined }, async () => {

@@ -51,7 +51,7 @@ t.test('error messages include the topic, partition or group', async (t) => {
   assertMatch(t, await first, { done: true }, 'the first loop is unaffected')
 })
 
-t.test('without onRetry, a persistent error produces one warning', async (t) => {
+t.test('without an onRetry callback, a persistent error emits one process warning', async (t) => {
   const clock = new VirtualClock()
   const warnings: string[] = []
   const listen = ({ message }: Error): void => void warnings.push(message)

@@ -104,7 +104,7 @@ t.test('metadata requests are not blocked by a Produce request that waits for re
   await Promise.all(sent)
 })
 
-t.test('the first batch to a leader that does not know the producer is sent alone', async (t) => {
+t.test('only one batch is in flight until the leader has state for the producer id', async (t) => {
   const { producer, fake } = setup(1, 1, { batchBytes: 300 })
   let produces = 0
   fake.intercept(produce, () => (produces++ === 0 ? refusal('NOT_ENOUGH_REPLICAS') : undefined))

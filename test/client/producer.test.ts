@@ -108,7 +108,7 @@ t.test('a batch is sent after lingerMs, or when it is full', async (t) => {
   cluster.close()
 })
 
-t.test('append returns a promise while the buffer is full', async (t) => {
+t.test('append applies backpressure by returning a promise while the buffer is full', async (t) => {
   const { producer, fake, outcomes } = setup(1, 1, { batchBytes: 1000, maxBufferedBytes: 5000, lingerMs: 1 })
   let waits = 0
   let buffered = 0

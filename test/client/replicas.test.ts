@@ -60,7 +60,7 @@ t.test('reassignments are grouped by topic, with a result for each partition', a
   ])
 })
 
-t.test('a retried cancellation succeeds if the first attempt took effect', async (t) => {
+t.test('a retried reassignment cancellation succeeds if the first attempt took effect', async (t) => {
   const fake = new FakeCluster(2)
   const nothing = errorCode('NO_REASSIGNMENT_IN_PROGRESS')
   let calls = 0
@@ -152,7 +152,7 @@ t.test('reassignments are listed in order, and replica sizes come from the given
   ])
 })
 
-t.test('partitions are read in pages; a repeated cursor does not cause an endless loop', async (t) => {
+t.test('partition descriptions are paginated, and a repeated cursor does not cause an endless loop', async (t) => {
   const fake = new FakeCluster(2)
   const cluster = fake.client({ bootstrap })
   const cursors: unknown[] = []

@@ -23,7 +23,7 @@ function connectTo(port: number): Promise<Error | undefined> {
   })
 }
 
-t.test('a busy event loop does not make the client abandon the reachable address', async (t) => {
+t.test('a busy event loop does not abort connecting to the only reachable IP address of a host', async (t) => {
   const server = createServer((socket) => socket.resume())
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done))
   t.teardown(() => server.close())

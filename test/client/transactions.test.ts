@@ -72,7 +72,7 @@ t.test('a transaction can begin during a coordinator move, even with a short tra
   await (await producer.beginTransaction()).abort()
 })
 
-t.test('offsets of records, batches and positions are committed with the leader epoch', async (t) => {
+t.test('offsets sent to a transaction as records, batches or positions include the leader epoch', async (t) => {
   await using producer = new Producer({ bootstrapServers, transactionalId: 'epochs' })
   const opening = await producer.beginTransaction()
   await opening.send(

@@ -10,14 +10,14 @@ const simulate = await loadSimulator('planted bugs', switchable(mutants))
 
 t.setTimeout(600_000)
 
-t.test('the first seeds violate no invariant', async (t) => {
+t.test('simulations with the first few seeds violate no invariant', async (t) => {
   for (let seed = 1; seed <= 6; seed++) {
     const { failure } = await simulate(seed)
     t.equal(failure, undefined, `seed ${seed}; repeat with: npm run simulate:cluster -- --seed ${seed} --trace`)
   }
 })
 
-t.test('a seed always produces the same history', async (t) => {
+t.test('simulations with the same seed produce the same history', async (t) => {
   const [first, other, again] = [await simulate(2), await simulate(3), await simulate(2)]
   t.equal(again.hash, first.hash)
   t.not(other.hash, first.hash)

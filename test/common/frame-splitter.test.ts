@@ -17,7 +17,7 @@ function frameOf(body: Buffer): Buffer {
   return Buffer.concat([length, body])
 }
 
-t.test('frames do not depend on how the stream is split', async (t) => {
+t.test('the same frames are returned regardless of how the byte stream is split into chunks', async (t) => {
   const bodies = fc.array(
     fc.uint8Array({ minLength: 1, maxLength: 60 }).map((bytes) => Buffer.from(bytes)),
     { maxLength: 8 },
@@ -41,7 +41,7 @@ t.test('frames do not depend on how the stream is split', async (t) => {
   t.notOk(result.failed, fc.defaultReportMessage(result) ?? 'every cut', { repeat })
 })
 
-t.test('a frame within one chunk is a view of it, and a frame across chunks is copied', async (t) => {
+t.test('a frame within one chunk is returned without copying, and a frame across chunks is copied', async (t) => {
   const chunk = Buffer.concat([
     frameOf(Buffer.from('one')),
     frameOf(Buffer.from('two')),
@@ -84,7 +84,7 @@ t.test('memory use grows with the received bytes, not with the declared length',
   t.ok(frames[0]?.equals(body))
 })
 
-t.test('the limit can change between frames of one chunk', async (t) => {
+t.test('the frame size limit can change between two frames in the same chunk', async (t) => {
   const splitter = new FrameSplitter(3)
   const sizes: number[] = []
   splitter.split(Buffer.concat([frameOf(Buffer.alloc(3)), frameOf(Buffer.alloc(50))]), (frame) => {

@@ -27,7 +27,7 @@ function sample(): Buffer {
   return bytes
 }
 
-t.test('every header field is read from its position', async (t) => {
+t.test('every batch header field is read from the correct byte position', async (t) => {
   const bytes = sample()
   t.equal(batch.batchSizeBytes(bytes), bytes.length)
   t.equal(batch.baseOffset(bytes), 2 ** 32 + 2)
@@ -58,7 +58,7 @@ t.test('header fields can be read at an offset in a larger buffer', async (t) =>
   t.equal(batch.magic(two, 9), 2)
 })
 
-t.test('the CRC covers timestamps and attributes, but not offset and epoch', async (t) => {
+t.test('the CRC covers timestamps and attributes, but not the base offset and leader epoch', async (t) => {
   const bytes = sample()
   t.equal(batch.storedCrc(bytes), batch.computedCrc(bytes))
   for (const offset of [0, 1, 2 ** 32 - 1, 2 ** 32, 2 ** 52 + 1]) {
@@ -81,7 +81,7 @@ t.test('the CRC covers timestamps and attributes, but not offset and epoch', asy
   t.equal(batch.attributes(bytes), 0x33)
 })
 
-t.test('missing values are -1', async (t) => {
+t.test('an unset timestamp, producer id, producer epoch or sequence number is read as -1', async (t) => {
   const bytes = sample()
   bytes.fill(0xff, 35, 57)
   t.equal(batch.maxTimestamp(bytes), -1)

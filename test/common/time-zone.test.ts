@@ -9,7 +9,7 @@ const hourMs = 3_600_000
 const dayMs = 24 * hourMs
 const iso = (time: number): string => new Date(time).toISOString().slice(0, 16)
 
-t.test('a day starts at local midnight, or when the clock skips past it', (t) => {
+t.test('a day starts at local midnight, or at the DST transition if that skips midnight', (t) => {
   const starts = (zone: string, day: string): string => iso(new TimeZone(zone).fromLocal(Date.parse(`${day}T00:00Z`)))
   t.equal(starts('Europe/Copenhagen', '2026-03-29'), '2026-03-28T23:00')
   t.equal(starts('Europe/Copenhagen', '2026-03-30'), '2026-03-29T22:00')
@@ -22,7 +22,7 @@ t.test('a day starts at local midnight, or when the clock skips past it', (t) =>
   t.end()
 })
 
-t.test('windows have no gaps, and each contains the times that are assigned to it', (t) => {
+t.test('time windows have no gaps, and each timestamp lies within the window it is assigned to', (t) => {
   const seed = chooseSeed()
   const random = seeded(seed)
   const zones = [

@@ -9,7 +9,7 @@ const key = Buffer.from([0, 0, 0, 1])
 const value = Buffer.from([0, 0, 0, 0, 0, 12])
 const options = { producerId: marker.producerId, producerEpoch: 7, transactional: true, control: true }
 
-t.test('a marker is a control batch with one record', async (t) => {
+t.test('a transaction marker is a control batch with one record', async (t) => {
   const built = buildMarker(marker, 1_700_000_000_000)
   t.strictSame(built, buildBatch([{ key, value, timestamp: 1_700_000_000_000 }], options))
   t.strictSame(readMarker(built), marker)
@@ -17,7 +17,7 @@ t.test('a marker is a control batch with one record', async (t) => {
   t.strictSame(readMarker(buildMarker(aborted, 5)), aborted)
 })
 
-t.test('markers of later versions are decoded, and other batches are not', async (t) => {
+t.test('transaction markers with a newer version are decoded, and other batches are not', async (t) => {
   const later = buildBatch([{ key, value: Buffer.concat([value, Buffer.alloc(9)]) }], options)
   t.strictSame(readMarker(later), marker, 'a later version')
   t.equal(readMarker(withoutRecords(later)), undefined, 'without its record')

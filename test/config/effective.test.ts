@@ -39,7 +39,7 @@ t.test('internal topics can be created with any valid config', (t) => {
   t.end()
 })
 
-t.test('configs take precedence in the order topic, broker, all brokers, file, default', (t) => {
+t.test('config precedence is topic, per-broker, cluster-wide, config file, then default', (t) => {
   const own = map({ 'max.message.bytes': '1' })
   const broker = { 'message.max.bytes': '2' }
   const all = { 'message.max.bytes': '3' }
@@ -67,7 +67,7 @@ t.test('configs take precedence in the order topic, broker, all brokers, file, d
   t.end()
 })
 
-t.test('hours and minutes are converted, the smallest unit takes precedence, and unlimited stays unlimited', (t) => {
+t.test('hours and minutes convert to ms, the smallest unit takes precedence, and -1 stays unlimited', (t) => {
   const retention = (file: Record<string, string>): unknown => topicConfig(undefined, layers({ file }))['retention.ms']
   t.equal(retention({}), 604_800_000)
   t.equal(retention({ 'log.retention.hours': '24' }), 86_400_000)
@@ -91,7 +91,7 @@ t.test('hours and minutes are converted, the smallest unit takes precedence, and
   t.end()
 })
 
-t.test('the config layers of a broker are read from the metadata image', (t) => {
+t.test("a broker's dynamic configs are read from the metadata image", (t) => {
   const configs = new Map([
     [configKey('broker', '3'), map({ a: '1' })],
     [configKey('broker', ''), map({ b: '2' })],
@@ -145,7 +145,7 @@ t.test('dynamic broker configs apply, and are described with their source', (t) 
   t.end()
 })
 
-t.test('stored configs that need a restart have no effect; unknown ones are described without their value', (t) => {
+t.test('stored read-only configs have no effect; unknown configs are described without their value', (t) => {
   const of = layers({ broker: { listeners: 'PLAINTEXT://a:1', plugin: 'secret' }, all: { listeners: 'X://b:1' } })
   t.equal(effectiveBrokerConfig(of).listeners, of.node.listeners)
   assertMatch(t, effectiveBrokerConfigs(of, ['listeners', 'plugin']), [
@@ -156,14 +156,14 @@ t.test('stored configs that need a restart have no effect; unknown ones are desc
   t.end()
 })
 
-t.test('hidden configs are accepted but not described', (t) => {
+t.test('hidden configs are accepted, but omitted when configs are described', (t) => {
   t.notOk(effectiveTopicConfigs(undefined, layers({})).some(({ name }) => name === 'message.downconversion.enable'))
   t.equal(effectiveTopicConfigs(undefined, layers({})).length, 37)
   t.equal(topicConfigProblem(map({ 'message.downconversion.enable': 'false' })), undefined)
   t.end()
 })
 
-t.test("rejected changes have Kafka's error messages", (t) => {
+t.test("invalid config changes are rejected with Kafka's error messages", (t) => {
   t.equal(topicConfigProblem(map({ 'retention.ms': '5', 'cleanup.policy': 'delete,compact' })), undefined)
   t.equal(topicConfigProblem(map({ 'no.such': '5' })), 'Unknown topic config name: no.such')
   t.equal(
@@ -243,7 +243,7 @@ t.test('numbers outside the range of their type are rejected', (t) => {
   t.end()
 })
 
-t.test("a group's override is clamped to the broker's limits, and the broker's value is the default", (t) => {
+t.test("a group config is clamped to the broker's limits, and defaults to the broker's value", (t) => {
   const name = 'consumer.session.timeout.ms'
   const of = layers({ file: { 'group.consumer.session.timeout.ms': '46000' } })
   const described = (own: Map<string, string> | undefined): unknown =>

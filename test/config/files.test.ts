@@ -140,7 +140,7 @@ t.test('configs are typed and frozen, and later sources have priority', (t) => {
   t.end()
 })
 
-t.test('all problems are reported together, with their lines', (t) => {
+t.test('all config errors are reported together, with their line numbers', (t) => {
   const text =
     'num.partitons=3\nmessage.max.bytes=abc\nlog.flush.before.ack=1\nnum.partitions=0\nprocess.roles=broker,king\ndelegation.token.secret.key=x\nzookeeper.connect=z\nlog.dirs=a,,b\nnode.id=1 # mine'
   t.strictSame(

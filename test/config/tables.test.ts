@@ -102,7 +102,7 @@ t.test('every config is implemented, declared to have no effect, or rejected wit
   t.end()
 })
 
-t.test('synonyms are broker configs of the same type, default and limits', (t) => {
+t.test('each topic config synonym is a broker config with the same type, default and limits', (t) => {
   for (const [name, [first, ...others]] of Object.entries(topicSynonyms) as [
     keyof typeof topicConfigs,
     { name: string; factor: number }[],

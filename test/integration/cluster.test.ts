@@ -141,7 +141,7 @@ t.test('a hung active controller is replaced and fenced, and rejoins when it res
   await haveAll(t, three.nodes, load.acknowledged)
 })
 
-t.test('with two of three nodes killed, the error names them, and the cluster recovers when one returns', async (t) => {
+t.test('with two of three nodes killed, errors name both, and the cluster recovers when one restarts', async (t) => {
   const [one, two, three_] = three.nodes as [ClusterNode, ClusterNode, ClusterNode]
   const before = await one.create('before')
   t.ok(isCreated(before))

@@ -99,7 +99,7 @@ t.test(
   },
 )
 
-t.test('if the last in-sync replica loses its disk, the best replica leads and the loss is reported', async (t) => {
+t.test('if the last ISR member loses its disk, the most complete replica leads and loss is reported', async (t) => {
   const random = seeded(chooseSeed())
   const { cluster, load } = await underLoad(t, random, {
     roles: ['controller', 'broker', 'broker', 'broker'],

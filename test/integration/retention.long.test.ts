@@ -199,7 +199,7 @@ async function spaceBack(dataDir: string): Promise<void> {
   await until('the space comes back', async () => (await bytesIn(dataDir)) < restBytes)
 }
 
-t.test('retention.bytes bounds the disk usage during and after a load', async (t) => {
+t.test('retention.bytes limits disk usage while records are produced and afterwards', async (t) => {
   const { node, client, dataDir } = await nodeWith(t, { 'retention.bytes': String(retentionBytes) })
   const watcher = watch(dataDir)
   await write(client, loadBytes, (i) => `k${i}`)

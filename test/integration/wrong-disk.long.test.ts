@@ -95,7 +95,7 @@ t.setTimeout(900_000)
 t.jobs = 3
 
 for (const source of ['stopped', 'running']) {
-  t.test(`a node restored from a copy of the ${source} node waits for the complete replica`, async (t) => {
+  t.test(`a node restored from a backup (taken while ${source}) waits for the up-to-date replica`, async (t) => {
     const { folder, nodes, produce, consume, inSync, samsa } = await threeNodes(t)
     const [one, two, three] = nodes
     if (source === 'stopped') await one.stop()
@@ -196,7 +196,7 @@ t.test('the first node of an expanded cluster rejoins it after its disk is repla
   await until('node 1 has a new vote', () => one.log.includes('"change":"addVoter","id":1'))
 })
 
-t.test('a quorum is recovered from one surviving directory, and the old voters follow it', async (t) => {
+t.test('a quorum is recovered from one surviving data directory, and the former voters rejoin it', async (t) => {
   const { nodes, produce, consume, inSync, samsa } = await threeNodes(t)
   const [one, two, three] = nodes
   await one.stop()

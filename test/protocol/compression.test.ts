@@ -52,7 +52,7 @@ t.test('codec ids and names map to each other', async (t) => {
   assertThrows(t, () => codecName(5), CodecError)
 })
 
-t.test('data survives a round trip, and the output size limit is enforced exactly', async (t) => {
+t.test('data survives a compression round trip, and the decompressed size limit is enforced exactly', async (t) => {
   for (const codec of packed) {
     const property = fc.property(arbitraryBytes, (bytes) => {
       const small = compress(codec, bytes)

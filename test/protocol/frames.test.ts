@@ -75,7 +75,7 @@ t.test('flexible responses use header v1, except that ApiVersions always uses v0
   }
 })
 
-t.test('a Fetch response references its batches, and its length includes them', async (t) => {
+t.test('a Fetch response frame includes its batches in its length without copying them', async (t) => {
   const batches = [Buffer.alloc(5000, 1), Buffer.alloc(7000, 2)]
   const partitions = [
     { partitionIndex: 0, errorCode: 0, highWatermark: 9, abortedTransactions: null, records: batches },

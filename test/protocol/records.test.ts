@@ -275,7 +275,7 @@ t.test('a key or value that extends into the next record is rejected', async (t)
   }
 })
 
-t.test('a cursor exposes one record at a time', async (t) => {
+t.test('a record cursor iterates over a batch one record at a time', async (t) => {
   const batch = buildBatch(
     [
       { value: Buffer.from('a'), timestamp: 3 },

@@ -31,7 +31,7 @@ const cases: readonly (readonly [pattern: unknown, accepted: unknown, ...rejecte
   [new Date(1), new Date(1), new Date(2), 1],
 ]
 
-t.test('a pattern accepts extra keys and nothing else', (t) => {
+t.test('assertMatch allows extra object keys, and rejects every other difference', (t) => {
   for (const [pattern, accepted, ...rejected] of cases) {
     assertMatch(t, accepted, pattern)
     for (const value of rejected) t.equal(assertMatch(silent, value, pattern), false, 'rejects', { value, pattern })
@@ -47,7 +47,7 @@ t.test('every mismatch is reported with its path', (t) => {
   t.end()
 })
 
-t.test('assertExcludes requires a string without the unwanted part', (t) => {
+t.test('assertExcludes passes only for a string that does not contain the given substring', (t) => {
   assertExcludes(t, 'abc', /d/)
   assertExcludes(t, 'abc', '.')
   t.equal(assertExcludes(silent, 'abc', 'b'), false)

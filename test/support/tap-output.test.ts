@@ -3,7 +3,7 @@ import { extractFailures, summarize } from './tap-output.ts'
 
 const passing = 'ok 1 - a\n1..1\n# { total: 1, pass: 1 }\n'
 
-t.test('skips are listed with their reasons and do not count as passed', (t) => {
+t.test('skipped tests are listed with their reasons and do not count as passed', (t) => {
   const output = [
     '    ok 1 - inner # SKIP',
     'ok 1 - outer # time=1ms',
@@ -22,7 +22,7 @@ t.test('skips are listed with their reasons and do not count as passed', (t) => 
   t.end()
 })
 
-t.test('a file fails if its process fails, its output is cut off, or it asserts nothing', (t) => {
+t.test('a test file fails if its process fails, its output is truncated, or it has no assertions', (t) => {
   t.strictSame(summarize(passing, 0), { passed: 1, failed: 0, skips: [] })
   t.equal(summarize(passing, 1).failed, 1)
   t.equal(summarize(passing, null).failed, 1)

@@ -129,7 +129,7 @@ t.test('the results in README.md appear in the benchmarks', (t) => {
   t.end()
 })
 
-t.test('each check reports an example of a violation', (t) => {
+t.test('each documentation check detects a sample violation', (t) => {
   for (const line of [
     'See [this](nothing.md).',
     'See [this](LICENSE#nothing).',

@@ -60,7 +60,7 @@ for (const [title, rule] of Object.entries(rules)) {
   })
 }
 
-t.test('each rule reports an example of a violation', (t) => {
+t.test('each tidy rule detects a sample violation', (t) => {
   const complains = (rule: Rule, path: string, text: string, others: readonly [string, string][] = []): boolean =>
     rule([parse(path, text), ...others.map(([p, x]) => parse(p, x))]).some(
       (line) => line.startsWith(path) || line.includes(path),

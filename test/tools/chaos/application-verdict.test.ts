@@ -14,7 +14,7 @@ const tries = 30
 /** The number of histories used to measure the detection rate. */
 const sampleSize = 500
 
-t.test('applications without a mistake pass the check', (t) => {
+t.test('correct applications pass the check', (t) => {
   const correct: readonly (readonly [Manner, Expectation])[] = [
     ['transaction', 'exactly-once'],
     ['send, commit', 'at-least-once'],
@@ -26,7 +26,7 @@ t.test('applications without a mistake pass the check', (t) => {
   t.end()
 })
 
-t.test('each application mistake fails the check, and only its actual cause is reported', (t) => {
+t.test('each application bug fails the check, and only its actual cause is reported', (t) => {
   const wrong: readonly (readonly [Manner, Expectation, Cause])[] = [
     ['send, commit', 'exactly-once', 'no-transaction'],
     ['commit, send', 'at-least-once', 'committed-before-work'],

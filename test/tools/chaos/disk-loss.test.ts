@@ -25,7 +25,7 @@ t.test('reports a risk if the last in-sync replica of a partition would be lost'
   t.strictSame(diskLossRisks([2], { ...healthy, partitions }), [])
 })
 
-t.test('nodes that are down and voters that lag behind do not count as copies', async (t) => {
+t.test('stopped nodes and lagging voters do not count as surviving replicas', async (t) => {
   const partitions = [{ name: 'a/0', replicas: [1, 2], isr: [1, 2] }]
   t.strictSame(diskLossRisks([1], { ...healthy, partitions, running: [1, 3] }), [
     noRecords('a/0'),

@@ -283,7 +283,7 @@ t.test('events round-trip through encoding and parsing, and invalid lines are re
   t.end()
 })
 
-t.test('repeated reads have the same digest, and a different digest is an anomaly', (t) => {
+t.test('rereading an offset range yields the same digest, and a different digest is an anomaly', (t) => {
   const world = goodWorld(seed)
   const length = world.logs[0]?.length ?? 0
   const checker = new HistoryChecker()
@@ -319,7 +319,7 @@ t.test('repeated reads have the same digest, and a different digest is an anomal
   t.end()
 })
 
-t.test('a history that omits repeated reads because of its size still passes a recheck', (t) => {
+t.test('a history file that omits repeated reads to save space still passes when it is checked again', (t) => {
   const lines: string[] = []
   const recorder = new Recorder(systemClock, (line) => void lines.push(line), new HistoryChecker(), 0)
   const events = ended(goodWorld(seed))
@@ -354,7 +354,7 @@ t.test('reports consecutive records with the same problem as one anomaly', (t) =
   t.end()
 })
 
-t.test('a run fails if the cluster did not recover, an injection failed, or the history is incomplete', (t) => {
+t.test('a run fails if the cluster did not recover, fault injection failed or the history is partial', (t) => {
   const world = goodWorld(seed)
   t.equal(check(ended(world)).passed, true)
   t.equal(check(ended(world, { recovered: false })).passed, false)

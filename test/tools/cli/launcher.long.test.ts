@@ -32,7 +32,7 @@ t.test('the launcher reports a missing build or an unsupported Node.js version',
   assertMatch(t, await runChild(process.execPath, [resolve('bin/samsa.cjs'), '--version']), { code: 0, stdout: /^\d/ })
 })
 
-t.test('the compile cache is used only if it is intact and matches the program', async (t) => {
+t.test('the compile cache is used only if it is intact and matches the source file', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   await cp('dist/bin', join(folder, 'bin'), { recursive: true, filter: (path) => !path.endsWith('.map') })

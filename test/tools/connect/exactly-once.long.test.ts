@@ -133,7 +133,7 @@ t.test('a sink that stores offsets writes each record once, regardless of when i
   )
 })
 
-t.test('spreads large records over several writes', async (t) => {
+t.test('splits large records across several writes', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   const value = Buffer.alloc(900_000)
   await producer.send(
@@ -166,7 +166,7 @@ t.test('spreads large records over several writes', async (t) => {
   t.ok(Math.max(...writes) < 20, String(writes))
 })
 
-t.test('reads the next records while a sink is writing', async (t) => {
+t.test('prefetches the next records while a sink is writing', async (t) => {
   const producer = new Producer({ bootstrapServers: bootstrap })
   await producer.send('ahead', { value: '{}', partition: 0 })
   const rejected: object[] = []

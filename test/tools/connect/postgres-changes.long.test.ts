@@ -20,7 +20,7 @@ t.test('captures the rows and changes of a PostgreSQL database', needed, async (
   const run = (sql: string) => database.run(sql)
   t.teardown(() => database.close())
 
-  await t.test('converts existing rows and changes to events', async (t) => {
+  await t.test('converts snapshot rows and streamed changes to change events', async (t) => {
     await run(`create table orders (id int primary key, note text, price numeric(10,2), at timestamp, zoned timestamptz,
       day date, tags text[], doc jsonb, raw bytea, big bigint, ok boolean, secret text)`)
     await run(`insert into orders values (1, 'first', 12.5, '2026-12-23 19:00:00.123456', '2026-12-23 20:00:00+01', '2026-12-23',
@@ -233,7 +233,7 @@ t.test(
   },
 )
 
-t.test('looks up, skips or reports values that the server does not send', needed, async (t) => {
+t.test('looks up, skips or reports column values that logical replication omits (e.g. TOAST)', needed, async (t) => {
   if (server === undefined) return
   const database = await server.connect()
   const run = async (...statements: readonly string[]) => {

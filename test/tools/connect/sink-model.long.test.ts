@@ -88,7 +88,7 @@ const bugs: Readonly<Record<string, Edit>> = {
 
 const skip = Object.values(servers).includes(undefined) && 'PostgreSQL or MariaDB is not installed'
 
-t.test('the model detects every planted bug', { skip }, async (t) => {
+t.test('the model-based test of the SQL sink detects every planted bug', { skip }, async (t) => {
   const outfile = 'dist-test/sink-mutant.mjs'
   for (const [title, edit] of Object.entries(bugs)) {
     await bundleMutant(title, [edit], {

@@ -124,7 +124,7 @@ function testSink(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('fences a task whose partition has been taken over', async (t) => {
+  t.test('fences a task whose partition has been reassigned to another task', async (t) => {
     const database = await openDatabase(parseAddress(url))
     const [old, successor] = [await open(url, {}), await open(url, {})]
     const partitions = [{ topic: 'once', partition: 0 }]
@@ -244,7 +244,7 @@ function testExistingTables(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('accepts a row before the row that its foreign key refers to', async (t) => {
+  t.test('accepts a child row that arrives before the parent row that its foreign key references', async (t) => {
     const database = await openDatabase(parseAddress(url))
     await database.run('create table parents (id varchar(9) primary key)')
     await database.run(
@@ -262,7 +262,7 @@ function testExistingTables(t: Test, url: string): void {
     await database.close()
   })
 
-  t.test('infers a single time unit for all schemaless numbers in a column', async (t) => {
+  t.test('infers one time unit for all schemaless numbers that are written to a timestamp column', async (t) => {
     const database = await openDatabase(parseAddress(url))
     await database.run(`create table moments (id int, at ${kind === 'mysql' ? 'datetime' : 'timestamp'})`)
     const sink = await open(url, { 'auto.evolve': 'false' })
@@ -417,7 +417,7 @@ function testSituations(t: Test, url: string): void {
       pooler.close()
     })
 
-  t.test('handles names that are too long for the database', async (t) => {
+  t.test("handles identifiers that exceed the database's length limit", async (t) => {
     const database = await openDatabase(parseAddress(url))
     const sink = await open(url, { 'errors.tolerance': 'all' })
     rejected.length = 0

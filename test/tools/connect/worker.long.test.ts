@@ -242,7 +242,7 @@ t.test('rejects invalid configs, unknown and duplicate connectors, and cross-ori
   t.equal(foreign.status, 403, 'requests from other origins are rejected')
 })
 
-t.test('takes over the state topics of Kafka Connect workers', async (t) => {
+t.test('resumes from the internal topics that Kafka Connect workers have written', async (t) => {
   await writeFile(pathOf('theirs.log'), 'one\ntwo\nthree\n')
   const topics = { 'config.storage.topic': 'their-configs', 'offset.storage.topic': 'their-offsets' }
   const admin = new Admin({ bootstrapServers: bootstrap })

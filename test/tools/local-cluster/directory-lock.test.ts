@@ -4,7 +4,7 @@ import { withDirectoryLock } from '../../../lib/tools/local-cluster/directory-lo
 import { setTimeout as delay } from 'node:timers/promises'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
-t.test('waiting for the lock never removes the lock of the next holder', async (t) => {
+t.test('only one task holds the directory lock at a time, even under heavy contention', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   let holders = 0

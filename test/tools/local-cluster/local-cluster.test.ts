@@ -317,7 +317,7 @@ t.test('concurrent changes to the state file are serialized, and none is lost', 
   })
 })
 
-t.test('resolves node selectors to nodes', async (t) => {
+t.test('resolves the node selectors of the command line to the matching nodes', async (t) => {
   const state = cluster('/c', [node(1), node(2), node(3)])
   const ids = async (...words: string[]) => (await targetNodes(words, state, 1000)).map(({ id }) => id)
   t.strictSame(await ids('2'), [2])

@@ -28,7 +28,7 @@ async function lostNode(t: Test) {
   return { dir, run }
 }
 
-t.test('the ready mark survives the loss of the data directory and the log file', async (t) => {
+t.test('up reports lost metadata even if both the data directory and the log file were deleted', async (t) => {
   const { dir, run } = await lostNode(t)
   await rm(join(dir, 'node-1.log'))
   assertMatch(
@@ -39,7 +39,7 @@ t.test('the ready mark survives the loss of the data directory and the log file'
   )
 })
 
-t.test('derives the ready mark from the log file for a cluster of an earlier release', async (t) => {
+t.test('for a cluster from an earlier release, the log file shows that a node has started before', async (t) => {
   const { dir, run } = await lostNode(t)
   await rm(join(dir, 'node-1.ready'))
   const log = await readFile(join(dir, 'node-1.log'), 'utf8')

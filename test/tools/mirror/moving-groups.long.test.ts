@@ -122,7 +122,7 @@ function startMirror(from: Copy, to: Copy): Promise<Child> {
   return startChild(process.execPath, [program, ...words], { stdio: ['ignore', 'pipe', 'pipe'] })
 }
 
-t.test('no record is lost, and each group resumes where it left off', async (t) => {
+t.test('no record is lost, and each migrated consumer group resumes where it left off', async (t) => {
   const copies = (await clusters()).map((address) => new Copy(address))
   const [first, second, third] = copies as [Copy, Copy, Copy]
   await first.admin.createTopic(topic, { partitions })

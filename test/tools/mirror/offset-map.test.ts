@@ -3,7 +3,7 @@ import t from 'tap'
 import type { CopiedRun } from '../../../lib/client/producer/copy-records.ts'
 import { OffsetMap } from '../../../lib/tools/mirror/offset-map.ts'
 
-void t.test('translated offsets never skip records, even with thousands of runs and gaps in both logs', (t) => {
+void t.test('offset translation never skips records, even with thousands of offset gaps in both logs', (t) => {
   let map = OffsetMap.from(100, 7)
   const truth = new Map<number, number>()
   let [source, target] = [100, 7]

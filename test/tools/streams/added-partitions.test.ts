@@ -20,7 +20,7 @@ t.test('closed windows stay closed when upstream tasks are added', (t) => {
   t.end()
 })
 
-t.test('handles added partitions if the input goes through keyBy, and stops for other stateful inputs', async (t) => {
+t.test('added input partitions are handled after keyBy, and stop other stateful programs', async (t) => {
   const two = { partitions: 2 }
   await using cluster = await createCluster({ topics: { lines: two, keyed: two, rows: two, counts: {}, joined: {} } })
   const client = { bootstrapServers: cluster.bootstrap }

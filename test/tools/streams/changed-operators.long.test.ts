@@ -11,7 +11,7 @@ import { runCommand } from '../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 
-t.test('offset metadata is compatible with earlier versions in both directions', (t) => {
+t.test('committed offset metadata is backward and forward compatible with earlier releases', (t) => {
   assertMatch(t, parseNotes('3 4 5 kx3 +'), { late: 3, failed: 4, partitions: 5, metadata: 'kx3 +', unmatched: 0 })
   const notes = { late: 1, failed: 2, partitions: 3, unmatched: 4, metadata: 'mjt1zk00 mjt1zk01' }
   const state = { at: 1, shapes: { a: { by: 'every' } } }
@@ -27,7 +27,7 @@ t.test('offset metadata is compatible with earlier versions in both directions',
   t.end()
 })
 
-t.test('keeps compatible state, starts new stores empty, and rejects incompatible state', async (t) => {
+t.test('a changed topology keeps compatible state, starts new stores empty, and rejects other state', async (t) => {
   await using cluster = await createCluster({ topics: { orders: {}, payments: {}, customers: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   const folder = await temporaryFolder()

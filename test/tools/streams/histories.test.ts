@@ -14,7 +14,7 @@ t.test('random programs produce the same results as a reference computation', (t
   t.end()
 })
 
-t.test('joins each record with the table row as of its timestamp, or else with a later row in the topic', (t) => {
+t.test('joins each record with the table row as of its timestamp, or with a later row if none existed', (t) => {
   const random = seeded(chooseSeed())
   for (let round = 0; round < 50; round++) {
     const streams = program('random')
@@ -57,7 +57,7 @@ t.test('joins each record with the table row as of its timestamp, or else with a
   t.end()
 })
 
-t.test('emits reminders at the same times regardless of how far other partitions have advanced', (t) => {
+t.test('every() emits at the same times regardless of how far other partitions have advanced', (t) => {
   const random = seeded(chooseSeed())
   const minute = 60_000
   const base = Date.parse('2026-01-01')

@@ -21,7 +21,7 @@ function start(build: (streams: Program) => void, options: ProgramOptions & Tria
 
 const values = (run: Trial, topic = 'out'): unknown[] => run.read(topic).map(({ value }) => value)
 
-t.test('filter, map, flatMap and merge preserve the key and time', (t) => {
+t.test('filter, map, flatMap and merge preserve the key and timestamp', (t) => {
   const run = start((streams) => {
     const words = streams.stream('in', text).flatMap((line) => line.split(' '))
     const long = words.filter((word, { key }) => word.length > 3 && key === 'k')
@@ -47,7 +47,7 @@ t.test('keeps binary keys distinct and unchanged', (t) => {
   t.end()
 })
 
-t.test('rejects only the record whose time is too far in the future', (t) => {
+t.test('rejects only the record whose timestamp is too far in the future', (t) => {
   const run = start(
     (streams) => void streams.stream('in', text).window({ every: '1m' }).count().final().to('out', json()),
     { errors: { topic: 'errors' } },
@@ -75,7 +75,7 @@ t.test('counts a key separately in each partition unless keyBy is used', (t) => 
   t.end()
 })
 
-t.test('passes the previous value to updates even if the aggregate is mutated in place', (t) => {
+t.test('updates() receives the previous value even if the aggregate is mutated in place', (t) => {
   const run = start((streams) => {
     const sums = streams.stream('in', json<number>()).aggregate(
       () => ({ sum: 0 }),
@@ -160,7 +160,7 @@ t.test('finds all join matches for a key that has many buffered records', (t) =>
   t.end()
 })
 
-t.test('emits a row every hour until it is deleted', (t) => {
+t.test('every("1h") emits a table row each hour until the row is deleted', (t) => {
   const run = start((streams) => {
     streams
       .stream('sensors', json<boolean>())
@@ -397,7 +397,7 @@ t.test('produces the same results when old data is replayed', (t) => {
   t.end()
 })
 
-t.test('100 trials take less than a second', (t) => {
+t.test('100 in-memory test runs of a program take less than a second of CPU time', (t) => {
   const cpuTime = startCpuTime()
   for (let count = 0; count < 100; count++) {
     const run = start((streams) =>

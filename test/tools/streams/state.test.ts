@@ -239,7 +239,7 @@ t.test('stops following standby tables once the changelog reader is closed', asy
   await new Standbys(deps as unknown as TaskDeps, (error) => t.fail(error.message)).followTables()
 })
 
-t.test('the outbox returns records unchanged, except for those that were truncated', (t) => {
+t.test('the output buffer returns records unchanged, and omits records removed by truncate()', (t) => {
   const outbox = new Outbox()
   const header = [['h', 'x']] as const
   const records: readonly OutputRecord[] = [

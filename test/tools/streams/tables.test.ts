@@ -19,7 +19,7 @@ import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 
-t.test('reads a table to its end before the first join', async (t) => {
+t.test('loads a table up to its end offset before the first join', async (t) => {
   await using cluster = await createCluster({ topics: { orders: { partitions: 3 }, customers: {}, enriched: {} } })
   const client = { bootstrapServers: cluster.bootstrap }
   const folder = await temporaryFolder()
@@ -76,7 +76,7 @@ t.test('reads a table to its end before the first join', async (t) => {
   await consumer.close()
 })
 
-t.test('does not let a stream record overtake a table row that was written before it', async (t) => {
+t.test('applies a table update before joining a stream record that was written after it', async (t) => {
   const visits = program('visits')
   const people = visits.table('people', text)
   visits

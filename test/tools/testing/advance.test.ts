@@ -59,7 +59,7 @@ t.test('advancing time deletes records that exceed retention.ms', async (t) => {
   t.strictSame(await range(), ['1', '2'], 'new records are as old as the time that passed since')
 })
 
-t.test('advancing time expires disconnected and silent members, but not connected ones', async (t) => {
+t.test('advancing time expires disconnected and silent group members, but not connected members', async (t) => {
   const consumers: Consumer[] = []
   t.teardown(() => Promise.all(consumers.map((consumer) => consumer.disconnect())))
   /** Returns the id of the member. */

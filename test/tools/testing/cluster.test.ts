@@ -83,7 +83,7 @@ t.test('a three-node cluster survives the loss of a leader', async (t) => {
   assertMatch(t, await admin.fetchTopicOffsets('orders'), [{ high: '3' }], 'all records are there')
 })
 
-t.test('nodes can be paused, partitioned and given clock skew', async (t) => {
+t.test('nodes can be paused, isolated by a network partition, and given clock skew', async (t) => {
   const cluster = await createCluster({
     nodes: 3,
     topics: { orders: { config: { 'message.timestamp.type': 'LogAppendTime' } } },

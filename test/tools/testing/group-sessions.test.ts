@@ -21,7 +21,7 @@ async function expired(leave: () => unknown): Promise<void> {
   await sessions.expire(undefined)
 }
 
-t.test('a member leaves its group when its session expires, and only API errors are ignored', async (t) => {
+t.test('an expired member is removed from its group, and only API errors from the removal are ignored', async (t) => {
   const calls: string[] = []
   await expired(() => calls.push('leave'))
   t.strictSame(calls, ['leave'])

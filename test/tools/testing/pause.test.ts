@@ -6,7 +6,7 @@ import { TestNodes } from '../../../lib/tools/testing/nodes.ts'
 import { until, within } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
 
-t.test('pausing a stopped node has no effect, and only resume ends a pause', async (t) => {
+t.test('pausing a stopped node has no effect, and a paused node stays paused until it is resumed', async (t) => {
   const nodes = await TestNodes.create(3, { 'broker.session.timeout.ms': 1000, 'broker.heartbeat.interval.ms': 100 })
   t.teardown(() => nodes.kill())
   await act(nodes, 'kill', '3', {})

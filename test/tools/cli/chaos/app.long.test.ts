@@ -28,7 +28,7 @@ const main = async () => {
 main()
 `
 
-t.test('reports an application that commits before processing', async (t) => {
+t.test('reports an application that commits offsets before processing the records', async (t) => {
   const file = join(folder, 'billing.js')
   await writeFile(file, billing)
   const words = `chaos app --in orders --out invoices --match id=number --expect at-least-once --seed 3 --seconds 6`

@@ -82,7 +82,7 @@ async function clusterOf(t: Test, up: string) {
   }
 }
 
-t.test('other nodes take over during network faults, and heal removes all of the faults', async (t) => {
+t.test('leadership fails over during network faults, and "chaos heal" removes all faults', async (t) => {
   const { run, must, outcomes, status, partition, inSync, refused } = await clusterOf(t, '')
   await must('topic create t --partitions 3 --replication-factor 3')
   await inSync(0)

@@ -254,7 +254,7 @@ t.test('lag --watch prints updates until it is interrupted', async (t) => {
   assertMatch(t, await within('its end', patient.ended, 10_000), { code: 130 })
 })
 
-t.test('suggests a similar name for a misspelled one', async (t) => {
+t.test('suggests a similar name when a topic or group name is misspelled', async (t) => {
   await output('topic create payments')
   await output('consume payments --group billing --exit-at-end')
   for (const command of ['produce payment', 'consume paymets', 'topic describe paiments'])

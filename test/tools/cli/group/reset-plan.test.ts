@@ -23,7 +23,7 @@ t.test('requires exactly one reset target', async (t) => {
   assertThrows(t, () => resetTarget({ toLatest: true, shiftBy: -1 }, 0), /more than one/)
 })
 
-t.test('clamps an out-of-range offset to the nearest end of the log, and adds a note', async (t) => {
+t.test('clamps an out-of-range offset to the log start or end offset, and adds a note', async (t) => {
   const current: PartitionOffsets = { topic: 'a', partition: 0, start: 10, end: 20, committed: 15, atTime: null }
   const after = (to: Parameters<typeof planOffset>[0], more: Partial<PartitionOffsets> = {}): unknown => {
     const plan = planOffset(to, { ...current, ...more })

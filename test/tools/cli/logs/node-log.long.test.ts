@@ -28,7 +28,7 @@ async function folderOf(t: Test): Promise<string> {
   return folder
 }
 
-t.test('a node survives the loss of its log reader, and stops cleanly when its terminal closes', async (t) => {
+t.test('a node survives a closed log pipe, and shuts down gracefully when its terminal closes', async (t) => {
   const dataDir = await folderOf(t)
   const node = await startNodeProcess({ dataDir, set: { 'samsa.log.level': 'debug' } })
   node.child.process.stdout?.destroy()

@@ -10,7 +10,7 @@ import { within } from '../../../support/waiting.ts'
 
 t.setTimeout(240_000)
 
-t.test('limits the data in flight to what the cluster stores in a few seconds', async (t) => {
+t.test('produce limits in-flight data to the amount that the cluster can write in a few seconds', async (t) => {
   for (const rate of [10e3, 100e3, 100e6]) {
     let now = 0
     const window = new SendWindow(() => now)

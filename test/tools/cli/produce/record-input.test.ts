@@ -128,7 +128,7 @@ t.test('reads JSON arrays, indented objects, and files with CR line endings', as
     await assertRejects(t, read(cut), { message: 'the JSON input is incomplete.' }, cut)
 })
 
-t.test('accepts the JSON fields of other tools', async (t) => {
+t.test('accepts JSON records in the formats of other tools, such as kcat', async (t) => {
   const headers = [
     { key: 'a', value: Buffer.from('1') },
     { key: 'a', value: null },

@@ -7,7 +7,7 @@ import { assertThrows } from '../../../support/assertions.ts'
 const program = makeProgram()
 const declared = (line: string): string => normalizeArguments(program, line.split(' ')).join(' ')
 
-t.test('translates synonyms, options before the command, and the options of other tools', async (t) => {
+t.test('translates command aliases, options before the command, and the options of other tools', async (t) => {
   const lines: Readonly<Record<string, string>> = {
     topics: 'topic list',
     'groups --json': 'group list --json',
@@ -49,7 +49,7 @@ t.test('translates synonyms, options before the command, and the options of othe
   for (const [typed, expected] of Object.entries(lines)) t.equal(declared(typed), expected, typed)
 })
 
-t.test('leaves declared commands and options unchanged', async (t) => {
+t.test('alias translation leaves valid commands and options unchanged', async (t) => {
   for (const line of [
     'up --nodes 1 --set a=--brokers',
     'produce t --key --topic --null-value -t',
@@ -74,7 +74,7 @@ t.test('leaves declared commands and options unchanged', async (t) => {
     t.equal(declared(line), line)
 })
 
-t.test('rejects an ambiguous command with advice', async (t) => {
+t.test('rejects an ambiguous command, and suggests what to use instead', async (t) => {
   assertThrows(t, () => declared('ls'), {
     exitCode: 2,
     message: 'there is no command "ls".',

@@ -160,7 +160,7 @@ t.test('status tracks three nodes through kill, start, pause, resume, stop, down
   assertMatch(t, await must('topic list -q'), /after\nkept/)
 })
 
-t.test('without a majority, commands list the nodes that are down', async (t) => {
+t.test('without a quorum majority, commands list the nodes that are down', async (t) => {
   const { dir, run, must } = shared
   await must('topic create spread --partitions 3 --replication-factor 1')
   const alive = await run('cluster unregister 2')

@@ -49,7 +49,7 @@ async function workshop(t: Test, names: readonly string[], below = '') {
 
 const copyOf = (from: string, to: string) => cp(from, to, { recursive: true, preserveTimestamps: true })
 
-t.test('a copy becomes a separate cluster, even if it starts before the original', async (t) => {
+t.test('a copied cluster directory becomes a separate cluster, even if it starts before the original', async (t) => {
   const { home, run, must, shape, records } = await workshop(t, ['a', 'b', 'c'])
   const original = await shape('a', 'up --port 0')
   await must('a', 'topic create kept --partitions 3')
@@ -162,7 +162,7 @@ t.test(
   },
 )
 
-t.test('up rejects a copy that shares linked files with its original, and leaves the original intact', async (t) => {
+t.test('up rejects a cluster copy that shares linked files with the original, which stays intact', async (t) => {
   const { home, run, must, shape } = await workshop(t, ['a', 'linked', 'hard'])
   await must('a', 'up --nodes 1 --port 0')
   const { clusterId } = await shape('a', 'status')
