@@ -40,7 +40,7 @@ export function byteCount(text: string): number {
   return value
 }
 
-/** Parses a duration, `90s`, `10m`, `2h`, `3d`, or in ISO `PT10M`, `P1DT2H`, into milliseconds. */
+/** Parses a duration into milliseconds. Accepts a unit suffix (`90s`, `10m`, `2h`, `3d`) or ISO 8601 (`P1DT2H`). */
 export function durationMs(text: string): number {
   const value = longDurationMs(text)
   if (value === undefined) throw new InvalidValue('Expected a duration, such as 90s, 10m, 2h, 3d or PT10M.')

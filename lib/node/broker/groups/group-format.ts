@@ -1,4 +1,4 @@
-/** Describes the records and requests of groups to the common coordinator runtime. */
+/** Group record serialization and request classification for the shared coordinator runtime. */
 import type { CoordinatorRecord } from '../../coordinator/groups/records.ts'
 import type { RequestKind } from '../../coordinator/groups/requests.ts'
 import type { GroupShardTypes } from '../../coordinator/groups/shard-types.ts'
