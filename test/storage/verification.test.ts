@@ -153,3 +153,24 @@ t.test('verification reports an index page that lists a journal entry twice', as
     { from: 138, to: 139, fault: 'the batch header does not match the index' },
   ])
 })
+
+t.test('a log that a truncation found to be damaged is still damaged after a restart', async (t) => {
+  const it = await opened()
+  const file = openSync(join(it.journal, readdirSync(it.journal)[0] as string), 'r+')
+  writeSync(file, Buffer.from([255]), 0, 1, (await offsetInFile(it, 7)) + 150)
+  closeSync(file)
+  // The truncation reads all batches to rebuild the producer state, which a startup does not do.
+  const log = await it.store.logs.open(partition(1))
+  await appendOne(log, { producerId: 7, producerEpoch: 0, sequence: 0 })
+  await log.truncateTo(400)
+  t.ok(log.isDamaged)
+  await it.store.close()
+  const store = await openTestStore(undefined, {
+    openIndex: () => Promise.resolve(it.index),
+    openJournal: () => new DiskFolder(it.journal),
+  })
+  t.ok((await store.logs.open(partition(1))).isDamaged)
+  t.strictSame(await store.logs.verify(partition(1), () => undefined), [
+    { from: 7, to: 8, fault: 'batches that were stored are missing' },
+  ])
+})

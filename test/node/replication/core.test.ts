@@ -75,6 +75,20 @@ void test('a follower truncates to the longest common prefix, in any number of r
   t.end()
 })
 
+void test('a follower resets its log if it keeps no record, and truncates it otherwise', (t) => {
+  const entries = [1, 2, 3].map((batch) => ({ epoch: 1, name: String(batch), batch }))
+  const log = logOf(entries, 10)
+  t.strictSame(
+    [9, 10, 11].map((endOffset) => truncationFor(log, { epoch: 1, endOffset })),
+    [
+      { kind: 'reset', to: 9 },
+      { kind: 'reset', to: 10 },
+      { kind: 'truncate', to: 11 },
+    ],
+  )
+  t.end()
+})
+
 void test('a flush covers only records that were in the log at its start and were not truncated', (t) => {
   const random = seeded(seed)
   for (let round = 0; round < 2000; round++) {

@@ -51,6 +51,13 @@ t.test('a new rate applies immediately, and a rate of 0 blocks all traffic', asy
   t.equal(bucket.waitMs(100_500), 0)
 })
 
+t.test('a new window changes the capacity of a token bucket, even if the rate stays the same', async (t) => {
+  const bucket = new ByteBucket()
+  bucket.configure(1000, 1000, 0)
+  bucket.configure(1000, 3000, 0)
+  t.equal(bucket.available(10_000), 3000)
+})
+
 t.test('a throttled replica list contains partition:broker pairs, or * for all replicas', async (t) => {
   const list = parseThrottledReplicas('0:1, 2:3')
   t.strictSame([list.has(0, 1), list.has(2, 3), list.has(0, 3), list.has(1, 1)], [true, true, false, false])
