@@ -1,4 +1,4 @@
-/** The public transaction. */
+/** The public API for transactions. */
 import { TransactionError } from '../errors.ts'
 import { type Committable, type GroupMetadata, offsetsInTransaction } from './consumer.ts'
 import type { ProducerRecord, RecordMetadata } from './records.ts'

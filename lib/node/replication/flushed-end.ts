@@ -57,7 +57,7 @@ export class FlushedEnd {
     while ((this.#lowest.at(-1)?.offset ?? -1) >= offset) this.#lowest.pop()
     this.#lowest.push({ number: ++this.#truncations, offset })
     const [oldest, next] = this.#lowest
-    // Merge the two oldest truncations. A flush that began between them then counts for fewer records, which is safe.
+    // Merge the two oldest truncations. A flush that began between them then advances the flushed offset less.
     if (this.#lowest.length > maxRememberedTruncations && oldest !== undefined && next !== undefined)
       this.#lowest.splice(0, 2, { number: next.number, offset: oldest.offset })
     this.#endOffset = Math.min(this.#endOffset, offset)

@@ -11,7 +11,7 @@ export function taskCount({ config, target }: StoredConnector): number {
   return requested >= 1 ? Math.min(requested, maxTasks) : 1
 }
 
-/** A task, and the partition whose assigned worker runs it. */
+/** A task and its partition. The task runs on the worker to which the group assigns that partition. */
 export interface PlacedTask {
   readonly name: string
   readonly task: number

@@ -225,7 +225,7 @@ t.test('nodes on different releases negotiate a common protocol version', async 
   t.strictSame(one.events, ['connected 8'])
 })
 
-t.test('a restarted node replaces its old connections once they are silent', async (t) => {
+t.test('a node that has restarted can reconnect once its previous connections are idle', async (t) => {
   const one = await start(t, 1, { limits: { pingAfterMs: 100, closeAfterMs: 600_000 } })
   const young = await start(t, 2)
   const old = await openRaw(t, one)

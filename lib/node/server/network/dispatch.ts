@@ -48,7 +48,7 @@ export class Dispatcher {
     this.#throttling = throttling
   }
 
-  /** Whether the request in `frame` may start while other overlapping requests are in flight. */
+  /** Whether the request in `frame` belongs to an API whose requests may run concurrently on one connection. */
   overlaps(frame: Buffer): boolean {
     return this.#handlerOf(frame)?.overlaps === true
   }

@@ -153,7 +153,7 @@ export const fieldTransforms = {
   ExtractField: defineForPart(
     {
       field: setting('string', undefined, 'The field that replaces the whole key or value.'),
-      'field.syntax.version': setting('string', 'V1', 'The syntax of field. V2 accepts paths such as customer.id.', {
+      'field.syntax.version': setting('string', 'V1', 'Syntax of "field". V2 accepts paths such as customer.id.', {
         oneOf: ['V1', 'V2'],
       }),
     },

@@ -128,7 +128,7 @@ t.test('a retried batch whose flush failed is acknowledged only after a flush', 
   assertMatch(t, await second, { error: 'NONE', baseOffset: 0 })
 })
 
-t.test('followers apply the same configs: flush.messages=1 survives a power loss of all nodes', async (t) => {
+t.test('followers honour flush.messages=1, so records survive a power loss of all nodes', async (t) => {
   const w = new World({})
   for (const id of [1, 2, 3]) await w.start(id)
   const a = await w.topic('a', { flushMessages: 1 })

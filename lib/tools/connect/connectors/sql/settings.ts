@@ -29,7 +29,7 @@ export const sqlSettings = {
   'quote.sql.identifiers': setting(
     'string',
     'always',
-    'Whether identifiers keep their case. With never, they are lowercase in PostgreSQL.',
+    'Whether identifiers keep their case. With "never", they are lowercase in PostgreSQL.',
     {
       oneOf: ['always', 'never', 'true', 'false'],
       aliases: ['quote.identifiers'],
