@@ -4,11 +4,13 @@ import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Database, Operation } from '../../storage/database.ts'
 import { type Deferred, deferred } from '../../storage/deferred.ts'
-import { logKey } from '../../storage/log/checkpoint.ts'
+import { checkpointLog, logKey } from '../../storage/log/checkpoint.ts'
+import { LogState } from '../../storage/log/log-state.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { pageKey } from '../../storage/log/page-store.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { tinyBatch } from '../support/tiny-batch.ts'
 import { until } from '../support/waiting.ts'
 import { Disk, type Faults, noSpace, reserveOf, sound } from './failing-disk.ts'
 import { appendOne, openTestStore, partition, readAll } from './stores.ts'
@@ -284,4 +286,13 @@ t.test('a saved producer snapshot stays usable after a checkpoint fails to overw
   await log.truncateTo(1)
   assertMatch(t, log.producers.get(7), { ...producer })
   await store.close()
+})
+
+t.test('a log record does not list the producer snapshot of a failed checkpoint', async (t) => {
+  const state = new LogState(partition(0), 1, 0)
+  state.append(tinyBatch({ base: 0, producerId: 7, producerEpoch: 0, sequence: 0 }), 100)
+  checkpointLog(state).failed()
+  state.append(tinyBatch({ base: 1 }), 200)
+  checkpointLog(state).saved()
+  t.strictSame(state.record().producersAt, [2])
 })
