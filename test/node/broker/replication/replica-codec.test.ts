@@ -11,6 +11,7 @@ import { list, message, sint64, text } from '../../../../lib/common/message.ts'
 import { MalformedMessageError, messageCodec } from '../../../../lib/node/rpc/message-codec.ts'
 import type { FetchPosition, FetchResult } from '../../../../lib/node/replication/fetch-messages.ts'
 import type { Payload } from '../../../../lib/node/rpc/types.ts'
+import { assertThrows } from '../../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
 
 const seed = chooseSeed()
@@ -221,4 +222,9 @@ t.test('random bytes are either decoded or rejected as malformed', async (t) => 
     }
   }
   t.ok(refused > 5000, `${refused} refused`)
+})
+
+t.test('a response whose header exceeds 16 MiB is rejected before it is decoded', async (t) => {
+  const header = Buffer.alloc((16 << 20) + 1)
+  assertThrows(t, () => decodeResponse({ header, attachments: [] }), /response has a header of 16777217 bytes/)
 })
