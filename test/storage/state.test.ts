@@ -44,6 +44,17 @@ t.test('a log tracks the start and end offsets of its leader epochs', async (t) 
   t.strictSame(epochs.entries, [{ epoch: 5, startOffset: 100 }], 'an empty log keeps its last epoch')
 })
 
+t.test('leader epochs that are restored after a rollback are trimmed to the current log start', async (t) => {
+  const epochs = new LeaderEpochs()
+  epochs.assign(1, 0)
+  epochs.assign(4, 10)
+  const before = epochs.entries
+  epochs.assign(5, 20)
+  epochs.deleteTo(12)
+  epochs.restore(before, 12)
+  t.strictSame(epochs.entries, [{ epoch: 4, startOffset: 12 }])
+})
+
 t.test('leader epochs with an offset gap between them keep their end offsets across restarts', async (t) => {
   const directory = temporaryDirectory()
   let store = await openTestStore(directory, small)
