@@ -5,6 +5,7 @@ import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Database, Operation } from '../../storage/database.ts'
 import { type Deferred, deferred } from '../../storage/deferred.ts'
 import { checkpointLog, logKey } from '../../storage/log/checkpoint.ts'
+import { IndexPage } from '../../storage/log/index-page.ts'
 import { LogState } from '../../storage/log/log-state.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { pageKey } from '../../storage/log/page-store.ts'
@@ -295,4 +296,20 @@ t.test('a log record does not list the producer snapshot of a failed checkpoint'
   state.append(tinyBatch({ base: 1 }), 200)
   checkpointLog(state).saved()
   t.strictSame(state.record().producersAt, [2])
+})
+
+t.test('a checkpoint after compaction does not save a producer snapshot for a log without producers', async (t) => {
+  const state = new LogState(partition(0), 1, 0)
+  const kept = tinyBatch({ base: 1 })
+  state.append(tinyBatch({ base: 0 }), 100)
+  state.append(kept, 200)
+  const compacted = new IndexPage(0)
+  compacted.add(1, 2, 300, kept.length, 0, 0)
+  state.replace(compacted, () => {
+    throw new Error('the only index page is in memory')
+  })
+  t.equal(state.sizeBytes, kept.length, 'the first batch is removed')
+  checkpointLog(state).saved()
+  // With a snapshot, a truncation would read batches to rebuild the producer states, which blocks the event loop.
+  t.strictSame(state.record().producersAt, [])
 })
