@@ -5,6 +5,7 @@ import t from 'tap'
 import { baseOffset } from '../../lib/common/record-batch.ts'
 import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
+import type { StoredLog } from '../../storage/log/stored-log.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
 import { seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
@@ -93,4 +94,15 @@ t.test('compacting a log to a tenth of its size frees the space and leaves other
   t.equal((await readAll(log)).length, 100)
   t.equal(log.logEndOffset, 1000)
   await again.close()
+})
+
+t.test('live batches are moved in groups of about 1 MiB, and each move reports its size', async (t) => {
+  const store = await openTestStore(undefined)
+  t.teardown(() => store.close())
+  const log = (await store.logs.open(partition(1))) as StoredLog
+  const batch = (base: number): Buffer => tinyBatch({ base, payload: Buffer.alloc(600_000) })
+  await log.append([0, 1, 2].map(batch))
+  const size = batch(0).length
+  t.strictSame(await log.moveFrom(0, 0, Infinity), { next: 2, bytes: 2 * size })
+  t.strictSame(await log.moveFrom(2, 0, Infinity), { next: 3, bytes: size })
 })
