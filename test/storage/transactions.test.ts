@@ -56,6 +56,21 @@ t.test('a log whose aborted transaction index has lost an entry is marked corrup
   await store.close()
 })
 
+t.test('the next checkpoint deletes the aborted transactions that a failed checkpoint did not delete', async (t) => {
+  const aborted = [1, 3].map((lastOffset) => ({
+    producerId: 7,
+    firstOffset: lastOffset - 1,
+    lastOffset,
+    lastStableOffset: lastOffset + 1,
+  }))
+  const transactions = TransactionIndex.restore(aborted, [])
+  transactions.deleteTo(2)
+  const failed = transactions.takeUnsaved()
+  transactions.deleteTo(4)
+  transactions.saveAgain(failed)
+  t.strictSame(transactions.takeUnsaved(), { added: [], obsolete: [1, 3] })
+})
+
 /** Replaces a method or getter until the returned function is called. */
 function plant<T extends object>(target: T, name: keyof T & string, value: PropertyDescriptor): () => void {
   const original = Object.getOwnPropertyDescriptor(target, name)
