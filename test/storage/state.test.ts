@@ -7,6 +7,7 @@ import t from 'tap'
 import { type Database, openLevel } from '../../storage/database.ts'
 import { table, tableKey } from '../../storage/keys.ts'
 import { LeaderEpochs } from '../../storage/log/leader-epochs.ts'
+import { addLostRange, LogState } from '../../storage/log/log-state.ts'
 import { ProducerStates } from '../../storage/log/producer-states.ts'
 import type { MetadataEntry, PartitionLog, Store } from '../../storage/types.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
@@ -83,6 +84,14 @@ t.test('leader epochs with an offset gap between them keep their end offsets acr
   await log.truncateTo(45)
   t.strictSame(log.epochs.entries, [{ epoch: 1, startOffset: 0 }])
   await store.close()
+})
+
+t.test('a lost range that is reported again is recorded only once', async (t) => {
+  const state = new LogState(partition(0), 1, 0)
+  addLostRange(state, 10, 20)
+  addLostRange(state, 10, 20)
+  addLostRange(state, 15, 20)
+  t.strictSame(state.lostRanges, [{ from: 10, to: 20 }])
 })
 
 const at = (base: number, sequence: number, more: object = {}): Buffer =>
