@@ -332,3 +332,23 @@ void test('a follower sends no request for changes that are undone before its ne
   t.equal(follower.nextRequest(), undefined)
   t.end()
 })
+
+void test('a reset reports a possible loss of committed records, unless the follower only missed tombstones', (t) => {
+  const effectsOf = (result: FetchResult): readonly Effect[] => {
+    const replica = new PartitionReplica(2, logOf([{ epoch: 5, name: 'a', batch: 1 }]), options)
+    replica.applyAssignment(assignment, cluster, 0)
+    const fetched = { leaderEpoch: 5, fetchOffset: 1, lastFetchedEpoch: 5 }
+    const committed = { kind: 'records', endOffset: 1, highWatermark: 1, logStartOffset: 0 } as const
+    replica.applyResponse({ ...fetched, result: committed })
+    return replica.applyResponse({ ...fetched, result })
+  }
+  t.strictSame(effectsOf({ kind: 'outOfRange', logStartOffset: 0 }), [
+    { kind: 'reset', to: 0, belowHighWatermark: true },
+    { kind: 'fetch' },
+  ])
+  t.strictSame(effectsOf({ kind: 'outOfRange', logStartOffset: 0, missedTombstones: true }), [
+    { kind: 'reset', to: 0, belowHighWatermark: false },
+    { kind: 'fetch' },
+  ])
+  t.end()
+})
