@@ -23,14 +23,14 @@ interface Opened {
   readonly index: Database
 }
 
-/** Creates a log with 400 batches in four index pages, all on disk. */
-async function opened(): Promise<Opened> {
+/** Creates a log whose batches are all on disk. The default of 400 batches takes four index pages. */
+async function opened(batches = 400): Promise<Opened> {
   const [journal, index] = [temporaryDirectory(), immortal(await openMemory())]
   const open = (): Promise<Store> =>
     openTestStore(undefined, { openIndex: () => Promise.resolve(index), openJournal: () => new DiskFolder(journal) })
   const first = await open()
   const log = await first.logs.open(partition(1))
-  for (let i = 0; i < 400; i++) await appendOne(log, { payload: Buffer.alloc(100, i) })
+  for (let i = 0; i < batches; i++) await appendOne(log, { payload: Buffer.alloc(100, i) })
   // Saves all index pages.
   await first.close()
   return { store: await open(), journal, index }
@@ -173,4 +173,23 @@ t.test('a log that a truncation found to be damaged is still damaged after a res
   t.strictSame(await store.logs.verify(partition(1), () => undefined), [
     { from: 7, to: 8, fault: 'batches that were stored are missing' },
   ])
+})
+
+t.test('verification stops at the end of the index page in which it finds the 1000th fault', async (t) => {
+  const it = await opened(1100)
+  truncateSync(join(it.journal, readdirSync(it.journal)[0] as string), await offsetInFile(it, 0))
+  const faults = await it.store.logs.verify(partition(1), () => undefined)
+  t.equal(faults.length, 8 * 128)
+})
+
+t.test('verification stops when the log is deleted', async (t) => {
+  const { store } = await opened()
+  let pages = 0
+  let deleted: Promise<void> | undefined
+  const faults = await store.logs.verify(partition(1), () => {
+    pages++
+    deleted ??= store.logs.delete(partition(1))
+  })
+  await deleted
+  t.strictSame({ faults, pages }, { faults: [], pages: 1 })
 })
