@@ -1,11 +1,12 @@
 /** Runs the user's application as one or more processes, each in a separate process group. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
+import { readdir, readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ApplicationProcesses } from '../../chaos/deps.ts'
 import { startFailure } from '../exec/command-process.ts'
 
-/** How long a process may take to exit after SIGTERM. */
+/** How long a process and its children may take to exit after SIGTERM. */
 export const graceMs = 5000
 
 /** The size limit of the application's log. Further output is read and discarded. */
@@ -13,8 +14,9 @@ export const maxLogBytes = 10_000_000
 
 interface Running {
   readonly child: ChildProcess
+  /** Resolves when the started process has exited, and the rest of its group has exited or has been killed. */
   readonly ended: Promise<void>
-  isWanted: boolean
+  state: 'running' | 'stopping' | 'killed'
 }
 
 /** The processes that run the application's command. */
@@ -63,17 +65,17 @@ export class CommandProcesses implements ApplicationProcesses {
       child.once('spawn', resolve)
       child.once('error', (error) => reject(startFailure(program, error)))
     })
+    const exited = new Promise<number | null>((resolve) => child.once('exit', resolve))
     const running: Running = {
       child,
-      isWanted: true,
-      ended: new Promise((resolve) => {
-        child.once('exit', (code) => {
-          signalGroup(child, 'SIGKILL')
-          this.#running.delete(instance)
-          this.#reportGroups()
-          resolve()
-          if (running.isWanted) this.#onEnd(instance, code ?? undefined)
-        })
+      state: 'running',
+      ended: exited.then(async (code) => {
+        // A start script dies of SIGTERM at once, while the application that it started is still shutting down.
+        while (running.state === 'stopping' && (await hasLiveProcesses(child))) await delay(25)
+        signalGroup(child, 'SIGKILL')
+        this.#running.delete(instance)
+        this.#reportGroups()
+        if (running.state === 'running') this.#onEnd(instance, code ?? undefined)
       }),
     }
     this.#running.set(instance, running)
@@ -81,13 +83,17 @@ export class CommandProcesses implements ApplicationProcesses {
   }
 
   async kill(instance: number): Promise<void> {
-    await this.#end(instance, 'SIGKILL')
+    const running = this.#running.get(instance)
+    if (running === undefined) return
+    running.state = 'killed'
+    signalGroup(running.child, 'SIGKILL')
+    await running.ended
   }
 
   async stop(instance: number): Promise<void> {
     const running = this.#running.get(instance)
     if (running === undefined) return
-    running.isWanted = false
+    running.state = 'stopping'
     signalGroup(running.child, 'SIGTERM')
     const timer = new AbortController()
     const hasExited = await Promise.race([
@@ -97,7 +103,7 @@ export class CommandProcesses implements ApplicationProcesses {
     timer.abort()
     if (hasExited) return
     this.hung++
-    await this.#end(instance, 'SIGKILL')
+    await this.kill(instance)
   }
 
   pause(instance: number): Promise<void> {
@@ -113,14 +119,6 @@ export class CommandProcesses implements ApplicationProcesses {
     for (const { child } of this.#running.values()) signalGroup(child, 'SIGCONT')
     await Promise.all([...this.#running.keys()].map((instance) => this.stop(instance)))
     closeSync(this.#log)
-  }
-
-  async #end(instance: number, signal: NodeJS.Signals): Promise<void> {
-    const running = this.#running.get(instance)
-    if (running === undefined) return
-    running.isWanted = false
-    signalGroup(running.child, signal)
-    await running.ended
   }
 
   #signal(instance: number, signal: NodeJS.Signals): Promise<void> {
@@ -146,4 +144,22 @@ function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   } catch {
     // All processes of the group have already exited.
   }
+}
+
+/** Returns whether any process of the child's group is still running. */
+async function hasLiveProcesses({ pid = 0 }: ChildProcess): Promise<boolean> {
+  try {
+    process.kill(-pid, 0)
+  } catch {
+    return false
+  }
+  // A zombie also accepts signals, and a container without an init process never reaps orphans.
+  const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name))
+  if (pids.length === 0) return true
+  for (const other of pids) {
+    const stat = await readFile(`/proc/${other}/stat`, 'utf8').catch(() => '')
+    const [state, , group] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+    if (group === String(pid) && state !== 'Z') return true
+  }
+  return false
 }
