@@ -156,7 +156,7 @@ t.test('the lag of many groups is computed in one call', async (t) => {
   t.equal(outcomes.at(-1)?.error?.error, 'GROUP_ID_NOT_FOUND')
 })
 
-t.test('the offset after the last consumable record is cached until the log end offset advances', async (t) => {
+t.test("the end of the consumable records is cached until the partition's log end offset advances", async (t) => {
   const ends = new ReadableEnds(connection)
   const from = await endOf('other')
   const end = await write('other', 5, 'abort')

@@ -166,31 +166,34 @@ t.test('records fail after the delivery timeout, with the last error', async (t)
   await producer.flush()
 })
 
-t.test('with waitsForProgress, throttled records do not time out as long as batches are acknowledged', async (t) => {
-  const pauses: number[] = []
-  const { producer, fake, outcomes } = setup(1, 1, {
-    batchBytes: 300,
-    deliveryTimeoutMs: 3000,
-    requestTimeoutMs: 3000,
-    responseGraceMs: 1000,
-    waitsForProgress: true,
-    onThrottle: (ms) => pauses.push(ms),
-  })
-  fake.throttleMs = 20_000
-  for (let index = 0; index < 40; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
-  await producer.flush()
-  t.strictSame(
-    numbers(fake, 0),
-    Array.from({ length: 40 }, (_, index) => index),
-  )
-  t.notOk(outcomes.some(({ error }) => error !== undefined))
-  t.ok(pauses.length > 3 && pauses.every((ms) => ms === 20_000))
-  fake.throttleMs = 0
-  fake.intercept(produce, () => refusal('NOT_ENOUGH_REPLICAS'))
-  const stoppedAt = fake.clock.monotonic()
-  await assertRejects(t, producer.send('t', { value: value(1) }), { error: 'NOT_ENOUGH_REPLICAS', message: /./ })
-  t.ok(fake.clock.monotonic() - stoppedAt < 25_000)
-})
+t.test(
+  'with the waitsForProgress option, throttled records do not time out while earlier batches are being acknowledged',
+  async (t) => {
+    const pauses: number[] = []
+    const { producer, fake, outcomes } = setup(1, 1, {
+      batchBytes: 300,
+      deliveryTimeoutMs: 3000,
+      requestTimeoutMs: 3000,
+      responseGraceMs: 1000,
+      waitsForProgress: true,
+      onThrottle: (ms) => pauses.push(ms),
+    })
+    fake.throttleMs = 20_000
+    for (let index = 0; index < 40; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
+    await producer.flush()
+    t.strictSame(
+      numbers(fake, 0),
+      Array.from({ length: 40 }, (_, index) => index),
+    )
+    t.notOk(outcomes.some(({ error }) => error !== undefined))
+    t.ok(pauses.length > 3 && pauses.every((ms) => ms === 20_000))
+    fake.throttleMs = 0
+    fake.intercept(produce, () => refusal('NOT_ENOUGH_REPLICAS'))
+    const stoppedAt = fake.clock.monotonic()
+    await assertRejects(t, producer.send('t', { value: value(1) }), { error: 'NOT_ENOUGH_REPLICAS', message: /./ })
+    t.ok(fake.clock.monotonic() - stoppedAt < 25_000)
+  },
+)
 
 t.test('the delivery timeout applies whether a record waits for a response, a connection or a broker', async (t) => {
   const timedOut = { code: 'REQUEST_TIMED_OUT' }

@@ -14,7 +14,7 @@ import { pageEntries } from '../../storage/log/index-page.ts'
 import { openTestStore, partition } from '../storage/stores.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 
-t.test('the order of transaction marker requests is tracked for at most 1,000 sender processes', async (t) => {
+t.test('a broker remembers the last transaction marker request of at most 1,000 senders', async (t) => {
   const order = new MessageOrder()
   for (let startedMs = 0; startedMs <= 1000; startedMs++) order.accepts({ sender: 1, startedMs, number: 5 })
   t.equal(order.accepts({ sender: 1, startedMs: 1, number: 4 }), false)
@@ -32,16 +32,19 @@ t.test('the controller caches the outcomes of at most 1,000 requests per node', 
   t.strictSame(decided.slice(1001), [0])
 })
 
-t.test('a replica limits its truncation history without overestimating its flushed offset', async (t) => {
-  const flushed = new FlushedEnd(0)
-  flushed.truncatedTo(10)
-  const oldMark = flushed.mark(1000)
-  for (let offset = 20; offset <= 200; offset += 10) flushed.truncatedTo(offset)
-  flushed.flushed(oldMark)
-  t.equal(flushed.endOffset, 10)
-  flushed.flushed(flushed.mark(1000))
-  t.equal(flushed.endOffset, 1000)
-})
+t.test(
+  'a replica remembers a limited number of truncations, and never reports unflushed records as flushed',
+  async (t) => {
+    const flushed = new FlushedEnd(0)
+    flushed.truncatedTo(10)
+    const oldMark = flushed.mark(1000)
+    for (let offset = 20; offset <= 200; offset += 10) flushed.truncatedTo(offset)
+    flushed.flushed(oldMark)
+    t.equal(flushed.endOffset, 10)
+    flushed.flushed(flushed.mark(1000))
+    t.equal(flushed.endOffset, 1000)
+  },
+)
 
 t.test('the store caches at most 256 index pages', async (t) => {
   const store = await openTestStore(undefined)

@@ -87,15 +87,15 @@ class SlowDisk {
 
   /** Deletes log 1 and waits until `file`, which held part of it, can be deleted too. */
   async reclaim(store: Store, file: number): Promise<void> {
-    const name = (await this.#files())[file]
+    const name = (await this.files())[file]
     await store.logs.delete(partition(1))
     await until('the file is deleted', async () => {
       await checkpoint(store)
-      return !(await this.#files()).includes(name)
+      return !(await this.files()).includes(name)
     })
   }
 
-  async #files(): Promise<readonly (string | undefined)[]> {
+  async files(): Promise<readonly (string | undefined)[]> {
     return (await this.#disk.journal.list()).map(({ name }) => name).sort()
   }
 
@@ -130,47 +130,53 @@ t.test('acknowledged batches survive a kill after the disk fills up during a che
   await next.close()
 })
 
-t.test('a log stays intact when the write of already truncated batches fails on a full disk', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
-  const store = await disk.open()
-  const [log, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
-  disk.faults.write = noSpace
-  await Promise.allSettled([appendOne(log, { payload: Buffer.alloc(10_000) }), log.truncateTo(0)])
-  disk.faults.write = undefined
-  await until('there is space', () => store.logs.state === 'open')
-  for (let i = 0; i < 3; i++) await appendOne(log)
-  for (let i = 0; i < 2; i++) await appendOne(other, { payload: Buffer.alloc(100_000) })
-  await checkpoint(store)
-  await disk.reclaim(store, 0)
-  t.strictSame(await store.logs.verify(partition(0), () => undefined), [])
-  await store.close()
-})
+t.test(
+  'a log stays intact if a write fails on a full disk after its batches have already been truncated',
+  async (t) => {
+    const disk = new SlowDisk(await Disk.make())
+    const store = await disk.open()
+    const [log, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
+    disk.faults.write = noSpace
+    await Promise.allSettled([appendOne(log, { payload: Buffer.alloc(10_000) }), log.truncateTo(0)])
+    disk.faults.write = undefined
+    await until('there is space', () => store.logs.state === 'open')
+    for (let i = 0; i < 3; i++) await appendOne(log)
+    for (let i = 0; i < 2; i++) await appendOne(other, { payload: Buffer.alloc(100_000) })
+    await checkpoint(store)
+    await disk.reclaim(store, 0)
+    t.strictSame(await store.logs.verify(partition(0), () => undefined), [])
+    await store.close()
+  },
+)
 
-t.test('a log stays intact when a checkpoint removes batches below its start during a compaction', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
-  const first = await disk.open()
-  const [old, other] = [await first.logs.open(partition(0)), await first.logs.open(partition(1))]
-  for (let i = 0; i < 340; i++) await appendOne(old)
-  await appendOne(other, { payload: Buffer.alloc(100_000) })
-  const batches = await readAll(old, 64, 1 << 20, 300)
-  await first.close()
+t.test(
+  'a log stays intact if a checkpoint removes batches below the log start offset while compaction is running',
+  async (t) => {
+    const disk = new SlowDisk(await Disk.make())
+    const first = await disk.open()
+    const [old, other] = [await first.logs.open(partition(0)), await first.logs.open(partition(1))]
+    for (let i = 0; i < 340; i++) await appendOne(old)
+    await appendOne(other, { payload: Buffer.alloc(100_000) })
+    const batches = await readAll(old, 64, 1 << 20, 300)
+    await first.close()
 
-  const store = await disk.open()
-  const log = await store.logs.open(partition(0))
-  await log.deleteTo(64)
-  const held = disk.hold(1, 128)
-  const replacing = log.replace(64, 300, batches)
-  await held.begun.promise
-  await checkpoint(store)
-  held.released.resolve()
-  t.ok(await replacing)
-  await checkpoint(store)
-  await log.deleteTo(200)
-  await checkpoint(store)
-  await disk.reclaim(store, 0)
-  t.strictSame(await store.logs.verify(partition(0), () => undefined), [])
-  await store.close()
-})
+    const store = await disk.open()
+    const log = await store.logs.open(partition(0))
+    await log.deleteTo(64)
+    const held = disk.hold(1, 128)
+    const replacing = log.replace(64, 300, batches)
+    await held.begun.promise
+    await checkpoint(store)
+    held.released.resolve()
+    t.ok(await replacing)
+    await checkpoint(store)
+    await log.deleteTo(200)
+    await checkpoint(store)
+    await disk.reclaim(store, 0)
+    t.strictSame(await store.logs.verify(partition(0), () => undefined), [])
+    await store.close()
+  },
+)
 
 t.test('a corrupt log does not prevent reclaiming the disk space of other logs', async (t) => {
   const disk = new SlowDisk(await Disk.make())
@@ -211,27 +217,30 @@ t.test('verification and truncation succeed while an index page below the log st
   await next.close()
 })
 
-t.test('no batch is lost when a compacted index page is truncated and regrows during a checkpoint', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
-  const store = await disk.open()
-  const log = await store.logs.open(partition(0))
-  for (let i = 0; i < 300; i++) await appendOne(log)
-  await checkpoint(store)
-  t.ok(await log.replace(130, 250, []))
-  const held = disk.holdWrite('put', pageKey(1, 128))
-  const saving = checkpoint(store)
-  await held.begun.promise
-  await log.truncateTo(256)
-  for (let i = 0; i < 130; i++) await appendOne(log)
-  held.released.resolve()
-  await saving
-  await store.close()
-  const next = await disk.open()
-  const same = await next.logs.open(partition(0))
-  t.notOk(same.isDamaged)
-  t.equal((await readAll(same)).length, 130 + 6 + 130)
-  await next.close()
-})
+t.test(
+  'no batch is lost if an index page of a compacted log is truncated and appended to during a checkpoint',
+  async (t) => {
+    const disk = new SlowDisk(await Disk.make())
+    const store = await disk.open()
+    const log = await store.logs.open(partition(0))
+    for (let i = 0; i < 300; i++) await appendOne(log)
+    await checkpoint(store)
+    t.ok(await log.replace(130, 250, []))
+    const held = disk.holdWrite('put', pageKey(1, 128))
+    const saving = checkpoint(store)
+    await held.begun.promise
+    await log.truncateTo(256)
+    for (let i = 0; i < 130; i++) await appendOne(log)
+    held.released.resolve()
+    await saving
+    await store.close()
+    const next = await disk.open()
+    const same = await next.logs.open(partition(0))
+    t.notOk(same.isDamaged)
+    t.equal((await readAll(same)).length, 130 + 6 + 130)
+    await next.close()
+  },
+)
 
 t.test('no data is lost when a log is compacted and reset while a checkpoint saves other logs', async (t) => {
   const disk = new SlowDisk(await Disk.make())
@@ -262,8 +271,9 @@ t.test('a journal file with compacted batches is deleted after their log is dele
   for (let i = 0; i < 10; i++) await appendOne(log)
   t.ok(await log.replace(2, 8, await readAll(log, 6, 1 << 20, 8)))
   for (let i = 0; i < 2; i++) await appendOne(log, { payload: Buffer.alloc(100_000) })
+  const [compactedFile] = await disk.files()
   await disk.reclaim(store, 0)
-  t.pass('the file is deleted')
+  t.notOk((await disk.files()).includes(compactedFile), 'the first journal file is deleted')
   await store.close()
 })
 
@@ -289,7 +299,7 @@ t.test('a saved producer snapshot stays usable after a checkpoint fails to overw
   await store.close()
 })
 
-t.test('a log record does not list the producer snapshot of a failed checkpoint', async (t) => {
+t.test('the stored state of a log does not refer to the producer snapshot of a failed checkpoint', async (t) => {
   const state = new LogState(partition(0), 1, 0)
   state.append(tinyBatch({ base: 0, producerId: 7, producerEpoch: 0, sequence: 0 }), 100)
   checkpointLog(state).failed()

@@ -94,12 +94,15 @@ t.test('a loss is still reported if the process is killed before reporting it', 
   t.notOk(await keeps(copy, tuesday), 'though the machine has not restarted since')
 })
 
-t.test('a flush at startup does not cover writes that replace a torn tail', async (t) => {
-  const directory = await killed(monday)
-  const [file = ''] = readdirSync(join(directory, 'journal'))
-  appendFileSync(join(directory, 'journal', file), Buffer.alloc(10_000))
-  const store = await opened(directory, tuesday, { flushesBeforeAck: true })
-  const { journal } = store.logs as NodeLogStore
-  t.ok(journal.synced <= journal.end)
-  await store.close()
-})
+t.test(
+  'after a torn write is discarded at startup, new writes at the same position still need their own flush',
+  async (t) => {
+    const directory = await killed(monday)
+    const [file = ''] = readdirSync(join(directory, 'journal'))
+    appendFileSync(join(directory, 'journal', file), Buffer.alloc(10_000))
+    const store = await opened(directory, tuesday, { flushesBeforeAck: true })
+    const { journal } = store.logs as NodeLogStore
+    t.ok(journal.synced <= journal.end)
+    await store.close()
+  },
+)

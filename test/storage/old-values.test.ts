@@ -101,7 +101,7 @@ async function besideIterator(
   await level.close()
 }
 
-t.test('a deleted key that an earlier release split across two files stays deleted', async (t) => {
+t.test('a deleted key stays deleted if an earlier release left its versions in two LevelDB table files', async (t) => {
   const directory = temporaryDirectory()
   await besideIterator(directory, 1 << 20, [memtable], (write) => writeVersions(directory, write))
   const database = await openLevel(directory, false, sizes)

@@ -6,44 +6,53 @@ import { LogState, restoreLog } from '../../storage/log/log-state.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { appendOne, copyRunningStore, openTestStore, partition, temporaryDirectory } from './stores.ts'
 
-t.test('the purged offset is stored with the compacted batches, and survives a kill and a shutdown', async (t) => {
-  const home = temporaryDirectory()
-  const [data, killed] = [join(home, 'data'), join(home, 'killed')]
-  const store = await openTestStore(data)
-  const log = await store.logs.open(partition(1))
-  for (let i = 0; i < 5; i++) await appendOne(log)
-  log.setPurgedTo(3)
-  t.equal(await log.replace(2, 3, []), true)
-  copyRunningStore(data, killed)
-  await store.close()
-  for (const directory of [killed, data]) {
-    const reopened = await openTestStore(directory)
-    t.equal((await reopened.logs.open(partition(1))).purgedTo, 3)
-    await reopened.close()
-  }
-})
+t.test(
+  'the offset up to which compaction has removed tombstones is stored, and survives a kill and a shutdown',
+  async (t) => {
+    const home = temporaryDirectory()
+    const [data, killed] = [join(home, 'data'), join(home, 'killed')]
+    const store = await openTestStore(data)
+    const log = await store.logs.open(partition(1))
+    for (let i = 0; i < 5; i++) await appendOne(log)
+    log.setPurgedTo(3)
+    t.equal(await log.replace(2, 3, []), true)
+    copyRunningStore(data, killed)
+    await store.close()
+    for (const directory of [killed, data]) {
+      const reopened = await openTestStore(directory)
+      t.equal((await reopened.logs.open(partition(1))).purgedTo, 3)
+      await reopened.close()
+    }
+  },
+)
 
-t.test('a follower inherits the purged offset from the compacted batches that it appends', async (t) => {
-  const store = await openTestStore(undefined)
-  t.teardown(() => store.close())
-  const log = await store.logs.open(partition(1))
-  await log.append([tinyBatch({ base: 0, count: 2 })])
-  t.equal(log.purgedTo, 0)
-  await log.append([tinyBatch({ base: 5 }), tinyBatch({ base: 6 })])
-  t.equal(log.purgedTo, 5, 'a gap between batches')
-  await log.append([recordBatch.withoutRecords(tinyBatch({ base: 7, count: 2 }))])
-  t.equal(log.purgedTo, 9, 'a batch that lacks records')
-  await log.truncateTo(7)
-  t.equal(log.purgedTo, 7)
-  await log.resetTo(0)
-  t.equal(log.purgedTo, 0)
-})
+t.test(
+  'a follower learns from the batches that it appends up to which offset compaction has removed tombstones',
+  async (t) => {
+    const store = await openTestStore(undefined)
+    t.teardown(() => store.close())
+    const log = await store.logs.open(partition(1))
+    await log.append([tinyBatch({ base: 0, count: 2 })])
+    t.equal(log.purgedTo, 0)
+    await log.append([tinyBatch({ base: 5 }), tinyBatch({ base: 6 })])
+    t.equal(log.purgedTo, 5, 'a gap between batches')
+    await log.append([recordBatch.withoutRecords(tinyBatch({ base: 7, count: 2 }))])
+    t.equal(log.purgedTo, 9, 'a batch that lacks records')
+    await log.truncateTo(7)
+    t.equal(log.purgedTo, 7)
+    await log.resetTo(0)
+    t.equal(log.purgedTo, 0)
+  },
+)
 
-t.test('a log that an earlier version compacted is treated as purged up to its cleaned offset', async (t) => {
-  const state = new LogState(partition(1), 1, 0)
-  state.cleanedTo = 7
-  const { purged, ...earlierRecord } = state.record()
-  t.equal(purged, 0)
-  t.equal(restoreLog(1, state.record()).purgedTo, 0)
-  t.equal(restoreLog(1, earlierRecord).purgedTo, 7)
-})
+t.test(
+  'a log that an earlier release compacted is assumed to have lost its tombstones up to the cleaned offset',
+  async (t) => {
+    const state = new LogState(partition(1), 1, 0)
+    state.cleanedTo = 7
+    const { purged, ...earlierRecord } = state.record()
+    t.equal(purged, 0)
+    t.equal(restoreLog(1, state.record()).purgedTo, 0)
+    t.equal(restoreLog(1, earlierRecord).purgedTo, 7)
+  },
+)

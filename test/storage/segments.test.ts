@@ -121,16 +121,19 @@ t.test('a segment spans at most 31 bits of offsets, as in Kafka', (t) => {
 })
 
 // Each lookup may read index pages synchronously, which blocks the event loop.
-t.test('a replacement looks up the largest timestamp only for the segments that it overlaps', async (t) => {
-  const segments = new Segments(0)
-  for (const endOffset of [10, 20, 30]) {
-    segments.add(100, 1000)
-    segments.roll(endOffset)
-  }
-  const lookups: number[][] = []
-  segments.replace(10, 20, 30, [{ offset: 10, bytes: 100 }], [{ offset: 10, bytes: 80 }], (from, to) => {
-    lookups.push([from, to])
-    return 1000
-  })
-  t.strictSame(lookups, [[10, 20]])
-})
+t.test(
+  'replacing batches during compaction recomputes the largest timestamp only for the affected segments',
+  async (t) => {
+    const segments = new Segments(0)
+    for (const endOffset of [10, 20, 30]) {
+      segments.add(100, 1000)
+      segments.roll(endOffset)
+    }
+    const lookups: number[][] = []
+    segments.replace(10, 20, 30, [{ offset: 10, bytes: 100 }], [{ offset: 10, bytes: 80 }], (from, to) => {
+      lookups.push([from, to])
+      return 1000
+    })
+    t.strictSame(lookups, [[10, 20]])
+  },
+)

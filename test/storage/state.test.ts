@@ -290,7 +290,7 @@ const levelSizes = {
 }
 
 t.test(
-  'metadata: lost entries are reported, and deleted by the first write, which marks the replica as recovering',
+  'metadata log: lost entries are reported, and the first write removes them and marks the replica as recovering',
   async (t) => {
     const directory = temporaryDirectory()
     let store = await openTestStore(directory)
@@ -327,31 +327,38 @@ t.test(
   },
 )
 
-t.test('metadata: lost entries below the snapshot are harmless, but a lost snapshot empties the log', async (t) => {
-  const directory = temporaryDirectory()
-  let store = await openTestStore(directory)
-  await store.metadata.write({ ...nothing, quorumState: voted, append: Array.from({ length: 30 }, (_, i) => entry(i)) })
-  await store.metadata.saveSnapshot({ endOffset: 20, epoch: 1, bytes: Buffer.from('snapshot') }, 5)
-  await store.close()
-  await tamper(directory, (index) =>
-    index.write([{ type: 'put', key: tableKey(table.metadataEntry, 7), value: Buffer.from('nonsense') }], true),
-  )
-  store = await openTestStore(directory)
-  assertMatch(t, store.metadata, { startOffset: 20, endOffset: 30, lostEntries: false })
-  t.equal((await textsFrom(store, 20)).length, 10)
-  await appendMetadata(store, [entry(30)])
-  await store.close()
-  store = await openTestStore(directory)
-  assertMatch(t, store.metadata, { startOffset: 20, endOffset: 31, lostEntries: false })
-  await store.close()
-  await tamper(directory, (index) => index.write([{ type: 'del', key: tableKey(table.metadataSnapshot, 20) }], true))
-  store = await openTestStore(directory)
-  assertMatch(t, store.metadata, { startOffset: 0, endOffset: 0, lostEntries: true })
-  t.equal(await store.metadata.latestSnapshot(), undefined)
-  assertMatch(t, store.metadata.quorumState, { epoch: 12, recovering: true })
-  await store.metadata.write({ ...nothing, install: { endOffset: 50, epoch: 2, bytes: Buffer.from('new') } })
-  await store.close()
-  store = await openTestStore(directory)
-  assertMatch(t, store.metadata, { startOffset: 50, endOffset: 50, lostEntries: false })
-  await store.close()
-})
+t.test(
+  'metadata log: entries that are lost below the snapshot do not matter, but a lost snapshot empties the log',
+  async (t) => {
+    const directory = temporaryDirectory()
+    let store = await openTestStore(directory)
+    await store.metadata.write({
+      ...nothing,
+      quorumState: voted,
+      append: Array.from({ length: 30 }, (_, i) => entry(i)),
+    })
+    await store.metadata.saveSnapshot({ endOffset: 20, epoch: 1, bytes: Buffer.from('snapshot') }, 5)
+    await store.close()
+    await tamper(directory, (index) =>
+      index.write([{ type: 'put', key: tableKey(table.metadataEntry, 7), value: Buffer.from('nonsense') }], true),
+    )
+    store = await openTestStore(directory)
+    assertMatch(t, store.metadata, { startOffset: 20, endOffset: 30, lostEntries: false })
+    t.equal((await textsFrom(store, 20)).length, 10)
+    await appendMetadata(store, [entry(30)])
+    await store.close()
+    store = await openTestStore(directory)
+    assertMatch(t, store.metadata, { startOffset: 20, endOffset: 31, lostEntries: false })
+    await store.close()
+    await tamper(directory, (index) => index.write([{ type: 'del', key: tableKey(table.metadataSnapshot, 20) }], true))
+    store = await openTestStore(directory)
+    assertMatch(t, store.metadata, { startOffset: 0, endOffset: 0, lostEntries: true })
+    t.equal(await store.metadata.latestSnapshot(), undefined)
+    assertMatch(t, store.metadata.quorumState, { epoch: 12, recovering: true })
+    await store.metadata.write({ ...nothing, install: { endOffset: 50, epoch: 2, bytes: Buffer.from('new') } })
+    await store.close()
+    store = await openTestStore(directory)
+    assertMatch(t, store.metadata, { startOffset: 50, endOffset: 50, lostEntries: false })
+    await store.close()
+  },
+)

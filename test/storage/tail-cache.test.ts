@@ -58,7 +58,7 @@ t.test('a log without readers leaves the cache space to other logs', async (t) =
   t.equal(unread.firstOffset, 32, 'after a read, new batches stay again')
 })
 
-t.test('reading a previously unread log during a write does not let its tail cache exceed the limit', async (t) => {
+t.test('the tail cache stays within its limit when a log gets its first reader during a write', async (t) => {
   const store = await openTestStore(undefined, { tailCacheBytes: 100_000 })
   t.teardown(() => store.close())
   const log = (await store.logs.open(partition(1))) as StoredLog

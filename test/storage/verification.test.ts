@@ -154,7 +154,7 @@ t.test('verification reports an index page that lists a journal entry twice', as
   ])
 })
 
-t.test('a log that a truncation found to be damaged is still damaged after a restart', async (t) => {
+t.test('a log in which a truncation found corruption is still marked as corrupt after a restart', async (t) => {
   const it = await opened()
   const file = openSync(join(it.journal, readdirSync(it.journal)[0] as string), 'r+')
   writeSync(file, Buffer.from([255]), 0, 1, (await offsetInFile(it, 7)) + 150)
@@ -175,7 +175,7 @@ t.test('a log that a truncation found to be damaged is still damaged after a res
   ])
 })
 
-t.test('verification stops at the end of the index page in which it finds the 1000th fault', async (t) => {
+t.test('verification stops after 1,000 faults, at the end of the current index page', async (t) => {
   const it = await opened(1100)
   truncateSync(join(it.journal, readdirSync(it.journal)[0] as string), await offsetInFile(it, 0))
   const faults = await it.store.logs.verify(partition(1), () => undefined)

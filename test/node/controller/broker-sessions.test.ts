@@ -78,7 +78,7 @@ t.test('without a heartbeat to a new controller, sessions expire after half the 
   t.end()
 })
 
-t.test('a connection from a new incarnation marks the registered incarnation as dead', (t) => {
+t.test('a connection from a restarted broker process shows that the previously registered process is dead', (t) => {
   const sessions = new BrokerSessions(limits, [], 0)
   sessions.touch(1, 1, 0)
   sessions.connected(1, 'second')

@@ -22,26 +22,29 @@ const registration = (brokerId: number, incarnationId: string, directoryId = `di
     isOutdated: false,
   }) as const
 
-t.test('the offset of a registration is the broker epoch; a repeated registration gets the same response', (t) => {
-  const cluster = new Cluster([{ id: 1 }, { id: 2 }])
-  const { brokerEpoch } = cluster.do(registration(3, 'x'))
-  t.equal(brokerEpoch, 3)
-  assertMatch(t, cluster.image.brokers.get(3), {
-    brokerEpoch: 3,
-    incarnationId: 'x',
-    rack: 'r',
-    fenced: true,
-    endpoints: [{ port: 1 }],
-  })
-  cluster.do({ kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 0 })
-  t.strictSame(cluster.decide(registration(3, 'x')), { records: [], atomic: true, response: { brokerEpoch: 3 } })
-  cluster.heartbeat(3)
-  t.strictSame(cluster.decide(registration(3, 'x')).records, [], 'fenced or not')
-  t.end()
-})
+t.test(
+  'the broker epoch is the offset of the registration record, and a repeated registration gets the same response',
+  (t) => {
+    const cluster = new Cluster([{ id: 1 }, { id: 2 }])
+    const { brokerEpoch } = cluster.do(registration(3, 'x'))
+    t.equal(brokerEpoch, 3)
+    assertMatch(t, cluster.image.brokers.get(3), {
+      brokerEpoch: 3,
+      incarnationId: 'x',
+      rack: 'r',
+      fenced: true,
+      endpoints: [{ port: 1 }],
+    })
+    cluster.do({ kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 0 })
+    t.strictSame(cluster.decide(registration(3, 'x')), { records: [], atomic: true, response: { brokerEpoch: 3 } })
+    cluster.heartbeat(3)
+    t.strictSame(cluster.decide(registration(3, 'x')).records, [], 'fenced or not')
+    t.end()
+  },
+)
 
 t.test(
-  'a new incarnation replaces a dead broker immediately if it has the same directory, or else after session expiry',
+  'a restarted broker can register immediately with the same data directory, and otherwise after its old session expires',
   (t) => {
     const cluster = new Cluster([{ id: 1 }])
     const attempt = (state: 'connected' | 'disconnected' | 'expired', directoryId: string): string => {
@@ -68,20 +71,23 @@ t.test(
   },
 )
 
-t.test('a partition created below min.insync.replicas can elect a leader after its ISR loses its disks', (t) => {
-  const cluster = new Cluster([{ id: 1 }, { id: 2, fenced: true }, { id: 3, fenced: true }])
-  const assignments = [{ partition: 0, replicas: [1, 2, 3] }]
-  cluster.create([
-    { name: 'frozen', assignments, configs: [{ name: 'min.insync.replicas', value: '2' }] },
-    { name: 'written', assignments },
-  ])
-  const partitions = (): string[] => [cluster.partition('frozen'), cluster.partition('written')]
-  t.strictSame(partitions(), ['1 1/1,2,3 elr 2,3', '1 1/1,2,3'])
-  cluster.register(1, { keptLogs: false, directoryId: 'empty' })
-  cluster.heartbeat(2)
-  t.strictSame(partitions(), ['2 2/1,2,3 elr 3', '-1 /1,2,3'], 'unless one replica was enough to commit records')
-  t.end()
-})
+t.test(
+  'a partition that was created with fewer replicas than min.insync.replicas gets a leader after all ISR members lose their disks',
+  (t) => {
+    const cluster = new Cluster([{ id: 1 }, { id: 2, fenced: true }, { id: 3, fenced: true }])
+    const assignments = [{ partition: 0, replicas: [1, 2, 3] }]
+    cluster.create([
+      { name: 'frozen', assignments, configs: [{ name: 'min.insync.replicas', value: '2' }] },
+      { name: 'written', assignments },
+    ])
+    const partitions = (): string[] => [cluster.partition('frozen'), cluster.partition('written')]
+    t.strictSame(partitions(), ['1 1/1,2,3 elr 2,3', '1 1/1,2,3'])
+    cluster.register(1, { keptLogs: false, directoryId: 'empty' })
+    cluster.heartbeat(2)
+    t.strictSame(partitions(), ['2 2/1,2,3 elr 3', '-1 /1,2,3'], 'unless one replica was enough to commit records')
+    t.end()
+  },
+)
 
 t.test('a broker that restarts before its session expires leads no partitions until it is unfenced', (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
@@ -326,7 +332,7 @@ t.test('producer id blocks never overlap', (t) => {
 })
 
 t.test(
-  'a new cluster starts with feature levels and min.insync.replicas; older clusters get them from the next controller',
+  'a new cluster gets default feature levels and min.insync.replicas, and the next controller adds them to an older cluster',
   (t) => {
     const config = configOf({ 'min.insync.replicas': '2' })
     const features: MetadataRecord[] = [

@@ -187,7 +187,7 @@ t.test('only active replicas may join the ISR, and only with the broker epoch th
   t.end()
 })
 
-t.test('the first replica to join the ISR replaces a leader that is shutting down or has a full disk', (t) => {
+t.test('a leader that is shutting down or has a full disk hands over to the first replica that joins the ISR', (t) => {
   const cluster = three()
   const alter = isrChanger(cluster)
   alter({})

@@ -155,7 +155,7 @@ t.test('lowering min.insync.replicas to the ISR size clears the ELR before the n
 })
 
 t.test(
-  'unclean.leader.election.enable elects a leader, also for offline partitions, but never a replica that is being added',
+  'unclean.leader.election.enable elects a leader for offline partitions, but not a replica that a reassignment is adding',
   (t) => {
     const cluster = three()
     cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1] }] }])

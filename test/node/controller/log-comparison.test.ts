@@ -144,17 +144,21 @@ t.test('a leader that is missing committed records loses its leadership and does
   t.end()
 })
 
-t.test('a follower with a longer log replaces the leader only while the ISR is below its minimum', (t) => {
-  for (const [minInSync, error, partition] of [
-    [2, undefined, '3 3/1,2,3 elr 1,2'],
-    [1, 'ELECTION_NOT_NEEDED', '1 1/1,2,3'],
-  ]) {
-    const { cluster, challenge, restart } = threeBrokers(minInSync)
-    for (const id of [3, 2, 1]) cluster.fence(id)
-    restart(1)
-    restart(3)
-    if (error === undefined) t.equal(challenge(3, { isCommitted: false, partitionEpoch: 0 }), 'INVALID_UPDATE_VERSION')
-    t.strictSame([challenge(3, { isCommitted: false }), cluster.partition('a')], [error, partition])
-  }
-  t.end()
-})
+t.test(
+  "a follower whose log is longer than the leader's takes over only while the ISR is smaller than min.insync.replicas",
+  (t) => {
+    for (const [minInSync, error, partition] of [
+      [2, undefined, '3 3/1,2,3 elr 1,2'],
+      [1, 'ELECTION_NOT_NEEDED', '1 1/1,2,3'],
+    ]) {
+      const { cluster, challenge, restart } = threeBrokers(minInSync)
+      for (const id of [3, 2, 1]) cluster.fence(id)
+      restart(1)
+      restart(3)
+      if (error === undefined)
+        t.equal(challenge(3, { isCommitted: false, partitionEpoch: 0 }), 'INVALID_UPDATE_VERSION')
+      t.strictSame([challenge(3, { isCommitted: false }), cluster.partition('a')], [error, partition])
+    }
+    t.end()
+  },
+)

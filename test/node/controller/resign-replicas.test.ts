@@ -16,12 +16,15 @@ function resign(cluster: Cluster, brokerId: number, isWritable: boolean, epochsA
   return cluster.partition('a')
 }
 
-t.test('a replica that asks to leave the ISR does not join the ELR, and the last ISR member stays', async (t) => {
-  const cluster = threeReplicas()
-  t.equal(resign(cluster, 1, false), '2 2,3/1,2,3')
-  t.equal(resign(cluster, 3, false), '2 2/1,2,3')
-  t.equal(resign(cluster, 2, false), '2 2/1,2,3')
-})
+t.test(
+  'a replica that asks to leave the ISR does not become an eligible leader, and the last ISR member cannot leave',
+  async (t) => {
+    const cluster = threeReplicas()
+    t.equal(resign(cluster, 1, false), '2 2,3/1,2,3')
+    t.equal(resign(cluster, 3, false), '2 2/1,2,3')
+    t.equal(resign(cluster, 2, false), '2 2/1,2,3')
+  },
+)
 
 t.test('a leader that asks to leave the ISR is replaced by an ELR member only once that is unfenced', async (t) => {
   const cluster = threeReplicas()
@@ -32,23 +35,32 @@ t.test('a leader that asks to leave the ISR is replaced by an ELR member only on
   t.equal(resign(cluster, 1, false), '2 2/1,2,3')
 })
 
-t.test('a replica that can still write may leave the ISR only if min.insync.replicas others remain', async (t) => {
-  const cluster = threeReplicas()
-  t.equal(resign(cluster, 1, true), '2 2,3/1,2,3')
-  t.equal(resign(cluster, 2, true), '2 2,3/1,2,3')
-})
+t.test(
+  'a replica with a writable log may leave the ISR on request only if min.insync.replicas other members remain',
+  async (t) => {
+    const cluster = threeReplicas()
+    t.equal(resign(cluster, 1, true), '2 2,3/1,2,3')
+    t.equal(resign(cluster, 2, true), '2 2,3/1,2,3')
+  },
+)
 
-t.test('a replica that can still write may not leave the ISR if only one other replica is in sync', async (t) => {
-  const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '1' })
-  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2] }] }])
-  t.equal(resign(cluster, 1, true), '1 1,2/1,2')
-})
+t.test(
+  'a replica with a writable log may not leave the ISR on request if only one other replica is in sync',
+  async (t) => {
+    const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '1' })
+    cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2] }] }])
+    t.equal(resign(cluster, 1, true), '1 1,2/1,2')
+  },
+)
 
-t.test('a request to leave the ISR bumps the partition epoch for a non-member, and is ignored if stale', async (t) => {
-  const cluster = threeReplicas()
-  cluster.setIsr('a', [1, 2])
-  const { partitionEpoch } = cluster.found('a')
-  resign(cluster, 3, true)
-  t.equal(cluster.found('a').partitionEpoch, partitionEpoch + 1)
-  t.equal(resign(cluster, 1, false, 1), '1 1,2/1,2,3')
-})
+t.test(
+  'a request to leave the ISR is ignored if it is stale, and only bumps the partition epoch if the replica has already left',
+  async (t) => {
+    const cluster = threeReplicas()
+    cluster.setIsr('a', [1, 2])
+    const { partitionEpoch } = cluster.found('a')
+    resign(cluster, 3, true)
+    t.equal(cluster.found('a').partitionEpoch, partitionEpoch + 1)
+    t.equal(resign(cluster, 1, false, 1), '1 1,2/1,2,3')
+  },
+)

@@ -67,37 +67,43 @@ t.test(
   },
 )
 
-t.test('the uniform assignor balances all topics, moving the last partitions of the largest topics first', (t) => {
-  t.strictSame(short(assignUniformly(input({ a: 3, b: 3 }, [member('x', ['a', 'b']), member('y', ['a', 'b'])]))), {
-    x: 'a:0,2 b:1',
-    y: 'a:1 b:0,2',
-  })
-  const before = member(
-    'x',
-    ['a', 'b'],
-    [
-      { topicId: 'a', partitions: [0, 1, 2] },
-      { topicId: 'b', partitions: [0] },
-      { topicId: 'gone', partitions: [4] },
-    ],
-  )
-  t.strictSame(short(assignUniformly(input({ a: 3, b: 1 }, [before, member('y', ['a', 'b'])]))), {
-    x: 'a:0 b:0',
-    y: 'a:1,2',
-  })
-  t.end()
-})
+t.test(
+  'the uniform assignor balances the members, and moves the highest partitions of the largest topics first',
+  (t) => {
+    t.strictSame(short(assignUniformly(input({ a: 3, b: 3 }, [member('x', ['a', 'b']), member('y', ['a', 'b'])]))), {
+      x: 'a:0,2 b:1',
+      y: 'a:1 b:0,2',
+    })
+    const before = member(
+      'x',
+      ['a', 'b'],
+      [
+        { topicId: 'a', partitions: [0, 1, 2] },
+        { topicId: 'b', partitions: [0] },
+        { topicId: 'gone', partitions: [4] },
+      ],
+    )
+    t.strictSame(short(assignUniformly(input({ a: 3, b: 1 }, [before, member('y', ['a', 'b'])]))), {
+      x: 'a:0 b:0',
+      y: 'a:1,2',
+    })
+    t.end()
+  },
+)
 
-t.test('the uniform assignor balances different subscriptions by moving partitions along chains of members', (t) => {
-  // z can only get b from y, which then gets a from x.
-  const members = [
-    member('x', ['a'], [{ topicId: 'a', partitions: [0, 1, 2, 3] }]),
-    member('y', ['a', 'b'], [{ topicId: 'b', partitions: [0, 1] }]),
-    member('z', ['b']),
-  ]
-  t.strictSame([...assignUniformly(input({ a: 4, b: 2 }, members)).values()].map(sizeOf), [2, 2, 2])
-  t.end()
-})
+t.test(
+  'the uniform assignor balances members with different subscriptions, even if that requires moves between several members',
+  (t) => {
+    // z can only get b from y, which then gets a from x.
+    const members = [
+      member('x', ['a'], [{ topicId: 'a', partitions: [0, 1, 2, 3] }]),
+      member('y', ['a', 'b'], [{ topicId: 'b', partitions: [0, 1] }]),
+      member('z', ['b']),
+    ]
+    t.strictSame([...assignUniformly(input({ a: 4, b: 2 }, members)).values()].map(sizeOf), [2, 2, 2])
+    t.end()
+  },
+)
 
 /** Checks that each partition of a subscribed topic has exactly one owner, and that the owner subscribes to it. */
 function check(

@@ -163,7 +163,7 @@ t.test('the partition history lists each leader and the reason for each change',
   t.end()
 })
 
-t.test('partition state from before the metadata log start is unknown, but epochs are still derived', (t) => {
+t.test('the partition history derives epochs even where the earlier state is no longer in the metadata log', (t) => {
   const log = failoverLog()
   const history = log.request({}, 5)
   t.strictSame(kinds(history), ['changed@6', 'changed@7', 'configured@8', 'changed@10'])

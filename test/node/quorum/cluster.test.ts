@@ -261,7 +261,7 @@ t.test('a killed broker is fenced promptly and a hung broker on session expiry; 
   t.equal(leads(b), 2)
 })
 
-t.test("the next controller fences the broker on the failed controller's node", async (t) => {
+t.test('after a combined node fails, the new active controller fences the broker on that node', async (t) => {
   const {
     world,
     leader,

@@ -47,12 +47,15 @@ t.test('rejects a truncation below the high watermark', (t) => {
   t.end()
 })
 
-t.test('a follower does not replace a leader that has committed other records or sent no log details', (t) => {
-  const kept = { from: 2, isCommitted: true, replaceableIn: undefined }
-  t.strictSame(conflict(logOf('1111'), 3, logOf('11555'), { highWatermark: 3 }), kept)
-  t.strictSame(conflict(logOf('1111'), 3, logOf('11'), null), kept)
-  t.end()
-})
+t.test(
+  'a follower does not take over if the leader has committed different records, or has not described its log',
+  (t) => {
+    const kept = { from: 2, isCommitted: true, replaceableIn: undefined }
+    t.strictSame(conflict(logOf('1111'), 3, logOf('11555'), { highWatermark: 3 }), kept)
+    t.strictSame(conflict(logOf('1111'), 3, logOf('11'), null), kept)
+    t.end()
+  },
+)
 
 t.test('does not mistake gaps left by compaction for missing records', (t) => {
   t.equal(conflict(logOf('1111'), 4, logOf('11..22')), undefined)
@@ -62,14 +65,17 @@ t.test('does not mistake gaps left by compaction for missing records', (t) => {
   t.end()
 })
 
-t.test('does not truncate records past the end of a possibly outdated leader, even above the high watermark', (t) => {
-  const longer = { from: 2, isCommitted: false, replaceableIn: 7 }
-  t.strictSame(conflict(logOf('1111'), 0, logOf('11'), { unverifiedEnd: 2 }), longer)
-  t.strictSame(conflict(logOf('1122'), 0, logOf('115'), { unverifiedEnd: 2 }), longer)
-  t.strictSame(conflict(logOf('11'), 0, logOf(''), { unverifiedEnd: 0 }), { ...longer, from: 0 })
-  t.equal(conflict(logOf('1111'), 0, logOf('11')), undefined, 'the leader has been in sync since its start')
-  t.equal(conflict(logOf('1333'), 0, logOf('11'), { unverifiedEnd: 2 }), undefined, 'the logs diverge')
-  t.equal(conflict(logOf('1133'), 0, logOf('12'), { unverifiedEnd: 2 }), undefined, 'the leader has another epoch')
-  t.equal(conflict(logOf('1111'), 0, logOf('1', 1), { unverifiedEnd: 2 }), undefined, 'deleted records would return')
-  t.end()
-})
+t.test(
+  'a follower keeps records beyond the log end of a leader that may have lost data, even if they are uncommitted',
+  (t) => {
+    const longer = { from: 2, isCommitted: false, replaceableIn: 7 }
+    t.strictSame(conflict(logOf('1111'), 0, logOf('11'), { unverifiedEnd: 2 }), longer)
+    t.strictSame(conflict(logOf('1122'), 0, logOf('115'), { unverifiedEnd: 2 }), longer)
+    t.strictSame(conflict(logOf('11'), 0, logOf(''), { unverifiedEnd: 0 }), { ...longer, from: 0 })
+    t.equal(conflict(logOf('1111'), 0, logOf('11')), undefined, 'the leader has been in sync since its start')
+    t.equal(conflict(logOf('1333'), 0, logOf('11'), { unverifiedEnd: 2 }), undefined, 'the logs diverge')
+    t.equal(conflict(logOf('1133'), 0, logOf('12'), { unverifiedEnd: 2 }), undefined, 'the leader has another epoch')
+    t.equal(conflict(logOf('1111'), 0, logOf('1', 1), { unverifiedEnd: 2 }), undefined, 'deleted records would return')
+    t.end()
+  },
+)

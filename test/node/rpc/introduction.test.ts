@@ -62,7 +62,7 @@ t.test('connections abandoned before serve() do not block new connections', asyn
   t.strictSame(await until('a connection slot is free', () => ask(port)), own)
 })
 
-t.test('an introduction request fails if there is no response', async (t) => {
+t.test('a request for the identity of a peer fails if the peer does not respond', async (t) => {
   const { port, peers } = await startPeer(t.teardown)
   t.equal(await ask(port), undefined, 'the node does not introduce itself, like those of earlier releases')
   peers.cut()

@@ -101,7 +101,7 @@ t.test('two nodes can connect to each other at the same time', async (t) => {
   t.strictSame(two.events, ['connected 1', 'disconnected 1'])
 })
 
-t.test('a target with a negative node id connects to whichever node listens at its address', async (t) => {
+t.test('a peer with an unknown node id (a negative number) is reached through its address alone', async (t) => {
   const [one, two] = [await start(t, 1), await start(t, 2)]
   const bootstrap = { ...two.target, nodeId: -3 }
   one.peers.send(bootstrap, 'raft', text('first'))

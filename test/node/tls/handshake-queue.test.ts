@@ -33,14 +33,20 @@ async function begunIn(seconds: number, clients: readonly RemoteSocket[], login:
 const flood = (length: number, address = '10.0.0.1'): RemoteSocket[] =>
   Array.from({ length }, () => new RemoteSocket(address))
 
-t.test('clients that authenticate are not delayed, and an unauthenticated flood gets little CPU time', async (t) => {
-  t.equal((await begunIn(1, flood(190), true)).length, 190)
-  const { length } = await begunIn(10, flood(1000), false)
-  t.ok(length > 150 && length < 250, `${length} of 2000 in 10 s`)
-})
+t.test(
+  'a flood of unauthenticated TLS handshakes gets little CPU time and does not delay clients that authenticate',
+  async (t) => {
+    t.equal((await begunIn(1, flood(190), true)).length, 190)
+    const { length } = await begunIn(10, flood(1000), false)
+    t.ok(length > 150 && length < 250, `${length} of 2000 in 10 s`)
+  },
+)
 
-t.test("a flood from one address locks out neither other addresses nor that address's newest clients", async (t) => {
-  const [early, other, late] = [flood(500), new RemoteSocket('10.0.0.2'), new RemoteSocket('10.0.0.1')]
-  const begun = await begunIn(1, [...early, other, late], false)
-  t.strictSame(begun.slice(0, 2), [late, other])
-})
+t.test(
+  'a flood of TLS handshakes from one address blocks neither other addresses nor new clients from that address',
+  async (t) => {
+    const [early, other, late] = [flood(500), new RemoteSocket('10.0.0.2'), new RemoteSocket('10.0.0.1')]
+    const begun = await begunIn(1, [...early, other, late], false)
+    t.strictSame(begun.slice(0, 2), [late, other])
+  },
+)

@@ -14,48 +14,51 @@ t.test('random programs produce the same results as a reference computation', (t
   t.end()
 })
 
-t.test('joins each record with the table row as of its timestamp, or with a later row if none existed', (t) => {
-  const random = seeded(chooseSeed())
-  for (let round = 0; round < 50; round++) {
-    const streams = program('random')
-    const rows = streams.table('rows', json<number>())
-    streams
-      .stream('in', json<number>())
-      .leftJoin(rows, (value, row = 0) => [value, row])
-      .to('out', json())
-    const run = trial(streams)
-    const table = new Map<string, number>()
-    const expected: [number, number][] = []
-    /** Records whose key had no row when they were sent. Their result is determined when the program processes them. */
-    let without: { readonly key: string; readonly result: [number, number] }[] = []
-    const read = (): readonly [number, number][] => {
-      for (const { key, result } of without) result[1] = table.get(key) ?? 0
-      without = []
-      return run.read<[number, number]>('out').map((record) => record.value)
-    }
-    for (let value = 1; value < 60; value++) {
-      const [key, at] = [`k${random.below(5)}`, value * 1000 + 1e12]
-      if (random.below(2) === 0) {
-        run.send('in', value, { key, at })
-        const result: [number, number] = [value, table.get(key) ?? 0]
-        expected.push(result)
-        if (!table.has(key)) without.push({ key, result })
-      } else if (random.below(4) === 0) {
-        run.send('rows', null, { key, at })
-        table.delete(key)
-      } else {
-        run.send('rows', value, { key, at })
-        table.set(key, value)
+t.test(
+  'a record is joined with the table row that was valid at its timestamp, or with a later row if none existed yet',
+  (t) => {
+    const random = seeded(chooseSeed())
+    for (let round = 0; round < 50; round++) {
+      const streams = program('random')
+      const rows = streams.table('rows', json<number>())
+      streams
+        .stream('in', json<number>())
+        .leftJoin(rows, (value, row = 0) => [value, row])
+        .to('out', json())
+      const run = trial(streams)
+      const table = new Map<string, number>()
+      const expected: [number, number][] = []
+      /** Records whose key had no row when they were sent. Their result is determined when the program processes them. */
+      let without: { readonly key: string; readonly result: [number, number] }[] = []
+      const read = (): readonly [number, number][] => {
+        for (const { key, result } of without) result[1] = table.get(key) ?? 0
+        without = []
+        return run.read<[number, number]>('out').map((record) => record.value)
       }
-      if (random.below(10) === 0) run.crash()
-      if (random.below(10) === 0) read()
+      for (let value = 1; value < 60; value++) {
+        const [key, at] = [`k${random.below(5)}`, value * 1000 + 1e12]
+        if (random.below(2) === 0) {
+          run.send('in', value, { key, at })
+          const result: [number, number] = [value, table.get(key) ?? 0]
+          expected.push(result)
+          if (!table.has(key)) without.push({ key, result })
+        } else if (random.below(4) === 0) {
+          run.send('rows', null, { key, at })
+          table.delete(key)
+        } else {
+          run.send('rows', value, { key, at })
+          table.set(key, value)
+        }
+        if (random.below(10) === 0) run.crash()
+        if (random.below(10) === 0) read()
+      }
+      const actual = [...read()].sort(([a], [b]) => a - b)
+      const isSame = JSON.stringify(actual) === JSON.stringify(expected)
+      t.ok(isSame, `SEED=${random.seed}, round ${round}`)
     }
-    const actual = [...read()].sort(([a], [b]) => a - b)
-    const isSame = JSON.stringify(actual) === JSON.stringify(expected)
-    t.ok(isSame, `SEED=${random.seed}, round ${round}`)
-  }
-  t.end()
-})
+    t.end()
+  },
+)
 
 t.test('every() emits at the same times regardless of how far other partitions have advanced', (t) => {
   const random = seeded(chooseSeed())

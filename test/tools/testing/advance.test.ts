@@ -113,9 +113,11 @@ t.test('consumer protocol members rebalance without waiting for the default 5-se
   assertMatch(t, resources, [{ configEntries: [{ configValue: '20' }] }])
 })
 
-t.test('concurrent calls to advance both complete', async (t) => {
-  await Promise.all([cluster.advance('1h'), cluster.advance('1h')])
-  t.pass('both calls completed')
+t.test('the times of concurrent calls to advance add up', async (t) => {
+  await producer.send({ topic: 'orders', messages: [{ value: 'cocoa' }] })
+  await Promise.all([cluster.advance('4d'), cluster.advance('4d')])
+  const [partition] = await admin.fetchTopicOffsets('orders')
+  t.strictSame([partition?.low, partition?.high], ['3', '3'], 'the record is older than seven days')
 })
 
 t.test('an invalid duration is rejected', async (t) => {

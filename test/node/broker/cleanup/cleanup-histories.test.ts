@@ -365,51 +365,62 @@ t.test(
   },
 )
 
-t.test('a producer continues its sequence after more batches are truncated than its state retains', async (t) => {
-  keepAlive(t)
-  const store = await openTestStore(undefined, small)
-  const log = await store.logs.open(partition(1))
-  const batch = (producerId: number, baseSequence: number, key: string): Buffer =>
-    buildBatch([{ key: Buffer.from(key), value: Buffer.from('v'), timestamp: firstTime }], {
-      baseOffset: log.logEndOffset,
-      leaderEpoch: 1,
-      producerId,
-      producerEpoch: 0,
-      baseSequence,
-    })
-  const compact = async (): Promise<void> => {
-    log.roll()
-    const plan: CleaningPlan = { from: log.cleanedTo, to: log.logEndOffset, dirtyRatio: 1, isNeeded: true }
-    for (let i = 0; i < 6; i++) await log.append([batch(7, sequence++, `new${i}`)])
-    const target = {
-      log,
-      config: { ...plainConfig, compacted: true },
-      isUnchanged: () => true,
-      isFullyReplicated: () => true,
+t.test(
+  'a producer can continue its sequence after a truncation removes all batches that its producer state remembered',
+  async (t) => {
+    keepAlive(t)
+    const store = await openTestStore(undefined, small)
+    const log = await store.logs.open(partition(1))
+    const batch = (producerId: number, baseSequence: number, key: string): Buffer =>
+      buildBatch([{ key: Buffer.from(key), value: Buffer.from('v'), timestamp: firstTime }], {
+        baseOffset: log.logEndOffset,
+        leaderEpoch: 1,
+        producerId,
+        producerEpoch: 0,
+        baseSequence,
+      })
+    const compact = async (): Promise<void> => {
+      log.roll()
+      const plan: CleaningPlan = { from: log.cleanedTo, to: log.logEndOffset, dirtyRatio: 1, isNeeded: true }
+      for (let i = 0; i < 6; i++) await log.append([batch(7, sequence++, `new${i}`)])
+      const target = {
+        log,
+        config: { ...plainConfig, compacted: true },
+        isUnchanged: () => true,
+        isFullyReplicated: () => true,
+      }
+      const map = new OffsetMap(1 << 20, new KeyHash({ below: () => 0, uuid: () => '' }))
+      t.ok(
+        (
+          await new CleaningRound(
+            target,
+            plan,
+            map,
+            new Throttler(systemClock, () => Infinity),
+            firstTime,
+            1 << 20,
+          ).run()
+        ).isDone,
+      )
+      await log.truncateTo(plan.to)
+      sequence -= 6
     }
-    const map = new OffsetMap(1 << 20, new KeyHash({ below: () => 0, uuid: () => '' }))
-    t.ok(
-      (await new CleaningRound(target, plan, map, new Throttler(systemClock, () => Infinity), firstTime, 1 << 20).run())
-        .isDone,
+    let sequence = 0
+    for (let i = 0; i < 4; i++) await log.append([batch(7, sequence++, 'k')])
+    await log.append([batch(8, 0, 'k')])
+    await compact()
+    t.equal(log.sizeBytes, 61 + batch(8, 0, 'k').length, 'only its last batch is left, without records')
+    t.strictSame(log.producers.check(batch(7, 4, 'k')), { kind: 'next' })
+    assertMatch(t, log.producers.check(batch(7, 5, 'k')), { kind: 'outOfOrder', expected: 4, got: 5 })
+    assertMatch(t, log.producers.check(batch(7, 3, 'k')), { kind: 'duplicate', batch: { firstOffset: 3 } })
+    for (let i = 0; i < 9; i++) await log.append([batch(8, 1 + i, 'k')])
+    await compact()
+    assertMatch(
+      t,
+      log.producers.check(batch(7, 5, 'k')),
+      { kind: 'outOfOrder', expected: 4, got: 5 },
+      'it stays while only others write',
     )
-    await log.truncateTo(plan.to)
-    sequence -= 6
-  }
-  let sequence = 0
-  for (let i = 0; i < 4; i++) await log.append([batch(7, sequence++, 'k')])
-  await log.append([batch(8, 0, 'k')])
-  await compact()
-  t.equal(log.sizeBytes, 61 + batch(8, 0, 'k').length, 'only its last batch is left, without records')
-  t.strictSame(log.producers.check(batch(7, 4, 'k')), { kind: 'next' })
-  assertMatch(t, log.producers.check(batch(7, 5, 'k')), { kind: 'outOfOrder', expected: 4, got: 5 })
-  assertMatch(t, log.producers.check(batch(7, 3, 'k')), { kind: 'duplicate', batch: { firstOffset: 3 } })
-  for (let i = 0; i < 9; i++) await log.append([batch(8, 1 + i, 'k')])
-  await compact()
-  assertMatch(
-    t,
-    log.producers.check(batch(7, 5, 'k')),
-    { kind: 'outOfOrder', expected: 4, got: 5 },
-    'it stays while only others write',
-  )
-  await store.close()
-})
+    await store.close()
+  },
+)

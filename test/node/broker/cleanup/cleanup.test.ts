@@ -214,51 +214,54 @@ t.test('a truncation lowers the cleaned offset to the new log end', async (t) =>
   t.ok(w.log(1, tp).cleanedTo <= w.log(1, tp).logEndOffset, 'clean end')
 })
 
-t.test('uncommitted records do not reappear in a gap that compaction left between epochs', async (t) => {
-  const w = await world(3, { cleanup: true })
-  const tp = await w.topic('c', { compacted: true, deletes: false, segmentBytes: 150, minCleanableDirtyRatio: 0.01 })
-  for (let i = 0; i < 4; i++) await w.produce(1, tp, record(`old${i}`, `${i}`))
-  await until('all hold it', async () => {
-    await turns(5)
-    return [2, 3].every((id) => w.log(id, tp).logEndOffset === 4)
-  })
-  w.cut(1, 2)
-  w.cut(1, 3)
-  const lost = Promise.allSettled(
-    Array.from({ length: 3 }, (_, i) => w.produce(1, tp, record(`lost${i}`, 'never committed'))),
-  )
-  await turns(20)
-  t.equal(w.log(1, tp).logEndOffset, 7)
-  w.fence(1)
-  w.kill(1)
-  await lost
-  w.heal()
-  for (let i = 0; i < 8; i++) await w.produce(2, tp, record('k', `${i}`))
-  w.fence(3)
-  w.kill(3)
-  await passes(w, 'node 2 compacts its first records', () => content(w, 2, tp).length < 8)
-  w.logs.delete(3)
-  await w.start(3)
-  w.unfence(3)
-  await passes(
-    w,
-    'node 3 has the remaining records',
-    () => w.log(3, tp).logEndOffset === 12 && w.partition(tp).isr.includes(3),
-    100,
-  )
-  w.fence(2)
-  w.kill(2)
-  await turns(20)
-  t.equal(w.partition(tp).leader, 3)
-  await w.start(1)
-  w.unfence(1)
-  await passes(w, 'node 1 is in sync', () => w.log(1, tp).logEndOffset === 12 && w.partition(tp).isr.includes(1), 100)
-  t.strictSame(
-    content(w, 1, tp).filter((one) => one.includes('lost')),
-    [],
-  )
-  t.strictSame(content(w, 1, tp), content(w, 3, tp))
-})
+t.test(
+  'truncated records do not reappear when compaction has removed the records around a leader epoch change',
+  async (t) => {
+    const w = await world(3, { cleanup: true })
+    const tp = await w.topic('c', { compacted: true, deletes: false, segmentBytes: 150, minCleanableDirtyRatio: 0.01 })
+    for (let i = 0; i < 4; i++) await w.produce(1, tp, record(`old${i}`, `${i}`))
+    await until('all hold it', async () => {
+      await turns(5)
+      return [2, 3].every((id) => w.log(id, tp).logEndOffset === 4)
+    })
+    w.cut(1, 2)
+    w.cut(1, 3)
+    const lost = Promise.allSettled(
+      Array.from({ length: 3 }, (_, i) => w.produce(1, tp, record(`lost${i}`, 'never committed'))),
+    )
+    await turns(20)
+    t.equal(w.log(1, tp).logEndOffset, 7)
+    w.fence(1)
+    w.kill(1)
+    await lost
+    w.heal()
+    for (let i = 0; i < 8; i++) await w.produce(2, tp, record('k', `${i}`))
+    w.fence(3)
+    w.kill(3)
+    await passes(w, 'node 2 compacts its first records', () => content(w, 2, tp).length < 8)
+    w.logs.delete(3)
+    await w.start(3)
+    w.unfence(3)
+    await passes(
+      w,
+      'node 3 has the remaining records',
+      () => w.log(3, tp).logEndOffset === 12 && w.partition(tp).isr.includes(3),
+      100,
+    )
+    w.fence(2)
+    w.kill(2)
+    await turns(20)
+    t.equal(w.partition(tp).leader, 3)
+    await w.start(1)
+    w.unfence(1)
+    await passes(w, 'node 1 is in sync', () => w.log(1, tp).logEndOffset === 12 && w.partition(tp).isr.includes(1), 100)
+    t.strictSame(
+      content(w, 1, tp).filter((one) => one.includes('lost')),
+      [],
+    )
+    t.strictSame(content(w, 1, tp), content(w, 3, tp))
+  },
+)
 
 /**
  * Stops nodes 2 and 3, lets node 1 compact records in favour of newer records that only it has, and then stops node 1.
@@ -300,54 +303,60 @@ async function fallenApart(
   return { w, tp, leaves }
 }
 
-t.test('after an unclean election, a log is reset if its compaction relied on lost records', async (t) => {
-  const { w, tp, leaves } = await fallenApart(t)
-  await w.start(2)
-  w.lead(tp, 2, { isr: [2] })
-  await turns(20)
-  const left = content(w, 2, tp).at(-1)
-  t.equal(left, '9 k 9')
-  await w.start(1)
-  w.unfence(1)
-  await passes(w, 'node 1 is in sync', () => w.partition(tp).isr.includes(1), 100)
-  t.equal(content(w, 1, tp).at(-1), left, 'node 1 has the record again that it had compacted away')
-  leaves(2)
-  await turns(20)
-  t.equal(w.partition(tp).leader, 1)
-  t.equal(content(w, 1, tp).at(-1), left, 'a clean election loses nothing')
-})
+t.test(
+  'after an unclean election, a replica discards its log if it was compacted using records that the new leader lacks',
+  async (t) => {
+    const { w, tp, leaves } = await fallenApart(t)
+    await w.start(2)
+    w.lead(tp, 2, { isr: [2] })
+    await turns(20)
+    const left = content(w, 2, tp).at(-1)
+    t.equal(left, '9 k 9')
+    await w.start(1)
+    w.unfence(1)
+    await passes(w, 'node 1 is in sync', () => w.partition(tp).isr.includes(1), 100)
+    t.equal(content(w, 1, tp).at(-1), left, 'node 1 has the record again that it had compacted away')
+    leaves(2)
+    await turns(20)
+    t.equal(w.partition(tp).leader, 1)
+    t.equal(content(w, 1, tp).at(-1), left, 'a clean election loses nothing')
+  },
+)
 
-t.test('a follower catches up across the gap at the end of a truncated log', async (t) => {
-  const { w, tp } = await fallenApart(t)
-  // This simulates a power loss.
-  await w.log(1, tp).truncateTo(10)
-  t.strictSame([w.log(1, tp).logEndOffset, w.log(1, tp).lastBatchEnd], [10, 2], 'the log ends in a gap')
-  await w.start(1)
-  w.lead(tp, 1, { isr: [1] })
-  await turns(20)
-  const { records } = await w.fetch(1, tp, 2)
-  t.strictSame(
-    records.map((batch) => [recordBatch.nextOffset(batch), recordBatch.recordCount(batch)]),
-    [[10, 0]],
-    'a consumer reaches the end, too',
-  )
-  t.strictSame((await w.fetch(1, tp, 10)).records, [])
-  t.equal(w.log(3, tp).logEndOffset, 5)
-  await w.start(3)
-  w.unfence(3)
-  await passes(w, 'node 3 is in sync without new records', () => w.partition(tp).isr.includes(3), 100)
-  t.equal(w.log(3, tp).logEndOffset, 10)
-  w.logs.delete(2)
-  await w.start(2)
-  w.unfence(2)
-  await passes(w, 'node 2 is in sync, after a start without data', () => w.partition(tp).isr.includes(2), 100)
-  t.strictSame(content(w, 2, tp), ['0 a v', '1 b v'])
-  const { baseOffset } = await w.produce(1, tp, record('k', 'new'))
-  t.equal(baseOffset, 10)
-  await passes(
-    w,
-    'the next record reaches all nodes',
-    () => [2, 3].every((id) => content(w, id, tp).at(-1) === '10 k new'),
-    100,
-  )
-})
+t.test(
+  "a follower catches up when compaction has removed the records at the end of the leader's truncated log",
+  async (t) => {
+    const { w, tp } = await fallenApart(t)
+    // This simulates a power loss.
+    await w.log(1, tp).truncateTo(10)
+    t.strictSame([w.log(1, tp).logEndOffset, w.log(1, tp).lastBatchEnd], [10, 2], 'the log ends in a gap')
+    await w.start(1)
+    w.lead(tp, 1, { isr: [1] })
+    await turns(20)
+    const { records } = await w.fetch(1, tp, 2)
+    t.strictSame(
+      records.map((batch) => [recordBatch.nextOffset(batch), recordBatch.recordCount(batch)]),
+      [[10, 0]],
+      'a consumer reaches the end, too',
+    )
+    t.strictSame((await w.fetch(1, tp, 10)).records, [])
+    t.equal(w.log(3, tp).logEndOffset, 5)
+    await w.start(3)
+    w.unfence(3)
+    await passes(w, 'node 3 is in sync without new records', () => w.partition(tp).isr.includes(3), 100)
+    t.equal(w.log(3, tp).logEndOffset, 10)
+    w.logs.delete(2)
+    await w.start(2)
+    w.unfence(2)
+    await passes(w, 'node 2 is in sync, after a start without data', () => w.partition(tp).isr.includes(2), 100)
+    t.strictSame(content(w, 2, tp), ['0 a v', '1 b v'])
+    const { baseOffset } = await w.produce(1, tp, record('k', 'new'))
+    t.equal(baseOffset, 10)
+    await passes(
+      w,
+      'the next record reaches all nodes',
+      () => [2, 3].every((id) => content(w, id, tp).at(-1) === '10 k new'),
+      100,
+    )
+  },
+)

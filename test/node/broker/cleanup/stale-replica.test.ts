@@ -36,31 +36,34 @@ function valuesOf(w: World, id: NodeId, topic: TopicPartition, key: string): (st
   return records.filter((record) => String(record.key) === key).map(({ value }) => value && String(value))
 }
 
-t.test('a replica that was reassigned away and back while it was down fetches the whole log again', async (t) => {
-  const logger = keepingLogger()
-  const w = await world(3, { cleanup: true, logger })
-  const topic = await w.topic('users', compacted)
-  await put(w, topic, 'alice', 'deleted later')
-  w.kill(3)
-  w.fence(3)
-  // The copy needs several fetches below the removed tombstone, and must not restart with each fetch.
-  for (const key of ['bob', 'carol', 'dave']) await put(w, topic, key, 'x'.repeat(6000))
-  await put(w, topic, 'alice', null)
-  w.change(topic, { replicas: [1, 2] })
-  await compact(w, topic)
-  t.strictSame(valuesOf(w, 1, topic, 'alice'), [])
-  w.change(topic, { replicas: [1, 2, 3] })
-  await w.start(3)
-  await compact(w, topic)
-  t.strictSame(w.partition(topic).isr, [1, 2, 3])
-  t.strictSame(valuesOf(w, 3, topic, 'alice'), [])
-  t.equal(valuesOf(w, 3, topic, 'bob').length, 1)
-  t.strictSame(
-    logger.lines.filter(({ level }) => level === 'error'),
-    [],
-    'no loss of committed records is reported',
-  )
-})
+t.test(
+  'a replica fetches the whole log again if its partition was moved away and back while its broker was down',
+  async (t) => {
+    const logger = keepingLogger()
+    const w = await world(3, { cleanup: true, logger })
+    const topic = await w.topic('users', compacted)
+    await put(w, topic, 'alice', 'deleted later')
+    w.kill(3)
+    w.fence(3)
+    // The copy needs several fetches below the removed tombstone, and must not restart with each fetch.
+    for (const key of ['bob', 'carol', 'dave']) await put(w, topic, key, 'x'.repeat(6000))
+    await put(w, topic, 'alice', null)
+    w.change(topic, { replicas: [1, 2] })
+    await compact(w, topic)
+    t.strictSame(valuesOf(w, 1, topic, 'alice'), [])
+    w.change(topic, { replicas: [1, 2, 3] })
+    await w.start(3)
+    await compact(w, topic)
+    t.strictSame(w.partition(topic).isr, [1, 2, 3])
+    t.strictSame(valuesOf(w, 3, topic, 'alice'), [])
+    t.equal(valuesOf(w, 3, topic, 'bob').length, 1)
+    t.strictSame(
+      logger.lines.filter(({ level }) => level === 'error'),
+      [],
+      'no loss of committed records is reported',
+    )
+  },
+)
 
 t.test('a restarted replica keeps its log if it has not missed a tombstone that compaction removed', async (t) => {
   const w = await world(3, { cleanup: true })

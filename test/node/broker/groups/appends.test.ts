@@ -170,64 +170,67 @@ t.test('an offset commit that exceeds the batch size limit fails without affecti
   t.equal(onItsWay.result(), 'NONE', 'appended records are not affected')
 })
 
-t.test('group requests that exceed the batch size limit are rejected without reloading the coordinator', async (t) => {
-  const { w } = await groupsWorld({ maxMessageBytes: 20_000 })
-  t.equal(await join(w, 1, 'm'), 'NONE')
-  const waiting = watched(request(w, 1, 'joinGroup', { groupId: 'm', ...joining }))
-  await settled()
-  const protocols = [{ name: 'range', metadata: Buffer.alloc(20_001) }]
-  t.equal(await request(w, 1, 'joinGroup', { groupId: 'n', ...joining, protocols }), 'UNKNOWN_SERVER_ERROR')
-  const assignments = [{ memberId: 'x', assignment: Buffer.alloc(20_001) }]
-  const sync = {
-    groupId: 'm',
-    memberId: 'x',
-    generationId: 1,
-    protocolName: 'range',
-    protocolType: 'consumer',
-    groupInstanceId: null,
-    assignments,
-  }
-  t.equal(await request(w, 1, 'syncGroup', sync), 'UNKNOWN_SERVER_ERROR')
-  const offsets = Array.from({ length: 1000 }, (_, partition) => ({
-    topicId: zeroUuid,
-    topic: 'read',
-    partition,
-    offset: 1,
-    leaderEpoch: -1,
-    metadata: null,
-  }))
-  const commitOf = {
-    groupId: 'g',
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    retentionTimeMs: -1,
-    apiVersion: 9,
-    offsets,
-  }
-  t.equal(await request(w, 1, 'offsetCommit', commitOf), 'UNKNOWN_SERVER_ERROR')
-  assertMatch(t, await request(w, 1, 'offsetCommit', { ...commitOf, offsets: offsets.slice(0, 100) }), {
-    errors: { length: 100 },
-  })
-  const beat = {
-    ...commitOf,
-    memberEpoch: 0,
-    instanceId: 'i'.repeat(20_001),
-    rackId: null,
-    rebalanceTimeoutMs: 1000,
-    subscribedTopicNames: ['read'],
-  }
-  t.equal(
-    await request(w, 1, 'consumerGroupHeartbeat', {
-      ...beat,
-      memberId: 'y',
-      subscribedTopicRegex: null,
-      serverAssignor: null,
-      topicPartitions: [],
-      bringsMemberId: true,
-    }),
-    'UNKNOWN_SERVER_ERROR',
-  )
-  await settled()
-  t.equal(waiting.result(), undefined, 'other requests stay pending')
-})
+t.test(
+  'a group request whose records exceed the maximum batch size is rejected, and the coordinator is not reloaded',
+  async (t) => {
+    const { w } = await groupsWorld({ maxMessageBytes: 20_000 })
+    t.equal(await join(w, 1, 'm'), 'NONE')
+    const waiting = watched(request(w, 1, 'joinGroup', { groupId: 'm', ...joining }))
+    await settled()
+    const protocols = [{ name: 'range', metadata: Buffer.alloc(20_001) }]
+    t.equal(await request(w, 1, 'joinGroup', { groupId: 'n', ...joining, protocols }), 'UNKNOWN_SERVER_ERROR')
+    const assignments = [{ memberId: 'x', assignment: Buffer.alloc(20_001) }]
+    const sync = {
+      groupId: 'm',
+      memberId: 'x',
+      generationId: 1,
+      protocolName: 'range',
+      protocolType: 'consumer',
+      groupInstanceId: null,
+      assignments,
+    }
+    t.equal(await request(w, 1, 'syncGroup', sync), 'UNKNOWN_SERVER_ERROR')
+    const offsets = Array.from({ length: 1000 }, (_, partition) => ({
+      topicId: zeroUuid,
+      topic: 'read',
+      partition,
+      offset: 1,
+      leaderEpoch: -1,
+      metadata: null,
+    }))
+    const commitOf = {
+      groupId: 'g',
+      generationIdOrMemberEpoch: -1,
+      memberId: '',
+      groupInstanceId: null,
+      retentionTimeMs: -1,
+      apiVersion: 9,
+      offsets,
+    }
+    t.equal(await request(w, 1, 'offsetCommit', commitOf), 'UNKNOWN_SERVER_ERROR')
+    assertMatch(t, await request(w, 1, 'offsetCommit', { ...commitOf, offsets: offsets.slice(0, 100) }), {
+      errors: { length: 100 },
+    })
+    const beat = {
+      ...commitOf,
+      memberEpoch: 0,
+      instanceId: 'i'.repeat(20_001),
+      rackId: null,
+      rebalanceTimeoutMs: 1000,
+      subscribedTopicNames: ['read'],
+    }
+    t.equal(
+      await request(w, 1, 'consumerGroupHeartbeat', {
+        ...beat,
+        memberId: 'y',
+        subscribedTopicRegex: null,
+        serverAssignor: null,
+        topicPartitions: [],
+        bringsMemberId: true,
+      }),
+      'UNKNOWN_SERVER_ERROR',
+    )
+    await settled()
+    t.equal(waiting.result(), undefined, 'other requests stay pending')
+  },
+)

@@ -54,24 +54,27 @@ async function end(
   return (await w.brokers.get(id)?.writeMarkers(markers))?.[0]?.error
 }
 
-t.test('a failed marker write returns an error even if a later record is committed at its offset', async (t) => {
-  const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
-  t.equal(await commit(w, 1, 'g', 1), 'NONE')
-  t.equal(await pend(w, 1, 2), 'NONE')
-  const disk = w.logs.get(1) as HeldLogs
-  disk.held = true
-  const answer = watched(end(w, 1, log, 'commit'))
-  await settled()
-  disk.fail('full')
-  await settled()
-  disk.held = false
-  disk.reopen()
-  await advance(w, 400)
-  t.equal(await commit(w, 1, 'another group', 5), 'NONE')
-  t.equal(answer.result(), 'KAFKA_STORAGE_ERROR')
-  t.equal(await end(w, 1, log, 'commit'), 'NONE', 'the transaction coordinator retries')
-  t.equal(await committed(w, 1, 'g'), 2)
-})
+t.test(
+  'a failed write of a transaction marker is reported, even if another record is later committed at the same offset',
+  async (t) => {
+    const { w, log } = await groupsWorld({}, { participation: new Coordinator() })
+    t.equal(await commit(w, 1, 'g', 1), 'NONE')
+    t.equal(await pend(w, 1, 2), 'NONE')
+    const disk = w.logs.get(1) as HeldLogs
+    disk.held = true
+    const answer = watched(end(w, 1, log, 'commit'))
+    await settled()
+    disk.fail('full')
+    await settled()
+    disk.held = false
+    disk.reopen()
+    await advance(w, 400)
+    t.equal(await commit(w, 1, 'another group', 5), 'NONE')
+    t.equal(answer.result(), 'KAFKA_STORAGE_ERROR')
+    t.equal(await end(w, 1, log, 'commit'), 'NONE', 'the transaction coordinator retries')
+    t.equal(await committed(w, 1, 'g'), 2)
+  },
+)
 
 /** `committed` requires stable offsets, so it returns -1 for an offset that is missing or unstable. */
 t.test('offsets become visible once the commit marker is replicated, even after a coordinator change', async (t) => {

@@ -88,7 +88,7 @@ t.test('a rejected ISR change is retried after a backoff, or when newer metadata
 })
 
 t.test(
-  'one delta raises min.insync.replicas and then shrinks the ISR: the old minimum does not apply to the new ISR',
+  'if one metadata update raises min.insync.replicas and shrinks the ISR, the new minimum applies to the smaller ISR',
   async (t) => {
     const { topic, produce, fetch, quorum, configs } = await heldBroker()
     const both = { replicas: [1, 2], isr: [1, 2], partitionEpoch: 7 }
@@ -106,7 +106,7 @@ t.test(
 )
 
 t.test(
-  'one delta expands the ISR and then lowers min.insync.replicas: the leader waits for the new member',
+  'if one metadata update expands the ISR and lowers min.insync.replicas, the leader waits for the new ISR member',
   async (t) => {
     const { topic, produce, fetch, quorum, configs, clock } = await heldBroker()
     const alone = { replicas: [1, 2], isr: [1], partitionEpoch: 7 }
@@ -202,7 +202,7 @@ t.test('a consumer is redirected to an unfenced in-sync replica in its rack (KIP
 })
 
 t.test(
-  'without contact with the controller, a leader still serves its records but redirects waiting clients',
+  'a leader that cannot reach the controller still serves fetches, but tells waiting clients to look for a new leader',
   async (t) => {
     const { broker, topic, produce, fetch, clock } = await heldBroker()
     const a = await topic('a', 1, {}, all)

@@ -51,42 +51,48 @@ t.test('after a slow write, a follower reports its new offset without waiting fo
   world.close()
 })
 
-t.test('a batch costs one request and one response per follower, and slow writes do not delay fetching', async (t) => {
-  const world = new ReplicaWorld()
-  ready(world, 1)
-  const leader = world.replica(1)
-  await world.clock.pass(20)
-  const from = world.seen.length
-  for (let n = 0; n < 50; n++) {
-    leader.append(numbered(n))
-    await world.clock.pass(4)
-    t.equal(leader.highWatermark, n + 1)
-  }
-  t.ok(world.seen.length - from <= 2 * 2 * 51, `${world.seen.length - from} messages for 50 batches and two followers`)
-  await world.clock.pass(10)
-  t.equal(world.replica(2).leaderHighWatermark, 50, 'the high watermark came without records')
-  const later = world.seen.length
-  for (const id of [2, 3]) world.replica(id).storeMs = 1
-  for (let n = 0; n < 50; n++) {
-    leader.append(numbered(n))
-    await world.clock.pass(4)
-  }
-  t.equal(leader.highWatermark, 100)
-  t.ok(
-    world.seen.length - later <= 2 * 2 * 51,
-    `${world.seen.length - later} messages where storing takes a millisecond`,
-  )
-  for (const id of [2, 3]) world.replica(id).holdStore = true
-  for (let n = 0; n < 10; n++) {
-    leader.append(numbered(n))
-    await world.clock.pass(5)
-  }
-  t.equal(world.replica(2).log.length, 110)
-  t.equal(leader.highWatermark, 100)
-  for (const id of [2, 3]) world.replica(id).store()
-  await world.clock.until('all is acknowledged', () => leader.highWatermark === 110, 5)
-  world.close()
-})
+t.test(
+  'replicating a batch takes one request and one response per follower, and slow writes do not delay fetching',
+  async (t) => {
+    const world = new ReplicaWorld()
+    ready(world, 1)
+    const leader = world.replica(1)
+    await world.clock.pass(20)
+    const from = world.seen.length
+    for (let n = 0; n < 50; n++) {
+      leader.append(numbered(n))
+      await world.clock.pass(4)
+      t.equal(leader.highWatermark, n + 1)
+    }
+    t.ok(
+      world.seen.length - from <= 2 * 2 * 51,
+      `${world.seen.length - from} messages for 50 batches and two followers`,
+    )
+    await world.clock.pass(10)
+    t.equal(world.replica(2).leaderHighWatermark, 50, 'the high watermark came without records')
+    const later = world.seen.length
+    for (const id of [2, 3]) world.replica(id).storeMs = 1
+    for (let n = 0; n < 50; n++) {
+      leader.append(numbered(n))
+      await world.clock.pass(4)
+    }
+    t.equal(leader.highWatermark, 100)
+    t.ok(
+      world.seen.length - later <= 2 * 2 * 51,
+      `${world.seen.length - later} messages where storing takes a millisecond`,
+    )
+    for (const id of [2, 3]) world.replica(id).holdStore = true
+    for (let n = 0; n < 10; n++) {
+      leader.append(numbered(n))
+      await world.clock.pass(5)
+    }
+    t.equal(world.replica(2).log.length, 110)
+    t.equal(leader.highWatermark, 100)
+    for (const id of [2, 3]) world.replica(id).store()
+    await world.clock.until('all is acknowledged', () => leader.highWatermark === 110, 5)
+    world.close()
+  },
+)
 
 t.test('a thousand idle partitions cost only two messages per fetch wait interval', async (t) => {
   const world = new ReplicaWorld()

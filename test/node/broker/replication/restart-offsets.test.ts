@@ -63,24 +63,27 @@ t.test('a follower that could not store a new log start on a full disk adopts it
   t.strictSame(response.result(), { error: 'NONE', logStartOffset: 5 })
 })
 
-t.test('a DeleteRecords that only the former leader applied reaches all replicas once it is in sync', async (t) => {
-  const w = await world(3)
-  const topic = await w.topic('personal')
-  await w.produce(1, topic, batchOf(5))
-  await settled()
-  for (const id of [2, 3]) w.cut(1, id)
-  void w.brokers.get(1)?.deleteRecords(topic, 3, 10_000)
-  await settled()
-  w.kill(1)
-  w.fence(1)
-  w.heal()
-  await settled()
-  const starts = (): number[] => nodes.map((id) => w.log(id, topic).logStartOffset)
-  t.strictSame(starts(), [3, 0, 0])
-  await w.start(1)
-  await advance(w, 2000)
-  t.strictSame(starts(), [3, 3, 3])
-})
+t.test(
+  'a log start offset that only the former leader advanced reaches all replicas once that broker rejoins the ISR',
+  async (t) => {
+    const w = await world(3)
+    const topic = await w.topic('personal')
+    await w.produce(1, topic, batchOf(5))
+    await settled()
+    for (const id of [2, 3]) w.cut(1, id)
+    void w.brokers.get(1)?.deleteRecords(topic, 3, 10_000)
+    await settled()
+    w.kill(1)
+    w.fence(1)
+    w.heal()
+    await settled()
+    const starts = (): number[] => nodes.map((id) => w.log(id, topic).logStartOffset)
+    t.strictSame(starts(), [3, 0, 0])
+    await w.start(1)
+    await advance(w, 2000)
+    t.strictSame(starts(), [3, 3, 3])
+  },
+)
 
 for (const flushBeforeAck of [false, true]) {
   t.test(`the only live replica serves committed records after a restart (flushes: ${flushBeforeAck})`, async (t) => {

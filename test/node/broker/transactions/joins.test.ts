@@ -85,22 +85,25 @@ t.test('errors from adding a partition to a transaction are mapped for each clie
   await f.broker.close()
 })
 
-t.test('after transaction verification fails for a batch, later batches cannot overtake its retry', async (t) => {
-  const participation = new HeldCoordinator()
-  const f = await heldBroker({ participation })
-  const orders = await f.topic('orders')
-  const produce = async (sequence: number, answer: ErrorName): Promise<ErrorName> => {
-    const produced = f.produce(orders, data(sequence), inTransaction)
-    await turns()
-    await participation.answer(answer)
-    return (await produced).error
-  }
-  t.equal(await produce(0, 'COORDINATOR_LOAD_IN_PROGRESS'), 'NOT_ENOUGH_REPLICAS')
-  t.equal(await produce(1, 'NONE'), 'OUT_OF_ORDER_SEQUENCE_NUMBER')
-  t.equal(await produce(0, 'NONE'), 'NONE')
-  t.equal(await produce(1, 'NONE'), 'NONE')
-  await f.broker.close()
-})
+t.test(
+  'if transaction verification fails for a batch, later batches are not appended before that batch is retried',
+  async (t) => {
+    const participation = new HeldCoordinator()
+    const f = await heldBroker({ participation })
+    const orders = await f.topic('orders')
+    const produce = async (sequence: number, answer: ErrorName): Promise<ErrorName> => {
+      const produced = f.produce(orders, data(sequence), inTransaction)
+      await turns()
+      await participation.answer(answer)
+      return (await produced).error
+    }
+    t.equal(await produce(0, 'COORDINATOR_LOAD_IN_PROGRESS'), 'NOT_ENOUGH_REPLICAS')
+    t.equal(await produce(1, 'NONE'), 'OUT_OF_ORDER_SEQUENCE_NUMBER')
+    t.equal(await produce(0, 'NONE'), 'NONE')
+    t.equal(await produce(1, 'NONE'), 'NONE')
+    await f.broker.close()
+  },
+)
 
 t.test('a batch is rejected if a marker arrives between its transaction verification and its append', async (t) => {
   const participation = new HeldCoordinator()

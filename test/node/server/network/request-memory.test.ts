@@ -45,7 +45,7 @@ t.test('if no request is being processed, one connection at a time may exceed th
   t.equal(memory.heldBytes, 50)
 })
 
-t.test('a closed connection releases its memory and its exemption from the limit', async (t) => {
+t.test('a closed connection releases its request memory, and its permission to exceed the memory limit', async (t) => {
   const memory = new RequestMemory(100)
   const [a, b] = [new Reader(), new Reader()]
   a.partialBytes = 90

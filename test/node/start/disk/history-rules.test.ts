@@ -12,13 +12,16 @@ import {
 const afterRuns = (...ids) => ids.reduce(withRun, emptyHistory)
 const run = (runNumber, incarnationId, directoryId = 'd') => ({ nodeId: 1, directoryId, runNumber, incarnationId })
 
-t.test('a restored or empty data directory is outdated if a peer has seen an incarnation that it lacks', (t) => {
-  t.equal(isUnknownRun(afterRuns('a', 'b', 'c'), run(2, 'b')), false)
-  t.equal(isUnknownRun(afterRuns('a', 'restored'), run(2, 'b')), true)
-  t.equal(isUnknownRun(afterRuns('a', 'restored', 'restarted', 'again'), run(2, 'b')), true)
-  t.equal(isUnknownRun(afterRuns('empty'), run(1, 'a')), true)
-  t.end()
-})
+t.test(
+  'a data directory is outdated if a peer has seen a start of this node that the directory has no record of',
+  (t) => {
+    t.equal(isUnknownRun(afterRuns('a', 'b', 'c'), run(2, 'b')), false)
+    t.equal(isUnknownRun(afterRuns('a', 'restored'), run(2, 'b')), true)
+    t.equal(isUnknownRun(afterRuns('a', 'restored', 'restarted', 'again'), run(2, 'b')), true)
+    t.equal(isUnknownRun(afterRuns('empty'), run(1, 'a')), true)
+    t.end()
+  },
+)
 
 t.test('a peer that missed many restarts does not cause the directory to be reported as outdated', (t) => {
   const history = afterRuns(...Array.from({ length: 100 }, (_, index) => `run ${index + 1}`))
@@ -31,27 +34,36 @@ t.test('a peer that missed many restarts does not cause the directory to be repo
   t.end()
 })
 
-t.test('a data directory that has caught up is not reported as outdated again for missed incarnations', (t) => {
-  const history = withRun(supersede(afterRuns('a', 'restored'), 2), 'next')
-  t.equal(isUnknownRun(history, run(5, 'a later run of the lost directory')), false)
-  t.equal(isUnknownRun(history, run(history.runNumber, 'a clone')), true)
-  t.end()
-})
+t.test(
+  'a data directory that has caught up is not reported as outdated a second time for the same missing starts',
+  (t) => {
+    const history = withRun(supersede(afterRuns('a', 'restored'), 2), 'next')
+    t.equal(isUnknownRun(history, run(5, 'a later run of the lost directory')), false)
+    t.equal(isUnknownRun(history, run(history.runNumber, 'a clone')), true)
+    t.end()
+  },
+)
 
-t.test('a broker registration counts as missed unless the data directory has its epoch or incarnation', (t) => {
-  const history = { ...afterRuns('a', 'killed', 'b'), brokerEpoch: 10 }
-  t.equal(missedRegistration(history, undefined), false)
-  t.equal(missedRegistration(history, { brokerEpoch: 10, incarnationId: 'earlier release' }), false)
-  t.equal(missedRegistration(history, { brokerEpoch: 20, incarnationId: 'killed' }), false)
-  t.equal(missedRegistration(history, { brokerEpoch: 20, incarnationId: 'another copy' }), true)
-  t.equal(missedRegistration(afterRuns('empty'), { brokerEpoch: 0, incarnationId: 'a' }), true)
-  t.end()
-})
+t.test(
+  'a data directory is outdated if it contains neither the broker epoch nor the incarnation id of the last registration',
+  (t) => {
+    const history = { ...afterRuns('a', 'killed', 'b'), brokerEpoch: 10 }
+    t.equal(missedRegistration(history, undefined), false)
+    t.equal(missedRegistration(history, { brokerEpoch: 10, incarnationId: 'earlier release' }), false)
+    t.equal(missedRegistration(history, { brokerEpoch: 20, incarnationId: 'killed' }), false)
+    t.equal(missedRegistration(history, { brokerEpoch: 20, incarnationId: 'another copy' }), true)
+    t.equal(missedRegistration(afterRuns('empty'), { brokerEpoch: 0, incarnationId: 'a' }), true)
+    t.end()
+  },
+)
 
-t.test("an incarnation from a restored data directory does not replace a voter's later incarnation", (t) => {
-  const history = withVoterRun(emptyHistory, run(2, 'b'))
-  t.equal(withVoterRun(history, run(2, 'restored')), history)
-  t.strictSame(withVoterRun(history, run(3, 'c')).voterRuns, [run(3, 'c')])
-  t.strictSame(withVoterRun(history, run(1, 'x', 'new disk')).voterRuns, [run(1, 'x', 'new disk')])
-  t.end()
-})
+t.test(
+  'a voter that starts from a restored data directory does not overwrite the record of its more recent start',
+  (t) => {
+    const history = withVoterRun(emptyHistory, run(2, 'b'))
+    t.equal(withVoterRun(history, run(2, 'restored')), history)
+    t.strictSame(withVoterRun(history, run(3, 'c')).voterRuns, [run(3, 'c')])
+    t.strictSame(withVoterRun(history, run(1, 'x', 'new disk')).voterRuns, [run(1, 'x', 'new disk')])
+    t.end()
+  },
+)

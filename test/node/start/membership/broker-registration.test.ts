@@ -102,7 +102,7 @@ function testBroker() {
   }
 }
 
-t.test('broker registration reports whether logs were lost, and then marks the loss as reported', async (t) => {
+t.test('a broker reports lost logs when it registers, and then records that it has reported them', async (t) => {
   const whole = testBroker()
   await whole.broker.register()
   assertMatch(t, whole.requests, [{ kind: 'registerBroker', keptLogs: true }])
@@ -190,20 +190,23 @@ t.test('the session stays expired if a heartbeat response is late or reports the
   broker.stop()
 })
 
-t.test('a broker with a full disk loses controller contact, even though heartbeats succeed', async (t) => {
-  const { broker, store, contactLost, advance, start } = testBroker()
-  await start()
-  store.logs.state = 'full'
-  await advance(1000)
-  t.strictSame(contactLost, [true])
-  await advance(5000)
-  store.logs.state = 'open'
-  await advance(1000)
-  t.strictSame(contactLost, [true, false])
-  broker.stop()
-  await advance(10_000)
-  t.strictSame(contactLost, [true, false], 'no more calls after stop')
-})
+t.test(
+  'a broker with a full disk redirects clients as if it had lost contact with the controller, although heartbeats succeed',
+  async (t) => {
+    const { broker, store, contactLost, advance, start } = testBroker()
+    await start()
+    store.logs.state = 'full'
+    await advance(1000)
+    t.strictSame(contactLost, [true])
+    await advance(5000)
+    store.logs.state = 'open'
+    await advance(1000)
+    t.strictSame(contactLost, [true, false])
+    broker.stop()
+    await advance(10_000)
+    t.strictSame(contactLost, [true, false], 'no more calls after stop')
+  },
+)
 
 t.test('a stalled disk is reported in heartbeats, and redirects waiting clients to other brokers', async (t) => {
   const { broker, disk, requests, contactLost, start, advance } = testBroker()

@@ -39,7 +39,7 @@ async function isOver(wait: Promise<void> | undefined): Promise<boolean> {
   return over
 }
 
-t.test('there is no wait for suspect brokers while all brokers are connected', async (t) => {
+t.test('a request does not wait for any broker to be fenced while all brokers are connected', async (t) => {
   const { suspects } = suspectBrokers()
   t.equal(suspects.settled(), undefined)
 })
@@ -104,30 +104,27 @@ t.test('does not wait for a broker that is already fenced or was never connected
   t.equal(suspects.settled(), undefined)
 })
 
-t.test(
-  'a broker fenced while connected is considered hung for 8 seconds, or until it is unfenced, unregistered or disconnected',
-  async (t) => {
-    const ends: readonly ((suspects: SuspectBrokers, clock: HeldClock) => void)[] = [
-      (suspects) => suspects.disconnected(2),
-      (suspects) => suspects.apply(imageWith({ 1: false, 2: false })),
-      (suspects) => suspects.apply(imageWith({ 1: false })),
-      (_, clock) => clock.advance(8001),
-      (suspects) => suspects.close(),
-    ]
-    for (const end of ends) {
-      const clock = new HeldClock()
-      const suspects = new SuspectBrokers(clock, imageWith({ 1: false, 2: false }))
-      suspects.connected(2)
-      t.strictSame([...suspects.hung], [])
-      suspects.apply(imageWith({ 1: false, 2: true }))
-      t.strictSame([...suspects.hung], [2])
-      suspects.apply(imageWith({ 1: false, 2: true, 3: true }))
-      t.strictSame([...suspects.hung], [2], 'not a broker that has just registered')
-      end(suspects, clock)
-      t.strictSame([...suspects.hung], [])
-    }
-  },
-)
+t.test('a broker that is fenced while it is still connected is treated as hung for up to 8 seconds', async (t) => {
+  const ends: readonly ((suspects: SuspectBrokers, clock: HeldClock) => void)[] = [
+    (suspects) => suspects.disconnected(2),
+    (suspects) => suspects.apply(imageWith({ 1: false, 2: false })),
+    (suspects) => suspects.apply(imageWith({ 1: false })),
+    (_, clock) => clock.advance(8001),
+    (suspects) => suspects.close(),
+  ]
+  for (const end of ends) {
+    const clock = new HeldClock()
+    const suspects = new SuspectBrokers(clock, imageWith({ 1: false, 2: false }))
+    suspects.connected(2)
+    t.strictSame([...suspects.hung], [])
+    suspects.apply(imageWith({ 1: false, 2: true }))
+    t.strictSame([...suspects.hung], [2])
+    suspects.apply(imageWith({ 1: false, 2: true, 3: true }))
+    t.strictSame([...suspects.hung], [2], 'not a broker that has just registered')
+    end(suspects, clock)
+    t.strictSame([...suspects.hung], [])
+  }
+})
 
 t.test('a broker that disconnects or completes a controlled shutdown is not considered hung', async (t) => {
   const dead = new SuspectBrokers(new HeldClock(), imageWith({ 1: false, 2: false }))
