@@ -190,6 +190,8 @@ return ${result}
     if (isMessage(shape)) return `${writer}.fork(); w${this.struct(shape)}(w, ${variable}); w.ldelim()`
     switch (shape.kind) {
       case 'string':
+        // protobufjs would write a lone surrogate as invalid UTF-8, which no node could read.
+        return `${writer}.string(${variable}.toWellFormed())`
       case 'bool':
       case 'uint32':
       case 'sint32':

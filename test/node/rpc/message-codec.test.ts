@@ -145,3 +145,10 @@ t.test('decodes repeated numbers that are not packed', async (t) => {
     ids: [1, 2, 3, 4],
   })
 })
+
+t.test('a lone surrogate is written as a replacement character, so that the message stays readable', (t) => {
+  const codec = messageCodec(message({ name: [1, text], names: [2, list(text)] }), 'ignore')
+  const decoded = codec.decode(codec.encode({ name: 'a\ud83d', names: ['\ude00b😀'] }))
+  t.strictSame(decoded, { name: 'a\ufffd', names: ['\ufffdb😀'] })
+  t.end()
+})
