@@ -3,13 +3,13 @@
  * Runs the command with the code that V8 compiled in earlier runs. This file is built as dist/bin/samsa.js. The compile
  * cache of Node.js is not used, because version 20 does not have it, and a node that is killed would never write it.
  */
-import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 
-/** The cache is next to the code, so that changing it requires the same permissions. */
+/** The cache is next to the code. It contains executable code, so it must be no more writable than that code. */
 const folder = join(__dirname, '../compiled')
 /** A long-running command saves the cache after this time. */
 const startMs = 2000
@@ -27,9 +27,15 @@ interface Compiled {
 const unsaved: Compiled[] = []
 const loaded = new Map<string, object>()
 
+/** Whether the group or other users may write to `path`, but not to the code. */
+function isMoreWritable(path: string): boolean {
+  return ((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & ~statSync(__dirname).mode & 0o022) !== 0
+}
+
 /** Verifies a checksum, because V8 checks only the length of the source, and does not check the cache at all. */
 function readCache(path: string, sourceChecksum: number): Buffer | undefined {
   try {
+    if (isMoreWritable(folder) || isMoreWritable(path)) return undefined
     const stored = readFileSync(path)
     const code = stored.subarray(checksumBytes)
     return stored.readUInt32BE() === crc32(code, sourceChecksum) ? code : undefined
@@ -44,7 +50,7 @@ function writeCache({ cache, sourceChecksum, script }: Compiled): void {
   checksum.writeUInt32BE(crc32(code, sourceChecksum))
   const temporary = `${cache}.${process.pid}`
   try {
-    writeFileSync(temporary, Buffer.concat([checksum, code]))
+    writeFileSync(temporary, Buffer.concat([checksum, code]), { flag: 'wx', mode: 0o644 })
     renameSync(temporary, cache)
   } finally {
     rmSync(temporary, { force: true })
@@ -56,7 +62,9 @@ function save(): void {
   // If the V8 flags have changed since startup, the next process would reject the cached code.
   if (unsaved.length === 0 || cachedDataVersionTag() !== tag) return
   try {
-    mkdirSync(folder, { recursive: true })
+    // Other users may have put files into such a folder, so changing its mode would not be enough.
+    if (isMoreWritable(folder)) rmSync(folder, { recursive: true })
+    mkdirSync(folder, { recursive: true, mode: 0o755 })
     accessSync(folder, constants.W_OK)
     for (const compiled of unsaved) writeCache(compiled)
   } catch {

@@ -6,14 +6,12 @@
 
 const { engines } = require('../../package.json')
 
-const least = engines.node.replace('>=', '')
+/** The first supported release of each range in `engines`, as [major, minor]. Only the last range is open-ended. */
+const minimums = engines.node.match(/\d+\.\d+/g).map((version) => version.split('.').map(Number))
+const [major, minor] = process.versions.node.split('.').map(Number)
+const needed = minimums.find((minimum) => minimum[0] >= major)
 
-function isOlder(version, other) {
-  const [major, minor] = version.split('.').map(Number)
-  const [otherMajor, otherMinor] = other.split('.').map(Number)
-  return major < otherMajor || (major === otherMajor && minor < otherMinor)
-}
-
-exports.refusal = isOlder(process.versions.node, least)
-  ? `Samsa needs Node.js ${least} or newer; this is ${process.version}.`
-  : undefined
+exports.refusal =
+  needed !== undefined && (major < needed[0] || minor < needed[1])
+    ? `Samsa needs Node.js ${needed.join('.')} or newer; this is ${process.version}.`
+    : undefined

@@ -1,6 +1,6 @@
 /** Tests the package's executable: its errors without a build or on an old Node.js, and its compile cache. */
 import { readFileSync } from 'node:fs'
-import { cp, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
+import { chmod, cp, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import t from 'tap'
 import { assertMatch, containing } from '../../support/assertions.ts'
@@ -29,6 +29,14 @@ t.test('the launcher reports a missing build or an unsupported Node.js version',
     code: 1,
     stderr: /^samsa: Samsa needs Node\.js 20\.19 or newer; this is /,
   })
+  const refused: string[] = []
+  for (const version of ['20.18.3', '20.19.0', '21.7.3', '22.11.0', '22.12.0', '24.0.0']) {
+    const script = `Object.defineProperty(process.versions, 'node', { value: '${version}' })
+      console.log(require('./bin/runtime/node-version.cjs').refusal?.split(';')[0] ?? 'supported')`
+    refused.push((await runChild(process.execPath, ['-e', script])).stdout.trim())
+  }
+  const [needs20, needs22] = ['20.19', '22.12'].map((version) => `Samsa needs Node.js ${version} or newer`)
+  t.strictSame(refused, [needs20, 'supported', needs22, needs22, 'supported', 'supported'])
   assertMatch(t, await runChild(process.execPath, [resolve('bin/samsa.cjs'), '--version']), { code: 0, stdout: /^\d/ })
 })
 
@@ -69,4 +77,24 @@ t.test('the compile cache is used only if it is intact and matches the source fi
   await rm(compiled, { recursive: true })
   await writeFile(compiled, '')
   assertMatch(t, await run('--help'), works, 'it works if the cache cannot be written')
+})
+
+t.test('the compile cache is no more writable than the code, whatever the umask', async (t) => {
+  const folder = await temporaryFolder()
+  t.teardown(() => removeFolder(folder))
+  await cp('dist/bin', join(folder, 'bin'), { recursive: true, filter: (path) => !path.endsWith('.map') })
+  await chmod(join(folder, 'bin'), 0o755)
+  await symlink(resolve('node_modules'), join(folder, 'node_modules'))
+  const compiled = join(folder, 'compiled')
+  const modesAfterRun = async (): Promise<readonly string[]> => {
+    await runChild('sh', ['-c', 'umask 0 && "$0" "$1" --help', process.execPath, join(folder, 'bin/samsa.js')])
+    const paths = [compiled, ...(await readdir(compiled)).map((name) => join(compiled, name))]
+    return [...new Set(await Promise.all(paths.map(async (path) => ((await stat(path)).mode & 0o777).toString(8))))]
+  }
+  t.strictSame(await modesAfterRun(), ['755', '644'])
+  await chmod(join(compiled, (await readdir(compiled))[0] ?? ''), 0o666)
+  t.strictSame(await modesAfterRun(), ['755', '644'], 'a world-writable file is replaced')
+  await chmod(compiled, 0o777)
+  await writeFile(join(compiled, 'foreign'), '', { mode: 0o600 })
+  t.strictSame(await modesAfterRun(), ['755', '644'], 'a world-writable folder is replaced with all its files')
 })
