@@ -1,5 +1,6 @@
 /** Per-listener configs. As in Kafka, `listener.name.NAME.KEY` overrides KEY. */
 import { type ConfigValues, parseValue } from './define.ts'
+import { jaasOptions } from './jaas.ts'
 import { parseProtocolMap } from './listeners.ts'
 import { saslConfigs } from './sasl-configs.ts'
 import { tlsConfigs } from './tls-configs.ts'
@@ -84,6 +85,6 @@ export function plainUsers(
 ): ReadonlyMap<string, string> | undefined {
   const jaas = texts.get(`listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config`)
   if (jaas === undefined) return undefined
-  const users = [...jaas.matchAll(/\buser_([^\s=]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s;]+))/g)]
-  return new Map(users.map(([, name = '', quoted, bare = '']) => [name, quoted?.replace(/\\(.)/g, '$1') ?? bare]))
+  const users = [...jaasOptions(jaas)].filter(([name]) => name.startsWith('user_'))
+  return new Map(users.map(([name, password]) => [name.slice('user_'.length), password]))
 }

@@ -49,3 +49,11 @@ function unescape(text: string): string {
     hex === undefined ? (escapes[letter] ?? letter) : String.fromCharCode(Number.parseInt(hex, 16)),
   )
 }
+
+/** Escapes a value for a properties file. The result is ASCII, because Java reads such files as Latin-1. */
+export function escapeProperty(value: string): string {
+  return value.replace(/\\|[^ -~]|^ | $/g, (character) => {
+    const letter = character === '\\' ? '\\' : Object.keys(escapes).find((key) => escapes[key] === character)
+    return `\\${letter ?? `u${character.charCodeAt(0).toString(16).padStart(4, '0')}`}`
+  })
+}

@@ -37,9 +37,24 @@ export const saslConfigs = {
     null,
     'Location of the keys that verify OAUTHBEARER tokens: a JWKS file (file:///…) or an HTTPS URL.',
   ),
-  'sasl.oauthbearer.expected.audience': define('list', null, 'Accepted values for the aud claim of a token.', {
-    importance: 'low',
-  }),
+  'sasl.oauthbearer.expected.audience': define(
+    'list',
+    null,
+    'Accepted values for the aud claim of a token. If it is not set, every token that has an audience is rejected.',
+    { importance: 'low' },
+  ),
+  'sasl.oauthbearer.allow.unverified.audience': define(
+    'boolean',
+    'false',
+    'Whether tokens for any audience are accepted if sasl.oauthbearer.expected.audience is not set. This is insecure.',
+    { importance: 'low' },
+  ),
+  'sasl.oauthbearer.allow.unverified.issuer': define(
+    'boolean',
+    'false',
+    'Whether to omit the startup warning if sasl.oauthbearer.expected.issuer is not set.',
+    { importance: 'low' },
+  ),
   'sasl.oauthbearer.expected.issuer': define('string', null, 'Required value of the iss claim of a token.', {
     importance: 'low',
   }),

@@ -209,6 +209,7 @@ export const realWorldFolders: readonly string[] = [
 
 /** Node.js modules that a pure file may import as an exception, with the reason. */
 export const pureExceptions: Readonly<Record<string, { readonly modules: readonly string[]; readonly why: string }>> = {
+  'lib/common/pem.ts': { modules: ['node:crypto'], why: 'it only parses keys and certificates' },
   'lib/common/crc32c.ts': {
     modules: ['node:module'],
     why: 'an optional package can only be tried synchronously through createRequire',
@@ -228,6 +229,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   snappy: ['lib/protocol/records'],
   'lz4-napi': ['lib/protocol/records'],
   '@bokuweb/zstd-wasm': ['lib/protocol/records'],
+  jose: ['lib/node/server/security/sasl'],
   re2js: ['lib/node/broker/groups'],
   '@node-rs/crc32': ['lib/common'],
   hono: ['lib/node/http', 'lib/tools/connect'],

@@ -5,7 +5,9 @@ import type { SaslOptions, TlsOptions } from '../../client/api/client-options.ts
 import { clientDeps, type SecurityOptions } from '../../client/api/open-cluster.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import { messageOf } from '../../common/errors.ts'
+import { normalizePem, orderChain } from '../../common/pem.ts'
 import { decodeTextFile } from '../../common/text-file.ts'
+import { jaasOptions } from '../../config/jaas.ts'
 import { securityProtocols } from '../../config/listener-configs.ts'
 import { parseProperties } from '../../config/parse.ts'
 import { readFailure, usageFailure } from './failure.ts'
@@ -34,10 +36,15 @@ export function parseClientConfig(path: string, bytes: Buffer): ClientDeps {
   if (problems.length > 0) throw usageFailure(`invalid client config ${path}:`, problems.join('\n'))
   const options = securityOptions((key) => entries.get(key)?.value)
   try {
-    return clientDeps(options)
+    return clientDeps(typeof options.ssl === 'object' ? { ...options, ssl: withOrderedChain(options.ssl) } : options)
   } catch (error) {
     throw usageFailure(`${path} has a certificate or key that cannot be used: ${messageOf(error)}`)
   }
+}
+
+function withOrderedChain(ssl: TlsOptions): TlsOptions {
+  const { key, cert, passphrase } = ssl
+  return typeof key === 'string' && typeof cert === 'string' ? { ...ssl, cert: orderChain(cert, key, passphrase) } : ssl
 }
 
 function securityOptions(value: Values): SecurityOptions {
@@ -57,7 +64,7 @@ function tlsOptions(value: Values): TlsOptions {
     value('ssl.truststore.certificates') ?? (trusted === undefined ? undefined : pem(value, 'truststore', trusted))
   const passphrase = value('ssl.key.password') ?? value('ssl.keystore.password')
   return {
-    ...(ca === undefined ? {} : { ca }),
+    ...(ca === undefined ? {} : { ca: normalizePem(ca) }),
     ...keyOptions(value),
     ...(passphrase === undefined ? {} : { passphrase }),
     // In Kafka, an empty value disables host name verification.
@@ -67,7 +74,7 @@ function tlsOptions(value: Values): TlsOptions {
 
 function keyOptions(value: Values): TlsOptions {
   const [key, cert] = [value('ssl.keystore.key'), value('ssl.keystore.certificate.chain')]
-  if (key !== undefined && cert !== undefined) return { key, cert }
+  if (key !== undefined && cert !== undefined) return { key: normalizePem(key), cert: normalizePem(cert) }
   const path = value('ssl.keystore.location')
   if (path === undefined) return {}
   if (value('ssl.keystore.type')?.toUpperCase() === 'PKCS12' || /\.(p12|pfx)$/i.test(path)) return { pfx: read(path) }
@@ -92,18 +99,12 @@ function saslOptions(value: Values): SaslOptions {
   const mechanism = value('sasl.mechanism') ?? 'GSSAPI'
   if (mechanism !== 'PLAIN' && mechanism !== 'SCRAM-SHA-256' && mechanism !== 'SCRAM-SHA-512')
     throw usageFailure(`sasl.mechanism=${mechanism} is not supported.`, 'Use SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN.')
-  const module = value('sasl.jaas.config') ?? ''
-  const [username, password] = [jaasOption(module, 'username'), jaasOption(module, 'password')]
+  const options = jaasOptions(value('sasl.jaas.config') ?? '')
+  const [username, password] = [options.get('username'), options.get('password')]
   if (username === undefined || password === undefined)
     throw usageFailure(
       `sasl.jaas.config has no ${username === undefined ? 'username' : 'password'}.`,
       'Use Kafka\'s format: org.apache.kafka.common.security.scram.ScramLoginModule required username="app" password="…";',
     )
   return { mechanism, username, password }
-}
-
-/** Extracts an option of the login module from a `sasl.jaas.config` value. */
-export function jaasOption(text: string, name: string): string | undefined {
-  const match = new RegExp(`\\s${name}\\s*=\\s*(?:"((?:[^"\\\\]|\\\\.)*)"|([^\\s;"]+))`, 's').exec(text)
-  return match?.[1]?.replace(/\\(.)/gs, '$1') ?? match?.[2]
 }

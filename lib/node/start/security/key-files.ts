@@ -4,6 +4,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
+import { normalizePem, orderChain } from '../../../common/pem.ts'
 import type { ListenerConfig } from '../../../config/listener-configs.ts'
 import { StartError } from '../types.ts'
 
@@ -78,20 +79,29 @@ function ownKeys(config: ListenerConfig): SecureContextOptions {
   const passphrase = config['ssl.key.password'] ?? config['ssl.keystore.password'] ?? undefined
   const [key, chain] = [config['ssl.keystore.key'], config['ssl.keystore.certificate.chain']]
   if (key !== null && chain !== null)
-    return { key: pemText(key), cert: pemText(chain), ...(passphrase && { passphrase }) }
+    return pemKeys('ssl.keystore.key and ssl.keystore.certificate.chain', key, chain, passphrase)
   const location = config['ssl.keystore.location']
   if (location === null)
     throw new StartError(
       'a listener with SSL needs a key and a certificate.\n  Set ssl.keystore.location to a PEM or PKCS#12 file.',
     )
   const content = readStore('ssl.keystore.location', location)
-  if (isPem(content)) return { key: content, cert: content, ...(passphrase && { passphrase }) }
+  if (isPem(content)) return pemKeys(location, content.toString(), content.toString(), passphrase)
   return { pfx: content, passphrase: config['ssl.keystore.password'] ?? '' }
+}
+
+function pemKeys(source: string, keyText: string, chain: string, passphrase: string | undefined): SecureContextOptions {
+  const key = normalizePem(keyText)
+  try {
+    return { key, cert: orderChain(normalizePem(chain), key, passphrase), ...(passphrase && { passphrase }) }
+  } catch (error) {
+    throw new StartError(`the key and certificates in ${source} cannot be used: ${messageOf(error)}.`, { cause: error })
+  }
 }
 
 function trusted(config: ListenerConfig): SecureContextOptions {
   const certificates = config['ssl.truststore.certificates']
-  if (certificates !== null) return { ca: pemText(certificates) }
+  if (certificates !== null) return { ca: normalizePem(certificates) }
   const location = config['ssl.truststore.location']
   if (location === null) return {}
   const content = readStore('ssl.truststore.location', location)
@@ -127,11 +137,3 @@ function readStore(key: string, location: string): Buffer {
 }
 
 const isPem = (content: Buffer): boolean => content.includes('-----BEGIN ')
-
-/** Normalizes a PEM string, whose lines may be joined by spaces in config files. */
-function pemText(text: string): string {
-  return text.replace(
-    /(-----BEGIN [A-Z ]+-----)([^-]*)(-----END [A-Z ]+-----)/g,
-    (_, begin: string, body: string, end: string) => `${begin}\n${body.trim().replace(/\s+/g, '\n')}\n${end}\n`,
-  )
-}

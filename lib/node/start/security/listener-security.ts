@@ -10,13 +10,14 @@ import type { PeerTransport } from '../../rpc/transport.ts'
 import type { FindCredential } from '../../server/security/sasl/credentials.ts'
 import type { SaslExchange } from '../../server/security/sasl/exchange.ts'
 import type { SaslOptions } from '../../server/security/sasl/authenticator.ts'
-import { oauthExchange, type TokenRules } from '../../server/security/sasl/oauth.ts'
+import { oauthExchange } from '../../server/security/sasl/oauth.ts'
 import { clusterPasswords, listedPasswords, plainExchange } from '../../server/security/sasl/plain.ts'
 import { distinguishedName, principalMapping } from '../../server/security/principal-mapping.ts'
 import { scramExchange } from '../../server/security/sasl/scram.ts'
 import type { TlsOptions } from '../../tls/acceptor.ts'
 import { KeyFiles } from './key-files.ts'
 import { tokenKeys } from './token-keys.ts'
+import { reportTokenRules, tokenRules } from './token-rules.ts'
 import { StartError } from '../types.ts'
 
 /** Dependencies of listener security. */
@@ -100,15 +101,6 @@ function clientCertificate(config: ListenerConfig): TlsOptions['clientCertificat
   return clientAuth === 'required' || clientAuth === 'requested' ? clientAuth : 'none'
 }
 
-function tokenRules(config: ListenerConfig): TokenRules {
-  return {
-    issuer: config['sasl.oauthbearer.expected.issuer'] ?? undefined,
-    audiences: config['sasl.oauthbearer.expected.audience'] ?? undefined,
-    userClaim: config['sasl.oauthbearer.sub.claim.name'],
-    clockSkewMs: config['sasl.oauthbearer.clock.skew.seconds'] * 1000,
-  }
-}
-
 /** Returns the SASL options of a listener, or undefined if it does not use SASL. */
 export function loginOptions(
   config: BrokerConfig,
@@ -120,6 +112,7 @@ export function loginOptions(
   const own = listenerConfig(config, config[explicit], listener)
   if (own['sasl.enabled.mechanisms'].includes('OAUTHBEARER') && own['sasl.oauthbearer.jwks.endpoint.url'] === null)
     throw new StartError('OAUTHBEARER needs the keys that sign tokens.\n  Set sasl.oauthbearer.jwks.endpoint.url.')
+  reportTokenRules(own, listener, logger)
   const users = plainUsers(config[explicit], listener)
   const checkPassword = users === undefined ? clusterPasswords(findCredential) : listedPasswords(users)
   const start: Readonly<Record<SaslMechanism, () => SaslExchange>> = {

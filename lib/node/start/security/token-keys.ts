@@ -3,7 +3,7 @@ import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
-import type { FindKey } from '../../server/security/sasl/oauth.ts'
+import type { FindKey } from '../../server/security/sasl/jwt.ts'
 
 /** A token with an unknown key id triggers a reload of the keys, but at most once in this interval. */
 const minRefreshMs: Millis = 10_000
@@ -39,8 +39,9 @@ async function readKeys(url: string, logger: Logger): Promise<Keys> {
     ? await readFile(new URL(url), 'utf8')
     : await (await fetch(url, { signal: AbortSignal.timeout(fetchTimeoutMs) })).text()
   const { keys } = JSON.parse(text) as { readonly keys: readonly (JsonWebKey & { readonly kid?: string })[] }
-  // Other key types are symmetric secrets, which do not belong in a public key set.
-  const usable = keys.filter(({ kty }) => kty === 'RSA' || kty === 'EC' || kty === 'OKP')
+  // Other key types are symmetric secrets, which do not belong in a public key set. Encryption keys must not
+  // verify signatures (RFC 7517, 4.2).
+  const usable = keys.filter(({ kty, use }) => (kty === 'RSA' || kty === 'EC' || kty === 'OKP') && use !== 'enc')
   const parsed = usable.flatMap((key) => {
     try {
       return [[key.kid, createPublicKey({ key, format: 'jwk' })] as const]

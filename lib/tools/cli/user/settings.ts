@@ -2,9 +2,9 @@
 import type { SettingsFlags } from './flags.ts'
 import { readFile } from 'node:fs/promises'
 import { listUsers } from '../../../client/admin/users.ts'
+import { jaasOptions } from '../../../config/jaas.ts'
 import { parseProperties } from '../../../config/parse.ts'
 import { noUser } from './user.ts'
-import { jaasOption } from '../../common/client-config.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { clientConfigPath } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, webUiUrl, requireState } from '../../local-cluster/cluster-state.ts'
@@ -35,10 +35,16 @@ export async function userSettings(user: string, flags: SettingsFlags): Promise<
   if (page === undefined && ['page', 'curl'].includes(flags.for))
     throw new Failure(exit.notFound, `no node of the cluster in ${flags.dir} serves the web UI.`)
   const place = { bootstrap, user, authorityPath: authorityPath(state.dir), page: page ?? '' }
-  const text = settings({ ...place, password: password ?? 'PASSWORD' })
+  // The URL of the web UI encodes the password, so it cannot contain a placeholder.
+  const asksForLogin = flags.for === 'page' && password === undefined
+  const text = asksForLogin ? place.page : settings({ ...place, password: password ?? 'PASSWORD' })
   if (flags.json === true) printJson({ user, bootstrap, authority: authorityPath(state.dir) })
   else print(text)
-  if (password === undefined) say(`Replace PASSWORD with the password of "${user}", which is not stored here.`)
+  if (asksForLogin) say(`Log in there as "${user}", whose password is not stored here.`)
+  else if (password === undefined) {
+    say(`Replace PASSWORD with the password of "${user}", which is not stored here.`)
+    if (flags.for === 'java') say(String.raw`In the password, write " as \\" and \ as \\\\.`)
+  }
   return exit.ok
 }
 
@@ -57,5 +63,5 @@ export async function passwordOf(dir: string, user: string): Promise<string | un
   if (!/^[\w.-]+$/.test(user)) return undefined
   const text = await readFile(clientConfigPath(dir, user), 'utf8').catch(() => '')
   const module = parseProperties(user, text).entries.get('sasl.jaas.config')?.value
-  return jaasOption(module ?? '', 'password')
+  return jaasOptions(module ?? '').get('password')
 }
