@@ -4,6 +4,7 @@ import type { ClientDeps } from '../../client/deps.ts'
 import type { Address } from '../../common/address.ts'
 import type { NodeId, Timestamp } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
+import type { StopVerdict } from '../../common/stop-safety.ts'
 import type { MetricFamily } from './metrics/families.ts'
 
 /** The server's options, which are fixed at startup. */
@@ -64,6 +65,10 @@ export interface LocalNode {
   readonly nodeId: NodeId
   /** Returns why the node cannot serve clients, or undefined if it is ready. */
   unreadyReason(): string | undefined
+  /** Resolves with what the node has not caught up with, or with undefined if it is ready and in sync. */
+  outOfSyncReason(): Promise<string | undefined>
+  /** Resolves with the consequences of stopping the node now. */
+  stopVerdict(): Promise<StopVerdict>
   /** Returns the web UI URL of each broker that has one, such as `http://127.0.0.1:9592`. */
   pages(): ReadonlyMap<NodeId, string>
   /** Collects the node's current metrics. */

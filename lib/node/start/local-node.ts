@@ -5,6 +5,7 @@ import { ClientError } from '../../client/errors.ts'
 import { type Address, formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
 import type { Clock } from '../../common/deps.ts'
+import type { StopVerdict } from '../../common/stop-safety.ts'
 import { isInternalTopic } from '../../config/internal-topics.ts'
 import { isHttpListener } from '../../config/listeners.ts'
 import { type BrokerConfig, dataDirOf, authenticationListener, nodeIdOf } from '../../config/resolve.ts'
@@ -40,12 +41,14 @@ export class LocalNodeView implements LocalNode {
   readonly chaosNews: LocalNode['chaosNews']
   readonly counters: NodeMetrics
   readonly #config: BrokerConfig
+  readonly #clock: Clock
   #parts: NodeParts = {}
 
   constructor({ config, storage = 'disk', runChaos, chaosNews }: NodeOptions, clock: Clock) {
     this.counters = new NodeMetrics(config, storage === 'disk' ? dataDirOf(config) : undefined, clock)
     this.nodeId = nodeIdOf(config)
     this.#config = config
+    this.#clock = clock
     this.chaos = config['chaos.enabled'] ? runChaos : undefined
     this.chaosNews = chaosNews ?? (() => Promise.resolve(undefined))
   }
@@ -94,6 +97,19 @@ export class LocalNodeView implements LocalNode {
     if (registration.isSessionExpired || quorum.image.brokers.get(this.nodeId)?.fenced !== false)
       return 'The broker has no contact with the active controller.'
     return undefined
+  }
+
+  async outOfSyncReason(): Promise<string | undefined> {
+    const { outOfSyncReason } = await import('./restart-checks.ts')
+    const { quorum } = this.#parts
+    return this.unreadyReason() ?? (quorum && outOfSyncReason(this.nodeId, quorum))
+  }
+
+  async stopVerdict(): Promise<StopVerdict> {
+    const { quorum } = this.#parts
+    if (quorum === undefined) return { reasons: ['The node is starting.'], warnings: [] }
+    const { ownStopVerdict } = await import('./restart-checks.ts')
+    return ownStopVerdict(this.nodeId, quorum, this.#config, this.#clock)
   }
 
   pages(): ReadonlyMap<NodeId, string> {

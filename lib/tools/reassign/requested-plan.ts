@@ -1,12 +1,15 @@
 /** Builds a reassignment plan from command-line flags, and validates the flags against the cluster. */
 import { describeCluster } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { isTransient } from '../../client/errors.ts'
+import { type ReplicaSize, replicaSizes } from '../../client/admin/log-dirs.ts'
 import { existingTopics } from '../common/existing-topics.ts'
 import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
-import { partitionKey } from '../../client/topic-partition.ts'
+import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
 import { plural } from '../../common/quantities.ts'
-import { type Assignment, type Move, type PlanBroker, planMoves } from './planner.ts'
+import type { PlanBroker } from './placement.ts'
+import { type Assignment, type Move, planMoves } from './planner.ts'
 
 /** Flags that describe a plan. */
 export interface PlanFlags {
@@ -14,7 +17,14 @@ export interface PlanFlags {
   readonly brokers?: readonly number[]
   readonly drain?: readonly number[]
   readonly replicationFactor?: number
+  /** Brokers that must not receive replicas. Unlike the brokers in `drain`, they do not have to exist. */
+  readonly avoid?: readonly number[]
+  /** Whether to plan as if the reassignments in progress had completed, so that their copies are not wasted. */
+  readonly resumes?: true
 }
+
+/** The timeout for a broker to report the sizes of its replicas. */
+const maxSizesMs = 3000
 
 /** Whether any flag requests a plan. */
 export function requestsPlan({ topics, brokers, drain, replicationFactor }: PlanFlags): boolean {
@@ -24,7 +34,7 @@ export function requestsPlan({ topics, brokers, drain, replicationFactor }: Plan
 /** Returns the moves that satisfy the flags. Throws Failure. */
 export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeoutMs: number): Promise<readonly Move[]> {
   const { topics: names, drain = [], replicationFactor } = flags
-  const partitions = await assignmentsOf(cluster, names ?? null, timeoutMs)
+  const partitions = await assignmentsOf(cluster, names ?? null, timeoutMs, flags.resumes ? 'removing' : 'adding')
   const brokers = await targetBrokers(cluster, flags, partitions, timeoutMs)
   const maxReplicas = replicationFactor ?? Math.max(0, ...partitions.map(({ replicas }) => replicas.length))
   if (maxReplicas > brokers.length) {
@@ -34,14 +44,47 @@ export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeout
         ? `${which.topic}/${which.partition} has ${plural(maxReplicas, 'replica')}`
         : `--replication-factor ${maxReplicas} needs ${maxReplicas} brokers`
     throw new Failure(exit.failed, `${what}, but ${describeBrokers(brokers)}.`, {
-      advice: 'Start more nodes, or use a lower --replication-factor.',
+      advice:
+        flags.resumes === true
+          ? `Start more nodes, or first run "samsa reassign execute --topics ${which?.topic} --replication-factor ${Math.max(1, brokers.length)} --wait".`
+          : 'Start more nodes, or use a lower --replication-factor.',
     })
   }
-  return planMoves(partitions, {
+  const sizes = new Map<string, number>()
+  for (const size of await sizesOnBrokers(cluster, partitions, timeoutMs))
+    sizes.set(partitionKey(size), Math.max(size.sizeBytes, sizes.get(partitionKey(size)) ?? 0))
+  const sized = partitions.map((assignment) => ({ ...assignment, sizeBytes: sizes.get(partitionKey(assignment)) ?? 0 }))
+  return planMoves(sized, {
     brokers,
     replicationFactor,
     isBalanced: drain.length === 0 && replicationFactor === undefined,
   })
+}
+
+/** Returns the sizes of the partitions' replicas on all brokers that respond. */
+export async function sizesOnBrokers(
+  cluster: Cluster,
+  partitions: readonly Assignment[],
+  timeoutMs: number,
+): Promise<readonly ReplicaSize[]> {
+  const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+  const sizes = brokers.map(({ id }) => sizesOnBroker(cluster, id, partitions, timeoutMs))
+  return (await Promise.all(sizes)).flat()
+}
+
+/** Returns the sizes of the partitions' replicas on one broker, or an empty list if it does not respond. */
+export async function sizesOnBroker(
+  cluster: Cluster,
+  broker: number,
+  partitions: readonly NamedPartition[],
+  timeoutMs: number,
+): Promise<readonly ReplicaSize[]> {
+  try {
+    return await replicaSizes(cluster, broker, partitions, Math.min(timeoutMs, maxSizesMs))
+  } catch (error) {
+    if (!isTransient(error)) throw error
+    return []
+  }
 }
 
 function describeBrokers(brokers: readonly PlanBroker[]): string {
@@ -50,32 +93,36 @@ function describeBrokers(brokers: readonly PlanBroker[]): string {
     : `only ${plural(brokers.length, 'broker')} ${brokers.length === 1 ? 'is' : 'are'} available (${brokers.map(({ id }) => id).join(', ')})`
 }
 
-/** Returns the current assignments of the named topics (or all), excluding replicas that a reassignment is adding. */
+/**
+ * Returns the assignments of the named topics (or all). For a partition that is being reassigned, `excluded` selects
+ * the replicas to leave out, and thus the assignment before or after the reassignment.
+ */
 export async function assignmentsOf(
   cluster: Cluster,
   names: readonly string[] | null,
   timeoutMs: number,
+  excluded: 'adding' | 'removing' = 'adding',
 ): Promise<readonly Assignment[]> {
   const topics = await existingTopics(cluster, names, timeoutMs)
-  const adding = new Map(
+  const excludedReplicas = new Map(
     (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [
       partitionKey(reassignment),
-      reassignment.adding,
+      reassignment[excluded],
     ]),
   )
   return [...topics]
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partition, replicas }) => {
-        const added = adding.get(partitionKey({ topic, partition })) ?? []
-        return { topic, partition, replicas: replicas.filter((id) => !added.includes(id)) }
+        const omitted = excludedReplicas.get(partitionKey({ topic, partition })) ?? []
+        return { topic, partition, replicas: replicas.filter((id) => !omitted.includes(id)) }
       }),
     )
 }
 
 async function targetBrokers(
   cluster: Cluster,
-  { brokers: selected, drain = [] }: PlanFlags,
+  { brokers: selected, drain = [], avoid = [] }: PlanFlags,
   partitions: readonly Assignment[],
   timeoutMs: number,
 ): Promise<readonly PlanBroker[]> {
@@ -91,7 +138,10 @@ async function targetBrokers(
   }
   // An unregistered broker can still be listed as a replica.
   const unknown = drain.find(
-    (id) => !all.some((broker) => broker.id === id) && !partitions.some(({ replicas }) => replicas.includes(id)),
+    (id) =>
+      !avoid.includes(id) &&
+      !all.some((broker) => broker.id === id) &&
+      !partitions.some(({ replicas }) => replicas.includes(id)),
   )
   if (unknown !== undefined)
     throw new Failure(
@@ -102,6 +152,6 @@ async function targetBrokers(
   if (both !== undefined)
     throw usageFailure(`broker ${both} is in both --brokers and --drain.`, 'Remove it from one of them.')
   return alive
-    .filter(({ id }) => !drain.includes(id) && (selected?.includes(id) ?? true))
+    .filter(({ id }) => !drain.includes(id) && !avoid.includes(id) && (selected?.includes(id) ?? true))
     .map(({ id, rack }) => ({ id, rack }))
 }

@@ -70,6 +70,8 @@ function restricted(
   return {
     nodeId: view.nodeId,
     unreadyReason: () => view.unreadyReason(),
+    outOfSyncReason: () => view.outOfSyncReason(),
+    stopVerdict: () => view.stopVerdict(),
     pages: () => view.pages(),
     chaosNews: () => view.chaosNews(),
     metrics: () => (may('describe') ? view.metrics() : Promise.resolve([])),

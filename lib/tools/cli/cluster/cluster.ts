@@ -1,25 +1,29 @@
 /** `samsa cluster …` */
 import { describeCluster } from '../../../client/admin/topics.ts'
 import { describeFeatures, unregisterBroker } from '../../../client/admin/brokers.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { ResponseError, ClientError } from '../../../client/errors.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { formatAddress } from '../../../common/address.ts'
-import { describeQuorum, type QuorumDescription } from '../../../client/admin/quorum.ts'
+import { noControllerText, quorumHealth } from '../shared/cluster-health.ts'
 import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { summarizePartitions } from '../shared/partition-summary.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { plural } from '../../../common/quantities.ts'
-import { print, printJson, styled, table } from '../shared/output.ts'
+import { print, printJson, say, styled, table } from '../shared/output.ts'
 
-/** Shows brokers, controllers, and partitions with problems. */
+/** Shows brokers, controllers, and partitions with problems. Fails if the metadata may be stale. */
 export async function clusterDescribe(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
+    const health = await quorumHealth(cluster, 'recent', timeoutMs)
+    if (health.kind === 'noLeader')
+      throw new Failure(exit.unreachable, noControllerText(health.reason), {
+        advice: 'The state of brokers and partitions is unknown until a majority of the voters is running.',
+      })
+    const { quorum, liveNodes } = health.kind === 'active' ? health : {}
     const described = await describeCluster(cluster, timeoutMs)
     const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
     const features = await describeFeatures(cluster, timeoutMs)
-    const quorum = await quorumIfKnown(cluster, timeoutMs)
     const partitions = topics.flatMap((topic) => topic.partitions)
     const brokers = described.brokers.map(({ id, host, port, rack, fenced }) => ({
       id,
@@ -38,6 +42,7 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
         address,
         directoryId,
         active: id === quorum.leaderId,
+        live: liveNodes?.has(id) === true,
       })) ?? null
     const summary = { clusterId, controllerId, ...(await summarizePartitions(cluster, topics, timeoutMs)) }
     if (flags.json === true) return printJson({ ...summary, brokers, controllers, features })
@@ -66,25 +71,15 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
       print(
         table(
           ['CONTROLLER', 'PEERS', 'STATE'],
-          controllers.map(({ id, address, active }) => [
+          controllers.map(({ id, address, active, live }) => [
             id,
             address ?? '-',
-            active ? styled('active', 'green') : 'standby',
+            active ? styled('active', 'green') : live ? 'standby' : styled('unresponsive', 'yellow'),
           ]),
         ),
       )
     if (features.length > 0) print(`Features: ${features.map(({ name, level }) => `${name} ${level}`).join(', ')}`)
   })
-}
-
-/** Describes the quorum. Returns undefined if it has no leader, or if the cluster predates Kafka 3.3. */
-async function quorumIfKnown(cluster: Cluster, timeoutMs: number): Promise<QuorumDescription | undefined> {
-  try {
-    return await describeQuorum(cluster, Math.min(timeoutMs, 3000))
-  } catch (error) {
-    if (error instanceof ClientError || error instanceof ResponseError) return undefined
-    throw error
-  }
 }
 
 /** Unregisters a broker that has been removed permanently. */
@@ -108,5 +103,8 @@ export async function clusterUnregister(id: number, flags: DryRunFlags): Promise
     await unregisterBroker(cluster, id, timeoutMs)
     if (flags.json === true) printJson({ unregistered: id })
     else print(`Unregistered broker ${id}.`)
+    const health = await quorumHealth(cluster, 'recent', timeoutMs)
+    if (health.kind === 'active' && health.quorum.voters.some((voter) => voter.id === id))
+      say(`Node ${id} is still a voter. If it will not return, run "samsa quorum remove-voter ${id}".`)
   })
 }

@@ -1,9 +1,10 @@
 /** Registers `samsa cluster` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
+import { declareDecommission, declareRebalance, declareSafeToStop } from './flags.ts'
 
 export function addCluster(program: CliCommand): void {
-  const cluster = program.command('cluster').description('describe a cluster, and unregister brokers')
+  const cluster = program.command('cluster').description('describe and rebalance a cluster, and remove nodes')
   const load = () => import('./cluster.ts')
   cluster
     .command('describe')
@@ -11,6 +12,9 @@ export function addCluster(program: CliCommand): void {
     .clientOptions()
     .examples('samsa cluster describe --bootstrap 127.0.0.1:9092')
     .handler(async () => (await load()).clusterDescribe)
+  declareSafeToStop(cluster).handler(async () => (await import('./safe-to-stop.ts')).clusterSafeToStop)
+  declareRebalance(cluster).handler(async () => (await import('./rebalance.ts')).clusterRebalance)
+  declareDecommission(cluster).handler(async () => (await import('./decommission.ts')).clusterDecommission)
   cluster
     .command('unregister')
     .description('unregister a broker that has been removed permanently')

@@ -1,7 +1,7 @@
 /** Diagnoses a partition: its state, what is wrong, why, and what to do. */
 import type { CurrentBroker, CurrentPartition, TopicHistory } from '../../../client/admin/history.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
-import { problemsOf } from '../shared/partition-problems.ts'
+import { problemsOf } from '../../../common/partition-problems.ts'
 import type { Style } from '../shared/output.ts'
 import { fencingReason, idList, sorted } from '../../../client/admin/history-text.ts'
 

@@ -9,6 +9,10 @@ import {
   transferLeadership,
 } from '../../../client/admin/quorum.ts'
 import { parseAddress } from '../../../common/address.ts'
+import { leaderTime } from '../../../client/admin/quorum-liveness.ts'
+import { nodeNames } from '../../../common/enumeration.ts'
+import { toleratedFailures } from '../../../common/stop-safety.ts'
+import { describeLiveQuorum } from '../shared/cluster-health.ts'
 import { readState, withNodes } from '../../local-cluster/cluster-state.ts'
 import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
 import { bootstrapOf, withCluster } from '../shared/with-cluster.ts'
@@ -23,11 +27,12 @@ import { print, printJson, styled, table } from '../shared/output.ts'
 /** Shows leader, voters and observers, with their positions. */
 export async function quorumDescribe(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const quorum = await describeQuorum(cluster, timeoutMs)
-    const now = Date.now()
+    const { quorum, liveNodes } = await describeLiveQuorum(cluster, 'recent', timeoutMs)
+    const now = leaderTime(quorum)
     const replicas = quorumReplicas(quorum).map((replica) => ({
       id: replica.id,
       role: replica.role,
+      live: liveNodes.has(replica.id),
       address: replica.address,
       directoryId: replica.directoryId,
       logEndOffset: replica.logEndOffset < 0 ? null : replica.logEndOffset,
@@ -36,10 +41,15 @@ export async function quorumDescribe(flags: ClientFlags): Promise<void> {
       lastCaughtUpMsAgo: replica.role === 'leader' ? 0 : ago(now, replica.lastCaughtUpTimestamp),
     }))
     const { leaderId, leaderEpoch, highWatermark } = quorum
-    if (flags.json === true) return printJson({ leaderId, leaderEpoch, highWatermark, replicas })
-    const failures = Math.floor((quorum.voters.length - 1) / 2)
+    const voters = quorum.voters.map(({ id }) => id)
+    const failures = toleratedFailures(voters, liveNodes)
+    if (flags.json === true)
+      return printJson({ leaderId, leaderEpoch, highWatermark, toleratedFailures: failures, replicas })
+    const down = voters.filter((id) => !liveNodes.has(id))
+    const outage =
+      down.length === 0 ? '' : `, of which ${nodeNames(down)} ${down.length === 1 ? 'is' : 'are'} down or behind`
     print(
-      `Leader node ${leaderId}, epoch ${leaderEpoch}, high watermark ${highWatermark}, ${plural(quorum.voters.length, 'voter')}. The quorum survives ${failures === 0 ? 'no failure' : `the failure of ${plural(failures, 'voter')}`}.`,
+      `Leader node ${leaderId}, epoch ${leaderEpoch}, high watermark ${highWatermark}, ${plural(voters.length, 'voter')}${outage}. The quorum survives ${failures === 0 ? 'no failure' : `the failure of ${plural(failures, 'voter')}`}.`,
     )
     print(
       table(
@@ -134,7 +144,7 @@ export async function quorumTransfer(text: string, flags: DryRunFlags): Promise<
 }
 
 /** Records in the state of a local cluster whether the node should be a voter at its next start. */
-async function storeVote(flags: ClientFlags, id: number, votes: boolean): Promise<void> {
+export async function storeVote(flags: ClientFlags, id: number, votes: boolean): Promise<void> {
   const { state } = await bootstrapOf(flags)
   if (state?.nodes.some((node) => node.id === id) === true)
     await updateState(state.dir, (now) => withNodes(now, [id], () => ({ votes })))

@@ -1,6 +1,9 @@
 /** Requests reassignments, and waits for them. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
+import type { ResponseError } from '../../../client/errors.ts'
+import { plural } from '../../../common/quantities.ts'
+import { exit, Failure, protocolError } from '../../common/failure.ts'
 import { Progress } from '../shared/output.ts'
 import type { Move } from '../../reassign/planner.ts'
 import { overallProgress, viewReassignments } from './progress.ts'
@@ -67,4 +70,24 @@ async function statesOf(
       return [key, underWay.has(key) ? 'underWay' : replicas.get(key) === move.replicas.join() ? 'done' : 'elsewhere']
     }),
   )
+}
+
+/** Creates the failure for the first of `count` rejected moves. */
+export function rejectionFailure([key, error]: readonly [string, ResponseError], count: number): Failure {
+  const more = count === 1 ? '' : ` (${plural(count - 1, 'other was', 'others were')} rejected too)`
+  const exitCode =
+    error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
+      ? exit.notFound
+      : error.error.endsWith('AUTHORIZATION_FAILED')
+        ? exit.denied
+        : exit.failed
+  return new Failure(exitCode, `cannot reassign ${formatPartitionKey(key)}: ${error.message}${more}`, {
+    detail: protocolError(error),
+    cause: error,
+  })
+}
+
+/** Formats a partition key as `orders/0`. */
+export function formatPartitionKey(key: string): string {
+  return key.replace(/-(\d+)$/, '/$1')
 }

@@ -1,10 +1,9 @@
 /** The progress of reassignments: the size of each new replica compared with its leader. */
 import type { Cluster } from '../../../client/cluster.ts'
-import { isTransient } from '../../../client/errors.ts'
 import { listReassignments, type Reassignment } from '../../../client/admin/reassignments.ts'
-import { type ReplicaSize, replicaSizes } from '../../../client/admin/log-dirs.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
+import { sizesOnBroker } from '../../reassign/requested-plan.ts'
 
 /** A replica that is being added. `bytes` is null if its node does not respond. */
 export interface NewReplica {
@@ -19,9 +18,6 @@ export interface ReassignmentView extends Reassignment {
   readonly leaderBytes: number | null
   readonly newReplicas: readonly NewReplica[]
 }
-
-/** How long a broker may take to report replica sizes. */
-const maxSizesMs = 3000
 
 /** All reassignments in progress. */
 export async function viewReassignments(cluster: Cluster, timeoutMs: number): Promise<readonly ReassignmentView[]> {
@@ -47,7 +43,9 @@ export async function viewReassignments(cluster: Cluster, timeoutMs: number): Pr
         )
         return [
           id,
-          new Map((await sizesOn(cluster, id, held, timeoutMs)).map((size) => [partitionKey(size), size.sizeBytes])),
+          new Map(
+            (await sizesOnBroker(cluster, id, held, timeoutMs)).map((size) => [partitionKey(size), size.sizeBytes]),
+          ),
         ] as const
       }),
     ),
@@ -63,20 +61,6 @@ export async function viewReassignments(cluster: Cluster, timeoutMs: number): Pr
     }))
     return { ...reassignment, leader: leader < 0 ? null : leader, leaderBytes: bytesOn(leader), newReplicas }
   })
-}
-
-async function sizesOn(
-  cluster: Cluster,
-  broker: number,
-  held: readonly Reassignment[],
-  timeoutMs: number,
-): Promise<readonly ReplicaSize[]> {
-  try {
-    return await replicaSizes(cluster, broker, held, Math.min(timeoutMs, maxSizesMs))
-  } catch (error) {
-    if (!isTransient(error)) throw error
-    return []
-  }
 }
 
 /** Formats the progress of a replica as `in sync`, `42%, 430 MB of 1.0 GB`, or `?`. */

@@ -4,9 +4,10 @@ import type { Cluster } from '../../../client/cluster.ts'
 import type { ResponseError } from '../../../client/errors.ts'
 import { listReassignments, requestMoves } from '../../../client/admin/reassignments.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
+import { waitLimitMs } from '../shared/parsers.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
-import { exit, Failure, protocolError, usageFailure } from '../../common/failure.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { readText } from '../../common/input.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
@@ -15,7 +16,7 @@ import { parsePlan, planJson } from './plan-file.ts'
 import type { Assignment, Move } from '../../reassign/planner.ts'
 import { replicaProgress, type ReassignmentView, viewReassignments } from './progress.ts'
 import { expectedRejections } from './expected-rejections.ts'
-import { keysIn, type MoveStates, waitForMoves } from './execution.ts'
+import { formatPartitionKey, keysIn, rejectionFailure, type MoveStates, waitForMoves } from './execution.ts'
 import { setThrottleRate, removeThrottle, setThrottle, throttleRate } from './throttle.ts'
 import { assignmentsOf, requestedMoves, requestsPlan } from '../../reassign/requested-plan.ts'
 
@@ -80,8 +81,7 @@ export async function reassignExecute(file: string | undefined, flags: ReassignE
     if (flags.throttle !== undefined) await setThrottle(cluster, flags.throttle, moves, timeoutMs)
     const rejections = await requestMoves(cluster, moves, timeoutMs)
     const accepted = moves.filter((move) => !rejections.has(partitionKey(move)))
-    const waitMs = flags.wait === undefined ? 0 : flags.wait === true ? Infinity : flags.wait * 1000
-    const states = await waitForMoves(cluster, accepted, waitMs, timeoutMs)
+    const states = await waitForMoves(cluster, accepted, waitLimitMs(flags.wait), timeoutMs)
     if (flags.throttle !== undefined && (await listReassignments(cluster, timeoutMs)).length === 0)
       await removeThrottle(cluster, timeoutMs)
     showExecuted(moves, rejections, states, flags)
@@ -159,24 +159,6 @@ function exitCodeOf(
     advice:
       'The reassignment continues. "samsa reassign status" shows its progress, and "samsa reassign cancel" cancels it.',
   })
-}
-
-function rejectionFailure([key, error]: readonly [string, ResponseError], count: number): Failure {
-  const more = count === 1 ? '' : ` (${plural(count - 1, 'other was', 'others were')} rejected too)`
-  const exitCode =
-    error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
-      ? exit.notFound
-      : error.error.endsWith('AUTHORIZATION_FAILED')
-        ? exit.denied
-        : exit.failed
-  return new Failure(exitCode, `cannot reassign ${formatPartitionKey(key)}: ${error.message}${more}`, {
-    detail: protocolError(error),
-    cause: error,
-  })
-}
-
-function formatPartitionKey(key: string): string {
-  return key.replace(/-(\d+)$/, '/$1')
 }
 
 /** Shows the progress of reassignments. Removes the throttle when none is left. */

@@ -98,3 +98,8 @@ export function variableNames(text: string, previous: readonly string[] = []): r
   if (/^[A-Za-z_]\w*$/.test(text)) return [...previous, text]
   throw new InvalidValue('Expected the name of an environment variable, such as KAFKA_URL.')
 }
+
+/** Converts the value of `--wait [seconds]` to milliseconds. Without a number, the wait is unlimited. */
+export function waitLimitMs(wait: number | true | undefined): number {
+  return wait === undefined ? 0 : wait === true ? Infinity : wait * 1000
+}

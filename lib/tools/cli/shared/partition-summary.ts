@@ -3,7 +3,8 @@ import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { reassignmentsIfSupported } from '../../../client/admin/reassignments.ts'
-import { type PartitionProblems, problemsOf } from './partition-problems.ts'
+import { problemsOf } from '../../../common/partition-problems.ts'
+import type { ReplicatedPartition } from '../../../common/stop-safety.ts'
 
 /** Partition counts for a cluster. */
 export interface PartitionSummary {
@@ -25,7 +26,8 @@ export async function summarizePartitions(
 ): Promise<PartitionSummary> {
   const partitions = topics.flatMap((topic) => topic.partitions)
   const suspects = topics.filter((topic) => topic.partitions.some(({ isr, replicas }) => isr.length < replicas.length))
-  const problems = suspects.length === 0 ? [] : await problemsIn(cluster, suspects, timeoutMs)
+  const details = suspects.length === 0 ? [] : await replicatedPartitions(cluster, suspects, timeoutMs)
+  const problems = details.map((partition) => problemsOf(partition, partition.minInsyncReplicas))
   return {
     topics: topics.length,
     partitions: partitions.length,
@@ -35,11 +37,12 @@ export async function summarizePartitions(
   }
 }
 
-async function problemsIn(
+/** Returns the partitions with their `min.insync.replicas` and reassignments. Throws ResponseError or ClientError. */
+export async function replicatedPartitions(
   cluster: Cluster,
   topics: readonly TopicInfo[],
   timeoutMs: number,
-): Promise<readonly PartitionProblems[]> {
+): Promise<readonly ReplicatedPartition[]> {
   const names = topics.map(({ name }) => name)
   const [minIsrs, reassignments] = await Promise.all([
     describeTopicsConfigs(cluster, names, ['min.insync.replicas'], timeoutMs),
@@ -49,7 +52,8 @@ async function problemsIn(
   return topics.flatMap(({ name: topic, partitions }) =>
     partitions.map((info) => {
       const added = adding.get(partitionKey({ topic, partition: info.partition })) ?? []
-      return problemsOf({ ...info, adding: added }, Number(minIsrs.get(topic)?.[0]?.value ?? 1))
+      const minInsyncReplicas = Number(minIsrs.get(topic)?.[0]?.value ?? 1)
+      return { ...info, name: `${topic}/${info.partition}`, adding: added, minInsyncReplicas }
     }),
   )
 }

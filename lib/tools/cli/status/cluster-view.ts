@@ -176,7 +176,8 @@ async function orUndefined<T>(request: Promise<T>): Promise<T | undefined> {
   }
 }
 
-function summaryOf({ leaderId, leaderEpoch, highWatermark, voters }: QuorumDescription): QuorumSummary {
+/** Summarizes a quorum description. */
+export function summaryOf({ leaderId, leaderEpoch, highWatermark, voters }: QuorumDescription): QuorumSummary {
   return { leaderId, leaderEpoch, highWatermark, voters: voters.map(({ id }) => id) }
 }
 

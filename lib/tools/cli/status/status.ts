@@ -1,8 +1,8 @@
-/** `samsa status`: the state of a local cluster. */
+/** `samsa status`: the state of a local cluster, or of the cluster at a bootstrap address. */
 import type { StatusFlags } from './flags.ts'
 import { formatAddress } from '../../../common/address.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
-import { webUiUrl, requireState } from '../../local-cluster/cluster-state.ts'
+import { readState, requireState, webUiUrl } from '../../local-cluster/cluster-state.ts'
 import { exit } from '../../common/failure.ts'
 import { type ClusterView, type Condition, type NodeView, viewCluster } from './cluster-view.ts'
 import type { DurabilityLevel } from '../../local-cluster/durability.ts'
@@ -14,10 +14,17 @@ import { bytes, duration, plural } from '../../../common/quantities.ts'
 import { fittingTable, print, printJson, styled, type Style, terminalWidth } from '../shared/output.ts'
 import { renewalDays } from '../../local-cluster/security-files.ts'
 import type { PartitionSummary } from '../shared/partition-summary.ts'
+import { remoteStatus } from './remote-status.ts'
 import { describeDownNode } from '../../local-cluster/readiness.ts'
 
 /** Shows every node. The exit code is 3 unless all are running and the quorum has a leader. */
 export async function status(flags: StatusFlags): Promise<number> {
+  const environment = process.env['SAMSA_BOOTSTRAP'] ?? ''
+  // SAMSA_BOOTSTRAP does not override a local cluster, which this command has always shown regardless of that variable.
+  const isRemote =
+    (flags.bootstrap ?? flags.bootstrapServer) !== undefined ||
+    (environment !== '' && (await readState(flags.dir)) === undefined)
+  if (isRemote) return remoteStatus(flags)
   const state = await requireState(flags.dir)
   const view = await viewCluster(state, flags.timeout * 1000)
   if (flags.json === true) printJson(view)

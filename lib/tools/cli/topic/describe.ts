@@ -13,7 +13,7 @@ import { failureOf } from '../../common/failure.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
 import { print, printJson, say, styled, table } from '../shared/output.ts'
 
-import { type PartitionProblems, problemsOf } from '../shared/partition-problems.ts'
+import { type PartitionProblems, problemsOf } from '../../../common/partition-problems.ts'
 import { noTopicsText, topicJson } from './format.ts'
 
 /** Shows some or all topics: partitions with leaders, replicas and offsets, and configs that are set. */

@@ -1,13 +1,8 @@
 /** Tests reassignment plans and plan files. */
 import t from 'tap'
 import { parsePlan, planJson } from '../../../../lib/tools/cli/reassign/plan-file.ts'
-import {
-  type Assignment,
-  type Move,
-  type PlanBroker,
-  planMoves,
-  type PlanGoal,
-} from '../../../../lib/tools/reassign/planner.ts'
+import type { PlanBroker } from '../../../../lib/tools/reassign/placement.ts'
+import { type Assignment, type Move, planMoves, type PlanGoal } from '../../../../lib/tools/reassign/planner.ts'
 import { assertThrows } from '../../../support/assertions.ts'
 import { chooseSeed, type Seeded, seeded } from '../../../support/seed.ts'
 

@@ -1,0 +1,173 @@
+/**
+ * `samsa cluster decommission`. The command keeps no state of its own: each step reads from the cluster what is left to
+ * do, so that running the command again resumes it.
+ */
+import { unregisterBroker } from '../../../client/admin/brokers.ts'
+import { describeQuorum, removeRaftVoter } from '../../../client/admin/quorum.ts'
+import { describeCluster } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { nodeNames } from '../../../common/enumeration.ts'
+import { plural } from '../../../common/quantities.ts'
+import { exit, Failure } from '../../common/failure.ts'
+import type { Move } from '../../reassign/planner.ts'
+import { requestedMoves } from '../../reassign/requested-plan.ts'
+import { storeVote } from '../quorum/quorum.ts'
+import { describeLiveQuorum } from '../shared/cluster-health.ts'
+import { permission, showPreview } from '../shared/dry-run.ts'
+import { print, printJson, say } from '../shared/output.ts'
+import { waitLimitMs } from '../shared/parsers.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { moveData, movesText } from './data-movement.ts'
+import type { DecommissionFlags } from './flags.ts'
+
+const pollMs = 500
+
+/** Drains the nodes, removes their votes, and unregisters the brokers among them that have stopped. */
+export async function clusterDecommission(nodes: readonly number[], flags: DecommissionFlags): Promise<void> {
+  const ids = [...new Set(nodes)]
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const { voters, brokers } = await checkedRoles(cluster, ids, timeoutMs)
+    const moves = await drainingMoves(cluster, ids, timeoutMs)
+    if (flags.dryRun === true) return preview(moves ?? [], voters, brokers, flags)
+    const report = flags.json === true ? say : print
+    await drain(cluster, ids, flags.throttle, timeoutMs)
+    if (brokers.length > 0) report(`No replica is left on ${nodeNames(brokers)}.`)
+    for (const id of voters) {
+      const voter = (await describeQuorum(cluster, timeoutMs)).voters.find((candidate) => candidate.id === id)
+      if (voter !== undefined) await removeRaftVoter(cluster, id, voter.directoryId, timeoutMs)
+      await storeVote(flags, id, false)
+      report(`Node ${id} is no longer a voter.`)
+    }
+    const running = await runningAfterWait(cluster, brokers, waitLimitMs(flags.wait), timeoutMs)
+    const unregistered = brokers.filter((id) => !running.includes(id))
+    // A topic that was created in the meantime may have replicas on the nodes.
+    await drain(cluster, ids, flags.throttle, timeoutMs)
+    for (const id of unregistered) {
+      await unregisterBroker(cluster, id, timeoutMs)
+      report(`Unregistered broker ${id}.`)
+    }
+    if (flags.json === true) printJson({ removedVoters: voters, unregistered, running })
+    if (running.length === 0) return
+    const nextStep = `Stop ${nodeNames(running)}, and run this command again to unregister ${running.length === 1 ? 'it' : 'them'}.`
+    if (flags.wait === undefined) return report(nextStep)
+    throw new Failure(exit.unreachable, `${nodeNames(running)} did not stop in time.`, { advice: nextStep })
+  })
+}
+
+/**
+ * Returns the voters and the registered brokers among the nodes. Voters that are down come first, because removing
+ * them first keeps the majority. Throws Failure if the remaining voters could not form a quorum.
+ */
+async function checkedRoles(
+  cluster: Cluster,
+  ids: readonly number[],
+  timeoutMs: number,
+): Promise<{ readonly voters: readonly number[]; readonly brokers: readonly number[] }> {
+  const { quorum, liveNodes } = await describeLiveQuorum(cluster, 'recent', timeoutMs)
+  const brokers = (await describeCluster(cluster, timeoutMs)).brokers.map(({ id }) => id)
+  const voters = quorum.voters.map(({ id }) => id)
+  const hosts = (await partitionsOn(cluster, ids, timeoutMs)).flatMap(({ replicas }) => replicas)
+  const known = new Set([...brokers, ...voters, ...hosts])
+  const unknown = ids.filter((id) => !known.has(id))
+  const absent = `${nodeNames(unknown)} ${unknown.length === 1 ? 'is' : 'are'} not part of the cluster`
+  if (unknown.length === ids.length)
+    throw new Failure(exit.notFound, `${absent}. Nodes: ${[...known].sort((a, b) => a - b).join(', ')}.`)
+  if (unknown.length > 0) say(`Skipping what is already removed: ${absent}.`)
+  const staying = voters.filter((id) => !ids.includes(id))
+  const leaving = voters.filter((id) => ids.includes(id))
+  if (staying.length === 0)
+    throw new Failure(exit.conflict, `cannot decommission ${nodeNames(leaving)}: the quorum would have no voter.`, {
+      advice: 'Add another voter first: "samsa quorum add-voter NODE".',
+    })
+  const down = staying.filter((id) => !liveNodes.has(id))
+  if (leaving.length > 0 && 2 * down.length >= staying.length)
+    throw new Failure(
+      exit.conflict,
+      `cannot decommission ${nodeNames(leaving)}: the remaining voters have no majority without ${nodeNames(down)}.`,
+      { advice: 'Start the voters that are down first. "samsa quorum describe" shows them.' },
+    )
+  // The leader is removed last, so that the quorum needs only one election.
+  const order = (id: number): number => (id === quorum.leaderId ? 2 : Number(liveNodes.has(id)))
+  return { voters: leaving.sort((a, b) => order(a) - order(b)), brokers: brokers.filter((id) => ids.includes(id)) }
+}
+
+async function partitionsOn(cluster: Cluster, ids: readonly number[], timeoutMs: number) {
+  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+  return topics.flatMap(({ name: topic, partitions }) =>
+    partitions.flatMap((info) => (info.replicas.some((id) => ids.includes(id)) ? { ...info, topic } : [])),
+  )
+}
+
+/**
+ * Returns the moves that are not in progress yet, or undefined if the nodes have no replicas. Throws Failure if a
+ * replica cannot be moved.
+ */
+async function drainingMoves(
+  cluster: Cluster,
+  ids: readonly number[],
+  timeoutMs: number,
+): Promise<readonly Move[] | undefined> {
+  const partitions = await partitionsOn(cluster, ids, timeoutMs)
+  if (partitions.length === 0) return undefined
+  const offline = partitions.filter(({ leader }) => leader < 0)
+  if (offline[0] !== undefined) {
+    const name = `${offline[0].topic}/${offline[0].partition}`
+    const others = offline.length === 1 ? '' : ` and ${plural(offline.length - 1, 'other partition')}`
+    throw new Failure(exit.conflict, `cannot move ${name}${others}: there is no leader to copy the records from.`, {
+      advice: `"samsa explain ${name}" shows which node must come back. If the records are lost, delete the topic.`,
+    })
+  }
+  const drained = ids.filter((id) => partitions.some(({ replicas }) => replicas.includes(id)))
+  return requestedMoves(cluster, { drain: drained, avoid: ids, resumes: true }, timeoutMs)
+}
+
+async function drain(
+  cluster: Cluster,
+  ids: readonly number[],
+  throttle: number | undefined,
+  timeoutMs: number,
+): Promise<void> {
+  const isAwaited = ({ replicas }: { readonly replicas: readonly number[] }): boolean =>
+    replicas.some((id) => ids.includes(id))
+  for (;;) {
+    const moves = await drainingMoves(cluster, ids, timeoutMs)
+    if (moves === undefined) return
+    await moveData(cluster, { moves, throttle, isAwaited }, timeoutMs)
+    // Let every broker learn of the completed reassignments, because any of them may answer the next request.
+    await cluster.delay(pollMs)
+  }
+}
+
+/** Waits up to `waitMs` for the brokers to stop, and returns those that are still running. */
+async function runningAfterWait(
+  cluster: Cluster,
+  ids: readonly number[],
+  waitMs: number,
+  timeoutMs: number,
+): Promise<readonly number[]> {
+  const deadline = performance.now() + waitMs
+  for (let isFirst = true; ; isFirst = false) {
+    const { brokers } = await describeCluster(cluster, timeoutMs)
+    const running = brokers.flatMap(({ id, fenced }) => (!fenced && ids.includes(id) ? id : []))
+    if (running.length === 0 || performance.now() >= deadline) return running
+    if (isFirst) say(`You can now stop ${nodeNames(running)}. Waiting for the shutdown.`)
+    await cluster.delay(pollMs)
+  }
+}
+
+function preview(
+  moves: readonly Move[],
+  voters: readonly number[],
+  brokers: readonly number[],
+  flags: DecommissionFlags,
+): void {
+  const would = [
+    ...(moves.length === 0 ? [] : [`reassign ${movesText(moves)}.`]),
+    ...voters.map((id) => `remove node ${id} from the voters.`),
+    ...brokers.map((id) => `unregister broker ${id} once it has stopped.`),
+  ]
+  showPreview(
+    { json: { removedVoters: voters, unregistered: brokers, running: [] }, would, notChecked: [permission] },
+    flags,
+  )
+}

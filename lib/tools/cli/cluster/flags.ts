@@ -1,0 +1,44 @@
+/** Declares the arguments and flags of `samsa cluster`, and their parsed types. */
+import { byteCount, integer } from '../../common/values.ts'
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+import { integers, positiveNumber } from '../shared/parsers.ts'
+
+const throttleHelp = "limit each broker's reassignment traffic, in bytes per second, such as 10M"
+
+export const declareSafeToStop = (cluster: CliCommand) =>
+  cluster
+    .command('safe-to-stop')
+    .description('check that partitions and the quorum stay available if a node stops now')
+    .argument('<node>', 'id of the node', integer(0))
+    .option('--wait [seconds]', 'wait until it is safe, optionally with a timeout', positiveNumber)
+    .clientOptions()
+    .examples('samsa cluster safe-to-stop 2', 'samsa cluster safe-to-stop 2 --wait 600')
+    .note('This command exits with 0 if it is safe to stop the node, and with 1 if it is not.')
+
+export type SafeToStopFlags = FlagsOf<typeof declareSafeToStop>
+
+export const declareRebalance = (cluster: CliCommand) =>
+  cluster
+    .command('rebalance')
+    .description('spread replicas, bytes and leaders evenly over the brokers, and wait until that is done')
+    .option('--throttle <bytes>', throttleHelp, byteCount)
+    .dryRunOption()
+    .clientOptions()
+    .note('If this command is interrupted, the reassignments continue. Run it again to resume.')
+    .examples('samsa cluster rebalance', 'samsa cluster rebalance --throttle 50M')
+
+export type RebalanceFlags = FlagsOf<typeof declareRebalance>
+
+export const declareDecommission = (cluster: CliCommand) =>
+  cluster
+    .command('decommission')
+    .description('move all replicas off nodes, remove their votes, and unregister them once they have stopped')
+    .argument('<nodes...>', 'ids of the nodes', integers(0))
+    .option('--throttle <bytes>', throttleHelp, byteCount)
+    .option('--wait [seconds]', 'also wait for the nodes to be stopped, optionally with a timeout', positiveNumber)
+    .dryRunOption()
+    .clientOptions()
+    .note('If this command is interrupted, the reassignments continue. Run it again to resume.')
+    .examples('samsa cluster decommission 4 5', 'samsa cluster decommission 4 --throttle 50M --wait')
+
+export type DecommissionFlags = FlagsOf<typeof declareDecommission>

@@ -1,0 +1,74 @@
+/** `samsa cluster rebalance` */
+import { electLeaders } from '../../../client/admin/brokers.ts'
+import { describeCluster } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { nodeNames } from '../../../common/enumeration.ts'
+import { bytes } from '../../../common/quantities.ts'
+import { exit, Failure } from '../../common/failure.ts'
+import { requestedMoves, sizesOnBrokers } from '../../reassign/requested-plan.ts'
+import { planJson } from '../reassign/plan-file.ts'
+import { permission, showPreview } from '../shared/dry-run.ts'
+import { print, printJson, table } from '../shared/output.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { moveData, movesText } from './data-movement.ts'
+import type { RebalanceFlags } from './flags.ts'
+
+/** Balances all topics over the brokers, waits for the reassignments, and elects the preferred leaders. */
+export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    await requireLiveReplicas(cluster, timeoutMs)
+    const moves = await requestedMoves(cluster, { resumes: true }, timeoutMs)
+    const { partitions } = planJson(moves)
+    if (flags.dryRun === true) {
+      const would = moves.length === 0 ? [] : [`reassign ${movesText(moves)}.`]
+      return showPreview({ json: { partitions }, would, notChecked: [permission] }, flags)
+    }
+    await moveData(cluster, { moves, throttle: flags.throttle, isAwaited: () => true }, timeoutMs)
+    // A preferred replica that is not in sync is elected later, by the controller's periodic leader balancing.
+    await electLeaders(cluster, 'preferred', null, timeoutMs)
+    const brokers = await brokerLoads(cluster, timeoutMs)
+    if (flags.json === true) return printJson({ partitions, brokers })
+    print(moves.length === 0 ? 'No further replica needs to move.' : 'The rebalance is complete.')
+    print(
+      table(
+        ['BROKER', 'RACK', 'LEADERS', 'REPLICAS', 'SIZE'],
+        brokers.map(({ id, rack, leaders, replicas, sizeBytes }) => [
+          id,
+          rack ?? '-',
+          leaders,
+          replicas,
+          bytes(sizeBytes),
+        ]),
+      ),
+    )
+  })
+}
+
+/** Throws Failure if a broker with replicas is down. A rebalance would drain it, although it may be restarting. */
+async function requireLiveReplicas(cluster: Cluster, timeoutMs: number): Promise<void> {
+  const { brokers } = await describeCluster(cluster, timeoutMs)
+  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+  const hosts = new Set(topics.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas)))
+  const down = brokers.flatMap(({ id, fenced }) => (fenced && hosts.has(id) ? id : []))
+  if (down.length > 0)
+    throw new Failure(
+      exit.conflict,
+      `cannot rebalance while ${nodeNames(down)} ${down.length === 1 ? 'is' : 'are'} down.`,
+      {
+        advice: `Start every broker, or remove those that will not return with "samsa cluster decommission ${down.join(' ')}".`,
+      },
+    )
+}
+
+async function brokerLoads(cluster: Cluster, timeoutMs: number) {
+  const { brokers, topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+  const partitions = topics.flatMap(({ name: topic, partitions: all }) => all.map((info) => ({ ...info, topic })))
+  const sizes = await sizesOnBrokers(cluster, partitions, timeoutMs)
+  return brokers.map(({ id, rack }) => ({
+    id,
+    rack,
+    leaders: partitions.filter(({ leader }) => leader === id).length,
+    replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
+    sizeBytes: sizes.reduce((sum, { nodeId, sizeBytes }) => sum + (nodeId === id ? sizeBytes : 0), 0),
+  }))
+}

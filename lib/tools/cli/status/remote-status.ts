@@ -1,0 +1,143 @@
+/** `samsa status --bootstrap`: the health of any cluster, as far as the Kafka protocol shows it. */
+import { fullDisks } from '../../../client/admin/log-dirs.ts'
+import { describeCluster } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { ResponseError } from '../../../client/errors.ts'
+import { formatAddress } from '../../../common/address.ts'
+import { plural } from '../../../common/quantities.ts'
+import { exit } from '../../common/failure.ts'
+import { noControllerText, type QuorumHealth, quorumHealth } from '../shared/cluster-health.ts'
+import { print, printJson, styled, table } from '../shared/output.ts'
+import { type PartitionSummary, summarizePartitions } from '../shared/partition-summary.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { metadataLag, quorumReplicas, type QuorumSummary, summaryOf } from './cluster-view.ts'
+import type { StatusFlags } from './flags.ts'
+
+/** A node. null means unknown or not applicable. */
+interface RemoteNode {
+  readonly id: number
+  /** `unresponsive`: the node is not fetching the metadata log, or is behind. `unknown`: the metadata may be stale. */
+  readonly state: 'running' | 'fenced' | 'unresponsive' | 'unknown'
+  readonly address: string | null
+  readonly rack: string | null
+  readonly quorumRole: 'leader' | 'voter' | 'observer' | null
+  readonly metadataLag: number | null
+  readonly partitionsLed: number | null
+  readonly replicas: number | null
+}
+
+/** A cluster, as `samsa status --bootstrap … --json` prints it. */
+interface RemoteView {
+  readonly bootstrap: string
+  readonly clusterId: string | null
+  readonly healthy: boolean
+  readonly problems: readonly string[]
+  readonly quorum: QuorumSummary | null
+  /** Null without an active controller, because the counts would come from stale metadata. */
+  readonly partitions: PartitionSummary | null
+  readonly nodes: readonly RemoteNode[]
+}
+
+/** Shows the nodes and problems. The exit code is 3 if the quorum or a node is down, and 1 for any other problem. */
+export async function remoteStatus(flags: StatusFlags): Promise<number> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const view = await viewRemoteCluster(cluster, timeoutMs)
+    if (flags.json === true) printJson(view)
+    else show(view)
+    if (view.partitions === null || view.nodes.some(({ state }) => state !== 'running')) return exit.unreachable
+    return view.healthy ? exit.ok : exit.failed
+  })
+}
+
+async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<RemoteView> {
+  const health = await quorumHealth(cluster, 'recent', timeoutMs)
+  // Without permission, nothing shows whether the metadata is current. A cluster with ZooKeeper has no quorum.
+  if (health.kind === 'unknown' && health.error instanceof ResponseError) throw health.error
+  const { clusterId, brokers } = await describeCluster(cluster, timeoutMs)
+  const isCurrent = health.kind !== 'noLeader'
+  const topics = isCurrent ? (await cluster.retry(timeoutMs, () => cluster.metadata(null))).topics : []
+  const all = topics.flatMap((topic) => topic.partitions)
+  const replicas = health.kind === 'active' ? quorumReplicas(health.quorum) : []
+  const voters = replicas.filter(({ role }) => role !== 'observer')
+  const nodes = [...new Set([...brokers, ...voters].map(({ id }) => id))]
+    .sort((a, b) => a - b)
+    .map((id): RemoteNode => {
+      const broker = brokers.find((candidate) => candidate.id === id)
+      const replica = replicas.find((candidate) => candidate.id === id)
+      const offset = replica?.logEndOffset ?? -1
+      const hasCounts = isCurrent && broker !== undefined
+      return {
+        id,
+        state: stateOf(id, broker?.fenced === true, health),
+        address: broker === undefined ? (replica?.address ?? null) : formatAddress(broker),
+        rack: broker?.rack ?? null,
+        quorumRole: replica?.role ?? null,
+        metadataLag: health.kind === 'active' && offset >= 0 ? metadataLag(health.quorum, offset) : null,
+        partitionsLed: hasCounts ? all.filter(({ leader }) => leader === id).length : null,
+        replicas: hasCounts ? all.filter((partition) => partition.replicas.includes(id)).length : null,
+      }
+    })
+  const partitions = isCurrent ? await summarizePartitions(cluster, topics, timeoutMs) : null
+  const problems = [
+    ...(health.kind === 'noLeader' ? [noControllerText(health.reason)] : []),
+    ...nodes.flatMap(nodeProblems),
+    ...(isCurrent ? await fullDisks(cluster) : []).map((id) => `The disk of node ${id} is full.`),
+    ...(partitions === null ? [] : partitionProblems(partitions)),
+  ]
+  return {
+    bootstrap: cluster.options.bootstrap.map(formatAddress).join(','),
+    clusterId,
+    healthy: problems.length === 0,
+    problems,
+    quorum: health.kind === 'active' ? summaryOf(health.quorum) : null,
+    partitions,
+    nodes,
+  }
+}
+
+function stateOf(id: number, isFenced: boolean, health: QuorumHealth): RemoteNode['state'] {
+  if (health.kind === 'noLeader') return 'unknown'
+  if (isFenced) return 'fenced'
+  return health.kind === 'active' && !health.liveNodes.has(id) ? 'unresponsive' : 'running'
+}
+
+function nodeProblems({ id, state }: RemoteNode): readonly string[] {
+  if (state === 'fenced') return [`Broker ${id} is fenced: it is down, or cannot reach the active controller.`]
+  return state === 'unresponsive' ? [`Node ${id} is down, or has not caught up with the metadata log.`] : []
+}
+
+function partitionProblems({ offline, underMinIsr, underReplicated }: PartitionSummary): readonly string[] {
+  const counts = [
+    [offline, 'offline'],
+    [underMinIsr, 'below "min.insync.replicas"'],
+    [underReplicated, 'under-replicated'],
+  ] as const
+  return counts.flatMap(([count, state]) =>
+    count === 0 ? [] : `${plural(count, 'partition is', 'partitions are')} ${state}.`,
+  )
+}
+
+function show({ clusterId, bootstrap, healthy, problems, quorum, partitions, nodes }: RemoteView): void {
+  print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : styled('not healthy', 'red')}.`)
+  for (const problem of problems) print(`  ${problem}`)
+  print(`Bootstrap: ${bootstrap}`)
+  if (quorum !== null)
+    print(
+      `Quorum: leader node ${quorum.leaderId}, epoch ${quorum.leaderEpoch}, ${plural(quorum.voters.length, 'voter')} (${quorum.voters.join(', ')})`,
+    )
+  if (partitions !== null)
+    print(`Data: ${plural(partitions.topics, 'topic')}, ${plural(partitions.partitions, 'partition')}`)
+  print('')
+  print(
+    table(
+      ['NODE', 'STATE', 'ADDRESS', 'RACK', 'QUORUM', 'LAG', 'LEADERS', 'REPLICAS'],
+      nodes.map((node) => [
+        node.id,
+        styled(node.state, node.state === 'running' ? 'green' : 'yellow'),
+        ...[node.address, node.rack, node.quorumRole, node.metadataLag, node.partitionsLed, node.replicas].map(
+          (value) => value ?? '-',
+        ),
+      ]),
+    ),
+  )
+}

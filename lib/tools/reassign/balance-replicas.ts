@@ -1,0 +1,138 @@
+/**
+ * Balances replicas over brokers. The goals, in order of priority, are: the replicas of a partition are in different
+ * racks; every broker has an equal share of each topic; the brokers store equal numbers of bytes; and they have equal
+ * numbers of replicas. Each step improves one goal and worsens no goal with a higher priority, so balancing terminates,
+ * and balancing its result again changes nothing.
+ */
+import { type Draft, type Load, lowest, type Placement } from './placement.ts'
+
+/** Two brokers are balanced by size if they differ by at most this fraction, or by at most `negligibleSize` units. */
+const sizeTolerance = 0.1
+const negligibleSize = 16
+/** An exchange must narrow the size difference by at least this fraction of the data that it copies. */
+const minGainPerCopy = 0.1
+
+/** Moves replicas until no goal can be improved. */
+export function balanceReplicas(placement: Placement, drafts: readonly Draft[]): void {
+  const topics = [...new Set(drafts.map(({ topic }) => topic))]
+  for (let hasChanged = true; hasChanged;) {
+    hasChanged = false
+    for (const draft of drafts) if (spreadOverRacks(placement, draft)) hasChanged = true
+    for (const topic of topics) while (evenOutTopic(placement, topic)) hasChanged = true
+    while (somePair(placement, ({ size }) => size, evenOutSizes)) hasChanged = true
+    while (somePair(placement, ({ hosted }) => hosted.all.size, evenOutCounts)) hasChanged = true
+  }
+}
+
+/** Applies `improve` to pairs of a more and a less loaded broker, the most unequal first, until it returns true. */
+function somePair(
+  placement: Placement,
+  measure: (load: Load) => number,
+  improve: (placement: Placement, from: Load, to: Load) => boolean,
+): boolean {
+  const descending = placement.loads.toSorted(
+    (a, b) => measure(b) - measure(a) || b.size - a.size || b.hosted.all.size - a.hosted.all.size || a.id - b.id,
+  )
+  const ascending = descending.toReversed()
+  return descending.some((from) => ascending.some((to) => measure(from) > measure(to) && improve(placement, from, to)))
+}
+
+function spreadOverRacks(placement: Placement, draft: Draft): boolean {
+  const { replicas } = draft
+  for (const id of replicas.slice(1).reverse()) {
+    if (placement.rackMates(draft, id) === 0 || replicas.length === placement.loads.length) continue
+    const candidate = placement.bestNewBroker(draft, id)
+    if (placement.rackMates(draft, candidate.id, id) === 0) placement.move(draft, id, candidate.id)
+  }
+  return draft.replicas !== replicas
+}
+
+/** Returns the partitions whose replica can move between the brokers without ending up in fewer racks. */
+function movable(placement: Placement, from: Load, to: Load, topic?: string): Draft[] {
+  return [...from.hosted.of(topic)].filter(
+    (draft) =>
+      !draft.replicas.includes(to.id) &&
+      placement.rackMates(draft, to.id, from.id) <= placement.rackMates(draft, from.id),
+  )
+}
+
+/**
+ * Ranks a move by its cost. A replica that is already being moved needs no additional copy, and moving a follower needs
+ * no leader election.
+ */
+function moveCost(draft: Draft, from: Load): readonly number[] {
+  return [draft.before.includes(from.id) ? 1 : 0, draft.replicas[0] === from.id ? 1 : 0]
+}
+
+/** Returns how many more replicas of the topic `from` has than `to`. */
+function surplus(topic: string, from: Load, to: Load): number {
+  return from.hosted.of(topic).size - to.hosted.of(topic).size
+}
+
+function evenOutTopic(placement: Placement, topic: string): boolean {
+  return somePair(
+    placement,
+    ({ hosted }) => hosted.of(topic).size,
+    (_, from, to) => {
+      const candidates = surplus(topic, from, to) < 2 ? [] : movable(placement, from, to, topic)
+      if (candidates.length === 0) return false
+      const draft = lowest(candidates, (candidate) => moveCost(candidate, from))
+      placement.move(draft, from.id, to.id)
+      return true
+    },
+  )
+}
+
+/** Moves large replicas to the emptier broker, where necessary in exchange for smaller ones. */
+function evenOutSizes(placement: Placement, from: Load, to: Load): boolean {
+  const isBalanced = (): boolean => from.size - to.size <= Math.max(negligibleSize, sizeTolerance * from.size)
+  if (isBalanced()) return false
+  const sizeBefore = from.size
+  const returnable = new Set(movable(placement, to, from))
+  for (const draft of movable(placement, from, to).sort((a, b) => b.size - a.size)) {
+    if (draft.size === 0 || isBalanced()) break
+    const exchange = bestExchange(draft, returnable, from, to)
+    if (exchange === undefined) continue
+    placement.move(draft, from.id, to.id)
+    if (exchange.returned === undefined) continue
+    placement.move(exchange.returned, to.id, from.id)
+    returnable.delete(exchange.returned)
+  }
+  return from.size !== sizeBefore
+}
+
+/**
+ * Selects the replica to move back in exchange for `draft`, if any, that leaves the smallest size difference and keeps
+ * both topics balanced. Returns undefined if no exchange is worth its copies.
+ */
+function bestExchange(
+  draft: Draft,
+  returnable: ReadonlySet<Draft>,
+  from: Load,
+  to: Load,
+): { readonly returned: Draft | undefined } | undefined {
+  const gap = from.size - to.size
+  const mayLeaveTopic = surplus(draft.topic, from, to) > 0
+  let best: { readonly returned: Draft | undefined; readonly gain: number } | undefined
+  for (const returned of mayLeaveTopic ? [undefined, ...returnable] : to.hosted.of(draft.topic)) {
+    const returnedSize = returned?.size ?? 0
+    const gain = gap - Math.abs(gap - 2 * (draft.size - returnedSize))
+    if (gain <= (best?.gain ?? 0) || gain < minGainPerCopy * (draft.size + returnedSize)) continue
+    const isAllowed =
+      returned === undefined ||
+      (returnable.has(returned) && (returned.topic === draft.topic || surplus(returned.topic, to, from) > 0))
+    if (isAllowed) best = { returned, gain }
+  }
+  return best
+}
+
+function evenOutCounts(placement: Placement, from: Load, to: Load): boolean {
+  if (from.hosted.all.size - to.hosted.all.size < 2) return false
+  const candidates = movable(placement, from, to).filter(
+    ({ topic, size }) => surplus(topic, from, to) > 0 && (size === 0 || size <= from.size - to.size),
+  )
+  if (candidates.length === 0) return false
+  const draft = lowest(candidates, (candidate) => [candidate.size, ...moveCost(candidate, from)])
+  placement.move(draft, from.id, to.id)
+  return true
+}

@@ -1,0 +1,133 @@
+/** The planned replicas of all partitions, with the resulting load of each broker. */
+
+/** A broker that can host replicas. */
+export interface PlanBroker {
+  readonly id: number
+  readonly rack: string | null
+}
+
+/** A partition whose replicas are being planned. Only `Placement.assign` may change `replicas`. */
+export interface Draft {
+  readonly topic: string
+  readonly before: readonly number[]
+  /** The size of one replica, in units of `sizeUnitBytes`. */
+  readonly size: number
+  replicas: readonly number[]
+}
+
+/** Sizes are rounded down to this unit, so that nearly empty partitions are balanced by count alone. */
+export const sizeUnitBytes = 16 * 1024
+
+/** A set of partitions that can also be listed by topic. */
+export class DraftSet {
+  readonly all = new Set<Draft>()
+  readonly #byTopic = new Map<string, Set<Draft>>()
+
+  /** Returns the partitions of one topic, or all partitions if `topic` is undefined. */
+  of(topic: string | undefined): ReadonlySet<Draft> {
+    return topic === undefined ? this.all : (this.#byTopic.get(topic) ?? noDrafts)
+  }
+
+  add(draft: Draft): void {
+    this.all.add(draft)
+    this.#byTopic.set(draft.topic, (this.#byTopic.get(draft.topic) ?? new Set<Draft>()).add(draft))
+  }
+
+  delete(draft: Draft): void {
+    this.all.delete(draft)
+    this.#byTopic.get(draft.topic)?.delete(draft)
+  }
+}
+
+const noDrafts: ReadonlySet<Draft> = new Set()
+
+/** The planned load of a broker. */
+export interface Load extends PlanBroker {
+  readonly hosted: DraftSet
+  /** The partitions whose preferred leader this broker is. */
+  readonly led: DraftSet
+  size: number
+}
+
+/** The load of every broker, which is kept up to date while replicas are assigned. */
+export class Placement {
+  readonly loads: readonly Load[]
+  readonly #byId: ReadonlyMap<number, Load>
+
+  constructor(brokers: readonly PlanBroker[], drafts: readonly Draft[]) {
+    this.loads = brokers.map(({ id, rack }) => ({ id, rack, hosted: new DraftSet(), led: new DraftSet(), size: 0 }))
+    this.#byId = new Map(this.loads.map((load) => [load.id, load]))
+    for (const draft of drafts) this.#add(draft)
+  }
+
+  load(id: number): Load {
+    const load = this.#byId.get(id)
+    if (load === undefined) throw new Error(`broker ${id} is not part of the plan`)
+    return load
+  }
+
+  assign(draft: Draft, replicas: readonly number[]): void {
+    for (const id of draft.replicas) {
+      const load = this.load(id)
+      load.hosted.delete(draft)
+      load.led.delete(draft)
+      load.size -= draft.size
+    }
+    draft.replicas = replicas
+    this.#add(draft)
+  }
+
+  /** Moves a replica to another broker, which takes its position in the replica list. */
+  move(draft: Draft, from: number, to: number): void {
+    this.assign(
+      draft,
+      draft.replicas.map((id) => (id === from ? to : id)),
+    )
+  }
+
+  makePreferred(draft: Draft, leader: number): void {
+    this.assign(draft, [leader, ...draft.replicas.filter((id) => id !== leader)])
+  }
+
+  /** Counts the partition's other replicas in the broker's rack, excluding `leaving`. */
+  rackMates({ replicas }: Draft, broker: number, leaving?: number): number {
+    const { rack } = this.load(broker)
+    return rack === null
+      ? 0
+      : replicas.filter((id) => id !== broker && id !== leaving && this.load(id).rack === rack).length
+  }
+
+  /** Selects the best broker for an additional replica, or for the replacement of `replaced`. */
+  bestNewBroker(draft: Draft, replaced: number | undefined): Load {
+    const candidates = this.loads.filter(({ id }) => !draft.replicas.includes(id))
+    return lowest(candidates, ({ id, hosted, size }) => [
+      this.rackMates(draft, id, replaced),
+      draft.before.includes(id) ? 0 : 1,
+      hosted.of(draft.topic).size,
+      draft.size === 0 ? 0 : size,
+      hosted.all.size,
+      id,
+    ])
+  }
+
+  #add(draft: Draft): void {
+    for (const [index, id] of draft.replicas.entries()) {
+      const load = this.load(id)
+      load.hosted.add(draft)
+      if (index === 0) load.led.add(draft)
+      load.size += draft.size
+    }
+  }
+}
+
+/** Returns the value with the lowest rank, comparing ranks lexicographically. `values` must not be empty. */
+export function lowest<T>(values: readonly T[], rankOf: (value: T) => readonly number[]): T {
+  const ranked = values.map((value) => ({ value, rank: rankOf(value) }))
+  const best = ranked.reduce((a, b) => (isLess(b.rank, a.rank) ? b : a))
+  return best.value
+}
+
+function isLess(a: readonly number[], b: readonly number[]): boolean {
+  const index = a.findIndex((value, i) => value !== b[i])
+  return index >= 0 && (a[index] ?? 0) < (b[index] ?? 0)
+}
