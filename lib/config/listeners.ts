@@ -65,6 +65,11 @@ export function isHttpListener(name: string): boolean {
   return name === 'HTTP' || name === 'HTTPS'
 }
 
+/** Whether a listener with this host accepts connections on all addresses of the machine. */
+export function isWildcard(host: string): boolean {
+  return host === '' || host === '0.0.0.0' || host === '::'
+}
+
 /** Whether the address is reachable only from the local machine. */
 export function isLoopback({ host }: Pick<ListenerAddress, 'host'>): boolean {
   return /^(localhost|127\.[\d.]+|::1)$/.test(host)

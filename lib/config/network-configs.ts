@@ -33,7 +33,7 @@ export const networkConfigs = {
   'controller.listener.names': define(
     'list',
     'CONTROLLER',
-    'Names of the peer listeners, which serve other nodes instead of clients. In a multi-node cluster, each node has exactly one. A dedicated broker without a peer listener uses a free port.',
+    'Names of the peer listeners, which serve other nodes instead of clients. In a multi-node cluster, each node has exactly one. A dedicated broker without a peer listener uses samsa.peer.port.',
   ),
   'controller.quorum.voters': define(
     'list',
@@ -266,18 +266,15 @@ export const networkConfigs = {
   ),
   'socket.connection.setup.timeout.ms': define(
     'long',
-    '10000',
-    'Kafka: initial timeout for connecting to another node.',
-    {
-      effect: 'none',
-      hidden: true,
-    },
+    '1000',
+    "Timeout for the first attempt to connect to another node, including the handshakes but not the DNS lookup. It doubles after each attempt that times out. Kafka's default is 10000.",
+    { min: 1, max: Number(maxIntText), wasLax: true },
   ),
   'socket.connection.setup.timeout.max.ms': define(
     'long',
-    '30000',
-    'Kafka: maximum timeout for connecting to another node.',
-    { effect: 'none', hidden: true },
+    '4000',
+    "Limit up to which socket.connection.setup.timeout.ms doubles. Kafka's default is 30000.",
+    { min: 1, max: Number(maxIntText), wasLax: true },
   ),
   'request.timeout.ms': define('int', '30000', 'Maximum time to wait for a response from another node.', {
     min: 1,

@@ -174,6 +174,9 @@ function quorumProblems(config: BrokerConfig): string[] {
     problems.push(
       `listeners: there are several peer listeners (controller.listener.names=${names}); only one is allowed`,
     )
+  const fixedPort = config['samsa.peer.port']
+  if (fixedPort !== 0 && peer[0]?.port !== fixedPort && !config['process.roles'].includes('controller'))
+    problems.push(`samsa.peer.port (${fixedPort}) differs from the port of the peer listener in listeners; remove one`)
   if (peer.length === 0 && config['process.roles'].includes('controller')) {
     if (!config['process.roles'].includes('broker'))
       problems.push(`listeners: a controller needs a listener that is in controller.listener.names (${names})`)
@@ -237,7 +240,7 @@ export function listenersOf(config: BrokerConfig): NodeListeners {
   const host = advertised.find((listener) => listener.name === interBroker.name)?.host
   return {
     client,
-    peer: [{ name, host: interBroker.host, port: 0 }],
+    peer: [{ name, host: interBroker.host, port: config['samsa.peer.port'] }],
     advertised: host === undefined ? advertised : [...advertised, { name, host, port: 0 }],
   }
 }

@@ -63,6 +63,12 @@ export const samsaConfigs = {
     'Maximum number of connections that have not completed their TLS handshake or authentication. Above this limit, the oldest one is closed. These connections never use more than half of max.connections.',
     { min: 1 },
   ),
+  'samsa.peer.port': define(
+    'int',
+    '0',
+    'Port on which a dedicated broker accepts connections from other nodes, if listeners has no peer listener. Set it if a firewall is between the brokers. 0 means any free port. Controllers always use their peer listener.',
+    { min: 0, max: 65535 },
+  ),
   'samsa.peer.plaintext': define(
     'string',
     'refused',

@@ -48,14 +48,15 @@ export interface PeerLimits {
   readonly maxQueuedBytes: number
   /** The maximum number of requests that wait for a connection to one node. */
   readonly maxQueuedRequests: number
-  /** Timeout for connecting, including the handshake. */
+  /** Timeout for connecting and the handshake. It doubles after each timeout, up to `maxConnectTimeoutMs`. */
   readonly connectTimeoutMs: Millis
+  readonly maxConnectTimeoutMs: Millis
   /** Timeout for the hello on an accepted connection. */
   readonly handshakeTimeoutMs: Millis
   /** Backoff after the first failure to connect. Doubles with each failure, up to `maxBackoffMs`. */
   readonly minBackoffMs: Millis
   readonly maxBackoffMs: Millis
-  /** A peer is pinged after this long without any received data. */
+  /** A peer is pinged after this long without any received data, or without any sent data. */
   readonly pingAfterMs: Millis
   /** A connection is closed after this long without any received data. */
   readonly closeAfterMs: Millis
@@ -75,6 +76,7 @@ export const defaultPeerLimits: PeerLimits = {
   maxQueuedBytes: 1024 * 1024,
   maxQueuedRequests: 1024,
   connectTimeoutMs: 1000,
+  maxConnectTimeoutMs: 4000,
   handshakeTimeoutMs: 2000,
   minBackoffMs: 20,
   maxBackoffMs: 1000,

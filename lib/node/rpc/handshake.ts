@@ -8,7 +8,7 @@ import { messageCodec } from './message-codec.ts'
 import { metadataEntryVersion } from './metadata-entry.ts'
 import { type PeerHistory, peerHistory } from './peer-history.ts'
 import type { LocalPeer } from './deps.ts'
-import type { PeerIdentity } from './types.ts'
+import type { Channel, PeerIdentity } from './types.ts'
 
 interface VersionRange {
   readonly oldest: number
@@ -37,6 +37,8 @@ const hello = message({
   metadataVersion: [9, uint32],
   /** The history of the sender's data directory. Earlier releases omit it. */
   history: [10, optional(peerHistory)],
+  /** The channel that the connecting side has chosen. Earlier releases omit it, and use any connection for anything. */
+  channel: [11, optional(codeOf({ control: 1, data: 2 }))],
 })
 const helloCodec = messageCodec(hello)
 
@@ -61,6 +63,7 @@ export interface Hello {
   /** The node id that the peer expects at this address, or undefined if the peer knows only the address. */
   readonly wantedNodeId: NodeId | undefined
   readonly history: PeerHistory | undefined
+  readonly channel: Channel | undefined
 }
 
 /**
@@ -86,11 +89,17 @@ export function sanitize(text: string): string {
   return text.slice(0, maxText).replace(/[\u0000-\u001f\u007f-\u009f]/g, ' ')
 }
 
-/** Encodes this node's hello. Tests pass other `versions` to simulate later releases. */
+interface HelloOptions {
+  readonly channel?: Channel | undefined
+  /** Tests pass other versions to simulate later releases. */
+  readonly versions?: VersionRange | undefined
+}
+
+/** Encodes this node's hello. */
 export function encodeHello(
   local: LocalPeer,
   wantedNodeId: NodeId | undefined,
-  versions: VersionRange = protocolVersions,
+  { versions = protocolVersions, channel }: HelloOptions = {},
 ): Uint8Array {
   const { clusterId, nodeId, directoryId, incarnationId, release } = local
   return helloCodec.encode({
@@ -104,6 +113,7 @@ export function encodeHello(
     wantedNodeId,
     metadataVersion: metadataEntryVersion,
     history: local.historyCheck?.own(),
+    channel,
   })
 }
 
@@ -136,6 +146,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     release: sanitize(fields.release),
     wantedNodeId,
     history: fields.history,
+    channel: fields.channel,
   }
 }
 

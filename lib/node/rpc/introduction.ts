@@ -5,14 +5,15 @@
  */
 import type { Socket } from 'node:net'
 import { parseAddress } from '../../common/address.ts'
+import { socketErrorMessage } from '../../common/errors.ts'
 import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { DirectoryId, Millis, NodeId } from '../../common/ids.ts'
 import { bool, list, mapped, message, sint32, text, type Type } from '../../common/message.ts'
-import type { Clock } from '../../common/deps.ts'
+import type { Connector } from './connector.ts'
 import { decodeHello, type Hello } from './handshake.ts'
 import { messageCodec } from './message-codec.ts'
 import { decodeFrame, emptyPayload, encodeFrame, frameKinds, helloMagic, type PeerFrame } from './peer-frames.ts'
-import { plainTransport, readyEvent } from './transport.ts'
+import { readyEvent } from './transport.ts'
 import type { Payload } from './types.ts'
 
 /** One of the initial voters of a cluster. */
@@ -61,25 +62,28 @@ const write = (socket: Socket, payload: Payload): void => {
   for (const piece of encodeFrame(frameKinds.introduction, undefined, helloMagic, payload)) socket.write(piece)
 }
 
-/** Requests an introduction from the node at `address`. Resolves with undefined if there is no valid response. */
+/** Requests an introduction from the node at `address`. Resolves with the reason if there is no valid response. */
 export function askIntroduction(
   address: string,
-  timeoutMs: Millis,
-  clock: Clock,
-  transport = plainTransport,
-): Promise<Introduction | undefined> {
+  connector: Connector,
+  timeoutMs?: Millis,
+): Promise<Introduction | string> {
   const target = parseAddress(address)
-  if (target === undefined) return Promise.resolve(undefined)
+  if (target === undefined) return Promise.resolve(`invalid address "${address}"`)
   return new Promise((resolve) => {
-    const socket = transport.connect({ ...target, noDelay: true })
     const splitter = new FrameSplitter(maxBytes)
     let response: Introduction | undefined
-    const timer = clock.after(timeoutMs, () => socket.destroy())
-    socket.on('error', () => undefined)
+    let failure = 'the connection was closed without an introduction'
+    const onTimeout = (reason: string): void => {
+      failure = reason
+      socket.destroy()
+    }
+    const attempt = connector.connect(target, { timeoutMs, onTimeout })
+    const { socket } = attempt
+    socket.on('error', (error) => (failure = `connection failed: ${socketErrorMessage(error)}`))
     socket.on('close', () => {
-      timer.cancel()
-      if (response === undefined) transport.failed(target)
-      resolve(response)
+      attempt.finish(response === undefined ? 'failed' : 'succeeded')
+      resolve(response ?? failure)
     })
     socket.once(readyEvent(socket), () => write(socket, emptyPayload))
     socket.on('data', (chunk) => {

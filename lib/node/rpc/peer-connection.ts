@@ -1,7 +1,7 @@
 /**
  * One connection with another node: handshake, messages, requests and responses, keep-alive.
  *
- * Reading is never paused: requests, their responses and the Raft messages that these may depend on share the
+ * Reading is never paused: requests, their responses and the Raft messages that these may depend on share a
  * connection. Excess requests get the error `busy` instead.
  */
 import type { Socket } from 'node:net'
@@ -24,6 +24,7 @@ import {
   sanitize,
 } from './handshake.ts'
 import { sendIntroduction, type Introduction } from './introduction.ts'
+import { KeepAlive } from './keep-alive.ts'
 import {
   decodeFrame,
   emptyPayload,
@@ -37,13 +38,22 @@ import {
 } from './peer-frames.ts'
 import type { LocalPeer, PeerLimits, PeerDeps } from './deps.ts'
 import { readyEvent } from './transport.ts'
-import { PeerError, type Payload, type PeerHandlers, type PeerIdentity, type PeerService } from './types.ts'
+import {
+  type Channel,
+  PeerError,
+  type Payload,
+  type PeerHandlers,
+  type PeerIdentity,
+  type PeerService,
+} from './types.ts'
 
 /** The maximum size of a frame until the handshake has completed. */
 const maxHelloBytes = 4096
 
 /** Whether this node dialled the connection or accepted it. */
-export type Side = { readonly kind: 'dialled'; readonly wanted: NodeId | undefined } | { readonly kind: 'accepted' }
+export type Side =
+  | { readonly kind: 'dialled'; readonly wanted: NodeId | undefined; readonly channel: Channel }
+  | { readonly kind: 'accepted' }
 
 /**
  * Opens the socket of a connection, or adopts an accepted socket. `receive` is called with incoming bytes. For a
@@ -90,17 +100,15 @@ export class PeerConnection {
   readonly #splitter: FrameSplitter
   readonly #in: FaultLine
   readonly #out: FaultLine
+  readonly #keepAlive: KeepAlive
   readonly #pending = new Map<number, PendingRequest>()
   /** The peer's hello. It is set on receipt, which is before the hello is handled if a delay is injected. */
   #hello: Hello | undefined
   #peer: PeerIdentity | undefined
-  #release = ''
   #readyAt: Millis | undefined
   #nextId = 0
   #handling = 0
   #handlingBytes = 0
-  #lastReceivedAt: Millis
-  #lastPingAt: Millis | undefined
   #corked = false
   #ended = false
 
@@ -111,7 +119,7 @@ export class PeerConnection {
     const socket = open((chunk) => this.#contain(() => this.#received(chunk)))
     this.#socket = socket
     this.#owner = owner
-    this.#lastReceivedAt = clock.monotonic()
+    this.#keepAlive = new KeepAlive(owner.limits, clock)
     this.#in = new FaultLine(faults === undefined ? undefined : (nodeId) => faults.incoming(nodeId), clock)
     this.#out = new FaultLine(faults === undefined ? undefined : (nodeId) => faults.outgoing(nodeId), clock)
     socket.setNoDelay(true)
@@ -128,7 +136,7 @@ export class PeerConnection {
 
   /** The peer's release. */
   get release(): string {
-    return this.#release
+    return this.#hello?.release ?? ''
   }
 
   /** Time since the handshake. */
@@ -138,12 +146,22 @@ export class PeerConnection {
 
   /** When the last frame arrived, by the monotonic clock. */
   get lastReceivedAt(): Millis {
-    return this.#lastReceivedAt
+    return this.#keepAlive.lastReceivedAt
   }
 
   /** The peer's address, for log messages. */
   get remote(): string {
     return `${this.#socket.remoteAddress ?? '?'}:${this.#socket.remotePort ?? 0}`
+  }
+
+  /** The channel, or undefined if the peer's release has no channels. */
+  get channel(): Channel | undefined {
+    return this.#hello?.channel
+  }
+
+  /** Whether the connection is meant for the traffic of this channel. */
+  carries(channel: Channel): boolean {
+    return (this.channel ?? channel) === channel
   }
 
   /** Sends a one-way message, or drops it if there are too many unsent bytes. */
@@ -172,27 +190,19 @@ export class PeerConnection {
 
   /** Pings the peer if the connection is idle, and closes the connection if it stays idle for too long. */
   check(): void {
-    const { clock } = this.#owner.deps
-    const { pingAfterMs, closeAfterMs } = this.#owner.limits
-    const silent = clock.monotonic() - this.#lastReceivedAt
-    if (silent >= closeAfterMs) {
-      this.close(`nothing received for ${Math.round(silent)} ms`)
-    } else if (
-      silent >= pingAfterMs &&
-      (this.#lastPingAt === undefined || clock.monotonic() - this.#lastPingAt >= pingAfterMs)
-    ) {
-      this.ping()
-    }
+    const reason = this.#keepAlive.timeoutReason()
+    if (reason !== undefined) this.close(reason)
+    else if (this.#keepAlive.isPingDue()) this.ping()
   }
 
   ping(): void {
-    this.#lastPingAt = this.#owner.deps.clock.monotonic()
+    this.#keepAlive.pinged()
     this.#write(frameKinds.ping, undefined, 0, emptyPayload)
   }
 
   /** Resets the idle timer after this process was suspended. */
   resetSilence(): void {
-    this.#noteReceived()
+    this.#keepAlive.received()
   }
 
   /** Sends a rejection and closes. */
@@ -245,7 +255,7 @@ export class PeerConnection {
     if (this.#ended) return
     // With injected faults, activity is recorded per frame instead, so that dropped frames do not keep the connection
     // alive.
-    if (this.#owner.deps.faults === undefined) this.#noteReceived()
+    if (this.#owner.deps.faults === undefined) this.#keepAlive.received()
     try {
       this.#splitter.split(chunk, this.#takeFrame)
     } catch (error) {
@@ -278,15 +288,11 @@ export class PeerConnection {
     this.#in.pass(from.nodeId, () =>
       this.#contain(() => {
         if (this.#ended) return
-        this.#noteReceived()
+        this.#keepAlive.received()
         // The peer is undefined if the hello was dropped.
         if (this.#peer !== undefined) this.#handle(this.#peer, frame)
       }),
     )
-  }
-
-  #noteReceived(): void {
-    this.#lastReceivedAt = this.#owner.deps.clock.monotonic()
   }
 
   /** The first frame must be a hello or a rejection. */
@@ -314,7 +320,7 @@ export class PeerConnection {
     this.#in.pass(hello.peer.nodeId, () =>
       this.#contain(() => {
         if (this.#ended) return
-        this.#noteReceived()
+        this.#keepAlive.received()
         this.#finishHandshake(hello)
       }),
     )
@@ -330,7 +336,6 @@ export class PeerConnection {
     const rejected = this.#owner.rejection(hello.peer, this)
     if (rejected !== undefined) return this.reject(rejected)
     this.#peer = hello.peer
-    this.#release = hello.release
     this.#readyAt = this.#owner.deps.clock.monotonic()
     this.#splitter.limit(limits.maxFrameBytes)
     if (this.side.kind === 'accepted') this.#sendHello()
@@ -339,11 +344,9 @@ export class PeerConnection {
   }
 
   #sendHello(): void {
-    const expectedNodeId = this.side.kind === 'dialled' ? this.side.wanted : undefined
-    this.#write(frameKinds.hello, undefined, helloMagic, {
-      header: encodeHello(this.#owner.local, expectedNodeId),
-      attachments: [],
-    })
+    const { wanted, channel } = this.side.kind === 'dialled' ? this.side : { wanted: undefined, channel: this.channel }
+    const header = encodeHello(this.#owner.local, wanted, { channel })
+    this.#write(frameKinds.hello, undefined, helloMagic, { header, attachments: [] })
   }
 
   #handle(peer: PeerIdentity, frame: PeerFrame): void {
@@ -465,6 +468,7 @@ export class PeerConnection {
     if (this.#ended) return
     if (!this.#corked) {
       this.#corked = true
+      this.#keepAlive.sent()
       this.#socket.cork()
       setImmediate(() => {
         this.#corked = false

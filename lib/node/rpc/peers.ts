@@ -4,14 +4,18 @@ import { parseAddress } from '../../common/address.ts'
 import { assert } from '../../common/assert.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
+import { type ConnectAttempt, Connector } from './connector.ts'
+import type { Dial } from './dialer.ts'
 import { DuplicateCheck } from './duplicate-check.ts'
-import type { Rejected, RejectionKind } from './handshake.ts'
+import { FailureLog } from './failure-log.ts'
+import type { Rejected } from './handshake.ts'
 import { sendIntroduction, askIntroduction, type Introduction, watchFirstFrame } from './introduction.ts'
 import { type ConnectionOwner, type Ending, PeerConnection } from './peer-connection.ts'
-import { type Dial, type LinkOwner, PeerLink } from './peer-link.ts'
+import { type LinkOwner, PeerLink } from './peer-link.ts'
 import { defaultPeerLimits, type LocalPeer, type PeerLimits, type PeerDeps } from './deps.ts'
 import { type PeerTransport, plainTransport } from './transport.ts'
 import {
+  type Channel,
   PeerError,
   type Payload,
   type PeerHandlers,
@@ -29,8 +33,11 @@ export interface PeerNode extends Peers {
   listen(host: string, port: number): Promise<number>
   /** Sets the introduction for nodes that do not know their cluster yet. It is served even before `serve` is called. */
   introduce(own: () => Introduction): void
-  /** Requests an introduction from the node at `address`. Resolves with undefined if there is no valid response. */
-  askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined>
+  /**
+   * Requests an introduction from the node at `address`. Resolves with undefined if there is no valid response. The
+   * default timeout is the timeout for connecting.
+   */
+  askIntroduction(address: string, timeoutMs?: Millis): Promise<Introduction | undefined>
   /** Returns the cluster ids of the nodes that tried to connect to this node's id between `introduce` and `serve`. */
   callingClusters(): readonly Uuid[]
   /** Starts handshakes with this identity. Before that, messages are dropped and requests fail. */
@@ -43,14 +50,11 @@ export interface PeerNode extends Peers {
   cut(): void
 }
 
-/** The maximum number of connections to one node. Beyond it, the oldest connection is closed. */
-const maxConnectionsPerNode = 4
+/** The maximum number of connections of one channel to one node. Beyond it, the oldest connection is closed. */
+const maxConnectionsPerChannel = 4
 
 /** Size of the read buffer of a dialled connection. */
 const readBufferBytes = 256 * 1024
-
-/** The maximum number of distinct failures that are tracked so that each is logged only once. */
-const maxLoggedFailures = 1000
 
 /**
  * The maximum number of cluster ids to collect. More than one is already an error, and a few suffice for its message.
@@ -66,6 +70,8 @@ class PeerConnections implements PeerNode, LinkOwner {
   readonly limits: PeerLimits
   readonly deps: PeerDeps
   readonly #transport: PeerTransport
+  readonly #connector: Connector
+  readonly #failures: FailureLog
   readonly #server: Server
   readonly #duplicates: DuplicateCheck
   readonly #links = new Map<NodeId, PeerLink>()
@@ -76,7 +82,6 @@ class PeerConnections implements PeerNode, LinkOwner {
   /** The connections whose handshake is in progress, with the callback for its completion. */
   readonly #handshaking = new Map<PeerConnection, { done(ending: Ending | undefined): void }>()
   readonly #connected = new Set<PeerConnection>()
-  readonly #loggedFailures = new Map<string, NodeId | undefined>()
   readonly #callingClusters = new Set<Uuid>()
   #owner: ConnectionOwner | undefined
   #introduction: (() => Introduction) | undefined
@@ -89,6 +94,8 @@ class PeerConnections implements PeerNode, LinkOwner {
     this.deps = deps
     this.#duplicates = new DuplicateCheck(limits, deps.clock)
     this.#transport = deps.transport ?? plainTransport
+    this.#connector = new Connector(limits, this.#transport, deps.clock)
+    this.#failures = new FailureLog(deps.logger, deps.clock)
     this.#server = createServer({ noDelay: true }, (socket) =>
       this.#transport.accept(socket, (ready) => this.#accept(ready)),
     )
@@ -110,8 +117,10 @@ class PeerConnections implements PeerNode, LinkOwner {
     for (const socket of this.#early.keys()) this.#watch(socket)
   }
 
-  askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined> {
-    return askIntroduction(address, timeoutMs, this.deps.clock, this.#transport)
+  async askIntroduction(address: string, timeoutMs?: Millis): Promise<Introduction | undefined> {
+    const result = await askIntroduction(address, this.#connector, timeoutMs)
+    this.#logDial(undefined, address, typeof result === 'string' ? { reason: result, rejected: undefined } : undefined)
+    return typeof result === 'string' ? undefined : result
   }
 
   callingClusters(): readonly Uuid[] {
@@ -173,38 +182,32 @@ class PeerConnections implements PeerNode, LinkOwner {
   }
 
   /** Starts connecting on behalf of a link. */
-  dial(link: PeerLink, address: string): Dial {
+  dial(link: PeerLink, channel: Channel, address: string): Dial {
     const owner = this.#owner
     assert(owner !== undefined, 'connections need an identity')
     const parsed = parseAddress(address)
     if (parsed === undefined) {
       const timer = this.deps.clock.after(0, () =>
-        link.dialled({ reason: `invalid address "${address}"`, rejected: undefined }),
+        link.dialled(channel, { reason: `invalid address "${address}"`, rejected: undefined }),
       )
       return { abandon: () => timer.cancel() }
     }
-    // If a host name has two addresses, each gets half of the timeout. The Node.js default of 250 ms is too short on a
-    // busy machine.
-    const autoSelectFamilyAttemptTimeout = Math.ceil(this.limits.connectTimeoutMs / 2)
-    const connection = new PeerConnection(
-      (receive) =>
-        this.#transport.connect({
-          ...parsed,
-          noDelay: true,
-          autoSelectFamilyAttemptTimeout,
-          onread: readInto(receive),
-        }),
-      { kind: 'dialled', wanted: link.nodeId < 0 ? undefined : link.nodeId },
+    let attempt: ConnectAttempt | undefined
+    const connection: PeerConnection = new PeerConnection(
+      (receive) => {
+        const onTimeout = (reason: string): void => connection.close(reason)
+        attempt = this.#connector.connect(parsed, { onTimeout, onread: readInto(receive) })
+        return attempt.socket
+      },
+      { kind: 'dialled', wanted: link.nodeId < 0 ? undefined : link.nodeId, channel },
       owner,
     )
     this.#handshaking.set(connection, {
       done: (ending) => {
-        if (ending !== undefined) {
-          this.#transport.failed(parsed)
-          this.#logFailure(link.nodeId, address, ending)
-          if (ending.rejected?.kind === 'duplicate') owner.local.onDuplicate?.(ending.rejected.reason)
-        }
-        link.dialled(ending)
+        attempt?.finish(ending === undefined ? 'succeeded' : 'failed')
+        this.#logDial(link.nodeId, address, ending)
+        if (ending?.rejected?.kind === 'duplicate') owner.local.onDuplicate?.(ending.rejected.reason)
+        link.dialled(channel, ending)
         if (ending !== undefined || connection.peer === undefined || connection.peer.nodeId === link.nodeId) return
         this.#realIds.set(link.nodeId, connection.peer.nodeId)
         link.established(connection)
@@ -241,7 +244,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     if (pending >= this.limits.maxPendingHandshakes && !this.#early.has(socket)) {
       socket.on('error', () => undefined)
       socket.destroy()
-      this.#logFailure(undefined, socket.remoteAddress ?? '?', {
+      this.#failures.acceptFailed(socket.remoteAddress ?? '?', {
         reason: `${pending} connections have not finished their handshake: accepting no more`,
         rejected: undefined,
       })
@@ -266,7 +269,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     this.#handshaking.set(connection, {
       done: (ending) => {
         timer.cancel()
-        if (ending !== undefined) this.#logFailure(undefined, socket.remoteAddress ?? '?', ending)
+        if (ending !== undefined && !this.#stopped) this.#failures.acceptFailed(socket.remoteAddress ?? '?', ending)
       },
     })
   }
@@ -307,10 +310,10 @@ class PeerConnections implements PeerNode, LinkOwner {
     }
     // Look up the link only now, because closing its last connection removes a link that has no address.
     const link = this.#link(peer.nodeId)
-    if (link.connections.length >= maxConnectionsPerNode)
-      link.connections[0]?.close('there are newer connections with this node')
+    const ofChannel = link.connections.filter(({ channel }) => channel === connection.channel)
+    if (ofChannel.length >= maxConnectionsPerChannel) ofChannel[0]?.close('there are newer connections with this node')
     const isFirst = link.connections.length === 0
-    this.#forgetFailures(peer.nodeId)
+    if (isFirst) this.#failures.reconnected(peer.nodeId)
     this.#connected.add(connection)
     this.deps.logger.debug(
       { peer: peer.nodeId, remote: connection.remote, side: connection.side.kind, release: connection.release },
@@ -334,7 +337,7 @@ class PeerConnections implements PeerNode, LinkOwner {
     if (!this.#connected.delete(connection) || connection.peer === undefined) return
     this.deps.logger.debug({ peer: connection.peer.nodeId, reason: ending.reason }, 'disconnected from a node')
     const { nodeId } = connection.peer
-    for (const [alias, real] of this.#realIds) if (real === nodeId) this.#links.get(alias)?.noteClosed(connection.ageMs)
+    for (const [alias, real] of this.#realIds) if (real === nodeId) this.#links.get(alias)?.noteClosed(connection)
     this.#links.get(nodeId)?.detach(connection, ending)
   }
 
@@ -366,19 +369,9 @@ class PeerConnections implements PeerNode, LinkOwner {
     for (const connection of [...this.#handshaking.keys()]) connection.close('this node is stopping')
   }
 
-  /** Logs each reason once per node and address. */
-  #logFailure(nodeId: NodeId | undefined, address: string, { reason, rejected }: Ending): void {
-    const key = `${nodeId ?? ''} ${address} ${reason}`
-    if (this.#stopped || this.#loggedFailures.has(key)) return
-    if (this.#loggedFailures.size >= maxLoggedFailures) this.#loggedFailures.clear()
-    this.#loggedFailures.set(key, nodeId)
-    const fields = { ...(nodeId === undefined ? {} : { peer: nodeId }), address, reason }
-    if (deservesWarning(rejected?.kind)) this.deps.logger.warn(fields, 'peer handshake rejected')
-    else this.deps.logger.debug(fields, 'cannot connect to a peer')
-  }
-
-  #forgetFailures(nodeId: NodeId): void {
-    for (const [key, about] of this.#loggedFailures) if (about === nodeId) this.#loggedFailures.delete(key)
+  #logDial(nodeId: NodeId | undefined, address: string, failure: Ending | undefined): void {
+    if (failure === undefined) this.#failures.reached(address)
+    else if (!this.#stopped) this.#failures.dialFailed(nodeId, address, failure)
   }
 }
 
@@ -395,12 +388,4 @@ function readInto(receive: (chunk: Buffer) => void): OnReadOpts {
       return true
     },
   }
-}
-
-/**
- * Whether a failed handshake is logged as a warning. Unreachable nodes are already reported to callers, and connecting
- * to itself is normal for a node that is in the bootstrap list.
- */
-function deservesWarning(kind: RejectionKind | undefined): boolean {
-  return kind !== undefined && kind !== 'self'
 }

@@ -7,6 +7,9 @@ import type { DirectoryId, Millis, NodeId, Uuid } from '../../common/ids.ts'
 /** The service that handles a payload. */
 export type PeerService = 'raft' | 'controller' | 'replica' | 'transaction'
 
+/** The kind of traffic on a connection. `data` is replica fetches, and `control` is everything else. */
+export type Channel = 'control' | 'data'
+
 /** An encoded protobuf message with its attachments. */
 export interface Payload {
   readonly header: Uint8Array

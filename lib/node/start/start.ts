@@ -6,7 +6,6 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
-import { listenersOf } from '../../config/resolve.ts'
 import { openQuorum } from '../quorum/open.ts'
 import type { Quorum } from '../quorum/types.ts'
 import { UnknownFormatError } from '../quorum/record-codec.ts'
@@ -35,8 +34,6 @@ import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedE
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
-/** The timeout for another node's introduction. */
-const introductionMs: Millis = 1000
 
 /**
  * Starts a node. Resolves once it has joined its cluster and, if it is a broker, is serving clients. On failure it
@@ -85,7 +82,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger }) : undefined
   shutdown.push(() => listeners?.cut())
-  const peers = await bindPeers(settings.peerListener, listenersOf(config).advertised, {
+  const peers = await bindPeers(config, {
     clock,
     random,
     logger,
@@ -143,7 +140,7 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
       random,
       logger,
       introduce: (own) => peers.introduce(own),
-      ask: (address) => peers.askIntroduction(address, introductionMs),
+      ask: (address) => peers.askIntroduction(address),
       callingClusters: () => peers.callingClusters(),
       isStopped: () => isStopped,
     },

@@ -26,7 +26,7 @@ const local: LocalPeer = {
 const other: LocalPeer = { ...local, nodeId: 2, directoryId: uuid('e'), incarnationId: uuid('j') }
 
 function hello(as: Partial<LocalPeer> = {}, wanted?: number, versions?: { oldest: number; newest: number }): Hello {
-  const read = decodeHello(encodeHello({ ...other, ...as }, wanted, versions))
+  const read = decodeHello(encodeHello({ ...other, ...as }, wanted, { versions }))
   if (read === undefined) throw new Error('no hello')
   return read
 }
@@ -39,6 +39,7 @@ t.test("the peer handshake's hello message carries the node's identity", (t) => 
     release: '1.2.3',
     wantedNodeId: 1,
     history: undefined,
+    channel: undefined,
     peer: { nodeId: 7, directoryId: uuid('e'), incarnationId: uuid('j'), metadataVersion: metadataEntryVersion },
   })
   t.equal(hello({}, 0).wantedNodeId, 0, 'the expected node id may be 0')
@@ -96,7 +97,7 @@ t.test('rejects invalid hello messages in the peer handshake', (t) => {
     { oldest: 0, newest: 1 },
     { oldest: 3, newest: 2 },
   ]) {
-    t.equal(decodeHello(encodeHello(other, undefined, versions)), undefined, JSON.stringify(versions))
+    t.equal(decodeHello(encodeHello(other, undefined, { versions })), undefined, JSON.stringify(versions))
   }
   t.equal(decodeHello(Buffer.from('GET / HTTP/1.1')), undefined)
   t.equal(decodeHello(new Uint8Array(0)), undefined)

@@ -1,7 +1,7 @@
 /** Introduction requests, before and after a node knows its cluster, and alongside ordinary connections. */
 import t from 'tap'
 import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
-import { askIntroduction, type Introduction } from '../../../lib/node/rpc/introduction.ts'
+import type { Introduction } from '../../../lib/node/rpc/introduction.ts'
 import { createPeers } from '../../../lib/node/rpc/peers.ts'
 import { until } from '../../support/waiting.ts'
 import { silentLogger, startPeer, testCluster } from './peer-nodes.ts'
@@ -14,7 +14,8 @@ const own: Introduction = {
   isFormatted: false,
   voters: [{ id: 1, directoryId: systemRandom.uuid(), address: 'a:1' }],
 }
-const ask = (port: number): Promise<Introduction | undefined> => askIntroduction(`127.0.0.1:${port}`, 1000, systemClock)
+const asker = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
+const ask = (port: number): Promise<Introduction | undefined> => asker.askIntroduction(`127.0.0.1:${port}`)
 
 t.test('a node responds to identity requests from peers both before and after serve()', async (t) => {
   const peers = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
@@ -67,5 +68,5 @@ t.test('a request for the identity of a peer fails if the peer does not respond'
   t.equal(await ask(port), undefined, 'the node does not introduce itself, like those of earlier releases')
   peers.cut()
   t.equal(await ask(port), undefined)
-  t.equal(await askIntroduction('nonsense', 1000, systemClock), undefined)
+  t.equal(await asker.askIntroduction('nonsense'), undefined)
 })

@@ -39,10 +39,7 @@ export class RawPeer {
     return flowing
   }
 
-  hello(
-    as: Partial<LocalPeer> & { readonly versions?: { readonly oldest: number; readonly newest: number } } = {},
-    magic: number = helloMagic,
-  ): void {
+  hello(as: Partial<LocalPeer> & Parameters<typeof encodeHello>[2] = {}, magic: number = helloMagic): void {
     const local = {
       nodeId: 9,
       clusterId: testCluster,
@@ -52,7 +49,7 @@ export class RawPeer {
       ...as,
     }
     this.write(frameKinds.hello, undefined, magic, {
-      header: encodeHello(local, undefined, as.versions),
+      header: encodeHello(local, undefined, as),
       attachments: [],
     })
   }

@@ -1,8 +1,17 @@
 /** The addresses that a node binds and advertises, and the error messages for addresses that it cannot bind. */
+import { type Address, parseAddress } from '../../../common/address.ts'
 import { messageOf } from '../../../common/errors.ts'
+import { isIP } from 'node:net'
 import { hostname } from 'node:os'
-import type { ListenerAddress } from '../../../config/listeners.ts'
-import type { NodeListeners } from '../../../config/resolve.ts'
+import { isLoopback, isWildcard, type ListenerAddress } from '../../../config/listeners.ts'
+import { parseVoters } from '../../../config/quorum-addresses.ts'
+import {
+  type BrokerConfig,
+  interBrokerListener,
+  listenersOf,
+  nodeIdOf,
+  type NodeListeners,
+} from '../../../config/resolve.ts'
 import type { Endpoint } from '../../metadata/records.ts'
 import { ownerOfPort } from '../process/port-owner.ts'
 import { StartError } from '../types.ts'
@@ -20,8 +29,46 @@ export function endpointFor(
 ): Endpoint {
   const explicit = advertised.find((candidate) => candidate.name === name)
   const advertisedHost = (explicit?.host ?? '') || host
-  const isWildcard = advertisedHost === '' || advertisedHost === '0.0.0.0' || advertisedHost === '::'
-  return { listener: name, host: isWildcard ? hostname() : advertisedHost, port: (explicit?.port ?? 0) || port }
+  return {
+    listener: name,
+    host: isWildcard(advertisedHost) ? hostname() : advertisedHost,
+    port: (explicit?.port ?? 0) || port,
+  }
+}
+
+/**
+ * Returns the address at which other nodes reach the peer listener, which was bound to `port`. The machine's host name
+ * is the last resort, because in a container usually only the container itself can resolve it.
+ */
+export function peerEndpoint(config: BrokerConfig, listener: ListenerAddress, port: number): Address {
+  const { client, advertised } = listenersOf(config)
+  const advertisedHostOf = (name: string | undefined): string =>
+    advertised.find((candidate) => candidate.name === name)?.host ?? ''
+  if (advertisedHostOf(listener.name) !== '') return endpointFor(listener, port, advertised)
+  const listed = listedAddress(config)
+  if (listed !== undefined && canLeadTo(listed, listener)) return listed
+  const brokerHost = advertisedHostOf(interBrokerListener(config, client)?.name)
+  const usesBrokerHost = isWildcard(listener.host) && !isLoopback({ host: brokerHost })
+  return endpointFor(usesBrokerHost ? { ...listener, host: brokerHost } : listener, port, advertised)
+}
+
+/** Returns this node's address in `controller.quorum.voters`, if other nodes can use it. */
+function listedAddress(config: BrokerConfig): Address | undefined {
+  const listed = parseVoters(config['controller.quorum.voters'])
+  const voters = listed.problem === undefined ? listed.voters : []
+  const address = parseAddress(voters.find(({ id }) => id === nodeIdOf(config))?.address ?? '')
+  if (address === undefined || isWildcard(address.host)) return undefined
+  // A single voter often lists itself as localhost, although brokers on other machines know it by another name.
+  return voters.length === 1 && isLoopback(address) ? undefined : address
+}
+
+/**
+ * Whether connections to an address can arrive at the listener. If the listener is bound to another IP address or port,
+ * the node has moved and the voter list is outdated.
+ */
+function canLeadTo(address: Address, { host, port }: ListenerAddress): boolean {
+  if (isWildcard(host)) return port !== 0
+  return port === address.port && isIP(address.host) === 0 && !isLoopback(address)
 }
 
 /** Creates the error for a failed bind, including the process that uses the port if the system reveals it. */

@@ -1,12 +1,12 @@
 /** The listener for other nodes, and the connections to them. */
 import type { Millis, Uuid } from '../../../common/ids.ts'
-import type { ListenerAddress } from '../../../config/listeners.ts'
+import { type BrokerConfig, listenersOf } from '../../../config/resolve.ts'
 import type { Introduction } from '../../rpc/introduction.ts'
 import { createPeers } from '../../rpc/peers.ts'
-import type { LocalPeer, PeerDeps } from '../../rpc/deps.ts'
+import { defaultPeerLimits, type LocalPeer, type PeerDeps } from '../../rpc/deps.ts'
 import { PeerError, type PeerHandlers, type Peers } from '../../rpc/types.ts'
 import { respondToKafkaClient } from './kafka-client-rejection.ts'
-import { bindHost, bindProblem, endpointFor } from './addresses.ts'
+import { bindHost, bindProblem, peerEndpoint } from './addresses.ts'
 
 /** This node's connections to the other nodes. */
 export interface NodePeers extends Peers {
@@ -15,7 +15,7 @@ export interface NodePeers extends Peers {
   /** Sets the introduction for nodes that do not know their cluster yet. */
   introduce(own: () => Introduction): void
   /** Requests the introduction of another node. Resolves with undefined if there is no response. */
-  askIntroduction(address: string, timeoutMs: Millis): Promise<Introduction | undefined>
+  askIntroduction(address: string, timeoutMs?: Millis): Promise<Introduction | undefined>
   /** See `PeerNode.callingClusters`. */
   callingClusters(): readonly Uuid[]
   /** Starts accepting and opening connections. */
@@ -29,15 +29,18 @@ export interface NodePeers extends Peers {
 const stopGraceMs: Millis = 500
 
 /** Binds the peer listener, if there is one. Throws StartError if the port cannot be bound. */
-export async function bindPeers(
-  listener: ListenerAddress | undefined,
-  advertised: readonly ListenerAddress[],
-  deps: PeerDeps,
-): Promise<NodePeers> {
+export async function bindPeers(config: BrokerConfig, deps: PeerDeps): Promise<NodePeers> {
+  const [listener] = listenersOf(config).peer
   if (listener === undefined) return noPeers
-  const peers = createPeers({}, { ...deps, respondToNonPeer: respondToKafkaClient })
+  const connectTimeoutMs = config['socket.connection.setup.timeout.ms']
+  const limits = {
+    connectTimeoutMs,
+    maxConnectTimeoutMs: config['socket.connection.setup.timeout.max.ms'],
+    handshakeTimeoutMs: Math.max(defaultPeerLimits.handshakeTimeoutMs, connectTimeoutMs),
+  }
+  const peers = createPeers(limits, { ...deps, respondToNonPeer: respondToKafkaClient })
   try {
-    const { host, port } = endpointFor(listener, await peers.listen(bindHost(listener.host), listener.port), advertised)
+    const { host, port } = peerEndpoint(config, listener, await peers.listen(bindHost(listener.host), listener.port))
     return {
       address: { host, port },
       send: (to, service, payload) => peers.send(to, service, payload),

@@ -4,6 +4,7 @@
  */
 import t from 'tap'
 import { errorName } from '../../../../lib/common/errors.ts'
+import { configOf } from '../../../../lib/config/resolve.ts'
 import { apiVersions } from '../../../../lib/protocol/schemas/18-api-versions.ts'
 import { describeCluster } from '../../../../lib/protocol/schemas/60-describe-cluster.ts'
 import { bindPeers } from '../../../../lib/node/start/listeners/peer-listener.ts'
@@ -13,8 +14,8 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { Wire } from '../../../support/wire.ts'
 
 t.test('an admin client that connects to the controller listener is told to use --bootstrap-server', async (t) => {
-  const listener = { name: 'CONTROLLER', host: '127.0.0.1', port: 0 }
-  const peers = await bindPeers(listener, [], { clock: systemClock, random: systemRandom, logger: silentLogger })
+  const config = configOf({ listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0' })
+  const peers = await bindPeers(config, { clock: systemClock, random: systemRandom, logger: silentLogger })
   t.teardown(() => peers.stop())
   const nobody = { nodeId: 1, directoryId: 'd'.repeat(22), incarnationId: 'i'.repeat(22) }
   peers.serve(
