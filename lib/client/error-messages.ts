@@ -1,6 +1,6 @@
 /**
  * Human-readable messages for broker errors, shared by the library and the CLI. They add the names and numbers that the
- * protocol's error codes omit. Each message starts in lower case.
+ * protocol's error codes omit. Unless noted otherwise, a message starts in lower case.
  */
 import type { ErrorName } from '../common/errors.ts'
 import { describeDenial } from './acl-denials.ts'
@@ -51,4 +51,22 @@ export function errorText(error: ErrorName, about: Subject): string | undefined 
   const { topic, group } = about
   if (topic !== undefined) return topicTexts[error]?.({ ...about, topic })
   return group === undefined ? undefined : groupTexts[error]?.(group)
+}
+
+const rebalanced = 'The offsets were rejected, because the consumer group has rebalanced since the records were read'
+const fenced = 'The transaction has timed out, or a newer producer uses the same transactional id'
+
+const transactionTexts: Readonly<Record<string, string>> = {
+  UNKNOWN_MEMBER_ID: rebalanced,
+  ILLEGAL_GENERATION: rebalanced,
+  STALE_MEMBER_EPOCH: rebalanced,
+  PRODUCER_FENCED: fenced,
+  INVALID_PRODUCER_EPOCH: fenced,
+  INVALID_TRANSACTION_TIMEOUT: 'The transaction timeout exceeds "transaction.max.timeout.ms" of the brokers',
+}
+
+/** Returns a full sentence for an error code that a broker returned in a transaction without a message. */
+export function transactionErrorText(code: string): string {
+  const text = transactionTexts[code]
+  return text === undefined ? code : `${text} (${code}).`
 }

@@ -4,7 +4,7 @@
  */
 import type { AclOperation } from '../common/acls.ts'
 import { errorCode, errorName, type ErrorName, isRetriable, messageOf } from '../common/errors.ts'
-import { errorText } from './error-messages.ts'
+import { errorText, transactionErrorText } from './error-messages.ts'
 import { type AclDenial, describeDenial } from './acl-denials.ts'
 import type { TopicPartition } from './api/records.ts'
 import type { Subject } from './subject.ts'
@@ -174,7 +174,22 @@ export function describeAclError(
 /** How to recover from an error in a transaction. */
 export type TransactionRemedy = 'abort' | 'close'
 
-/** Thrown when a transaction cannot continue. */
+/** Errors of a rebalance, a transaction timeout or a failover, which the next transaction does not repeat. */
+const failsOneTransaction: ReadonlySet<KafkaError['code']> = new Set([
+  'UNKNOWN_MEMBER_ID',
+  'ILLEGAL_GENERATION',
+  'STALE_MEMBER_EPOCH',
+  'FENCED_MEMBER_EPOCH',
+  'REBALANCE_IN_PROGRESS',
+  'PRODUCER_FENCED',
+  'INVALID_PRODUCER_EPOCH',
+  'INVALID_TXN_STATE',
+  'TRANSACTION_ABORTABLE',
+  'OUT_OF_ORDER_SEQUENCE_NUMBER',
+  'UNKNOWN_PRODUCER_ID',
+])
+
+/** Thrown when a transaction cannot continue. If it is `retriable`, the same work may succeed in a new transaction. */
 export class TransactionError extends KafkaError {
   /**
    * `abort` means that you should abort the transaction and begin a new one. `close` means that you must close the
@@ -183,7 +198,9 @@ export class TransactionError extends KafkaError {
   readonly remedy: TransactionRemedy
 
   constructor(cause: KafkaError, remedy: TransactionRemedy) {
-    super(cause.code, cause.retriable, cause.message, cause)
+    const retriable = cause.retriable || (remedy === 'abort' && failsOneTransaction.has(cause.code))
+    const message = cause.message === cause.code ? transactionErrorText(cause.code) : cause.message
+    super(cause.code, retriable, message, cause)
     this.remedy = remedy
   }
 }

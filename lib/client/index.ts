@@ -12,12 +12,14 @@ export {
 } from './api/admin.ts'
 export { type Codec, type Decoder, type Encoder, bytes, json, type StandardSchema, text } from './api/codecs.ts'
 export type { AdminOptions, ClientOptions, SaslOptions, TlsOptions } from './api/client-options.ts'
-export { type Committable, Consumer, type GroupMetadata } from './api/consumer.ts'
+export { Consumer } from './api/consumer.ts'
 export type { ConsumerOptions, RebalanceListener } from './api/consumer-options.ts'
 export type { ProducerOptions } from './api/producer-options.ts'
 export type { FetchEvent, ProduceEvent, RequestEvent } from './api/metrics.ts'
 export { Producer, type SendOptions } from './api/producer.ts'
 export type {
+  Committable,
+  GroupMetadata,
   ChangedRecord,
   ConsumerBatch,
   ConsumerRecord,

@@ -47,6 +47,16 @@ const ofClients: readonly Change[] = [
   ['run.ts', 'this.#recorder.now() + durationMs)', 'durationMs)'],
 ]
 
+/** Removes state that the public clients share within a real process, and that would outlive a simulated one. */
+const ofPublicClients: readonly Change[] = [
+  ['lib/client/api/lifetime.ts', 'beforeProcessEnds(() => void this.close())', '() => undefined'],
+  [
+    'lib/common/system-deps.ts',
+    'if (spare.length < uuidBytes) spare = randomBytes(256 * uuidBytes)',
+    'spare = randomBytes(uuidBytes)',
+  ],
+]
+
 /** Reduces size limits that the few records of a history would never reach. Not applied to an earlier release. */
 const sizes: readonly Change[] = [
   [
@@ -66,7 +76,7 @@ const sizes: readonly Change[] = [
 
 /** The edits that are applied to the current sources in every simulation. */
 export const usualEdits: readonly Edit[] = [
-  ...sizes.map(([file, find, replace]) => ({ file, find, replace })),
+  ...[...sizes, ...ofPublicClients].map(([file, find, replace]) => ({ file, find, replace })),
   ...ofNodes.map(([file, find, replace]) => ({ file: join('lib/node', file), find, replace })),
   ...ofClients.map(([file, find, replace]) => ({ file: join('lib/tools/chaos', file), find, replace })),
 ]

@@ -55,6 +55,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'loss-forgotten-at-second-start': [notFlushing, replicated, powerLoss],
   'loss-not-told': [notFlushing, replicated, powerLoss],
   'lost-leader-acknowledges': [replicated],
+  'lost-partition-committed': [job('exactly once')],
   'marker-not-replicated': [transactions],
   'new-disk-refused': [faults(1, 'replaced-disk')],
   'new-replica-in-sync': [faults(1, 'reassignment')],

@@ -69,6 +69,12 @@ const between: readonly Mutant[] = [
     ],
   },
   {
+    name: 'lost-partition-committed',
+    about: 'a member that has lost a partition and rejoined commits its earlier work in a transaction',
+    file: 'lib/client/consumer/partition-ownership.ts',
+    edits: [['if (!mayCommit(period, claim, begunAt, membership))', 'if (false)']],
+  },
+  {
     name: 'unread-committed',
     about: 'a consumer commits records that it has not returned yet',
     file: 'lib/client/consumer/assigned-partitions.ts',

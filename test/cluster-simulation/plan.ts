@@ -8,7 +8,7 @@ import { replicationConfigs, type ShapeName, shapes } from './shape.ts'
 /** The jobs that can run alongside the chaos workload. */
 export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics', 'ledger', 'sequences'] as const
 
-export type JobName = (typeof jobNames)[number]
+export type JobName = (typeof jobNames)[number] | 'exactly once'
 
 /** Duration of the fault phase of a history. */
 export const durationMs: Millis = 60_000
@@ -80,7 +80,7 @@ export function drawPlan(choice: Seeded, upgrades = false) {
   const limits = { beginMs: 1000, endMs: durationMs, flushes, shape: shapes[shape], fragileNode }
   const upgrade = upgrades ? [drawUpgrade(choice, limits)] : []
   const faults = [...upgrade, ...drawFaults(choice, limits)]
-  return {
+  const plan = {
     shape,
     flushes,
     /** Index of the only node that loses acknowledged records, so that a complete replica always exists. */
@@ -111,6 +111,8 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     /** Additional moments at which only the producers of the chaos run write. */
     steadyMoments: load === 'steady' ? drawSteadyMoments(choice, durationMs) : [],
   }
+  const jobs: readonly JobName[] = isOneIn(4) ? [...plan.jobs, 'exactly once'] : plan.jobs
+  return { ...plan, jobs }
 }
 
 /** Returns a plan for three nodes without faults or jobs. The seed still draws the delays, sizes and configs. */

@@ -2,6 +2,7 @@
 import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
+import { formatAddress } from '../../lib/common/address.ts'
 import type { Millis } from '../../lib/common/ids.ts'
 import { chaosClient } from '../../lib/tools/chaos/clients.ts'
 import type { ChaosDeps } from '../../lib/tools/chaos/deps.ts'
@@ -20,6 +21,7 @@ import { drawPlan, durationMs, type JobName, mainTopic, type Plan, quietPlan } f
 import { mayLosePower, type PlannedFault } from './planned-fault.ts'
 import { current, earlier } from './releases.ts'
 import { shapes } from './shape.ts'
+import { exactlyOnce } from './jobs/exactly-once.ts'
 import { consumerGroup } from './jobs/group.ts'
 import type { Finish, Job, JobDeps } from './jobs/job.ts'
 import { ledger } from './jobs/ledger.ts'
@@ -89,6 +91,7 @@ const jobs: Readonly<Record<JobName, Job>> = {
   topics: briefTopics,
   ledger,
   sequences,
+  'exactly once': exactlyOnce,
 }
 
 /** The globals that edits.ts and switches.ts use or define. */
@@ -184,6 +187,8 @@ function jobDeps(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) =
     replicas: scene.replicas,
     compactedTo: (name) => internals.compactedTo(name),
     newClient: (connect) => newClient(cluster, connect),
+    bootstrapServers: cluster.brokers.map(formatAddress),
+    startProcess: (name, main) => world.start(name, scene.clients, main),
     wasAlone: (port, since) => cluster.wasAlone(port, since),
     isUpgraded: () => cluster.nodes.every(({ runsEarlierRelease }) => !runsEarlierRelease),
     clock: systemClock,

@@ -1,7 +1,9 @@
 /** The public consumer. */
+import { type Membership, noMember } from '../admin/group-offsets.ts'
 import type { AssignedPartition } from '../consumer/assigned-partitions.ts'
 import type { ConsumedRecord, RecordChunk } from '../consumer/fetched-batches.ts'
 import { GroupConsumer } from '../consumer/group-consumer.ts'
+import { PartitionOwnership } from '../consumer/partition-ownership.ts'
 import { InvalidRecordError } from '../errors.ts'
 import { checkOptions } from './check-options.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
@@ -9,26 +11,20 @@ import { consumerEngineOptions } from './engine-options.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { warn } from '../../common/system-deps.ts'
 import { ForEach } from './for-each.ts'
+import { type EpochBefore, groupMetadataOf, offsetsToCommit, periodsOfBatches } from './group-metadata.ts'
 import { Lifetime } from './lifetime.ts'
 import { rawRecords, RecordDecoder } from './record-decoder.ts'
 import { warningsFor } from './warnings.ts'
 import { openCluster } from './open-cluster.ts'
-import type { ConsumerBatch, ConsumerRecord, Position, TopicPartition, Truncation } from './records.ts'
-
-/** Identifies a group member when its offsets are committed in a transaction. */
-export interface GroupMetadata {
-  readonly groupId: string
-  readonly memberId: string
-  readonly groupInstanceId: string | null
-  /** The generation, or the member epoch with the consumer protocol. It is -1 until the member has joined. */
-  readonly generationId: number
-}
-
-/** Returns the leader epoch of the record before an offset, or -1 if it is unknown. */
-type EpochBefore = (partition: TopicPartition, offset: number) => number
-
-/** Lets a transaction, which receives only the group metadata, look up leader epochs in the consumer. */
-const epochsByGroup = new WeakMap<GroupMetadata, EpochBefore>()
+import type {
+  Committable,
+  GroupMetadata,
+  ConsumerBatch,
+  ConsumerRecord,
+  Position,
+  TopicPartition,
+  Truncation,
+} from './records.ts'
 
 /**
  * Consumes records with at-least-once delivery: `for await (const record of consumer)`. A record is considered
@@ -45,6 +41,11 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   readonly #groupId: string
   readonly #decoder: RecordDecoder<Key, Value, Header>
   readonly #onInvalid: ConsumerOptions<Key, Value, Header>['onInvalid']
+  /** Undefined unless a group assigns the partitions. */
+  readonly #ownership: PartitionOwnership | undefined
+  /** The membership at the last assignment, and its value when partitions were last lost. */
+  #assignedMembership = noMember
+  #lostMembership = noMember
   /** Start offsets passed to `assign`, keyed by partition. */
   readonly #starts = new Map<string, number>()
   #chunk: RecordChunk | undefined
@@ -72,16 +73,27 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     this.#signal = signal
     this.#decoder = new RecordDecoder(options)
     this.#onInvalid = options.onInvalid
-    const { onLost, onRetry = warningsFor(cluster.deps.clock) } = options
+    const { onLost, onRevoked, onRetry = warningsFor(cluster.deps.clock) } = options
+    const engineOptions = consumerEngineOptions(options)
+    const ownership = engineOptions.protocol === 'manual' ? undefined : new PartitionOwnership(groupId)
+    this.#ownership = ownership
     this.#consumer = new GroupConsumer(cluster, {
-      ...consumerEngineOptions(options),
+      ...engineOptions,
       onRetry,
+      onRevoked: async (partitions) => {
+        const notify = async (): Promise<void> => onRevoked?.(partitions)
+        await (ownership?.revoke(partitions, this.#consumer.membership, notify) ?? notify())
+      },
       onLost: async (partitions, { message }) => {
+        ownership?.lost(partitions)
+        this.#lostMembership = this.#assignedMembership
         if (options.onRetry === undefined) warn(message)
         await onLost?.(partitions)
       },
       groupId,
       onAssigned: async (partitions) => {
+        ownership?.assigned(partitions)
+        this.#assignedMembership = this.#consumer.membership ?? noMember
         this.#seekToStarts(partitions)
         await options.onAssigned?.(partitions)
       },
@@ -105,10 +117,11 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
 
   /** The group membership to pass to `Transaction.sendOffsets`. */
   get groupMetadata(): GroupMetadata {
-    const { memberId, instanceId, epoch } = this.#consumer.membership ?? { memberId: '', instanceId: null, epoch: -1 }
-    const metadata = { groupId: this.#groupId, memberId, groupInstanceId: instanceId, generationId: epoch }
-    epochsByGroup.set(metadata, this.#epochBefore)
-    return metadata
+    const membership = (): Membership => this.#consumer.membership ?? noMember
+    // A copy of the metadata has no link to this consumer. The old epoch makes the coordinator reject it after a loss.
+    const shown = this.#consumer.loss === undefined ? membership() : this.#lostMembership
+    const source = { epochBefore: this.#epochBefore, ownership: this.#ownership, membership }
+    return groupMetadataOf(this.#groupId, shown, source)
   }
 
   /**
@@ -126,6 +139,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     return this.#iterator((chunk) => {
       const record = this.#decoder.decode(chunk, recordAt(chunk, this.#processed))
       this.#inFlight = 1
+      this.#ownership?.delivered(chunk, record.offset, record.offset + 1)
       return record
     })
   }
@@ -150,6 +164,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     const run = new ForEach(
       this.#consumer,
       async (chunk, record) => {
+        this.#ownership?.delivered(chunk, record.offset, record.offset + 1)
         let decoded
         try {
           decoded = this.#decoder.decode(chunk, record)
@@ -192,7 +207,10 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
       }
       this.#inFlight = records.length
       const nextOffset = this.#positionInChunk(chunk, this.#processed + records.length)
-      return { topic, partition, records, nextOffset, highWatermark }
+      const batch = { topic, partition, records, nextOffset, highWatermark }
+      const period = this.#ownership?.delivered(chunk, recordAt(chunk, this.#processed).offset, nextOffset)
+      if (period !== undefined) periodsOfBatches.set(batch, period)
+      return batch
     }
     return { [Symbol.asyncIterator]: () => this.#iterator(next) }
   }
@@ -203,7 +221,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
    */
   async commit(upTo?: Committable | readonly Committable[]): Promise<void> {
     if (this.#groupId === '') throw new TypeError('Only a consumer with a groupId can commit.')
-    this.#consumer.assertNotLost()
+    if (this.#consumer.loss !== undefined) throw this.#consumer.loss
     if (upTo !== undefined)
       return this.#lifetime.during(() => this.#consumer.commitOffsets(offsetsToCommit(upTo, this.#epochBefore)))
     this.#inFlight += this.#abandoned
@@ -382,6 +400,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   /** Passes an undecodable record to `onInvalid`. Returns false if the caller must throw the error instead. */
   async #handleInvalid(error: unknown, chunk: RecordChunk, record: ConsumedRecord): Promise<boolean> {
     if (this.#onInvalid === undefined || !(error instanceof InvalidRecordError)) return false
+    this.#ownership?.delivered(chunk, record.offset, record.offset + 1)
     await this.#onInvalid(error, rawRecords.decode(chunk, record))
     return true
   }
@@ -389,23 +408,4 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
 
 function recordAt({ records }: RecordChunk, index: number): ConsumedRecord {
   return records[index] as ConsumedRecord
-}
-
-/** A processed record or batch, or a position, whose offset can be committed. `metadata` is stored with the offset. */
-export type Committable = TopicPartition &
-  ({ readonly offset: number } | { readonly nextOffset: number }) & { readonly metadata?: string }
-
-/** Returns the offsets to commit, each with the leader epoch that lets a later consumer detect truncation. */
-function offsetsToCommit(upTo: Committable | readonly Committable[], epochBefore: EpochBefore) {
-  return [upTo].flat().map((committable) => {
-    const { topic, partition, metadata } = committable
-    const offset = 'nextOffset' in committable ? committable.nextOffset : committable.offset + 1
-    const leaderEpoch = epochBefore({ topic, partition }, offset)
-    return { topic, partition, offset, leaderEpoch, ...(metadata === undefined ? undefined : { metadata }) }
-  })
-}
-
-/** Returns the offsets that a transaction commits for the consumer that `group` came from. */
-export function offsetsInTransaction(upTo: Committable | readonly Committable[], group: GroupMetadata) {
-  return offsetsToCommit(upTo, epochsByGroup.get(group) ?? (() => -1))
 }

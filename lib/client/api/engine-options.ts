@@ -52,7 +52,6 @@ export function consumerEngineOptions<Key, Value, Header>(
     heartbeatIntervalMs: options.heartbeatIntervalMs,
     maxPollIntervalMs: isMember ? maxPollIntervalMs : undefined,
     rebalanceTimeoutMs: options.rebalanceTimeoutMs ?? Math.min(maxPollIntervalMs, longestRebalanceMs),
-    onRevoked: options.onRevoked,
     consumer: omitUndefined({
       isolation: isolation === 'read-committed' ? 'readCommitted' : undefined,
       minBytes: fetchMinBytes,

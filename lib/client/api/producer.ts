@@ -80,6 +80,7 @@ export class Producer<
     this.#failure = undefined
     const control: TransactionControl = {
       sendOffsets: (offsets, group) => this.#lifetime.during(() => transactions.sendOffsets(offsets, group)),
+      fail: (error) => transactions.fail(error),
       commit: () => this.#lifetime.during(() => transactions.commit()),
       abort: () => this.#lifetime.during(() => transactions.abort()),
     }

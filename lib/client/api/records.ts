@@ -87,3 +87,16 @@ export type ChangedRecord = Omit<
  * a modified record, an array of records, or null to drop the record.
  */
 export type RecordMap = (record: MovedRecord) => ChangedRecord | readonly ChangedRecord[] | null
+
+/** Identifies a group member when its offsets are committed in a transaction. */
+export interface GroupMetadata {
+  readonly groupId: string
+  readonly memberId: string
+  readonly groupInstanceId: string | null
+  /** The generation, or the member epoch with the consumer protocol. It is -1 until the member has joined. */
+  readonly generationId: number
+}
+
+/** A processed record or batch, or a position, whose offset can be committed. `metadata` is stored with the offset. */
+export type Committable = TopicPartition &
+  ({ readonly offset: number } | { readonly nextOffset: number }) & { readonly metadata?: string }

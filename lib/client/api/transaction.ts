@@ -1,7 +1,8 @@
 /** The public API for transactions. */
-import { TransactionError } from '../errors.ts'
-import { type Committable, type GroupMetadata, offsetsInTransaction } from './consumer.ts'
-import type { ProducerRecord, RecordMetadata } from './records.ts'
+import { logicalTime } from '../consumer/partition-ownership.ts'
+import { ResponseError, TransactionError } from '../errors.ts'
+import { offsetsInTransaction } from './group-metadata.ts'
+import type { Committable, GroupMetadata, ProducerRecord, RecordMetadata, TopicPartition } from './records.ts'
 
 /** Sends records in the transaction; see `Producer`. */
 export interface TransactionSender<Key, Value, Header> {
@@ -12,7 +13,9 @@ export interface TransactionSender<Key, Value, Header> {
 
 /** The operations that a `Transaction` delegates to the internal transactional producer. */
 export interface TransactionControl {
-  sendOffsets(offsets: ReturnType<typeof offsetsInTransaction>, group: GroupMetadata): Promise<void>
+  sendOffsets(offsets: readonly (TopicPartition & { readonly offset: number })[], member: GroupMetadata): Promise<void>
+  /** Prevents the commit of the open transaction, and returns the error to throw. */
+  fail(error: ResponseError): TransactionError
   commit(): Promise<void>
   abort(): Promise<void>
 }
@@ -28,32 +31,47 @@ export class Transaction<Key, Value, Header> implements AsyncDisposable {
   /** Enqueues a record in this transaction, like `Producer.enqueue`. */
   readonly enqueue: TransactionSender<Key, Value, Header>['enqueue']
   readonly #transactions: TransactionControl
+  readonly #begunAt = logicalTime()
+  readonly #onCommitted: (() => void)[] = []
   #hasEnded = false
 
   /** Do not call this directly. Use `Producer.beginTransaction` or `Producer.transaction`. */
   constructor(transactions: TransactionControl, sender: TransactionSender<Key, Value, Header>) {
     this.#transactions = transactions
-    // `bind` would keep only one of the overloads.
-    this.send = ((topic: string, records: never) => sender.send(topic, records)) as typeof sender.send
-    this.enqueue = sender.enqueue.bind(sender)
+    // Without this check, a late call would add its records to the producer's next transaction.
+    this.send = ((topic: string, records: never) =>
+      this.#hasEnded ? Promise.reject(endedError()) : sender.send(topic, records)) as typeof sender.send
+    this.enqueue = (topic, record) => (this.#hasEnded ? Promise.reject(endedError()) : sender.enqueue(topic, record))
   }
 
   /**
    * Commits consumer offsets as part of this transaction. Use it instead of `consumer.commit`: create the consumer with
-   * `autoCommit: false`, and pass `consumer.groupMetadata` as `group`.
+   * `autoCommit: false`, and pass `consumer.groupMetadata` as `group`. If the consumer has lost a partition since the
+   * records were read, this method throws an error whose `remedy` is `abort`.
    */
-  sendOffsets(upTo: Committable | readonly Committable[], group: GroupMetadata): Promise<void> {
-    return this.#transactions.sendOffsets(offsetsInTransaction(upTo, group), group)
+  async sendOffsets(upTo: Committable | readonly Committable[], group: GroupMetadata): Promise<void> {
+    if (this.#hasEnded) throw endedError()
+    let authorized
+    try {
+      authorized = offsetsInTransaction(upTo, group, this.#begunAt)
+    } catch (error) {
+      throw error instanceof ResponseError ? this.#transactions.fail(error) : error
+    }
+    await this.#transactions.sendOffsets(authorized.offsets, authorized.member)
+    if (authorized.onCommitted !== undefined) this.#onCommitted.push(authorized.onCommitted)
   }
 
   /** Commits the transaction. If it throws an error whose `remedy` is `abort`, call `abort`. */
   async commit(): Promise<void> {
+    if (this.#hasEnded) throw endedError()
     await this.#transactions.commit()
     this.#hasEnded = true
+    for (const onCommitted of this.#onCommitted) onCommitted()
   }
 
   /** Aborts the transaction. */
   async abort(): Promise<void> {
+    if (this.#hasEnded) return
     this.#hasEnded = true
     await this.#transactions.abort()
   }
@@ -68,4 +86,8 @@ export class Transaction<Key, Value, Header> implements AsyncDisposable {
         if (!(error instanceof TransactionError)) throw error
       })
   }
+}
+
+function endedError(): TypeError {
+  return new TypeError('The transaction has ended.')
 }

@@ -169,7 +169,7 @@ export class GroupConsumer {
     const { chunk, held, isDropped } = work
     this.#inFlight.concurrent.delete(partitionKey(chunk))
     this.#polls.wait(work)
-    if (this.#inFlight.concurrent.size === 0) this.#loss = undefined
+    if (!this.#inFlight.hasRevoked) this.#loss = undefined
     const isLeft = held.position < held.end && !isDropped && !held.isRevoked
     if (isLeft && held.isPaused) this.#consumer.pause(held, held.position)
     else if (isLeft) this.#consumer.seek(held, held.position)
@@ -229,14 +229,14 @@ export class GroupConsumer {
     if (this.#member instanceof ManualMember) this.#member.assign(partitions)
   }
 
-  /** Throws ResponseError if the application has lost its partitions since it last polled. */
-  assertNotLost(): void {
-    if (this.#loss !== undefined) throw this.#loss
+  /** The error to report if the application has lost its partitions since it last polled. */
+  get loss(): ResponseError | undefined {
+    return this.#loss
   }
 
   /** Commits processed records. Throws ClientError, or ResponseError if, for example, partitions were reassigned. */
   async commit(): Promise<void> {
-    this.assertNotLost()
+    if (this.#loss !== undefined) throw this.#loss
     await this.#commit(this.#assigned.all)
   }
 

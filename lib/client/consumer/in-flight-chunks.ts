@@ -50,6 +50,12 @@ export class InFlightChunks {
   readonly concurrent = new Map<string, InFlightChunk>()
   #onChange: (() => void)[] = []
 
+  /** Whether a concurrent chunk belongs to a partition that is being revoked or was lost. */
+  get hasRevoked(): boolean {
+    for (const { held } of this.concurrent.values()) if (held.isRevoked) return true
+    return false
+  }
+
   includes(partition: NamedPartition): boolean {
     const key = partitionKey(partition)
     return this.concurrent.has(key) || (this.last !== undefined && partitionKey(this.last) === key)

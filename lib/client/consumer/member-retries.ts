@@ -1,7 +1,7 @@
 /** The retry policy of group members. */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Cluster } from '../cluster.ts'
-import { isTransient } from '../errors.ts'
+import { isTransient, ResponseError } from '../errors.ts'
 
 /** Errors of a member that has not learned its new epoch yet. */
 const epochErrors: ReadonlySet<string> = new Set(['STALE_MEMBER_EPOCH', 'REBALANCE_IN_PROGRESS'])
@@ -23,7 +23,9 @@ export async function retryForMember<T>(
     try {
       return await work()
     } catch (error) {
-      if (!isTransientForMember(error)) throw error
+      // The next heartbeat finds out that the member was evicted, which ends this work and makes the member rejoin.
+      const isEvicted = error instanceof ResponseError && error.error === 'UNKNOWN_MEMBER_ID'
+      if (!isEvicted && !isTransientForMember(error)) throw error
       report(error)
       await cluster.delay(backoffMs(failures, retryBackoffMs, retryBackoffMaxMs))
     }

@@ -157,6 +157,11 @@ export class TransactionalProducer {
     })
   }
 
+  /** Prevents the commit of the open transaction, and returns the error that `commit` will throw. */
+  fail(error: KafkaError): TransactionError {
+    return transactionError((this.#failure ??= error))
+  }
+
   #group(groupId: string): GroupCoordinator {
     let group = this.#groups.get(groupId)
     if (group === undefined) this.#groups.set(groupId, (group = new GroupCoordinator(this.#cluster, groupId)))

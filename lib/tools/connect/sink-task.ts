@@ -138,8 +138,10 @@ class SinkTask {
       this.#held.set(partitionKey(partition), { ...partition, from: -1, committed: -1 })
     if (sink.progress === undefined) return
     const coordinator = new GroupCoordinator(this.#task.cluster, sinkGroup(this.#task.setup.name, this.#task.config))
-    const committed = await fetchOffsets(coordinator, partitions, timeoutMs, consumer.membership)
+    // The sink rejects a write if its offsets have changed since they were read. Read them first, so that this check
+    // also covers a task that is paused here while other tasks write and commit.
     const written = new Map((await sink.progress(partitions)).map((progress) => [partitionKey(progress), progress]))
+    const committed = await fetchOffsets(coordinator, partitions, timeoutMs, consumer.membership)
     for (const commit of committed) {
       const own = written.get(partitionKey(commit))
       const isAhead = own !== undefined && own.from <= commit.offset && commit.offset < own.to

@@ -12,6 +12,7 @@ import type { Clock } from '../../../lib/common/deps.ts'
 import { delay } from '../../../lib/tools/chaos/deps.ts'
 import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
 import type { Seeded } from '../../support/seed.ts'
+import type { Process } from '../world/process.ts'
 
 /** Dependencies of a job. */
 export interface JobDeps {
@@ -23,6 +24,10 @@ export interface JobDeps {
   /** Returns the offset from which no replica of a partition, such as "keys-0", has been compacted. */
   readonly compactedTo: (name: string) => Offset
   readonly newClient: (connect?: Connect) => Cluster
+  /** The addresses of all brokers, for clients of the public API. */
+  readonly bootstrapServers: readonly string[]
+  /** Starts an application process on the clients' machine. The job can pause or kill it. */
+  readonly startProcess: (name: string, main: () => void) => Process
   /** Whether the broker at this port was paused or cut off from the quorum at any time after `since`. */
   readonly wasAlone: (port: number, since: Millis) => boolean
   /** Whether all nodes run the current release. An earlier release may give weaker guarantees. */

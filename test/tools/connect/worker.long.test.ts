@@ -86,13 +86,13 @@ t.test('copies a growing file through a topic, and supports pause, resume and of
   await ask('PUT', '/connectors/in/stop')
   const connection = openCluster({ bootstrapServers: bootstrap })
   const late = sourceTransactions(connection, 'connect-cluster', 'in')
-  await (await late.begin()).append('connect-offsets', { key: Buffer.from('["in",{}]'), value: null })
+  await (await late.begin()).send('connect-offsets', { key: Buffer.from('["in",{}]'), value: null })
   const first = { offsets: [{ partition: { filename: pathOf('in.log') }, offset: { position: 0 } }] }
   t.equal((await ask('PATCH', '/connectors/in/offsets', first)).status, 200)
   await assertRejects(
     t,
     late.commit(),
-    { message: 'PRODUCER_FENCED' },
+    { code: 'PRODUCER_FENCED' },
     'a task that is still shutting down cannot commit its offset',
   )
   t.strictSame((await ask('GET', '/connectors/in/offsets')).json, first)
