@@ -35,7 +35,11 @@ export interface FakePartition {
   /** Producer state for validating sequence numbers. */
   readonly producers: Map<
     number,
-    { epoch: number; next: number; readonly recent: { readonly sequence: number; readonly base: number }[] }
+    {
+      epoch: number
+      next: number
+      readonly recent: { readonly sequence: number; readonly delta: number; readonly base: number }[]
+    }
   >
 }
 
@@ -59,6 +63,8 @@ export class FakeCluster {
   readonly requests: { readonly api: string; readonly broker: number }[] = []
   /** How long a fetch without records waits. */
   emptyFetchMs = 0
+  /** The size limit of a batch, like "max.message.bytes". */
+  maxBatchBytes = Infinity
   /** The throttle time to apply after each Produce request. */
   throttleMs = 0
   readonly #stopped = new Set<number>()
@@ -230,7 +236,8 @@ export class FakeCluster {
     const responses = request.topicData.map(({ name, partitionData }) => ({
       name,
       partitionResponses: partitionData.map(({ index, records }) => {
-        const partition = this.#partition(name, index, broker)
+        const isTooLarge = (records?.length ?? 0) > this.maxBatchBytes
+        const partition = isTooLarge ? 'MESSAGE_TOO_LARGE' : this.#partition(name, index, broker)
         const result =
           typeof partition === 'string' ? { error: partition, base: -1 } : append(partition, Buffer.from(records ?? []))
         return { index, errorCode: errorCode(result.error), baseOffset: result.base }
@@ -308,11 +315,12 @@ function append(partition: FakePartition, records: Buffer): { readonly error: Er
     let producer = partition.producers.get(id) ?? { epoch, next: sequence, recent: [] }
     if (epoch < producer.epoch) return { error: 'INVALID_PRODUCER_EPOCH', base: -1 }
     if (epoch > producer.epoch) producer = { epoch, next: 0, recent: [] }
-    const duplicate = producer.recent.find((entry) => entry.sequence === sequence)
+    const delta = lastOffsetDelta(batch)
+    const duplicate = producer.recent.find((entry) => entry.sequence === sequence && entry.delta === delta)
     if (duplicate !== undefined) return { error: 'NONE', base: duplicate.base }
     if (sequence !== producer.next) return { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER', base: -1 }
-    producer.next = sequence + lastOffsetDelta(batch) + 1
-    producer.recent.push({ sequence, base })
+    producer.next = sequence + delta + 1
+    producer.recent.push({ sequence, delta, base })
     if (producer.recent.length > 5) producer.recent.shift()
     partition.producers.set(id, producer)
   }

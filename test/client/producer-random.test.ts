@@ -125,7 +125,7 @@ async function runWithFaults(seed: number, timeouts: 'default' | 'short'): Promi
       case 4:
         if (timeouts === 'default' || random.below(4) > 0) return undefined
         counts.permanentErrors++
-        return errorResponse('MESSAGE_TOO_LARGE')
+        return errorResponse(random.pick(['INVALID_RECORD', 'MESSAGE_TOO_LARGE']))
       default: {
         const moved = random.pick(logs)
         moved.leader = random.below(4) === 0 ? -1 : 1 + random.below(3)

@@ -134,12 +134,12 @@ t.test('append applies backpressure by returning a promise while the buffer is f
 t.test('a rejected batch does not block later batches', async (t) => {
   const { producer, fake, logs, outcomes } = setup(1, 1, { batchBytes: 300 })
   let produces = 0
-  fake.intercept(produce, () => (produces++ === 1 ? refusal('MESSAGE_TOO_LARGE', 0, 'too large for me') : undefined))
+  fake.intercept(produce, () => (produces++ === 1 ? refusal('INVALID_RECORD', 0, 'not for me') : undefined))
   for (let index = 0; index < 30; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
   await producer.flush()
   const failed = outcomes.filter(({ error }) => error !== undefined)
   t.equal(failed.length, 1)
-  assertMatch(t, failed[0]?.error, { error: 'MESSAGE_TOO_LARGE', detail: 'too large for me', broker: 'fake:9001' })
+  assertMatch(t, failed[0]?.error, { error: 'INVALID_RECORD', detail: 'not for me', broker: 'fake:9001' })
   const numbers = fake.records('t', 0).map((record) => Number.parseInt(record.value?.toString() ?? '', 10))
   t.equal(numbers.length, 30 - (failed[0]?.records ?? 0))
   t.strictSame(

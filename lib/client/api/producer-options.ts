@@ -28,7 +28,10 @@ export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
    * flight. Defaults to 0; Kafka's default is 5.
    */
   readonly lingerMs?: number
-  /** Size in bytes at which a batch is sent immediately. Defaults to 262,144; Kafka's default is 16,384. */
+  /**
+   * Maximum size of a batch in bytes, before compression. A larger record gets a batch of its own, and a batch that is
+   * too large for its topic is split. Defaults to 262,144, or to Kafka's default of 16,384 with `acks: 0`.
+   */
   readonly batchSize?: number
   /** `send` and `enqueue` wait while more than this many bytes are unacknowledged. Defaults to 33,554,432. */
   readonly bufferMemory?: number

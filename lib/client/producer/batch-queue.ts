@@ -45,8 +45,18 @@ export interface BatchOutcome {
 export interface BatchContent {
   readonly count: number
   readonly sizeBytes: number
-  /** Encodes the batch. It is called only once. */
+  /** Encodes the batch. A later call invalidates the result of an earlier one. */
   build(options: BatchOptions): Buffer
+}
+
+/** A caller that waits for consecutive records of a batch. If the batch is split, it is called once per piece. */
+export interface Waiter {
+  /** The index of the first of these records in the batch. */
+  readonly first: number
+  readonly count: number
+  /** The number of the caller's records that are in earlier pieces. */
+  readonly skipped: number
+  readonly done: (outcome: BatchOutcome, waiter: Waiter) => void
 }
 
 /** A batch that has not been acknowledged yet. */
@@ -57,6 +67,8 @@ export interface Batch {
   readonly deadline: Millis
   /** The batch's position in its queue. */
   readonly order: number
+  /** The distance to the next batch's `order`. The pieces of a split batch divide it among themselves. */
+  readonly orderSpan: number
   /** Sequence number of the first record; -1 before the batch is sent and without idempotence. */
   sequence: number
   /** Whether the batch was sent, and no response has proved that it did not reach the log. */
@@ -68,7 +80,8 @@ export interface Batch {
   isObserved: boolean
   /** Whether the linger time has passed. The batch still accepts records until it can be sent. */
   isDue: boolean
-  readonly callbacks: ((outcome: BatchOutcome) => void)[]
+  /** The waiters in the order of their records. */
+  readonly waiters: Waiter[]
 }
 
 /** A batch that still accepts records. */
@@ -89,6 +102,8 @@ export interface BatchQueue {
   nextOrder: number
   /** Initial size of the next batch's buffer: a little more than the last batch needed. */
   sizeHint: number
+  /** A size limit for batches, which is learned from the broker's rejections. */
+  limitBytes: number
   /**
    * The `order` of the first batch that needs a new sequence number because an earlier batch is, or may be, missing
    * from the log. It is Infinity if there is no such batch.
@@ -122,6 +137,7 @@ export function newQueue(topic: string, partition: number): BatchQueue {
     ready: [],
     inFlight: [],
     ...numbering,
+    limitBytes: Infinity,
     connection: undefined,
     lastSucceeded: false,
     notBefore: 0,
@@ -149,7 +165,7 @@ function newBatch<Content extends BatchContent>(
 ): Batch & { readonly builder: Content } {
   const order = queue.nextOrder++
   const state = { sequence: -1, mayBeStored: false, attempts: 0, lastError: undefined, isObserved: true, isDue: false }
-  return { builder, openedAt: now, deadline, order, bytes: undefined, ...state, callbacks: [] }
+  return { builder, openedAt: now, deadline, order, orderSpan: 1, bytes: undefined, ...state, waiters: [] }
 }
 
 /** Makes the open batch ready. */
@@ -170,20 +186,18 @@ interface BatchFormat {
 
 /**
  * Marks the first ready batch as in flight and encodes it with its sequence number. `fresh` is the identity to use if
- * the queue has none yet.
+ * the queue has none yet. If the codec throws, the batch stays in the queue.
  */
 export function takeBatch(
   queue: BatchQueue,
   fresh: ProducerIdentity,
   { codec, codecLevel, transaction }: BatchFormat,
 ): Batch | undefined {
-  const batch = queue.ready.shift()
+  const batch = queue.ready[0]
   if (batch === undefined) return undefined
   const identity = (queue.identity ??= fresh)
-  if (identity.id >= 0 && batch.sequence < 0) {
-    batch.sequence = queue.nextSequence
-    queue.nextSequence = wrapped(queue.nextSequence + batch.builder.count)
-  }
+  const needsSequence = identity.id >= 0 && batch.sequence < 0
+  const sequence = needsSequence ? queue.nextSequence : batch.sequence
   if (batch.bytes === undefined) {
     batch.bytes = batch.builder.build({
       codec,
@@ -191,16 +205,19 @@ export function takeBatch(
       transactional: transaction !== undefined,
       producerId: identity.id,
       producerEpoch: identity.epoch,
-      baseSequence: batch.sequence,
+      baseSequence: sequence,
     })
-  } else stampIdentity(batch.bytes, identity, batch.sequence)
+  } else stampIdentity(batch.bytes, identity, sequence)
+  batch.sequence = sequence
+  if (needsSequence) queue.nextSequence = wrapped(sequence + batch.builder.count)
+  queue.ready.shift()
   batch.attempts++
   queue.inFlight.push(batch)
   return batch
 }
 
 /** Sequence numbers wrap from 2³¹ - 1 to 0. */
-function wrapped(sequence: number): number {
+export function wrapped(sequence: number): number {
   return sequence > 0x7fffffff ? sequence - 0x80000000 : sequence
 }
 
@@ -211,11 +228,10 @@ function stampIdentity(bytes: Buffer, identity: ProducerIdentity, sequence: numb
   rewriteCrc(bytes)
 }
 
-/** Moves a failed batch back to its position among the ready batches. */
-export function requeue(queue: BatchQueue, batch: Batch): void {
+/** Moves a failed batch, or else the pieces that replace it, back to its position among the ready batches. */
+export function requeue(queue: BatchQueue, batch: Batch, pieces: readonly Batch[] = [batch]): void {
   queue.inFlight = queue.inFlight.filter((other) => other !== batch)
-  queue.ready.push(batch)
-  queue.ready.sort((a, b) => a.order - b.order)
+  queue.ready = [...queue.ready.filter((other) => other !== batch), ...pieces].sort((a, b) => a.order - b.order)
 }
 
 /** Returns whether a failed batch may be in the log. A batch that follows a sequence gap cannot be. */

@@ -11,7 +11,7 @@ import { type ErrorName, errorName } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
 import { addTo } from '../../common/lists.ts'
-import { type CodecName, loadCodecs } from '../../protocol/records/codecs.ts'
+import { loadCodecs } from '../../protocol/records/codecs.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { produce } from '../../protocol/schemas/00-produce.ts'
 import { initProducerId } from '../../protocol/schemas/22-init-producer-id.ts'
@@ -32,10 +32,13 @@ import type { ProduceEvent } from '../api/metrics.ts'
 import { produced } from '../channels.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
-import { ResponseError, checkCode, ClientError, isTransient } from '../errors.ts'
+import { ResponseError, checkCode, isTransient } from '../errors.ts'
 import { withLeaderWatch } from '../leader-watch.ts'
 import { leaderCheckMs } from '../time-limit.ts'
-import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
+import { groupByTopic } from '../topic-partition.ts'
+import { splitOversized, splitRejected } from './batch-split.ts'
+import { cannotCompress, isSequenceError, isTooLarge, mayHaveStored, notDelivered } from './delivery-errors.ts'
+import type { SenderOptions } from './sender-options.ts'
 
 /** Later versions of Produce have topic ids instead of names. */
 const produceByName = 12
@@ -45,46 +48,6 @@ const produceByName = 12
  * batch.
  */
 const maxInSequence = 5
-
-/** The batch's sequence number does not follow the last one in the log. */
-const sequenceErrors: ReadonlySet<ErrorName> = new Set([
-  'OUT_OF_ORDER_SEQUENCE_NUMBER',
-  'UNKNOWN_PRODUCER_ID',
-  'INVALID_PRODUCER_EPOCH',
-])
-
-/** The transaction that all batches are part of. */
-export interface SenderTransaction {
-  readonly transactionalId: string
-  readonly identity: ProducerIdentity
-  /** The highest usable Produce version, if the client must add partitions to the transaction itself. */
-  readonly maxVersion: number | undefined
-  includes(partition: NamedPartition): boolean
-  /** Adds partitions to the transaction. Throws ResponseError and ClientError. */
-  join(partitions: readonly NamedPartition[]): Promise<void>
-}
-
-/** The producer options that affect sending. */
-export interface SenderOptions {
-  readonly transaction: SenderTransaction | undefined
-  /** Required acknowledgements: 0 for none, 1 for the leader, or -1 for all in-sync replicas. */
-  readonly acks: 0 | 1 | -1
-  readonly idempotent: boolean
-  readonly codec: CodecName
-  readonly codecLevel: number | undefined
-  readonly maxRequestBytes: number
-  readonly maxInFlight: number
-  readonly deliveryTimeoutMs: Millis
-  readonly waitsForProgress: boolean
-  readonly onThrottle: (ms: Millis) => void
-  readonly requestTimeoutMs: Millis
-  /** Extra time for the response after `requestTimeoutMs`. */
-  readonly responseGraceMs: Millis
-  /** Called once for every batch when it is acknowledged or fails, after which its memory can be released. */
-  readonly onOutcome: (outcome: BatchOutcome) => void
-  /** Makes the open batch ready. */
-  readonly closeBatch: (queue: BatchQueue) => void
-}
 
 interface Entry {
   readonly queue: BatchQueue
@@ -115,7 +78,7 @@ export class BatchSender {
     this.#options = options
     this.#queues = queues
     this.#identity = options.idempotent ? options.transaction?.identity : noIdentity
-    this.#codecsLoaded = options.codec === 'none' || options.codec === 'gzip'
+    this.#codecsLoaded = options.codec !== 'zstd'
   }
 
   /** Sends the batches that can be sent now, and schedules another run for the remaining batches. */
@@ -142,7 +105,9 @@ export class BatchSender {
   #isReady(): boolean {
     if (!this.#codecsLoaded) {
       this.#prepare('codecs', async () => {
-        await loadCodecs()
+        await loadCodecs().catch((error: unknown) => {
+          throw cannotCompress(this.#options.codec, error)
+        })
         this.#codecsLoaded = true
       })
     }
@@ -292,17 +257,34 @@ export class BatchSender {
     const entries: Entry[] = []
     let bytes = 0
     for (const queue of queues) {
-      const next = queue.ready[0]
+      const next = this.#nextReady(queue)
       if (next === undefined || !this.#maySend(queue, next, connection)) continue
       const size = next.bytes?.length ?? next.builder.sizeBytes
       if (entries.length > 0 && bytes + size > this.#options.maxRequestBytes) continue
       bytes += size
       if (queue.connection !== connection) queue.lastSucceeded = false
       queue.connection = connection
-      const batch = takeBatch(queue, this.#identity ?? noIdentity, this.#options)
-      if (batch !== undefined) entries.push({ queue, batch })
+      try {
+        const batch = takeBatch(queue, this.#identity ?? noIdentity, this.#options)
+        if (batch !== undefined) entries.push({ queue, batch })
+      } catch (error) {
+        this.#failReady(queue, cannotCompress(this.#options.codec, error))
+      }
     }
     return entries
+  }
+
+  /** Returns the first ready batch, after splitting it if the topic has rejected batches of its size. */
+  #nextReady(queue: BatchQueue): Batch | undefined {
+    const [first] = queue.ready
+    const pieces = first && splitOversized(queue, first)
+    if (first !== undefined && pieces !== undefined) this.#replace(queue, first, pieces)
+    return queue.ready[0]
+  }
+
+  #replace(queue: BatchQueue, batch: Batch, pieces: readonly Batch[]): void {
+    requeue(queue, batch, pieces)
+    this.#options.onSplit(batch, pieces)
   }
 
   #maySend(queue: BatchQueue, next: Batch, connection: Connection): boolean {
@@ -389,11 +371,11 @@ export class BatchSender {
   #handleFailure(queue: BatchQueue, batch: Batch, error: Error): void {
     queue.lastSucceeded = false
     batch.mayBeStored ||= mayHaveStored(error)
-    const isSequenceError = batch.sequence >= 0 && error instanceof ResponseError && sequenceErrors.has(error.error)
-    if (
-      this.#deadlineOf(batch) > this.#now() &&
-      (isSequenceError ? this.#mayRenumber(queue, batch) : isTransient(error))
-    ) {
+    const hasTime = this.#deadlineOf(batch) > this.#now()
+    const pieces = hasTime && isTooLarge(error) ? splitRejected(queue, batch) : undefined
+    if (pieces !== undefined) return this.#replace(queue, batch, pieces)
+    const isOutOfSequence = batch.sequence >= 0 && isSequenceError(error)
+    if (hasTime && (isOutOfSequence ? this.#mayRenumber(queue, batch) : isTransient(error))) {
       if (queue.inFlight[0] === batch) {
         this.#cluster.markStale(queue.topic)
         queue.notBefore = this.#now() + this.#backoff(queue)
@@ -440,7 +422,7 @@ export class BatchSender {
       produced.publish(event)
     }
     this.#options.onOutcome(outcome)
-    for (const waiting of batch.callbacks) waiting(outcome)
+    for (const waiter of batch.waiters) waiter.done(outcome, waiter)
   }
 
   #backoff(queue: BatchQueue): Millis {
@@ -462,20 +444,6 @@ export class BatchSender {
   #now(): Millis {
     return this.#cluster.deps.clock.monotonic()
   }
-}
-
-function notDelivered({ topic, partition }: BatchQueue, batch: Batch, throttledUntil: Millis): ResponseError {
-  const { openedAt, deadline } = batch
-  const quota = throttledUntil > openedAt ? ' This client is throttled by a quota; see "samsa quota list".' : ''
-  const reason = `Partition ${partition} of "${topic}" has not acknowledged the records within ${Math.round(deadline - openedAt)} ms.${quota}`
-  return new ResponseError('REQUEST_TIMED_OUT', '', reason)
-}
-
-/** Returns whether a batch that failed with this error may have been written, or may still be. */
-function mayHaveStored(error: Error): boolean {
-  if (error instanceof ResponseError)
-    return error.error === 'UNKNOWN_SERVER_ERROR' || (isTransient(error) && error.error !== 'NOT_ENOUGH_REPLICAS')
-  return !(error instanceof ClientError && error.kind === 'unsupported')
 }
 
 function topicData(entries: readonly Entry[]) {

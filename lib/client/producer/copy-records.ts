@@ -1,8 +1,15 @@
 /** Copies records from one log to another, and reports how source offsets map to target offsets. */
 import type { Offset } from '../../common/ids.ts'
-import { baseOffset, recordCount } from '../../common/record-batch.ts'
+import { baseOffset } from '../../common/record-batch.ts'
 import { BatchBuilder } from '../../protocol/records/batch-builder.ts'
-import { type ConsumedRecord, decodedBatch, type FetchedBatch, isWhole } from '../consumer/fetched-batches.ts'
+import { loadCodecs } from '../../protocol/records/codecs.ts'
+import {
+  type ConsumedRecord,
+  decodedBatch,
+  type FetchedBatch,
+  isWhole,
+  needsCodecs,
+} from '../consumer/fetched-batches.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 import { copiedBatch, isCopyable } from './copied-batch.ts'
 import type { BatchingProducer } from './producer.ts'
@@ -34,8 +41,11 @@ export async function copyBatch(
   if (batch.skipped) return
   if (change === undefined && isWhole(batch) && isCopyable(batch.bytes)) {
     const source = baseOffset(batch.bytes)
-    const length = recordCount(batch.bytes)
-    return producer.appendBatch(to, copiedBatch(batch.bytes), (target) => copied({ source, target, length }))
+    // The producer has to decompress the batch if the target rejects it as too large.
+    if (needsCodecs(batch)) await loadCodecs()
+    return producer.appendBatch(to, copiedBatch(batch.bytes), (first, length, target) =>
+      copied({ source: source + first, target, length }),
+    )
   }
   const { records } = await decodedBatch(batch)
   return copyRecords(
@@ -56,8 +66,13 @@ export async function copyRecords(
   if (records.length === 0) return
   const builder = new BatchBuilder()
   for (const record of records) builder.append(record)
-  await producer.appendBatch(to, builder, (target) => {
-    for (const run of runsOf(records)) copied({ ...run, target: target + run.target })
+  const runs = runsOf(records)
+  await producer.appendBatch(to, builder, (first, count, baseTarget) => {
+    for (const run of runs) {
+      const from = Math.max(run.target, first)
+      const length = Math.min(run.target + run.length, first + count) - from
+      if (length > 0) copied({ source: run.source + from - run.target, target: baseTarget + from - first, length })
+    }
   })
 }
 

@@ -18,12 +18,14 @@ import {
   newQueue,
   type OpenBatch,
   openBatch,
+  type Waiter,
 } from './batch-queue.ts'
-import { BatchSender, type SenderTransaction } from './batch-sender.ts'
+import { BatchSender } from './batch-sender.ts'
 import type { Cluster, TopicInfo } from '../cluster.ts'
 import { ResponseError, ClientError } from '../errors.ts'
 import type { NamedPartition } from '../topic-partition.ts'
 import { Partitioner } from './partitioner.ts'
+import type { SenderTransaction } from './sender-options.ts'
 import { TopicLookup } from './topic-lookup.ts'
 
 export interface ProducerRecord extends RecordInput {
@@ -43,7 +45,7 @@ export interface ProducerOptions {
   readonly codec: Compression
   /** The compression level for gzip and zstd, or undefined for the codec's default. */
   readonly codecLevel: number | undefined
-  /** A batch is sent when it reaches this size. A single record may be larger. */
+  /** The maximum size of a batch before compression. A larger record gets a batch of its own. */
   readonly batchBytes: number
   readonly lingerMs: Millis
   /** When more than this many bytes are buffered, `append` returns a promise to apply backpressure. */
@@ -86,6 +88,12 @@ export const defaultProducerOptions: ProducerOptions = {
   transaction: undefined,
 }
 
+/**
+ * The default batch size with acks=0, which is Kafka's default. Without a response, the producer would never learn that
+ * a larger batch has exceeded the limit of its topic.
+ */
+const unacknowledgedBatchBytes = 16 * 1024
+
 /** A batching producer. Call `flush` before the process exits, or buffered records are lost. */
 export class BatchingProducer {
   readonly #cluster: Cluster
@@ -106,7 +114,12 @@ export class BatchingProducer {
   constructor(cluster: Cluster, options: Partial<ProducerOptions> = {}) {
     this.#cluster = cluster
     const merged = { ...defaultProducerOptions, ...options }
-    this.#options = { ...merged, idempotent: merged.idempotent && merged.acks === -1 }
+    const { batchBytes = merged.acks === 0 ? unacknowledgedBatchBytes : merged.batchBytes } = options
+    this.#options = {
+      ...merged,
+      idempotent: merged.idempotent && merged.acks === -1,
+      batchBytes: Math.min(batchBytes, merged.maxRequestBytes),
+    }
     this.#topics = new TopicLookup(cluster, Math.min(merged.deliveryTimeoutMs, merged.requestTimeoutMs))
     this.#partitioner = new Partitioner(cluster.deps.random)
     this.#sender = new BatchSender(
@@ -114,6 +127,7 @@ export class BatchingProducer {
       {
         ...this.#options,
         onOutcome: (outcome) => this.#finished(outcome),
+        onSplit: (batch, pieces) => this.#split(batch, pieces),
         closeBatch: (queue) => this.#close(queue),
       },
       this.#queues,
@@ -141,10 +155,9 @@ export class BatchingProducer {
     if (this.#bufferedBytes > this.#options.maxBufferedBytes) await this.#waitForMemory()
     const timestamp = record.timestamp ?? this.#cluster.deps.clock.now()
     const batch = this.#add(topic, info, record, timestamp, deadline)
-    const index = batch.builder.count - 1
     return new Promise((resolve, reject) => {
-      batch.callbacks.push((outcome) => {
-        if (outcome.error === undefined) resolve(deliveryOf(outcome, index, timestamp))
+      waitFor(batch, batch.builder.count - 1, 1, (outcome, { first }) => {
+        if (outcome.error === undefined) resolve(deliveryOf(outcome, first, timestamp))
         else reject(outcome.error)
       })
     })
@@ -173,12 +186,14 @@ export class BatchingProducer {
       } while (++next < records.length && this.#bufferedBytes <= this.#options.maxBufferedBytes)
       for (const [batch, { first, indexes }] of parts) {
         const done = new Promise<void>((resolve, reject) => {
-          batch.callbacks.push((outcome) => {
-            indexes.forEach((recordIndex, index) => {
-              deliveries[recordIndex] = deliveryOf(outcome, first + index, records[recordIndex]?.timestamp ?? now)
+          let remaining = indexes.length
+          waitFor(batch, first, remaining, (outcome, piece) => {
+            indexes.slice(piece.skipped, piece.skipped + piece.count).forEach((recordIndex, index) => {
+              deliveries[recordIndex] = deliveryOf(outcome, piece.first + index, records[recordIndex]?.timestamp ?? now)
             })
-            if (outcome.error === undefined) resolve()
-            else reject(outcome.error)
+            remaining -= piece.count
+            if (outcome.error !== undefined) reject(outcome.error)
+            else if (remaining === 0) resolve()
           })
         })
         // A batch may fail while later records still wait for memory.
@@ -191,19 +206,21 @@ export class BatchingProducer {
   }
 
   /**
-   * Adds a prebuilt batch, and resolves as soon as the buffer has space. `stored` is later called with the batch's base
-   * offset. Throws the same errors as `append`.
+   * Adds a prebuilt batch, and resolves as soon as the buffer has space. `stored` is later called with the index, count
+   * and base offset of the stored records, several times if the batch was split. Throws the same errors as `append`.
    */
   async appendBatch(
     { topic, partition }: NamedPartition,
     content: BatchContent,
-    stored: (baseOffset: Offset) => void,
+    stored: (first: number, count: number, baseOffset: Offset) => void,
   ): Promise<void> {
     const info = this.#topics.known(topic) ?? (await this.#topics.find(topic))
     const now = this.#cluster.deps.clock.monotonic()
     const batch = addBatch(this.#queue(topic, info, partition), content, now, this.#deadline())
     batch.isObserved = false
-    batch.callbacks.push(({ error, baseOffset }) => void (error === undefined && stored(baseOffset)))
+    waitFor(batch, 0, content.count, ({ error, baseOffset }, { skipped, count }) => {
+      if (error === undefined) stored(skipped, count, baseOffset)
+    })
     this.#unfinished++
     this.#bufferedBytes += content.sizeBytes
     this.#drainSoon()
@@ -249,8 +266,10 @@ export class BatchingProducer {
     const queue = this.#queue(topic, info, record.partition ?? this.#partitioner.partition(info, record.key))
     const batch = queue.open ?? this.#open(queue, deadline)
     const before = batch.builder.sizeBytes
+    const limitBytes = Math.min(this.#options.batchBytes, queue.limitBytes)
+    let index
     try {
-      batch.builder.append(record, timestamp)
+      index = batch.builder.append(record, timestamp, limitBytes)
     } catch (error) {
       // The record is invalid, and an empty batch can never be sent.
       if (batch.builder.count === 0) this.#dropEmpty(queue)
@@ -258,11 +277,12 @@ export class BatchingProducer {
     }
     const size = batch.builder.sizeBytes
     this.#bufferedBytes += size - before
-    if (size >= this.#options.batchBytes) {
+    if (index < 0 || size >= limitBytes) {
       this.#close(queue)
       this.#drainSoon()
     }
-    return batch
+    // A record that does not fit starts a new batch, possibly in the next sticky partition.
+    return index < 0 ? this.#add(topic, info, record, timestamp, deadline) : batch
   }
 
   #queue(topic: string, info: TopicInfo, partition: number): BatchQueue {
@@ -331,6 +351,11 @@ export class BatchingProducer {
     })
   }
 
+  #split(batch: Batch, pieces: readonly Batch[]): void {
+    this.#unfinished += pieces.length - 1
+    this.#bufferedBytes += pieces.reduce((sum, { builder }) => sum + builder.sizeBytes, 0) - batch.builder.sizeBytes
+  }
+
   #finished(outcome: BatchOutcome): void {
     this.#bufferedBytes -= outcome.bytes
     this.#unfinished--
@@ -339,6 +364,10 @@ export class BatchingProducer {
       for (const resume of this.#waitingForMemory.splice(0)) resume()
     if (this.#unfinished === 0) for (const resume of this.#waitingForFlush.splice(0)) resume()
   }
+}
+
+function waitFor(batch: Batch, first: number, count: number, done: Waiter['done']): void {
+  batch.waiters.push({ first, count, skipped: 0, done })
 }
 
 function deliveryOf({ topic, partition, baseOffset, logAppendTime }: BatchOutcome, index: number, timestamp: number) {

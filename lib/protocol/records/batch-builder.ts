@@ -58,9 +58,14 @@ export class BatchBuilder {
 
   /**
    * Appends a copy of a record, optionally overriding its timestamp, and returns its offset delta. An invalid record
-   * throws TypeError and leaves the batch unchanged.
+   * throws TypeError and leaves the batch unchanged. Returns -1 instead of appending if the batch already has records
+   * and would grow beyond `limitBytes`.
    */
-  append(record: RecordInput, timestamp: Timestamp = record.timestamp ?? this.#baseTimestamp): number {
+  append(
+    record: RecordInput,
+    timestamp: Timestamp = record.timestamp ?? this.#baseTimestamp,
+    limitBytes = Infinity,
+  ): number {
     const key = record.key ?? null
     const { value } = record
     const headers = record.headers ?? []
@@ -79,7 +84,9 @@ export class BatchBuilder {
       const keyBytes = Buffer.byteLength(header.key)
       size += varintBytes(keyBytes) + keyBytes + sizedBytes(header.value)
     }
-    this.#reserve(varintBytes(size) + size)
+    const recordBytes = varintBytes(size) + size
+    if (offsetDelta > 0 && this.#at + recordBytes > limitBytes) return -1
+    this.#reserve(recordBytes)
     this.#count++
     this.#baseTimestamp = baseTimestamp
     if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
