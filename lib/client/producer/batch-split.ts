@@ -26,7 +26,7 @@ export function splitRejected(queue: BatchQueue, batch: Batch): readonly Batch[]
 
 /**
  * Returns the pieces of a batch that exceeds the queue's size limit, or undefined if it should be sent as it is. A
- * batch that may be stored stays whole, because the broker recognizes a retry only by its exact range of sequence numbers.
+ * batch that may be stored stays whole, because the broker recognizes a retry only by its exact sequence numbers.
  */
 export function splitOversized({ limitBytes }: BatchQueue, batch: Batch): readonly Batch[] | undefined {
   const { count, sizeBytes } = batch.builder
