@@ -1,8 +1,28 @@
 /** Replaces node:crypto. Random values come from the seed, and nothing runs in the thread pool. */
-import { constants, createHash, createHmac, createPublicKey, pbkdf2Sync, timingSafeEqual, verify } from 'node:crypto'
+import {
+  constants,
+  createHash,
+  createHmac,
+  createPrivateKey,
+  createPublicKey,
+  pbkdf2Sync,
+  timingSafeEqual,
+  verify,
+  X509Certificate,
+} from 'node:crypto'
 import { currentWorld } from '../world/world.ts'
 
-export { constants, createHash, createHmac, createPublicKey, pbkdf2Sync, timingSafeEqual, verify }
+export {
+  constants,
+  createHash,
+  createHmac,
+  createPrivateKey,
+  createPublicKey,
+  pbkdf2Sync,
+  timingSafeEqual,
+  verify,
+  X509Certificate,
+}
 
 export const randomInt = (bound: number): number => currentWorld().events.current.random.below(bound)
 export const randomBytes = (count: number): Buffer => currentWorld().events.current.random.bytes(count)
