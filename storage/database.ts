@@ -74,7 +74,7 @@ function describe(error: unknown): { readonly codes: readonly string[]; readonly
 export function storageError(error: unknown, operation: string): StorageError {
   if (error instanceof StorageError) return error
   const { codes, text } = describe(error)
-  if (/No space left on device|ENOSPC|Quota exceeded|quota exceeded|EDQUOT/.test(text))
+  if (/No space left on device|not enough space on the disk|ENOSPC|Quota exceeded|quota exceeded|EDQUOT/.test(text))
     return new StorageError('full', `${operation}: no space left on the device`, { cause: error })
   if (codes.includes('LEVEL_LOCKED')) {
     return new StorageError(

@@ -1,8 +1,9 @@
 /** Opens the store of a node, in a data directory or in memory: the journal, and its index in LevelDB. */
-import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import type { Clock, Logger } from '../lib/common/deps.ts'
-import { bootIdentity } from './boot-id.ts'
+import { bootIdentity } from '../lib/platform/boot-id.ts'
+import { renamePath, syncDirectory } from '../lib/platform/files.ts'
 import { detectDataLoss } from './data-loss.ts'
 import { type Database, type DatabaseSizes, openLevel, openMemory, storageError } from './database.ts'
 import type { DirectoryHistory } from './directory-history.ts'
@@ -13,7 +14,7 @@ import { OldBatches } from './format-2/old-batches.ts'
 import { readProgress } from './format-2/progress-file.ts'
 import { FullDiskRecovery } from './full-disk-recovery.ts'
 import { corruptIndex, emptyManifest, IndexWriter, readManifest } from './index-writer.ts'
-import { DiskFolder, syncDirectory } from './journal/disk-folder.ts'
+import { DiskFolder } from './journal/disk-folder.ts'
 import { faultyFolder } from './journal/faulty-folder.ts'
 import { type FileFolder, MemoryFolder } from './journal/folder.ts'
 import { Journal } from './journal/journal.ts'
@@ -209,7 +210,7 @@ async function upgradeFormat(directory: string): Promise<void> {
 async function writeFormat(directory: string): Promise<void> {
   const path = join(directory, formatFile)
   await writeFile(`${path}.new`, `${formatVersion}\n`, { flush: true })
-  await rename(`${path}.new`, path)
+  await renamePath(`${path}.new`, path)
   await syncDirectory(directory)
 }
 

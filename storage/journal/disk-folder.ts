@@ -1,18 +1,11 @@
 /** Append-only files in a directory. Only the most recently used ones are kept open. */
-import { close, fdatasync, fsync, ftruncateSync, openSync, readSync, readv, writev, writevSync } from 'node:fs'
-import { open, readdir, rename, rm, stat } from 'node:fs/promises'
+import { close, fdatasync, ftruncateSync, openSync, readSync, readv, writev, writevSync } from 'node:fs'
+import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { removePath, renamePath, syncDirectory } from '../../lib/platform/files.ts'
 import type { GrowingFile, FileFolder } from './folder.ts'
 
 const maxOpenFiles = 64
-
-/** Calls fsync on a directory, so that created, renamed and deleted files survive a power loss. */
-export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r')
-  // The file handles of Yarn's Plug'n'Play have no sync() method, so call fsync on the descriptor.
-  await promisify(fsync)(directory.fd).finally(() => directory.close())
-}
 
 /** A FileFolder that is backed by an existing directory. */
 export class DiskFolder implements FileFolder {
@@ -41,14 +34,15 @@ export class DiskFolder implements FileFolder {
   }
 
   async remove(name: string): Promise<void> {
-    await rm(join(this.#path, name), { force: true })
+    await removePath(join(this.#path, name), { force: true })
     this.#files.get(name)?.retire()
     this.#files.delete(name)
   }
 
   async rename(name: string, newName: string): Promise<GrowingFile> {
-    await rename(join(this.#path, name), join(this.#path, newName))
+    // The files are closed first, because Windows cannot replace an open file. The rename waits for the close there.
     for (const staleName of [name, newName]) this.#files.get(staleName)?.retire()
+    await renamePath(join(this.#path, name), join(this.#path, newName))
     this.#files.delete(name)
     return this.open(newName)
   }

@@ -9,6 +9,7 @@ import { assert } from '../../lib/common/assert.ts'
 import type { Clock } from '../../lib/common/deps.ts'
 import { storageError } from '../database.ts'
 import type { StorageError } from '../types.ts'
+import { isSameBoot } from '../../lib/platform/boot-id.ts'
 import { DiskPace } from './disk-pace.ts'
 import { type Entry, entryBytes, firstPosition, headerBytes, type Position, writeHeader } from './entry.ts'
 import { FailedWrites } from './failed-writes.ts'
@@ -71,7 +72,7 @@ export class Journal implements BatchReader {
       const header = await readFileHeader(file, name)
       if (header === undefined) continue
       const { first, bootId: writtenIn } = header
-      const isOfThisBoot = bootId !== undefined && writtenIn === bootId
+      const isOfThisBoot = bootId !== undefined && isSameBoot(bootId, writtenIn)
       const end = first + Math.max(0, bytes - fileHeaderBytes)
       files.push({ name, file, first, end, bootId: writtenIn, isOfThisBoot, isSynced: false })
     }

@@ -68,6 +68,8 @@ export async function loadSimulator(name = 'plain', edits: readonly Edit[] = [])
       entryPoints: [`${folder}/run.ts`],
       outfile,
       inject: [`${folder}/modules/globals.ts`],
+      // The simulated machines run Linux, whichever system runs the test.
+      define: { 'process.platform': '"linux"' },
       packages: 'external',
       plugins: [simulatedMachine],
       sourcemap: true,

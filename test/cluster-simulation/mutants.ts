@@ -32,7 +32,7 @@ const between: readonly Mutant[] = [
     name: 'reboot-not-noticed',
     about: 'a start after a power loss counts as one after a crash',
     file: 'storage/journal/journal.ts',
-    edits: [['bootId !== undefined && writtenIn === bootId', 'bootId !== undefined || writtenIn === bootId']],
+    edits: [['bootId !== undefined && isSameBoot(bootId, writtenIn)', 'bootId !== undefined || writtenIn === bootId']],
   },
   {
     name: 'backup-trusted',

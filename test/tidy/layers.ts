@@ -15,7 +15,8 @@ const nodeStart = [
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
   bin: ['lib/tools/cli'],
   raft: ['lib/common'],
-  storage: ['lib/common'],
+  storage: ['lib/common', 'lib/platform'],
+  'lib/platform': [],
   'lib/common': [],
   'lib/config': ['lib/common'],
   'lib/protocol': ['lib/common'],
@@ -70,11 +71,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/tools/topics-file': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common', 'lib/tools/reassign'],
   'lib/tools/local-cluster': [
     'lib/common',
+    'lib/platform',
     'lib/config',
     'lib/client',
     'lib/tools/common',
     'lib/node/start/process/garbage-collection.ts', // flags of the processes that it starts
-    'lib/node/start/process/port-owner.ts',
     'lib/node/start/types.ts',
   ],
   'lib/tools/chaos': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
@@ -105,6 +106,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/node/start': [
     'lib/common',
+    'lib/platform',
     'lib/node/tls',
     'lib/node/authorizer',
     'lib/node/quotas',
@@ -125,6 +127,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/testing': [
     'lib/common',
+    'lib/platform',
     'lib/config',
     'lib/protocol',
     // The CLI is excluded, because a library has no flags and prints nothing.
@@ -139,6 +142,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/cli': [
     'lib/common',
+    'lib/platform',
     'lib/config',
     'lib/client',
     'lib/tools/common',
@@ -154,7 +158,6 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     ...nodeStart,
     'lib/node/start/process/garbage-collection.ts',
     'lib/node/start/process/log-file.ts',
-    'lib/node/start/process/port-owner.ts',
     'lib/node/start/disk/stopped-node.ts', // reads the data directory of a stopped node
     'lib/node/start/disk/quarantined-logs.ts',
     'lib/node/start/disk/quorum-recovery.ts',
@@ -198,6 +201,7 @@ export const realWorldFile = 'lib/common/system-deps.ts'
 /** Folders that may use the system clock and randomness directly. All others receive them as constructor arguments. */
 export const realWorldFolders: readonly string[] = [
   'bin',
+  'lib/platform',
   'lib/node/start',
   'lib/tools/common', // reads standard input
   'lib/tools/cli',
@@ -218,6 +222,7 @@ export const pureExceptions: Readonly<Record<string, { readonly modules: readonl
 
 /** For each package, the only folders outside test/ that may import it. */
 export const packageHomes: Readonly<Record<string, readonly string[]>> = {
+  'cross-spawn': ['lib/platform'],
   level: ['storage'],
   'memory-level': ['storage'],
   protobufjs: ['lib/node/rpc'],
@@ -243,6 +248,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
 /** Node.js modules that use the network or start processes or threads, and the source folders that may import them. */
 export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   'node:net': [
+    'lib/platform',
     'lib/node/server',
     'lib/node/tls',
     'lib/client',
@@ -253,8 +259,8 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/local-cluster',
     'lib/tools/testing',
   ],
-  'node:child_process': ['lib/tools/cli', 'lib/tools/local-cluster', 'lib/tools/testing'],
-  'node:worker_threads': [],
+  'node:child_process': ['lib/platform', 'lib/tools/cli', 'lib/tools/local-cluster', 'lib/tools/testing'],
+  'node:worker_threads': ['lib/tools/local-cluster'],
   'node:http': ['lib/node/http'],
 }
 

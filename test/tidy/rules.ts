@@ -420,6 +420,34 @@ export const strictAssertions: Rule = (files) =>
     return found
   })
 
+/** Code that works on only some operating systems, or that asks which one it runs on. */
+const platformSpecific: readonly (readonly [kind: ts.SyntaxKind, pattern: RegExp])[] = [
+  [ts.SyntaxKind.PropertyAccessExpression, /^(process|os)\.platform$/],
+  [ts.SyntaxKind.ImportDeclaration, /\b(platform|type)\b(?! \w).*'node:(os|process)'$|\/platform\/system\.ts'$/],
+  [ts.SyntaxKind.CallExpression, /^process\.kill\(-/],
+  ...[ts.SyntaxKind.StringLiteral, ts.SyntaxKind.NoSubstitutionTemplateLiteral, ts.SyntaxKind.TemplateExpression].map(
+    (kind) => [kind, /^.(\/proc\b|\/bin\/|SIG(?!INT|TERM|KILL)[A-Z0-9]{3,6}.$)/] as const,
+  ),
+]
+
+const notYetPortable = ['cli/chaos/application', 'cli/chaos/application-commands', 'testing/verify'].map(
+  (name) => `lib/tools/${name}.ts`,
+)
+
+/** Only lib/platform may depend on the operating system. Types may name any signal. */
+export const portability: Rule = (files) =>
+  files.flatMap((file) => {
+    if (within(file.path, ['lib/platform', 'test']) || notYetPortable.includes(file.path)) return []
+    const found: string[] = []
+    walk(file.syntax, (node) => {
+      const isSpecific = platformSpecific.some(([kind, text]) => node.kind === kind && text.test(node.getText()))
+      if (!isSpecific || ts.isLiteralTypeNode(node.parent)) return
+      const where = `${file.path}:${lineOf(file.syntax, node)}`
+      found.push(`${where}: ${node.getText()} depends on the operating system; call a function of lib/platform instead`)
+    })
+    return found
+  })
+
 /** Names of files and declarations must not be generic. */
 export const names: Rule = (files) =>
   files.flatMap((file) => {

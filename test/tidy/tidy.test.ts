@@ -13,6 +13,7 @@ import {
   lazyCommands,
   names,
   packages,
+  portability,
   purity,
   reachable,
   type Rule,
@@ -41,6 +42,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'there are no import cycles': cycles,
   '--help does not load the client': lazyCommands,
   'pure folders have no side effects, and shells receive the clock and randomness as dependencies': purity,
+  'only lib/platform depends on the operating system': portability,
   'packages are imported only in their allowed folders': packages(dependencies),
   'files have a header, and long files explain their length': fileSize,
   'functions are short': functionSize,
@@ -67,6 +69,16 @@ t.test('each tidy rule detects a sample violation', (t) => {
     )
   t.ok(complains(layers, 'raft/a.ts', "import type { Store } from '../storage/types.ts'"))
   t.ok(complains(layers, 'lib/common/a.ts', "const x = await import('../protocol/apis.ts')"))
+  for (const code of [
+    "if (process.platform === 'win32') f()",
+    "import { platform } from 'node:os'",
+    "import { isWindows } from '../lib/platform/system.ts'",
+    'read(`/proc/${pid}/status`)',
+    "spawn('/bin/sh')",
+    "child.kill('SIGSTOP')",
+    "process.kill(-pid, 'SIGKILL')",
+  ])
+    t.ok(complains(portability, 'storage/a.ts', code), code)
   t.ok(complains(specifiers, 'raft/a.ts', "import { b } from './b.js'"))
   t.ok(complains(cycles, 'raft/a.ts', "import { b } from './b.ts'", [['raft/b.ts', "import type { a } from './a.ts'"]]))
   t.ok(complains(cycles, 'raft/a.ts', "import('./b.ts')", [['raft/b.ts', "import type { a } from './a.ts'"]]))

@@ -1,6 +1,7 @@
 /** Paths of the files in the directory of a cluster. */
 import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
+import { quoteForShell } from '../../platform/shell.ts'
 
 /** Absolute path of the state file. */
 export function statePath(dir: string): string {
@@ -25,7 +26,7 @@ export function olderLogPath(dir: string, nodeId: number): string {
   return `${logPath(dir, nodeId)}.1`
 }
 
-/** Absolute path of a node's config file. A process with this path on its command line is that node. */
+/** Absolute path of a node's config file. */
 export function configPath(dir: string, nodeId: number): string {
   return join(resolve(dir), `node-${nodeId}.properties`)
 }
@@ -51,7 +52,7 @@ export function defaultDir(): string {
   if (process.env['SAMSA_DIR']) return here
   for (let dir = here; ; dir = join('..', dir)) {
     if (existsSync(statePath(dir))) return dir
-    if (resolve(dir) === resolve('/', here)) return here
+    if (resolve(dir) === resolve(join('..', dir))) return here
   }
 }
 
@@ -63,5 +64,5 @@ export function dirFlag(dir: string): string {
   if (resolve(dir) === resolve(newClusterDir())) return ''
   const near = relative('.', dir)
   const path = near.startsWith('..') ? resolve(dir) : near || '.'
-  return /^[\w@%+=:,./-]+$/.test(path) ? ` --dir ${path}` : ` --dir '${path.replaceAll("'", String.raw`'\''`)}'`
+  return ` --dir ${quoteForShell(path)}`
 }

@@ -1,8 +1,9 @@
 /** The state of a local cluster, which `samsa up` keeps in cluster.json. */
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
 import { exit, Failure, isMissing, writeFailure } from '../common/failure.ts'
+import { removePath, renamePath, restrictToOwner } from '../../platform/files.ts'
 import { dataPath, dirFlag, statePath } from './cluster-files.ts'
 import type { FolderIdentity } from './folder-identity.ts'
 import { runningNodesIn } from './processes.ts'
@@ -133,7 +134,8 @@ export async function writeState(state: ClusterState): Promise<void> {
 export async function writeAtomically(path: string, text: string, mode = 0o666): Promise<void> {
   try {
     await writeFile(`${path}.new`, text, { mode })
-    await rename(`${path}.new`, path)
+    if ((mode & 0o077) === 0) await restrictToOwner(`${path}.new`)
+    await renamePath(`${path}.new`, path)
   } catch (error) {
     await rm(`${path}.new`, { force: true }).catch(() => undefined)
     throw writeFailure(path, error)
@@ -142,7 +144,7 @@ export async function writeAtomically(path: string, text: string, mode = 0o666):
 
 /** Deletes the state file. */
 export async function removeState(dir: string): Promise<void> {
-  await rm(statePath(dir), { force: true })
+  await removePath(statePath(dir))
 }
 
 /** Returns a copy of the state in which `change` has been applied to the given nodes. */

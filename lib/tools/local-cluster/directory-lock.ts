@@ -1,11 +1,12 @@
 /** Locks a cluster directory, so that concurrent commands cannot start a node twice or overwrite the state. */
-import { mkdir, readFile, readlink, rm, rmdir, symlink } from 'node:fs/promises'
+import { mkdir, readFile, readlink, rmdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { messageOf } from '../../common/errors.ts'
 import { type ClusterState, readState, writeState } from './cluster-state.ts'
 import { systemCode, Failure, exit, writeFailure } from '../common/failure.ts'
-import { processExists } from './processes.ts'
+import { createLock, removePath } from '../../platform/files.ts'
+import { processExists } from '../../platform/process-table.ts'
 
 /** Path of the lock file. */
 export function lockPath(dir: string): string {
@@ -23,9 +24,7 @@ export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>):
   })
   for (let attempt = 0; ; attempt++) {
     try {
-      // The lock is a dangling symlink whose target is the pid. A symlink needs no data block, so nodes can still be
-      // stopped when the disk is full.
-      await symlink(String(process.pid), path)
+      await createLock(path, String(process.pid))
       break
     } catch (error) {
       const code = systemCode(error)
@@ -39,8 +38,8 @@ export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>):
       if (text === undefined) continue
       const holder = Number(text)
       const alive = holder > 0 && processExists(holder)
-      // Earlier releases use a regular file that is briefly empty, so wait a few attempts before breaking the lock.
-      if (!alive && attempt > 3) await rm(path, { force: true })
+      // A lock that is a regular file is briefly empty, so wait a few attempts before breaking the lock.
+      if (!alive && attempt > 3) await removePath(path, { force: true })
       else if (attempt > 1200)
         throw new Failure(exit.conflict, `another "samsa" command (pid ${holder}) is working on ${dir}.`, {
           advice: `If that process is no longer running, remove ${path}.`,
@@ -51,7 +50,7 @@ export async function withDirectoryLock<T>(dir: string, work: () => Promise<T>):
   try {
     return await work()
   } finally {
-    await rm(path, { force: true })
+    await removePath(path, { force: true })
     // Do not leave a new directory behind if no cluster was created. rmdir fails unless it is empty.
     if (created !== undefined) await rmdir(dir).catch(() => undefined)
   }

@@ -1,14 +1,24 @@
 /** Starts nodes as detached processes, and stops them. */
-import { spawn } from 'node:child_process'
-import { closeSync, fstatSync, openSync, renameSync, statSync } from 'node:fs'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { closeSync, fstatSync, openSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { nodeAllocatorSettings, nodeFlags } from '../../node/start/process/garbage-collection.ts'
 import { configPath, dirFlag, logPath, maxLogBytes, olderLogPath } from './cluster-files.ts'
 import { type ClusterState, type NodeState, withNodes, writeState, writeAtomically } from './cluster-state.ts'
 import { exit, Failure } from '../common/failure.ts'
-import { isOriginalFolder, folderIdentity } from './folder-identity.ts'
+import { renamePath } from '../../platform/files.ts'
+import { hasProcessTable } from '../../platform/process-table.ts'
+import { folderIdentity, folderKeyAt, isOriginalFolder } from './folder-identity.ts'
 import { initialVotersText, propertiesOf } from './node-config.ts'
-import { findProcess, waitForExit, signal, waitForKilledNodes } from './processes.ts'
+import {
+  control,
+  findProcess,
+  type NodeRef,
+  setPaused,
+  waitForExit,
+  waitForKilledNodes,
+  waitUntil,
+} from './processes.ts'
 import { wasEverReady } from './ready-mark.ts'
 
 /** Starts the nodes concurrently, and records their pids in the cluster state. The caller holds the directory lock. */
@@ -50,7 +60,8 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
   const program = process.argv[1]
   if (program === undefined) throw new Error('process.argv has no program')
   const voters = node.directoryId !== null && !node.wasReady ? ['--initial-voters', initialVotersText(state)] : []
-  const log = openLog(state.dir, node.id)
+  const folderKey = (await folderKeyAt(state.dir)) ?? ''
+  const log = await openLog(state.dir, node.id)
   logStarts.set(`${state.dir} ${node.id}`, fstatSync(log).size)
   try {
     const words = [
@@ -62,9 +73,13 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
       configPath(state.dir, node.id),
       '--background',
       ...voters,
+      // The node ignores this flag. It identifies the cluster in the output of `ps`, whatever happens to the path.
+      '--folder-key',
+      folderKey,
     ]
     const child = spawn(process.execPath, words, {
       detached: true,
+      windowsHide: true,
       stdio: ['ignore', log, log],
       cwd: state.dir,
       env: { ...nodeAllocatorSettings, ...process.env },
@@ -73,6 +88,7 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
       child.once('error', failed)
       child.once('spawn', () => spawned(child.pid ?? -1))
     })
+    if (!hasProcessTable()) await waitForChannel({ dir: state.dir, id: node.id, pid }, child)
     child.unref()
     return pid
   } finally {
@@ -80,10 +96,18 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
   }
 }
 
+/** Waits until a new node has opened its control channel or has exited. Before that, it could not be found. */
+async function waitForChannel(node: NodeRef, child: ChildProcess): Promise<void> {
+  const hasExited = (): boolean => child.exitCode !== null || child.signalCode !== null
+  if (await waitUntil(120_000, async () => hasExited() || (await findProcess(node)) !== undefined)) return
+  child.kill('SIGKILL')
+}
+
 /** Opens a node's log file for appending. An oversized file, as earlier releases could leave, is rotated first. */
-function openLog(dir: string, nodeId: number): number {
+async function openLog(dir: string, nodeId: number): Promise<number> {
   const path = logPath(dir, nodeId)
-  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) >= maxLogBytes) renameSync(path, olderLogPath(dir, nodeId))
+  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) >= maxLogBytes)
+    await renamePath(path, olderLogPath(dir, nodeId))
   return openSync(path, 'a')
 }
 
@@ -123,8 +147,8 @@ export async function stopNode(
 ): Promise<StopOutcome> {
   const running = await findProcess({ dir, ...node })
   if (running === undefined) return 'was not running'
-  signal(running.pid, 'SIGTERM')
-  if (running.paused) signal(running.pid, 'SIGCONT')
+  if (running.paused) await setPaused(dir, running, false)
+  await control(running, 'stop')
   if (await waitForExit({ dir, ...node }, graceMs)) return 'stopped'
   return (await killNode(dir, node)) ? 'killed' : 'stopped'
 }
@@ -133,7 +157,7 @@ export async function stopNode(
 export async function killNode(dir: string, node: Pick<NodeState, 'id' | 'pid'>): Promise<boolean> {
   const running = await findProcess({ dir, ...node })
   if (running === undefined) return false
-  signal(running.pid, 'SIGKILL')
+  await control(running, 'kill')
   if (await waitForExit({ dir, ...node }, 10_000)) return true
   throw new Failure(exit.failed, `node ${node.id} (pid ${running.pid}) did not exit after SIGKILL.`, {
     advice: 'It may be waiting for a disk that does not respond.',

@@ -3,8 +3,10 @@ import { readdir, rm, stat } from 'node:fs/promises'
 import { basename, join, resolve } from 'node:path'
 import { configPath, statePath } from './cluster-files.ts'
 import { exit, Failure, systemCode } from '../common/failure.ts'
+import { processExists } from '../../platform/process-table.ts'
+import { killCommand } from '../../platform/shell.ts'
 import { isSameFolder } from './folder-identity.ts'
-import { processExists, type RunningNode, runningNodes, runningNodesIn, signal, waitUntil } from './processes.ts'
+import { control, type RunningNode, runningNodes, runningNodesIn, waitUntil } from './processes.ts'
 
 /** How long to wait for processes to exit after SIGKILL. */
 const exitTimeoutMs = 5000
@@ -15,7 +17,7 @@ export async function rejectRunningOrphans(dir: string): Promise<void> {
   if (running.length === 0) return
   const nodes = running.map(({ id, pid }) => `node ${id} (pid ${pid})`).join(', ')
   throw new Failure(exit.conflict, `${statePath(dir)} is missing, but nodes of that cluster are running: ${nodes}.`, {
-    advice: `Restore the file, or stop the nodes: kill ${running.map(({ pid }) => pid).join(' ')}`,
+    advice: `Restore the file, or stop the nodes: ${killCommand(running.map(({ pid }) => pid))}`,
   })
 }
 
@@ -45,7 +47,7 @@ export async function killNodesOfDeletedFolder(dir: string): Promise<readonly Ru
     }),
   )
   const orphans = nodes.filter((_, index) => isGone[index])
-  for (const { pid } of orphans) signal(pid, 'SIGKILL')
+  for (const node of orphans) await control(node, 'kill')
   await waitUntil(exitTimeoutMs, async () => Promise.resolve(!orphans.some(({ pid }) => processExists(pid))))
   return orphans
 }

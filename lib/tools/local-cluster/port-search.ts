@@ -1,9 +1,11 @@
 /** Finds free ports on this machine, and the owners of ports in use. */
 import { createServer } from 'node:net'
-import { ownerOfPort } from '../../node/start/process/port-owner.ts'
 import { exit, Failure } from '../common/failure.ts'
+import { ownerOfPort } from '../../platform/port-owner.ts'
+import { deniedPortReason, isServedByWildcard } from '../../platform/ports.ts'
 import { dirFlag } from './cluster-files.ts'
-import { nodeOf } from './processes.ts'
+import { readState } from './cluster-state.ts'
+import { runningNodes } from './processes.ts'
 
 /** The address on which all nodes started by `samsa up` listen. */
 export const host = '127.0.0.1'
@@ -16,7 +18,12 @@ export const httpPortDistance = 500
 const highestPort = 65_535
 
 /** Tries to listen on a port, 0 for any free one. Returns the port, or the system's error code. */
-export function tryListen(port: number, address = host): Promise<number | string> {
+export async function tryListen(port: number, address = host): Promise<number | string> {
+  const bound = await tryBind(port, address)
+  return typeof bound === 'number' && (await isServedByWildcard(address, port)) ? 'EADDRINUSE' : bound
+}
+
+function tryBind(port: number, address: string): Promise<number | string> {
   return new Promise((done) => {
     const server = createServer()
     server.once('error', (error: NodeJS.ErrnoException) => done(error.code ?? error.message))
@@ -83,20 +90,30 @@ export class PortSearch {
   async #portFailure(port: number, nodeId: number, what: 'client' | 'peer', code: string): Promise<Failure> {
     const subject = `${what} port ${port} of node ${nodeId}`
     if (code !== 'EADDRINUSE')
-      return new Failure(exit.failed, `cannot listen on ${subject}: ${code}.`, {
+      return new Failure(exit.failed, `cannot listen on ${subject}: ${code === 'EACCES' ? deniedPortReason : code}.`, {
         advice: 'Choose another port with --port.',
       })
-    const owner = await ownerOfPort(port)
-    const node = owner === undefined ? undefined : await nodeOf(owner.pid)
-    if (node !== undefined)
-      return new Failure(exit.conflict, `${subject} is in use by the Samsa cluster in ${node.dir}.`, {
-        advice: `Stop it with "samsa down${dirFlag(node.dir)}".`,
+    const [owner, dir] = await Promise.all([ownerOfPort(port), clusterOnPort(port)])
+    if (dir !== undefined)
+      return new Failure(exit.conflict, `${subject} is in use by the Samsa cluster in ${dir}.`, {
+        advice: `Stop it with "samsa down${dirFlag(dir)}".`,
         detail: code,
       })
     const by = owner === undefined ? 'another program' : `pid ${owner.pid} (${owner.command})`
     const note = port === defaultPort ? " It is Kafka's default port: Kafka may be running." : ''
     return new Failure(exit.conflict, `${subject} is in use by ${by}.${note}`, { detail: code })
   }
+}
+
+/** Returns the directory of the local cluster whose running node listens on a port, or undefined if there is none. */
+export async function clusterOnPort(port: number): Promise<string | undefined> {
+  const [nodes, owner] = await Promise.all([runningNodes(), ownerOfPort(port)])
+  if (owner !== undefined) return nodes.find(({ pid }) => pid === owner.pid)?.dir
+  for (const { id, dir, folder } of nodes) {
+    const node = (await readState(folder).catch(() => undefined))?.nodes.find((candidate) => candidate.id === id)
+    if (node !== undefined && [node.port, node.peerPort, node.httpPort].includes(port)) return dir
+  }
+  return undefined
 }
 
 /** Returns the first of `count` consecutive free ports, searching in steps of ten, or undefined if there are none. */

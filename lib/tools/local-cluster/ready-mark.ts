@@ -4,9 +4,10 @@
  * when the node is ready, because a rename succeeds even on a full disk.
  */
 import { createReadStream, existsSync } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isMissing } from '../common/failure.ts'
+import { renamePath } from '../../platform/files.ts'
 import { logPath } from './cluster-files.ts'
 
 /** The mark of a node that has never been ready. */
@@ -37,7 +38,7 @@ export async function wasEverReady(dir: string, nodeId: number): Promise<boolean
 /** Marks the node as ready. The node calls this itself, since the command that started it may be gone. */
 export async function markReady(dir: string, nodeId: number): Promise<void> {
   try {
-    await rename(startingPath(dir, nodeId), readyPath(dir, nodeId))
+    await renamePath(startingPath(dir, nodeId), readyPath(dir, nodeId))
   } catch (error) {
     // If the file is missing, the node has already been marked as ready.
     if (!isMissing(error)) throw error

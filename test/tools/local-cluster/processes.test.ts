@@ -20,7 +20,10 @@ t.test(
     await writeFile(config, '')
     // Allocate memory, which takes the kernel a while to free.
     const program = 'const used = Buffer.alloc(2e8, 1); setInterval(() => used[0], 1000); console.log(1)'
-    const node = spawn(process.execPath, ['-e', program, config], { cwd: dir, stdio: ['ignore', 'pipe', 'inherit'] })
+    const node = spawn(process.execPath, ['-e', program, '--', '--config', config], {
+      cwd: dir,
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
     await once(node.stdout, 'data')
     const place = { dir, id: 1, pid: node.pid ?? 0 }
     assertMatch(t, await findProcess(place), { pid: place.pid, paused: false })

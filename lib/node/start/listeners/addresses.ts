@@ -13,7 +13,8 @@ import {
   type NodeListeners,
 } from '../../../config/resolve.ts'
 import type { Endpoint } from '../../metadata/records.ts'
-import { ownerOfPort } from '../process/port-owner.ts'
+import { ownerOfPort } from '../../../platform/port-owner.ts'
+import { deniedPortReason } from '../../../platform/ports.ts'
 import { StartError } from '../types.ts'
 
 /** Returns the host to bind. 'localhost' could resolve to ::1 only, which would refuse IPv4 clients. */
@@ -88,7 +89,7 @@ export async function bindProblem({ name, host, port }: ListenerAddress, error: 
     }
     case 'EACCES':
       return new StartError(
-        `listener ${name} cannot bind port ${port}: ports below 1024 need special permissions.\n  Choose another port.`,
+        `listener ${name} cannot bind port ${port}: ${deniedPortReason}.\n  Choose another port.`,
         options,
       )
     case 'EADDRNOTAVAIL':

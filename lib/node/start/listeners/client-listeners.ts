@@ -1,6 +1,5 @@
 /** The listeners for clients, created from the configs, and their shared connection limits. */
 import { lookup } from 'node:dns/promises'
-import { readFileSync } from 'node:fs'
 import { isIP, SocketAddress } from 'node:net'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
@@ -21,6 +20,7 @@ import { RequestMemory } from '../../server/network/request-memory.ts'
 import type { Throttling } from '../../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
 import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
+import { openFilesLimit } from '../../../platform/process-table.ts'
 
 /** All client listeners of a node, bound to their ports. */
 export interface ClientListeners {
@@ -170,16 +170,4 @@ const ownFiles = 256
 /** Returns the maximum number of client connections, given the process's open file `limit`. */
 export function maxClientSockets(limit: number): number {
   return Math.max(limit - ownFiles, Math.floor(limit / 4))
-}
-
-/** Returns the process's limit on open files, which Node.js has already raised to the hard limit. */
-function openFilesLimit(): number {
-  try {
-    // Reading /proc is much faster than generating a diagnostic report.
-    return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Infinity)
-  } catch {
-    const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft?: number | string } } }
-    const soft = userLimits?.open_files?.soft
-    return typeof soft === 'number' ? soft : Infinity
-  }
 }

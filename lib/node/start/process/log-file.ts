@@ -2,7 +2,8 @@
  * The log file of a background node. It is also the node's stdout and stderr, so that it shows why Node.js crashed.
  * Rotation therefore copies and truncates the file, because the open streams would follow a renamed file.
  */
-import { constants, copyFileSync, fstatSync, ftruncateSync, renameSync, rmSync, writeSync } from 'node:fs'
+import { constants, copyFileSync, fstatSync, renameSync, rmSync, writeSync } from 'node:fs'
+import { emptyAppendedFile } from '../../../platform/files.ts'
 
 /** A destination for log lines. */
 export interface LogDestination {
@@ -69,7 +70,7 @@ export class LogFile implements LogDestination {
     try {
       copyFileSync(path, copy, constants.COPYFILE_FICLONE)
       renameSync(copy, olderPath)
-      ftruncateSync(fd, 0)
+      emptyAppendedFile(fd, path)
       this.#size = 0
       this.#limit = maxBytes
     } catch {

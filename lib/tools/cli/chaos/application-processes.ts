@@ -1,10 +1,11 @@
 /** Runs the user's application as one or more processes, each in a separate process group. */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
-import { readdir, readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ApplicationProcesses } from '../../chaos/deps.ts'
-import { startFailure } from '../exec/command-process.ts'
+import { requirePassableArguments, startFailure } from '../exec/command-process.ts'
+import { hasLiveProcesses, signalTree, spawnCommand } from '../../../platform/process-trees.ts'
+import { signalFor } from '../../../platform/signals.ts'
 
 /** How long a process and its children may take to exit after SIGTERM. */
 export const graceMs = 5000
@@ -43,6 +44,7 @@ export class CommandProcesses implements ApplicationProcesses {
     logPath: string,
     watch: (groups: readonly number[]) => void,
   ) {
+    requirePassableArguments(command)
     this.count = count
     this.#command = command
     this.#env = env
@@ -57,13 +59,12 @@ export class CommandProcesses implements ApplicationProcesses {
   /** Starts a process unless it is running. Throws Failure if the command does not exist. */
   async start(instance: number): Promise<void> {
     if (this.#running.has(instance)) return
-    const [program = '', ...args] = this.#command
     const env = { ...this.#env, SAMSA_PROCESS: String(instance) }
-    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env, detached: true })
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => this.#appendOutput(chunk))
+    const child = spawnCommand(this.#command, { stdio: ['ignore', 'pipe', 'pipe'], env, detached: true })
+    for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => this.#appendOutput(chunk))
     await new Promise<void>((resolve, reject) => {
       child.once('spawn', resolve)
-      child.once('error', (error) => reject(startFailure(program, error)))
+      child.once('error', (error) => reject(startFailure(this.#command[0] ?? '', error)))
     })
     const exited = new Promise<number | null>((resolve) => child.once('exit', resolve))
     const running: Running = {
@@ -72,7 +73,7 @@ export class CommandProcesses implements ApplicationProcesses {
       ended: exited.then(async (code) => {
         // A start script dies of SIGTERM at once, while the application that it started is still shutting down.
         while (running.state === 'stopping' && (await hasLiveProcesses(child))) await delay(25)
-        signalGroup(child, 'SIGKILL')
+        signalTree(child, 'SIGKILL')
         this.#running.delete(instance)
         this.#reportGroups()
         if (running.state === 'running') this.#onEnd(instance, code ?? undefined)
@@ -86,7 +87,7 @@ export class CommandProcesses implements ApplicationProcesses {
     const running = this.#running.get(instance)
     if (running === undefined) return
     running.state = 'killed'
-    signalGroup(running.child, 'SIGKILL')
+    signalTree(running.child, 'SIGKILL')
     await running.ended
   }
 
@@ -94,7 +95,7 @@ export class CommandProcesses implements ApplicationProcesses {
     const running = this.#running.get(instance)
     if (running === undefined) return
     running.state = 'stopping'
-    signalGroup(running.child, 'SIGTERM')
+    signalTree(running.child, 'SIGTERM')
     const timer = new AbortController()
     const hasExited = await Promise.race([
       running.ended.then(() => true),
@@ -107,23 +108,23 @@ export class CommandProcesses implements ApplicationProcesses {
   }
 
   pause(instance: number): Promise<void> {
-    return this.#signal(instance, 'SIGSTOP')
+    return this.#signal(instance, 'pause')
   }
 
   resume(instance: number): Promise<void> {
-    return this.#signal(instance, 'SIGCONT')
+    return this.#signal(instance, 'resume')
   }
 
   /** Stops all processes. */
   async close(): Promise<void> {
-    for (const { child } of this.#running.values()) signalGroup(child, 'SIGCONT')
+    for (const instance of this.#running.keys()) await this.resume(instance)
     await Promise.all([...this.#running.keys()].map((instance) => this.stop(instance)))
     closeSync(this.#log)
   }
 
-  #signal(instance: number, signal: NodeJS.Signals): Promise<void> {
-    const running = this.#running.get(instance)
-    if (running !== undefined) signalGroup(running.child, signal)
+  #signal(instance: number, action: 'pause' | 'resume'): Promise<void> {
+    const [running, signal] = [this.#running.get(instance), signalFor(action)]
+    if (running !== undefined && signal !== undefined) signalTree(running.child, signal)
     return Promise.resolve()
   }
 
@@ -136,30 +137,4 @@ export class CommandProcesses implements ApplicationProcesses {
     this.printed += chunk.length
     this.tail = (this.tail + chunk.toString()).slice(-4000)
   }
-}
-
-function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, signal)
-  } catch {
-    // All processes of the group have already exited.
-  }
-}
-
-/** Returns whether any process of the child's group is still running. */
-async function hasLiveProcesses({ pid = 0 }: ChildProcess): Promise<boolean> {
-  try {
-    process.kill(-pid, 0)
-  } catch {
-    return false
-  }
-  // A zombie also accepts signals, and a container without an init process never reaps orphans.
-  const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name))
-  if (pids.length === 0) return true
-  for (const other of pids) {
-    const stat = await readFile(`/proc/${other}/stat`, 'utf8').catch(() => '')
-    const [state, , group] = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    if (group === String(pid) && state !== 'Z') return true
-  }
-  return false
 }

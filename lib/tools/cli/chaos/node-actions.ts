@@ -14,7 +14,7 @@ import { markStopped } from '../shared/mark-stopped.ts'
 import { updateState, withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { killNode, startNodes, stopNode } from '../../local-cluster/launch.ts'
 import { targetNodes } from '../../local-cluster/node-targets.ts'
-import { findProcess, signal, waitUntil } from '../../local-cluster/processes.ts'
+import { findProcess, setPaused } from '../../local-cluster/processes.ts'
 import { waitForMajority, waitUntilReady } from '../../local-cluster/readiness.ts'
 import { duration } from '../../../common/quantities.ts'
 import { print, printJson } from '../shared/output.ts'
@@ -122,16 +122,15 @@ async function act(
     case 'pause':
     case 'resume':
       if (isAll && (await findProcess({ dir, ...node })) === undefined) return unchanged(node, 'was not running')
-      return setPaused(dir, node, action === 'pause')
+      return pauseOrResume(dir, node, action === 'pause')
   }
 }
 
-async function setPaused(dir: string, node: NodeState, isPaused: boolean): Promise<NodeOutcome> {
+async function pauseOrResume(dir: string, node: NodeState, isPaused: boolean): Promise<NodeOutcome> {
   const found = await findProcess({ dir, ...node })
   if (found === undefined) throw notRunningFailure(node.id, dir)
   if (found.paused === isPaused) return unchanged(node, isPaused ? 'was already paused' : 'was not paused')
-  signal(found.pid, isPaused ? 'SIGSTOP' : 'SIGCONT')
-  await waitUntil(5000, async () => (await findProcess({ dir, ...node }))?.paused !== !isPaused)
+  await setPaused(dir, found, isPaused)
   return changed(node, isPaused ? 'paused' : 'resumed')
 }
 

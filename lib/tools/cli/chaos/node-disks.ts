@@ -1,7 +1,6 @@
 /** Copies, empties and replaces the data directories of the nodes of a local cluster. */
 import { existsSync } from 'node:fs'
-import { cp, rename, rm } from 'node:fs/promises'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { describeQuorum } from '../../../client/admin/quorum.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { diskLossRisks } from '../../chaos/core/disk-loss.ts'
@@ -13,9 +12,10 @@ import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { killNode } from '../../local-cluster/launch.ts'
 import { queryNodes } from '../../local-cluster/node-client.ts'
 import { runningBrokers } from '../../local-cluster/node-targets.ts'
-import { findProcess, findProcesses, signal, waitUntil } from '../../local-cluster/processes.ts'
+import { findProcess, findProcesses, waitUntil } from '../../local-cluster/processes.ts'
+import { removePath, renamePath } from '../../../platform/files.ts'
+import { copyDataDirectory, whilePaused } from '../../local-cluster/node-copies.ts'
 import { historiesPath } from './history-file.ts'
-import { actOnNodes } from './node-actions.ts'
 
 /** The timeout of each request that checks whether a disk can be lost safely. */
 const requestMs = 2000
@@ -32,29 +32,19 @@ export function backupPath(dir: string, nodeId: number, owner: 'user' | 'run'): 
 export async function backUpDirectory(state: ClusterState, node: NodeState, backup: string): Promise<void> {
   if (!existsSync(node.dataDir)) throw new Failure(exit.notFound, `node ${node.id} has no data directory to copy.`)
   const found = await findProcess({ dir: state.dir, ...node })
-  if (found === undefined || found.paused) return copyDirectory(node.dataDir, backup)
-  const resume = (): void => signal(found.pid, 'SIGCONT')
-  process.once('exit', resume)
-  try {
-    await actOnNodes('pause', state, [node], { timeout: 0 })
-    await copyDirectory(node.dataDir, backup)
-  } finally {
-    process.off('exit', resume)
-    resume()
-  }
+  await whilePaused(state.dir, found === undefined ? [] : [found], () => copyDirectory(node.dataDir, backup))
 }
 
 /** Replaces `to` with a copy of `from`. The old directory stays until the copy is complete. */
 async function copyDirectory(from: string, to: string): Promise<void> {
   const partial = `${to}.partial`
   try {
-    await rm(partial, { recursive: true, force: true })
-    // The disk reserve holds no data, and the node recreates it.
-    await cp(from, partial, { recursive: true, filter: (path) => basename(path) !== 'samsa-reserve' })
-    await rm(to, { recursive: true, force: true })
-    await rename(partial, to)
+    await removePath(partial)
+    await copyDataDirectory(from, partial)
+    await removePath(to)
+    await renamePath(partial, to)
   } catch (error) {
-    await rm(partial, { recursive: true, force: true }).catch(() => undefined)
+    await removePath(partial).catch(() => undefined)
     throw writeFailure(to, error)
   }
 }
@@ -64,7 +54,7 @@ export function replaceDirectory(dir: string, nodeId: number, backup: string | u
   // The lock prevents other commands from starting the node in the meantime.
   return withDirectoryLock(dir, async () => {
     const wasRunning = await killNode(dir, requireNode(await requireState(dir), nodeId))
-    if (backup === undefined) await rm(dataPath(dir, nodeId), { recursive: true, force: true })
+    if (backup === undefined) await removePath(dataPath(dir, nodeId))
     else await copyDirectory(backup, dataPath(dir, nodeId))
     return wasRunning
   })
@@ -121,5 +111,5 @@ export function diskActions(dir: string, waitMs: number): DiskActions {
 
 /** Deletes the backups that a run has made. */
 export async function removeRunBackups({ dir, nodes }: ClusterState): Promise<void> {
-  for (const { id } of nodes) await rm(backupPath(dir, id, 'run'), { recursive: true, force: true })
+  for (const { id } of nodes) await removePath(backupPath(dir, id, 'run'))
 }

@@ -25,6 +25,7 @@ import { processesOf } from './node-processes.ts'
 
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
+import { terminationSignals } from '../../../platform/signals.ts'
 
 /** Runs the faults, and prints the verdict. */
 export async function chaosRun(flags: ChaosRunFlags): Promise<number> {
@@ -209,10 +210,9 @@ function stopOnSignal(stop: AbortController, run: ChaosRun): () => void {
       .catch((error: unknown) => say(String(error)))
       .finally(() => process.exit(exit.interrupted))
   }
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-  for (const name of signals) process.on(name, onSignal)
+  for (const name of terminationSignals) process.on(name, onSignal)
   return () => {
-    for (const name of signals) process.off(name, onSignal)
+    for (const name of terminationSignals) process.off(name, onSignal)
   }
 }
 

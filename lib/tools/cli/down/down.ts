@@ -1,6 +1,6 @@
 /** `samsa down`: stops the cluster in a directory, and with `--wipe` deletes its data. */
 import type { DownFlags } from './flags.ts'
-import { rm, rmdir } from 'node:fs/promises'
+import { rmdir } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { historiesPath } from '../chaos/history-file.ts'
 import { showPreview } from '../shared/dry-run.ts'
@@ -24,6 +24,7 @@ import { activeController } from '../../local-cluster/node-targets.ts'
 import { killNodesOfDeletedFolder, rejectRunningOrphans } from '../../local-cluster/orphans.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
 import { readyMarkPaths } from '../../local-cluster/ready-mark.ts'
+import { removePath } from '../../../platform/files.ts'
 
 /** The timeout for finding the active controller, which is stopped last. */
 const controllerMs = 500
@@ -115,14 +116,13 @@ async function reportNoCluster(flags: DownFlags): Promise<void> {
 async function wipe(state: ClusterState): Promise<void> {
   await Promise.all(
     state.nodes.map(async ({ id, dataDir }) => {
-      await rm(dataDir, { recursive: true, force: true })
-      for (const log of [logPath(state.dir, id), olderLogPath(state.dir, id)]) await rm(log, { force: true })
-      await rm(configPath(state.dir, id), { force: true })
-      for (const mark of readyMarkPaths(state.dir, id)) await rm(mark, { force: true })
+      await removePath(dataDir)
+      for (const log of [logPath(state.dir, id), olderLogPath(state.dir, id)]) await removePath(log)
+      await removePath(configPath(state.dir, id))
+      for (const mark of readyMarkPaths(state.dir, id)) await removePath(mark)
     }),
   )
-  for (const path of [historiesPath(state.dir), securityPath(state.dir)])
-    await rm(path, { recursive: true, force: true })
+  for (const path of [historiesPath(state.dir), securityPath(state.dir)]) await removePath(path)
   await removeGitignore(state.dir)
   await removeState(state.dir)
 }

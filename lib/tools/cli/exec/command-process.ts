@@ -1,9 +1,14 @@
 /** Runs the command of `samsa exec` as if it were started directly, with the same streams, terminal and signals. */
-import { spawn } from 'node:child_process'
-import { access } from 'node:fs/promises'
-import { delimiter, join } from 'node:path'
 import { isatty } from 'node:tty'
-import { exit, Failure, systemCode } from '../../common/failure.ts'
+import { exit, Failure, systemCode, usageFailure } from '../../common/failure.ts'
+import {
+  findProgram,
+  hasProcessGroups,
+  signalTree,
+  spawnCommand,
+  unpassableArgument,
+} from '../../../platform/process-trees.ts'
+import { terminalSignals, userSignals } from '../../../platform/signals.ts'
 
 /** How a command exited. */
 export interface CommandEnding {
@@ -13,8 +18,7 @@ export interface CommandEnding {
   readonly interrupted: boolean
 }
 
-const terminalSignals = ['SIGINT', 'SIGQUIT', 'SIGHUP'] as const
-const otherSignals = ['SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const
+const otherSignals: readonly NodeJS.Signals[] = ['SIGTERM', ...userSignals]
 
 /** The exit codes that shells use for commands that cannot be started. */
 const notFound = 127
@@ -26,25 +30,24 @@ const notExecutable = 126
  * group (as `timeout` does) would arrive twice. `onStart` receives the pid, or the negated process group id.
  */
 export async function runCommand(
-  [program = '', ...args]: readonly string[],
+  command: readonly string[],
   env: NodeJS.ProcessEnv,
   onStart: (target: number) => void,
 ): Promise<CommandEnding> {
-  const hasTerminal = [0, 1, 2].some((fd) => isatty(fd))
+  const hasOwnGroup = hasProcessGroups && ![0, 1, 2].some((fd) => isatty(fd))
   let interrupted = false
   const forward = (signal: NodeJS.Signals): void => {
-    interrupted ||= signal !== 'SIGUSR1' && signal !== 'SIGUSR2'
-    if (child.pid === undefined) return
-    if (!hasTerminal) signalGroup(child.pid, signal)
-    else if (otherSignals.some((other) => other === signal)) child.kill(signal)
+    interrupted ||= !userSignals.includes(signal)
+    if (hasOwnGroup) signalTree(child, signal)
+    else if (otherSignals.includes(signal)) child.kill(signal)
   }
   // Install the handlers first, so that an early signal cannot terminate this process and orphan the command.
   for (const signal of [...terminalSignals, ...otherSignals]) process.on(signal, forward)
-  const child = spawn(program, args, { stdio: 'inherit', env, detached: !hasTerminal })
+  const child = spawnCommand(command, { stdio: 'inherit', env, detached: hasOwnGroup })
   try {
     return await new Promise((resolve, reject) => {
-      child.once('spawn', () => onStart(hasTerminal ? (child.pid ?? 0) : -(child.pid ?? 0)))
-      child.once('error', (error) => reject(startFailure(program, error)))
+      child.once('spawn', () => onStart(hasOwnGroup ? -(child.pid ?? 0) : (child.pid ?? 0)))
+      child.once('error', (error) => reject(startFailure(command[0] ?? '', error)))
       child.once('exit', (code, signal) => resolve({ code, signal, interrupted }))
     })
   } finally {
@@ -52,26 +55,21 @@ export async function runCommand(
   }
 }
 
-function signalGroup(id: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(-id, signal)
-  } catch {
-    // The process group has already exited.
-  }
+/** Throws Failure if the command cannot be run, so that no cluster is started for it. */
+export function requireProgram(program: string): Promise<void> {
+  if (findProgram(program) === undefined)
+    throw startFailure(program, Object.assign(new Error('not found'), { code: 'ENOENT' }))
+  return Promise.resolve()
 }
 
-/** Throws Failure if the program does not exist, so that no cluster is started for it. */
-export async function requireProgram(program: string, path = process.env['PATH'] ?? ''): Promise<void> {
-  const files = program.includes('/') ? [program] : path.split(delimiter).map((folder) => join(folder, program))
-  const exists = await Promise.all(
-    files.map((file) =>
-      access(file).then(
-        () => true,
-        () => false,
-      ),
-    ),
+/** Throws Failure if the command would not receive its arguments intact. */
+export function requirePassableArguments(command: readonly string[]): void {
+  const argument = unpassableArgument(command)
+  if (argument === undefined) return
+  throw usageFailure(
+    `"${command[0]}" is a batch file, which cannot receive the argument ${JSON.stringify(argument)} intact.`,
+    'Pass that value in an environment variable or in a file.',
   )
-  if (!exists.includes(true)) throw startFailure(program, Object.assign(new Error('not found'), { code: 'ENOENT' }))
 }
 
 /** Creates the failure for a program that could not be started. */

@@ -10,13 +10,16 @@ import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { nodeFaults } from '../chaos/fault-words.ts'
 import { say } from '../shared/output.ts'
-import { type CommandEnding, runCommand } from './command-process.ts'
+import { quoteForShell } from '../../../platform/shell.ts'
+import { exitWithSignal } from '../../../platform/signals.ts'
+import { type CommandEnding, requirePassableArguments, runCommand } from './command-process.ts'
 import { emptyFolder, environment, killNodes, removal, startTemporaryCluster } from './temporary-cluster.ts'
 import { Watchdog } from './watchdog.ts'
 
 /** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */
 export async function exec(command: readonly string[], flags: ExecFlags): Promise<number> {
   rejectReservedKeys(flags.set ?? [])
+  requirePassableArguments(command)
   if (flags.faults !== undefined) nodeFaults(flags.faults, flags.nodes ?? 1)
   const applyTopics =
     flags.topics === undefined ? undefined : await (await import('../topic/apply.ts')).prepareTopics(flags.topics)
@@ -42,11 +45,13 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
       await emptyFolder(dir, [statePath(dir), ...logs])
       // If the cluster failed to start, that error already includes the log path.
       if (ending !== undefined)
-        say(`samsa: the logs of the nodes are kept in ${dir}: "samsa logs --dir ${dir}" prints them.`)
+        say(`samsa: the logs of the nodes are kept in ${dir}: "samsa logs --dir ${quoteForShell(dir)}" prints them.`)
     } else await rm(dir, removal)
     watchdog.dismiss()
   }
-  return ending.signal === null ? (ending.code ?? exit.failed) : exitWithSignal(ending.signal)
+  if (ending.signal === null) return ending.code ?? exit.failed
+  exitWithSignal(ending.signal)
+  return 128 + constants.signals[ending.signal]
 }
 
 /** Injects faults until `report` is called, which prints when each fault occurred. */
@@ -62,10 +67,4 @@ async function startFaults(state: ClusterState, { faults = '', seed = systemRand
       for (const line of lines) say(line)
     },
   }
-}
-
-/** Terminates this process with the signal that terminated the command. */
-function exitWithSignal(signal: NodeJS.Signals): number {
-  process.kill(process.pid, signal)
-  return 128 + constants.signals[signal]
 }

@@ -17,6 +17,9 @@ import { readBytes } from '../../common/input.ts'
 import { wasDeleted } from '../../local-cluster/orphans.ts'
 import { parseInitialVoters } from '../../local-cluster/node-config.ts'
 import { markReady } from '../../local-cluster/ready-mark.ts'
+import { hasProcessTable } from '../../../platform/process-table.ts'
+import { onServiceTermination } from '../../../platform/signals.ts'
+import { openControlChannel } from '../../local-cluster/control-channel.ts'
 
 interface StartFlags extends NodeStartFlags {
   /** Set by "samsa up", which starts the node in the cluster directory. The node writes its ready mark there. */
@@ -50,7 +53,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       process.stdout.isTTY ? { level, pretty: true } : { level, pretty: false, destination },
     )
     if (encoding !== 'utf-8') logger.info({ file: flags.config, encoding }, 'config file is not in UTF-8')
-    const stopSignal = firstSignal()
+    const { cause: stopSignal } = await listenForStop(flags)
     // The node can also be stopped while it waits for its cluster.
     void stopSignal.then(() => stop.abort())
     const node = await startNode({
@@ -90,6 +93,7 @@ async function runChaos(words: readonly string[]): Promise<CommandOutcome> {
   const program = process.argv[1] ?? ''
   const child = spawn(process.execPath, [program, 'chaos', ...words, '--dir', process.cwd()], {
     detached: true,
+    windowsHide: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   let output = ''
@@ -178,32 +182,25 @@ async function parseConfigFile(name: string, text: string): Promise<ParsedConfig
   return (await import('../../../config/parse.ts')).parseProperties(name, text)
 }
 
-/** Resolves on the first SIGINT, SIGTERM or (except under nohup) SIGHUP. A second signal exits the process. */
-function firstSignal(): Promise<string> {
-  return new Promise((resolveSignal) => {
-    let seen = false
-    const listener = (name: NodeJS.Signals): void => {
-      if (seen) process.exit(name === 'SIGINT' ? exit.interrupted : exit.failed)
-      seen = true
-      if (name === 'SIGHUP') process.once('exit', exitBySighup)
-      resolveSignal(name)
-    }
-    process.on('SIGINT', listener)
-    process.on('SIGTERM', listener)
-    process.on('SIGHUP', isUnderNohup() ? () => undefined : listener)
-  })
-}
-
 /**
- * Whether `nohup` started this process. Node.js resets ignored signals at startup, so this checks the variable `_`, in
- * which bash and zsh store the path of the command that they started.
+ * Resolves with the cause of the first request to stop: a signal, or the control channel that a background node opens.
+ * A second signal exits the process.
  */
-function isUnderNohup(): boolean {
-  return basename(process.env['_'] ?? '') === 'nohup'
-}
-
-/** Terminates the process with SIGHUP. On a normal exit, Node.js would try to reset the closed terminal and abort. */
-function exitBySighup(): void {
-  process.removeAllListeners('SIGHUP')
-  process.kill(process.pid, 'SIGHUP')
+async function listenForStop({ background, config = '' }: StartFlags): Promise<{ readonly cause: Promise<string> }> {
+  let stop: (cause: string) => void = () => undefined
+  const cause = new Promise<string>((resolveCause) => (stop = resolveCause))
+  let seen = false
+  onServiceTermination((name) => {
+    if (seen) process.exit(name === 'SIGINT' ? exit.interrupted : exit.failed)
+    seen = true
+    stop(name)
+  })
+  if (background !== true) return { cause }
+  const nodeId = Number(/(\d+)\.properties$/.exec(config)?.[1])
+  await openControlChannel(nodeId, () => stop('control channel')).catch((error: unknown) => {
+    // With a process table, commands can find and stop the node without its channel.
+    if (hasProcessTable()) return
+    throw new Failure(exit.failed, `cannot open the control channel: ${messageOf(error)}.`, { cause: error })
+  })
+  return { cause }
 }

@@ -1,14 +1,14 @@
 /** Copies cluster data to and from the directory of a saved cluster. */
-import { constants } from 'node:fs'
 import { cp, rm } from 'node:fs/promises'
-import { basename } from 'node:path'
 import { dataPath, securityPath } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, requireState, writeState } from '../../local-cluster/cluster-state.ts'
 import { writeFailure } from '../../common/failure.ts'
+import { restrictToOwner } from '../../../platform/files.ts'
+import { copyDataDirectory } from '../../local-cluster/node-copies.ts'
 import { requireSaved } from './saved-clusters.ts'
 
 /**
- * Copies the data of all nodes, using copy-on-write where the file system supports it. The state file is written last,
+ * Copies the data of all nodes. The state file is written last,
  * so that a cluster never exists without its data. Throws Failure.
  */
 export async function copyCluster(from: ClusterState, dir: string): Promise<void> {
@@ -21,15 +21,11 @@ export async function copyCluster(from: ClusterState, dir: string): Promise<void
     stopped: true,
   }))
   try {
-    for (const { id, dataDir } of from.nodes)
-      await cp(dataDir, dataPath(dir, id), {
-        recursive: true,
-        dereference: true,
-        mode: constants.COPYFILE_FICLONE,
-        // Skip the disk reserve file, which every node recreates.
-        filter: (path) => basename(path) !== 'samsa-reserve',
-      })
-    if (from.secure === true) await cp(securityPath(from.dir), securityPath(dir), { recursive: true })
+    for (const { id, dataDir } of from.nodes) await copyDataDirectory(dataDir, dataPath(dir, id))
+    if (from.secure === true) {
+      await cp(securityPath(from.dir), securityPath(dir), { recursive: true })
+      await restrictToOwner(securityPath(dir))
+    }
     await writeState({ ...from, dir, nodes })
   } catch (error) {
     await Promise.all(nodes.map(({ dataDir }) => rm(dataDir, { recursive: true, force: true })))

@@ -1,13 +1,15 @@
 /** `samsa save`: saves a cluster, lists saved ones, and deletes them. */
 import type { SaveFlags } from './flags.ts'
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { mkdir, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
-import { findProcesses, signal, waitUntil } from '../../local-cluster/processes.ts'
+import { findProcesses } from '../../local-cluster/processes.ts'
 import { duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
+import { removePath, renamePath } from '../../../platform/files.ts'
+import { whilePaused } from '../../local-cluster/node-copies.ts'
 import { copyCluster } from './copy-cluster.ts'
 import {
   markPath,
@@ -55,44 +57,20 @@ async function copyToNewFolder(
       // This identity matches no directory, so a cluster started from the saved data is always treated as a copy, even
       // in the original directory.
       const state = { ...(await requireState(dir)), folder: { path: saved, id: 'saved' } }
-      const isRunning = await whilePaused(state, () => copyCluster(state, unfinished))
+      const running = [...(await findProcesses(state)).values()]
+      await whilePaused(state.dir, running, () => copyCluster(state, unfinished))
       const mark: SavedMark = {
         version: savedVersion,
         nodes: state.nodes.length,
         savedAt: new Date().toISOString(),
       }
       await writeFile(markPath(unfinished), `${JSON.stringify(mark)}\n`)
-      await rename(unfinished, saved)
-      return { nodes: state.nodes.length, isRunning }
+      await renamePath(unfinished, saved)
+      return { nodes: state.nodes.length, isRunning: running.length > 0 }
     })
   } finally {
-    await rm(unfinished, { recursive: true, force: true })
+    await removePath(unfinished)
   }
-}
-
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-
-/**
- * Runs `work` while all nodes are paused. Their files then look as they would after a simultaneous crash, which loses
- * no acknowledged record. Returns whether any node was running.
- */
-async function whilePaused(state: ClusterState, work: () => Promise<void>): Promise<boolean> {
-  const processes = [...(await findProcesses(state)).values()]
-  const pids = processes.filter(({ paused }) => !paused).map(({ pid }) => pid)
-  const isPaused = async (): Promise<boolean> =>
-    [...(await findProcesses(state)).values()].every(({ paused }) => paused)
-  // Ignore signals, because exiting now would leave the nodes paused.
-  const ignore = (): void => undefined
-  for (const name of signals) process.on(name, ignore)
-  try {
-    for (const pid of pids) signal(pid, 'SIGSTOP')
-    if (!(await waitUntil(5000, isPaused))) throw new Failure(exit.failed, 'the nodes could not be paused.')
-    await work()
-  } finally {
-    for (const pid of pids) signal(pid, 'SIGCONT')
-    for (const name of signals) process.off(name, ignore)
-  }
-  return processes.length > 0
 }
 
 async function list(flags: SaveFlags): Promise<void> {
@@ -108,7 +86,7 @@ function rowOf({ name, nodes, savedAt }: SavedCluster): readonly (string | numbe
 
 async function deleteSaved(name: string, flags: SaveFlags): Promise<void> {
   const { dir } = await requireSaved(name)
-  await rm(resolve(dir), { recursive: true })
+  await removePath(resolve(dir))
   if (flags.json === true) printJson({ deleted: name })
   else print(`Deleted "${name}".`)
 }

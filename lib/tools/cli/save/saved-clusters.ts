@@ -1,7 +1,7 @@
 /** Finds the clusters that `samsa save` stored in `.samsa/saved`, in the current directory or a parent. */
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { join, resolve, sep } from 'node:path'
 import { exit, Failure, similarName } from '../../common/failure.ts'
 
 /** The newest format of saved clusters that this version can read. */
@@ -43,7 +43,10 @@ export async function savedClusters(): Promise<readonly SavedCluster[]> {
 
 /** Finds a saved cluster by its name, or by a path with a slash. Throws Failure. */
 export async function requireSaved(name: string): Promise<SavedCluster> {
-  const [saved] = await savedIn(name, name.includes('/') ? resolve(name) : join(savedFolder(), name))
+  const [saved] = await savedIn(
+    name,
+    name.includes('/') || name.includes(sep) ? resolve(name) : join(savedFolder(), name),
+  )
   if (saved !== undefined) return saved
   const names = (await savedClusters()).map((cluster) => cluster.name)
   const advice = names.length > 0 ? `Use one of ${names.join(', ')}.` : 'Save a running cluster with "samsa save NAME".'

@@ -23,13 +23,11 @@ import {
   startAdvice,
   usageFailure,
 } from '../../common/failure.ts'
-import { ownerOfPort } from '../../../node/start/process/port-owner.ts'
 import { say } from './output.ts'
 import { bootstrapText, type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
 import { queryFullDisks, describeFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
 import { runningBrokers } from '../../local-cluster/node-targets.ts'
-import { defaultPort } from '../../local-cluster/port-search.ts'
-import { nodeOf } from '../../local-cluster/processes.ts'
+import { clusterOnPort, defaultPort, tryListen } from '../../local-cluster/port-search.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 
 /** A bootstrap list, and where it comes from. */
@@ -155,12 +153,9 @@ export async function withCluster<T>(
 
 /** Warns that the command is about to modify the cluster on the default port, which may belong to another project. */
 async function warnAboutDefaultCluster(): Promise<void> {
-  const owner = await ownerOfPort(defaultPort)
-  if (owner === undefined) return
-  const node = await nodeOf(owner.pid)
-  say(
-    `samsa: no cluster in this folder: using ${defaultAddress}${node === undefined ? '' : `, the cluster in ${node.dir}`}.`,
-  )
+  if ((await tryListen(defaultPort)) !== 'EADDRINUSE') return
+  const dir = await clusterOnPort(defaultPort)
+  say(`samsa: no cluster in this folder: using ${defaultAddress}${dir === undefined ? '' : `, the cluster in ${dir}`}.`)
 }
 
 /** Waits for a broker, since the cluster may be starting. Returns the remaining time. Throws ClientError. */

@@ -4,6 +4,7 @@ import { allocatorSettings } from '../../../node/start/process/garbage-collectio
 import { exit } from '../../common/failure.ts'
 import { onInterrupt } from '../shared/interruption.ts'
 import { say } from '../shared/output.ts'
+import { signalFor } from '../../../platform/signals.ts'
 
 const restartMs = 500
 
@@ -19,7 +20,12 @@ export async function runProcesses(count: number): Promise<number> {
   let isStopped = false
   const stop = (): void => {
     isStopped = true
-    for (const child of running) child.kill('SIGTERM')
+    const signal = signalFor('stop')
+    // A child also stops gracefully when its IPC channel closes.
+    for (const child of running) {
+      if (signal !== undefined) child.kill(signal)
+      else if (child.connected) child.disconnect()
+    }
   }
   const interrupted = onInterrupt(stop, ['SIGINT', 'SIGTERM'])
   const runOne = async (): Promise<number> => {

@@ -24,6 +24,7 @@ import {
   nodeKeyPath,
   renewalDays,
 } from '../../local-cluster/security-files.ts'
+import { restrictToOwner } from '../../../platform/files.ts'
 
 /** The initial permissions of the user `app`. */
 const appPermissions = [
@@ -39,7 +40,8 @@ const writePrivate = (path: string, text: string): Promise<void> => writeAtomica
 /** Creates any missing files, and renews certificates that expire soon or do not cover an address. Throws Failure. */
 export async function prepareSecurity(state: ClusterState): Promise<void> {
   const { dir } = state
-  await mkdir(securityPath(dir), { recursive: true, mode: 0o700 })
+  const created = await mkdir(securityPath(dir), { recursive: true, mode: 0o700 })
+  if (created !== undefined) await restrictToOwner(securityPath(dir))
   const authority = (await readAuthority(dir)) ?? (await newAuthority(state))
   if ((await readIfExists(initialRecordsPath(dir))) === undefined) await createUsers(dir, authority.certificate)
   const nodes = state.nodes.filter((node) => !isUsable(certificateOf(dir, node.id), hostsOf(state, node)))

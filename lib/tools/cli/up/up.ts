@@ -34,6 +34,7 @@ import {
 } from '../../local-cluster/port-search.ts'
 import { findProcesses, waitForKilledNodes } from '../../local-cluster/processes.ts'
 import { killNodesOfDeletedFolder, rejectOrphans } from '../../local-cluster/orphans.ts'
+import { exitWithSignal } from '../../../platform/signals.ts'
 import { printInterrupted, printNextSteps, showCluster } from './format.ts'
 
 /** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
@@ -58,8 +59,7 @@ export async function up(flags: UpFlags): Promise<number> {
   const startedAt = performance.now()
   onInterrupt(() => {
     printInterrupted(flags)
-    // Re-raise the signal, so that a calling shell script is interrupted too.
-    process.kill(process.pid, 'SIGINT')
+    exitWithSignal('SIGINT')
   })
   const { state, started, isNew } = await withDirectoryLock(dir, () => startDownNodes(dir, flags))
   const ids = state.nodes.map(({ id }) => id)

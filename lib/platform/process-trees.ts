@@ -1,0 +1,120 @@
+/** Starts a user's command, and controls it together with all processes that it starts. */
+import { type ChildProcess, spawn, type SpawnOptions, spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { basename, delimiter, dirname, extname, join } from 'node:path'
+import crossSpawn from 'cross-spawn'
+import { hasOnlyZombies } from './process-table.ts'
+import { isWindows, windowsProgram } from './system.ts'
+
+/** Whether a command can run in its own process group. On Windows, it shares the console and receives its events. */
+export const hasProcessGroups = !isWindows
+
+/** Returns the file that a shell would run for a program, or undefined if there is none. */
+export function findProgram(program: string, path = process.env['PATH'] ?? ''): string | undefined {
+  const folders = [...(isWindows ? ['.'] : []), ...path.split(delimiter).map((folder) => folder.replaceAll('"', ''))]
+  const bases = basename(program) === program ? folders.map((folder) => join(folder, program)) : [program]
+  const extensions = isWindows ? (process.env['PATHEXT'] ?? '.COM;.EXE;.BAT;.CMD').split(';') : []
+  return bases.flatMap((base) => [...extensions, ''].map((extension) => base + extension)).find(existsSync)
+}
+
+/**
+ * Returns the first argument that a batch file, such as npm.cmd or mvn.cmd, cannot pass on intact. cmd.exe ends a
+ * command at a line break, and an embedded quote exposes the operators that follow it when the file expands `%*`.
+ */
+export function unpassableArgument([program = '', ...args]: readonly string[]): string | undefined {
+  if (!isWindows || !/^\.(cmd|bat)$/i.test(extname(findProgram(program) ?? ''))) return undefined
+  let isExposed = false
+  return args.find((argument) =>
+    [...argument].some((character) => {
+      if (character === '"') isExposed = !isExposed
+      return /[\r\n]/.test(character) || (isExposed && /[&|<>^]/.test(character))
+    }),
+  )
+}
+
+/** Starts a command without a shell, except that Windows runs batch files with cmd.exe. `detached` creates a group. */
+export function spawnCommand([program = '', ...args]: readonly string[], options: SpawnOptions): ChildProcess {
+  // A detached batch file would open a console window.
+  return isWindows ? crossSpawn(program, args, { ...options, detached: false }) : spawn(program, args, options)
+}
+
+/**
+ * Sends a signal to a detached command and its descendants. Windows can only kill them, and only while the command
+ * itself is running.
+ */
+export function signalTree(child: ChildProcess, signal: NodeJS.Signals): void {
+  if (child.pid === undefined) return
+  if (isWindows) {
+    // The pid of a process that has exited may already belong to another program.
+    if (child.exitCode !== null || child.signalCode !== null) return
+    const words = ['/F', '/T', '/PID', String(child.pid)]
+    spawnSync(windowsProgram('taskkill.exe'), words, { stdio: 'ignore', windowsHide: true })
+    child.kill()
+    return
+  }
+  try {
+    process.kill(-child.pid, signal)
+  } catch {
+    // All processes of the group have already exited.
+  }
+}
+
+/** Whether any process in the group of a detached command is still running. */
+export async function hasLiveProcesses({ pid }: ChildProcess): Promise<boolean> {
+  if (pid === undefined || isWindows) return false
+  try {
+    process.kill(-pid, 0)
+  } catch {
+    return false
+  }
+  return !(await hasOnlyZombies(pid))
+}
+
+/** The Unix cleanup is a shell script, because a shell starts quickly and needs little memory. */
+const unixCleanup = `
+command=
+while read -r line; do command=$line; done
+rm -f "$0"/*.properties
+[ -z "$command" ] || kill -s TERM -- $command
+"$@"
+[ -z "$command" ] || kill -s KILL -- $command
+rm -rf "$0"
+`
+
+/**
+ * Windows kills the command together with its parent, so `taskkill /T` can no longer find the descendants. They still
+ * name the command as their parent. The creation time excludes the children of an earlier process with the same pid.
+ */
+const windowsCleanup = String.raw`
+const { spawnSync } = require('child_process'), fs = require('fs'), { join } = require('path')
+const [powershell, dir, program, ...args] = process.argv.slice(1)
+const run = (file, words) => spawnSync(file, words, { stdio: 'ignore', windowsHide: true })
+let input = '', watched = new Map()
+process.stdin.on('error', () => {}).on('data', (chunk) => {
+  const lines = (input + chunk).split('\n')
+  input = lines.pop()
+  for (const line of lines)
+    watched = new Map((line.match(/\d+/g) ?? []).map((pid) => [pid, watched.get(pid) ?? Date.now()]))
+}).on('close', () => {
+  for (const name of fs.readdirSync(dir)) if (name.endsWith('.properties')) fs.rmSync(join(dir, name), { force: true })
+  for (const [pid, since] of watched)
+    run(powershell, ['-NoProfile', '-NonInteractive', '-Command',
+      "Get-CimInstance Win32_Process -Filter 'ParentProcessId=" + pid + "'" +
+      " | Where-Object { $_.CreationDate.ToUniversalTime() -ge [DateTime]::FromFileTimeUtc(" +
+      (BigInt(since - 2000) + 11644473600000n) * 10000n + ") }" +
+      " | ForEach-Object { taskkill.exe /F /T /PID $_.ProcessId }"])
+  run(program, args)
+  fs.rmSync(dir, { recursive: true, force: true, maxRetries: 10 })
+})
+`
+
+/**
+ * Starts a process that outlives this one, and cleans up when its standard input closes. It deletes the config files in
+ * `dir`, terminates the processes of the last input line (negative for groups), runs `command`, and deletes `dir`.
+ */
+export function spawnCleanup(dir: string, command: readonly string[]): ChildProcess {
+  const options: SpawnOptions = { detached: true, stdio: ['pipe', 'ignore', 'ignore'], cwd: dirname(dir) }
+  if (!isWindows) return spawn('/bin/sh', ['-c', unixCleanup, dir, ...command], options)
+  const powershell = windowsProgram(String.raw`WindowsPowerShell\v1.0\powershell.exe`)
+  return spawn(process.execPath, ['-e', windowsCleanup, '--', powershell, dir, ...command], options)
+}
