@@ -2,7 +2,7 @@
  * A small interface to LevelDB: an ordered map of buffers with atomic writes. This is the only file that imports
  * `level`. LevelDB does not verify the data that it reads, so callers must add their own checksums.
  */
-import { Level } from 'level'
+import { type DatabaseOptions, Level } from 'level'
 import { MemoryLevel } from 'memory-level'
 import { SnapshotOrder } from './snapshot-order.ts'
 import { splitKeys } from './split-keys.ts'
@@ -250,7 +250,7 @@ export class MemoryDatabase {
  * @throws {StorageError} locked, corrupt, full or io.
  */
 export async function openLevel(directory: string, create: boolean, sizes: DatabaseSizes): Promise<Database> {
-  const level = new Level<Buffer, Buffer>(directory, {
+  const level = newLevel(directory, {
     ...encodings,
     createIfMissing: create,
     compression: false,
@@ -275,6 +275,15 @@ export async function openLevel(directory: string, create: boolean, sizes: Datab
     throw error
   }
   return database
+}
+
+function newLevel(directory: string, options: DatabaseOptions<Buffer, Buffer>): AnyLevel {
+  try {
+    return new Level<Buffer, Buffer>(directory, options)
+  } catch (error) {
+    // The constructor throws if the package has no LevelDB binary for this system.
+    throw new StorageError('io', describe(error).text)
+  }
 }
 
 /**

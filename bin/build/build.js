@@ -101,6 +101,8 @@ const results = await Promise.all([
       'tools/testing/index': 'lib/tools/testing/index.ts',
     },
     splitting: true,
+    inject: ['bin/runtime/real-timers.ts'],
+    alias: { ...forNode.alias, 'node:timers/promises': './bin/runtime/real-timer-promises.ts' },
     plugins: [levelDb],
     // Bundled CommonJS packages need `require` for built-in modules.
     banner: {

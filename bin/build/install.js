@@ -9,6 +9,7 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { refusal } from '../runtime/node-version.cjs'
+import { npmCommand } from './npm.js'
 
 const readJson = (path) => JSON.parse(readFileSync(path, 'utf8'))
 const { dependencies, optionalDependencies, devDependencies, buildDependencies } = readJson('package.json')
@@ -34,10 +35,16 @@ function install() {
     copyFileSync('package-lock.json', join(staging, 'package-lock.json'))
     // `npm pack --dry-run` passes its flag on through the environment, and `npm pack --json` needs stdout for itself.
     const flags = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--no-dry-run']
-    if (spawnSync('npm', ['install', ...flags], { cwd: staging, stdio: ['ignore', 2, 2] }).status !== 0) return false
+    if (spawnSync(...npmCommand(['install', ...flags]), { cwd: staging, stdio: ['ignore', 2, 2] }).status !== 0)
+      return false
     if (existsSync('node_modules')) renameSync('node_modules', join(staging, 'replaced'))
     renameSync(join(staging, 'node_modules'), 'node_modules')
     return true
+  } catch (error) {
+    if (error.syscall !== 'rename') throw error
+    // Windows cannot rename a folder from which a running process has loaded a binary.
+    process.stderr.write(`Cannot replace node_modules (${error.code}). Stop all clusters with "samsa down" first.\n`)
+    return false
   } finally {
     rmSync(staging, { recursive: true })
   }

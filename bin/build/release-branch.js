@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { npmCommand } from './npm.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-release-'))
 
@@ -22,7 +23,9 @@ function run(program, ...words) {
 }
 
 try {
-  const tarball = run('npm', 'pack', '--silent', '--pack-destination', folder).split('\n').at(-1)
+  const tarball = run(...npmCommand(['pack', '--silent', '--pack-destination', folder]).flat())
+    .split('\n')
+    .at(-1)
   run('tar', 'xzf', join(folder, tarball), '-C', folder)
   // With a `build` or `prepack` script, npm would install all development dependencies for a git URL.
   const manifest = join(folder, 'package/package.json')

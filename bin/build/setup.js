@@ -5,7 +5,12 @@
 import { execFileSync } from 'node:child_process'
 import { accessSync, constants, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, join, resolve } from 'node:path'
+import { npmCommand } from './npm.js'
+
+const isWindows = process.platform === 'win32'
+/** The folders of packages and of commands in an npm prefix. */
+const [packagesFolder, commandsFolder] = isWindows ? ['node_modules', ''] : ['lib/node_modules', 'bin']
 
 // npm has already printed its error, so a stack trace would only add noise.
 process.on('uncaughtException', (error) => {
@@ -14,7 +19,7 @@ process.on('uncaughtException', (error) => {
 })
 
 function npm(words) {
-  return execFileSync('npm', words, { stdio: ['ignore', 'pipe', 'inherit'], encoding: 'utf8' }).trim()
+  return execFileSync(...npmCommand(words), { stdio: ['ignore', 'pipe', 'inherit'], encoding: 'utf8' }).trim()
 }
 
 function isWritable(folder) {
@@ -30,17 +35,27 @@ function isWritable(folder) {
 /** Returns npm's global prefix, or ~/.local if the user has no permission to write there. */
 function commandPrefix() {
   const usual = npm(['prefix', '--global'])
-  return ['lib/node_modules', 'bin'].every((name) => isWritable(join(usual, name))) ? usual : join(homedir(), '.local')
+  return [packagesFolder, commandsFolder].every((name) => isWritable(join(usual, name)))
+    ? usual
+    : join(homedir(), '.local')
 }
 
 execFileSync(process.execPath, ['bin/build/install.js', 'build'], { stdio: 'inherit' })
-rmSync('dist', { recursive: true, force: true })
+try {
+  rmSync('dist', { recursive: true, force: true })
+} catch (error) {
+  // Windows cannot delete LevelDB's binary while a node is running. The build overwrites all other files.
+  if (!isWindows) throw error
+}
 await import('./build.js')
 const prefix = commandPrefix()
-mkdirSync(join(prefix, 'lib'), { recursive: true })
+mkdirSync(join(prefix, packagesFolder), { recursive: true })
 npm(['install', '--global', '--prefix', prefix, '--ignore-scripts', '.'])
 
-const commands = join(prefix, 'bin')
+const commands = join(prefix, commandsFolder)
 process.stdout.write(`Installed ${join(commands, 'samsa')}\n`)
-if (!process.env.PATH.split(':').includes(commands))
-  process.stdout.write(`That folder is not on your PATH. Add it with: export PATH="${commands}:$PATH"\n`)
+const advice = isWindows
+  ? `Add it in PowerShell with: $env:Path = "${commands};$env:Path"`
+  : `Add it with: export PATH="${commands}:$PATH"`
+if (!process.env.PATH.split(delimiter).some((folder) => resolve(folder) === resolve(commands)))
+  process.stdout.write(`That folder is not on your PATH. ${advice}\n`)

@@ -16,7 +16,12 @@ function load() {
       error.message =
         `Samsa has no LevelDB for this system (${process.platform}, ${process.arch}): ${error.message.trim()}\n` +
         '  Install a C++ compiler and Python, and run "npm install classic-level@3" to build it.'
-      throw error
+      // The error is thrown only when a database is opened, because in-memory clusters do not need LevelDB.
+      return {
+        db_init() {
+          throw error
+        },
+      }
     }
   }
 }

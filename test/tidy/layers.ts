@@ -291,7 +291,7 @@ export const registries: readonly string[] = [
 
 /** Entry points, which no other file needs to import. */
 export const entries: readonly RegExp[] = [
-  /^bin\/runtime\/(program|cached-start)\.ts$/,
+  /^bin\/runtime\/(program|cached-start|real-timer-promises)\.ts$/,
   /\.test\.ts$/,
   /\.bench\.ts$/,
   /^test\/.*\.fixture\.ts$/,

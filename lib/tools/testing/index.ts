@@ -158,6 +158,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         `createCluster has no option "${unknown}".`,
         'Its options are from, nodes, port, topics and set.',
       )
+    rejectMockedTimers()
     const create = topics === undefined ? undefined : await (await import('./topics.ts')).prepareTopics(topics, count)
     if (from !== undefined && !(from instanceof SavedNodes && from.nodes === count))
       throw usageFailure("from must be a snapshot from a cluster's save(), with the same number of nodes.")
@@ -193,6 +194,15 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       [Symbol.asyncDispose]: () => nodes.kill(),
     }
   })
+}
+
+/** Throws Failure if node:test mocked the timers before this module was loaded, because it hides the real ones. */
+function rejectMockedTimers(): void {
+  if (![setTimeout, setInterval, setImmediate].some(({ name }) => name.startsWith('bound #create'))) return
+  throw usageFailure(
+    'the timers were already mocked when samsa/testing was loaded, so its nodes could not run.',
+    'Import samsa/testing before you call mock.timers.enable().',
+  )
 }
 
 /** Parses a duration into milliseconds. Throws Failure if it is invalid. */

@@ -18,10 +18,12 @@ import { inputName } from '../../common/input.ts'
 import { bytes, count, duration, plural } from '../../../common/quantities.ts'
 import { printJson, Progress, progressText, say } from '../shared/output.ts'
 import { encodingAdvice, nulProblem, utf8Problem } from '../../common/text-encoding.ts'
+import { systemClock } from '../../../common/system-deps.ts'
 import { objectLines } from './json-document.ts'
 import { ProducePace } from './pace.ts'
 import { beginTransaction, newTransactions } from './transaction.ts'
 import { findInvalidUtf8, type InputFormat, type Lines, lines, recordReader } from './record-input.ts'
+import { withoutSuspensions } from './waking-clock.ts'
 
 interface Tally {
   readonly startedAt: number
@@ -37,7 +39,7 @@ interface Tally {
 /** Writes every line as a record. After a failure, it still waits for the records that are in flight. */
 export async function produce(topic: string, files: readonly string[], flags: ProduceFlags): Promise<void> {
   if (flags.transaction === true && flags.acks !== 'all') throw usageFailure('--transaction needs --acks all.')
-  return withCluster(flags, async (cluster, timeoutMs) => {
+  const work = async (cluster: Cluster, timeoutMs: number): Promise<void> => {
     await checkTopic(cluster, topic, flags.partition, timeoutMs)
     const tally: Tally = {
       startedAt: performance.now(),
@@ -87,7 +89,8 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
     summarize(topic, flags, tally)
     if (tally.failure !== undefined) throw deliveryFailure(topic, tally)
     if (inputFailure !== undefined) throw inputFailure
-  })
+  }
+  return withCluster(flags, work, withoutSuspensions(systemClock))
 }
 
 async function checkTopic(

@@ -29,6 +29,7 @@ import { queryFullDisks, describeFullDisks, hasDiskFullFault } from '../../local
 import { runningBrokers } from '../../local-cluster/node-targets.ts'
 import { clusterOnPort, defaultPort, tryListen } from '../../local-cluster/port-search.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
+import type { Clock } from '../../../common/deps.ts'
 
 /** A bootstrap list, and where it comes from. */
 export interface Bootstrap {
@@ -112,10 +113,11 @@ export function parseAddresses(text: string): readonly Address[] {
   return parsed
 }
 
-/** Runs `work` with a client, and closes it. Throws Failure. */
+/** Runs `work` with a client, and closes it. `clock` replaces the client's clock. Throws Failure. */
 export async function withCluster<T>(
   flags: ClientFlags,
   work: (cluster: Cluster, timeoutMs: number) => Promise<T>,
+  clock?: Clock,
 ): Promise<T> {
   const { addresses, origin, state } = await bootstrapOf(flags)
   if (
@@ -138,7 +140,8 @@ export async function withCluster<T>(
     connectTimeoutMs: Math.min(10_000, timeoutMs),
     requestTimeoutMs: Math.max(1000, timeoutMs),
   }
-  const cluster = new Cluster(options, resolveClientDeps(flags, state))
+  const deps = resolveClientDeps(flags, state)
+  const cluster = new Cluster(options, { ...deps, clock: clock ?? deps.clock })
   try {
     return await work(cluster, await untilConnected(cluster, timeoutMs))
   } catch (error) {
