@@ -13,6 +13,14 @@ import { program, removeFolder, temporaryFolder } from './node-process.ts'
 import { type PageCommand, pageCommands } from './pages.ts'
 import { until } from './waiting.ts'
 
+/** An emulation of another operating system. */
+export interface OtherSystem {
+  /** The path of a script that runs `samsa` on that system. */
+  readonly launcher: string
+  /** Translates the paths in an output to those of this machine. */
+  withUnixPaths(text: string): string
+}
+
 /** Settings for testing a page. The test fails if `instead` or `omitted` names a command that is not on the page. */
 export interface PageRun {
   /** Setup commands that the page assumes the reader has already run. */
@@ -23,6 +31,8 @@ export interface PageRun {
   readonly instead?: Readonly<Record<string, string>>
   /** Commands that cannot run in a test, with the reason. */
   readonly omitted?: Readonly<Record<string, string>>
+  /** Runs all `samsa` commands on another system. */
+  readonly system?: OtherSystem
 }
 
 /** Read-only commands, which can be retried until the cluster reaches the expected state. */
@@ -33,16 +43,16 @@ const shows =
 const printsRecords = /\b(?:samsa (?:consume|sql)|wc -l)\b/
 
 /** Wrapper scripts that make `samsa up` use free ports, and make `npx` run a command without a package lookup. */
-const commands = {
+const commands = (system: OtherSystem | undefined) => ({
   samsa: `#!/bin/sh
 case "$1 $*" in
   *--port*) ;;
   up*) [ -e .samsa/cluster.json ] || set -- "$@" --port 0 ;;
 esac
-exec "${process.execPath}" "${program}" "$@"
+exec ${system === undefined ? `"${process.execPath}" "${program}"` : `"${system.launcher}"`} "$@"
 `,
   npx: '#!/bin/sh\nexec "$@"\n',
-}
+})
 
 /** Commands that need no shell. They run in processes that keep the program loaded, which saves CPU time. */
 const isSimple =
@@ -51,15 +61,17 @@ const isSimple =
 class Shell {
   readonly #child: Child
   readonly #folder: string
+  readonly #system: OtherSystem | undefined
   #read = 0
 
-  constructor(child: Child, folder: string) {
+  constructor(child: Child, folder: string, system: OtherSystem | undefined) {
     this.#child = child
+    this.#system = system
     this.#folder = folder
   }
 
   async run(command: string): Promise<{ readonly code: number | null; readonly output: string }> {
-    if (isSimple.test(command)) {
+    if (this.#system === undefined && isSimple.test(command)) {
       const env = { SAMSA_BOOTSTRAP: '' }
       const { code, stdout, stderr } = await runCommand(command.split(' ').slice(1), { cwd: this.#folder, env })
       return { code, output: (stdout + stderr).replaceAll(this.#folder, '/tmp/tour') }
@@ -73,7 +85,8 @@ class Shell {
       120_000,
     )
     this.#read += all.length
-    return { code: Number(code), output: output.replaceAll(this.#folder, '/tmp/tour') }
+    const text = this.#system?.withUnixPaths(output) ?? output
+    return { code: Number(code), output: text.replaceAll(this.#folder, '/tmp/tour') }
   }
 }
 
@@ -134,7 +147,7 @@ export async function runPage(t: Test, path: string, page: PageRun): Promise<voi
   const work = join(folder, 'tour')
   await mkdir(bin)
   await mkdir(join(work, 'node_modules'), { recursive: true })
-  for (const [name, text] of Object.entries(commands)) {
+  for (const [name, text] of Object.entries(commands(page.system))) {
     await writeFile(join(bin, name), text)
     await chmod(join(bin, name), 0o755)
   }
@@ -149,7 +162,7 @@ export async function runPage(t: Test, path: string, page: PageRun): Promise<voi
     NO_COLOR: '1',
   }
   const child = await startChild('/bin/bash', ['--norc'], { cwd: work, env })
-  const shell = new Shell(child, work)
+  const shell = new Shell(child, work, page.system)
   t.teardown(async () => {
     await shell.run(
       'kill $(jobs -p); for dir in .samsa */cluster.json; do samsa down --wipe --grace 1 --dir "${dir%/cluster.json}"; done',

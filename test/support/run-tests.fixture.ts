@@ -9,6 +9,7 @@ const failedSeedsPath = 'test/support/failed-seeds.txt'
 const slowestFirst = [
   'cluster-simulation',
   'cli/pages',
+  'platform',
   'integration/package',
   'tidy/lint',
   'simulation',

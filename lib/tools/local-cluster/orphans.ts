@@ -39,13 +39,10 @@ export async function wasDeleted(folder: string, nodeId: number): Promise<boolea
  * this release would also exit on their own shortly.
  */
 export async function killNodesOfDeletedFolder(dir: string): Promise<readonly RunningNode[]> {
-  const nodes = await runningNodes()
-  const isGone = await Promise.all(
-    nodes.map(async (node) => {
-      const isHere = node.dir === `${resolve(dir)} (deleted)` || (await isSameFolder(node.folder, dir))
-      return isHere && (await wasDeleted(node.folder, node.id))
-    }),
-  )
+  const isHere = async (node: RunningNode): Promise<boolean> =>
+    node.dir === `${resolve(dir)} (deleted)` || isSameFolder(node.folder, dir)
+  const nodes = await runningNodes(isHere)
+  const isGone = await Promise.all(nodes.map(async (node) => (await isHere(node)) && wasDeleted(node.folder, node.id)))
   const orphans = nodes.filter((_, index) => isGone[index])
   for (const node of orphans) await control(node, 'kill')
   await waitUntil(exitTimeoutMs, async () => Promise.resolve(!orphans.some(({ pid }) => processExists(pid))))

@@ -107,9 +107,9 @@ export class PortSearch {
 
 /** Returns the directory of the local cluster whose running node listens on a port, or undefined if there is none. */
 export async function clusterOnPort(port: number): Promise<string | undefined> {
-  const [nodes, owner] = await Promise.all([runningNodes(), ownerOfPort(port)])
-  if (owner !== undefined) return nodes.find(({ pid }) => pid === owner.pid)?.dir
-  for (const { id, dir, folder } of nodes) {
+  const owner = await ownerOfPort(port)
+  if (owner !== undefined) return (await runningNodes(({ pid }) => pid === owner.pid))[0]?.dir
+  for (const { id, dir, folder } of await runningNodes()) {
     const node = (await readState(folder).catch(() => undefined))?.nodes.find((candidate) => candidate.id === id)
     if (node !== undefined && [node.port, node.peerPort, node.httpPort].includes(port)) return dir
   }

@@ -78,29 +78,36 @@ async function nodeIn({ pid, command, directory }: ProcessEntry): Promise<Runnin
   return { pid, id: Number(id), folderKey, dir, folder }
 }
 
-/** Returns all nodes on this machine that `samsa up` started. */
-export async function runningNodes(): Promise<readonly RunningNode[]> {
+/**
+ * Returns the nodes on this machine that `samsa up` started. Only nodes that pass `isCandidate` are contacted. That
+ * function may see an outdated `dir`, or an empty one.
+ */
+export async function runningNodes(
+  isCandidate: (node: RunningNode) => boolean | Promise<boolean> = () => true,
+): Promise<readonly RunningNode[]> {
   const nodes = hasProcessTable()
     ? (await matchingProcesses(nodeCommand)).map(async (entry) => {
         const node = await nodeIn(entry)
-        if (node === undefined || entry.directory !== undefined || entry.isSuspended) return node
-        const located = await locate(node)
-        return located === undefined || located.dir === '' ? node : located
+        if (node === undefined || !(await isCandidate(node))) return undefined
+        return entry.directory !== undefined || entry.isSuspended ? node : ((await locate(node)) ?? node)
       })
-    : listChannels().map(locate)
+    : listChannels().map(async (channel) => {
+        const node = { ...channel, dir: '', folder: '' }
+        return (await isCandidate(node)) ? locate(node) : undefined
+      })
   return (await Promise.all(nodes)).filter((node) => node !== undefined)
 }
 
-/** Asks a node for the current path of its directory, which is empty if the node does not respond in time. */
-async function locate({ pid, id, folderKey }: ChannelName): Promise<RunningNode | undefined> {
-  const status = await askNode({ pid, id, folderKey }, 'identify')
-  return status && { pid, id, folderKey, dir: status.dir ?? '', folder: status.dir ?? '' }
+/** Asks a node for the current path of its directory. Returns undefined if the node has no open channel. */
+async function locate(node: RunningNode): Promise<RunningNode | undefined> {
+  const status = await askNode(node, 'identify')
+  return status?.dir ? { ...node, dir: status.dir, folder: status.dir } : status && node
 }
 
 /** The running nodes of the cluster in `dir`. */
 export async function runningNodesIn(dir: string): Promise<readonly RunningNode[]> {
-  const [nodes, key] = await Promise.all([runningNodes(), folderKeyAt(dir)])
-  return nodes.filter(({ folderKey }) => folderKey === key)
+  const key = await folderKeyAt(dir)
+  return runningNodes(({ folderKey }) => folderKey === key)
 }
 
 /** Waits up to `timeoutMs` for the process to exit, and returns whether it did. */

@@ -3,7 +3,7 @@ import type { FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { fileError } from '../world/disk.ts'
 import { currentWorld } from '../world/world.ts'
-import { accessSync, describe, close as closeFile, readFileSync, statSync } from './fs.ts'
+import { accessSync, describe, close as closeFile, notSimulated, readFileSync, statSync } from './fs.ts'
 import { currentDisk, later, syncFile, takeSpace } from './later.ts'
 
 export const stat = (path: string): Promise<ReturnType<typeof statSync>> => later(() => statSync(path))
@@ -87,3 +87,5 @@ export const readlink = (path: string): Promise<string> =>
   later(() => {
     throw fileError('ENOENT', 'readlink', path)
   })
+
+export const symlink = notSimulated

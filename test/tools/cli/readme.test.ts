@@ -1,23 +1,18 @@
 /** Runs the commands of README.md on a real cluster of three nodes. */
 import t from 'tap'
+import { testClusterLifecycle } from '../../platform/cluster-lifecycle.ts'
+import { readmeRun } from '../../platform/readme-run.ts'
+import { program } from '../../support/node-process.ts'
 import { runPage } from '../../support/page-run.ts'
 
 t.setTimeout(480_000)
 
-const packed = 'test/integration/package.long.test.ts packs and installs'
-const kcat = 'kcat is another program'
+const skip = process.platform === 'win32' && 'the commands of README.md need a Unix shell'
 
-t.test('the commands in README.md work on a three-node cluster', (t) =>
-  runPage(t, 'README.md', {
-    files: { 'package.json': '{ "scripts": { "test": "samsa topic create orders" } }' },
-    instead: { 'npm start': 'samsa up' },
-    omitted: {
-      'npm test': 'it runs this test',
-      'npm pack': packed,
-      'npm install --save-dev PATH/samsa-0.2.0.tgz': packed,
-      'echo hello | kcat -P -b 127.0.0.1:9092 -t greetings': kcat,
-      'kcat -b 127.0.0.1:9092 -X auto.offset.reset=earliest -e -G friends greetings': kcat,
-      'samsa up --secure --host ADDRESS': 'test/tools/cli/up/secure.long.test.ts',
-    },
-  }),
-)
+t.test('the commands in README.md work on a three-node cluster', { skip }, (t) => runPage(t, 'README.md', readmeRun))
+
+// On Linux, the long tier covers these operations, and runs this scenario in emulations of the other systems.
+if (process.platform !== 'linux')
+  t.test('a cluster can be paused, saved, killed, stopped and restarted', (t) =>
+    testClusterLifecycle(t, [process.execPath, program]),
+  )

@@ -6,7 +6,8 @@ import { type RunningNode, runningNodes } from '../../local-cluster/processes.ts
 
 /** Lists clusters by their directories. */
 export async function ps(flags: PsFlags): Promise<void> {
-  const nodes = await runningNodes()
+  // A node that is too busy to respond may have no known directory.
+  const nodes = (await runningNodes()).filter(({ dir }) => dir !== '')
   const dirs = [...new Set(nodes.map(({ dir }) => dir))].sort()
   const clusters = (
     await Promise.all(
