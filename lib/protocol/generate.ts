@@ -138,6 +138,9 @@ class Generator {
   }
 
   #read(field: Field): string {
+    // In a tagged field, Kafka writes a null struct as 0 instead of -1.
+    if (field.type.kind === 'struct' && this.#isTagged(field) && inRange(field.nullable, this.#version))
+      return `(r.int8() <= 0 ? null : d${this.struct(field.type.fields)}(r))`
     return this.#readType(field.type, inRange(field.nullable, this.#version), this.#flexible && !field.inflexible)
   }
 

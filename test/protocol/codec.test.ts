@@ -8,6 +8,7 @@ import t from 'tap'
 import { AssertionError } from '../../lib/common/assert.ts'
 import { apis } from '../../lib/protocol/apis.ts'
 import { codec } from '../../lib/protocol/codec.ts'
+import { consumerMemberValue } from '../../lib/protocol/coordinator-records.ts'
 import { DecodeError, Reader } from '../../lib/protocol/reader.ts'
 import {
   bytes,
@@ -385,4 +386,12 @@ t.test('invalid array lengths are rejected before memory is allocated', async (t
   const manyEmpty = Buffer.concat([hex('000f4240'), Buffer.alloc(2_000_000)])
   assertThrows(t, () => codec(metadata.request, 1).decode(new Reader(manyEmpty, 500_000)), /too many array elements/)
   t.equal(codec(metadata.request, 1).decode(new Reader(manyEmpty)).topics?.length, 1_000_000)
+})
+
+t.test('decodes a null struct in a tagged field as Kafka encodes it', (t) => {
+  // Apache Kafka 4.4.0 wrote this member to its offsets topic. It ends with tag 0, size 1 and the null marker 0.
+  const value = Buffer.from('AAAAAApzYW1zYS1jbGkLLzEyNy4wLjAuMQICdAEABJPgAAEAAQA=', 'base64').subarray(2)
+  const member = codec(consumerMemberValue, 0).decode(new Reader(value))
+  assertMatch(t, member, { clientId: 'samsa-cli', rebalanceTimeoutMs: 300_000, classicMemberMetadata: null })
+  t.end()
 })
