@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
 import { baseOffset, nextOffset } from '../../common/record-batch.ts'
 import { parseTime } from '../../common/time-text.ts'
+import { startsOfLast } from '../admin/last-records.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../admin/offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { ResponseError } from '../errors.ts'
@@ -11,7 +12,7 @@ import { Fetcher } from './fetcher.ts'
 import { truncationText } from './consumer-options.ts'
 import { decodedBatch, type FetchedBatch, type RecordChunk } from './fetched-batches.ts'
 
-/** Where to start in each partition; `last` counts offsets back from the end. */
+/** Where to start in each partition; `last` counts readable records back from the end. */
 export type Start =
   | { readonly kind: 'beginning' }
   | { readonly kind: 'last'; readonly count: number }
@@ -75,31 +76,33 @@ export async function rangesFrom(
   ranges: readonly Range[],
   start: Start,
   timeoutMs: Millis,
+  isolation: Isolation = 'readCommitted',
 ): Promise<readonly Range[]> {
-  const times =
-    start.kind === 'time'
-      ? await listOffsets(
-          cluster,
-          ranges.map(({ topic, partition }) => ({ topic, partition, timestamp: start.timestamp })),
-          timeoutMs,
-        )
-      : []
-  return ranges.map((range, index) => {
-    const from = startIn(range, start, times[index]?.offset ?? -1)
-    return { ...range, from: Math.min(Math.max(from, range.from), range.to) }
-  })
+  const offsets = await startOffsets(cluster, ranges, start, timeoutMs, isolation)
+  return ranges.map((range, index) => ({
+    ...range,
+    from: Math.min(Math.max(offsets[index] ?? range.to, range.from), range.to),
+  }))
 }
 
-function startIn({ from, to }: Range, start: Start, atTime: Offset): Offset {
+async function startOffsets(
+  cluster: Cluster,
+  ranges: readonly Range[],
+  start: Start,
+  timeoutMs: Millis,
+  isolation: Isolation,
+): Promise<readonly Offset[]> {
   switch (start.kind) {
     case 'beginning':
-      return from
+      return ranges.map(({ from }) => from)
     case 'last':
-      return to - start.count
+      return startsOfLast(cluster, ranges, start.count, timeoutMs, isolation)
     case 'offset':
-      return start.offset
-    case 'time':
-      return atTime < 0 ? to : atTime
+      return ranges.map(() => start.offset)
+    case 'time': {
+      const queries = ranges.map(({ topic, partition }) => ({ topic, partition, timestamp: start.timestamp }))
+      return (await listOffsets(cluster, queries, timeoutMs)).map(({ offset }) => (offset < 0 ? Infinity : offset))
+    }
   }
 }
 

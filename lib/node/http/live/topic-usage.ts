@@ -11,7 +11,7 @@ import type { Topology } from './topology.ts'
 /** The usage of a topic. Unknown values are null. */
 export interface TopicStats {
   readonly name: string
-  /** The number of retained offsets. Compaction may have removed some of their records. */
+  /** The number of retained offsets. It is an upper bound on the records of a transactional or compacted topic. */
   readonly records: number | null
   /** The size of the leader replicas on disk. */
   readonly bytes: number | null

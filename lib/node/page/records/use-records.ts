@@ -181,7 +181,7 @@ class Reading {
     const { read, found, total, done, hint } = JSON.parse(data) as {
       readonly [name in 'read' | 'found' | 'total']: number
     } & { readonly done: boolean; readonly hint?: string }
-    const after = done ? (isEnding ? '' : '; new matches appear here') : ` of ${count(Math.max(total, read))} …`
+    const after = done ? (isEnding ? '' : '; new matches appear here') : ` of up to ${count(Math.max(total, read))} …`
     const listed = Math.max(keptRecords, this.#state.records.length)
     const some = found > listed ? ` (the newest ${count(listed)} are listed)` : ''
     const text = `${count(found)} found${some} in ${count(read)}${done ? ' records' : ''}${after}`

@@ -5,7 +5,7 @@ import { useAction, useData } from '../parts/action.tsx'
 import { Configs } from '../parts/configs.tsx'
 import { DeleteButton, DeleteRecordsButton } from '../parts/delete-button.tsx'
 import { Table } from '../parts/table.tsx'
-import { bytes, count, fieldOf, isCompacted, plural } from '../parts/text.ts'
+import { bytes, count, fieldOf, plural } from '../parts/text.ts'
 import { Records } from '../records/records-view.tsx'
 import { Title } from '../parts/title.tsx'
 import { linkTo } from '../route.ts'
@@ -48,7 +48,7 @@ export function TopicView({ name, tab }: { readonly name: string; readonly tab: 
         <Title>{name}</Title>
         {data !== undefined && (
           <span class="quiet">
-            {plural(data.partitions.length, 'partition')}, {isCompacted(data.cleanup) && 'up to '}
+            {plural(data.partitions.length, 'partition')}, {kept !== null && kept > 0 && 'up to '}
             {plural(kept, 'record')} retained, {bytes(size)} on disk
           </span>
         )}

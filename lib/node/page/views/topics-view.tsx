@@ -14,6 +14,10 @@ import { NewTopic } from './new-topic.tsx'
 
 const usageMs = 5000
 
+// Brokers report only offsets, and do not know whether a topic has ever had transactions or been compacted.
+const upperBound =
+  'The number of offsets. Transaction markers, aborted records and compacted records also have offsets.'
+
 /** The topic list. */
 export function TopicsView() {
   const { picture } = useStore()
@@ -67,7 +71,10 @@ function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<Topi
       title: 'Records',
       isNumber: true,
       sortBy: (topic) => usageOf(topic)?.records,
-      cell: (topic) => `${isCompacted(usageOf(topic)?.cleanup) ? '≤ ' : ''}${count(usageOf(topic)?.records)}`,
+      cell: (topic) => {
+        const records = usageOf(topic)?.records ?? null
+        return records === null || records === 0 ? count(records) : <span title={upperBound}>≤ {count(records)}</span>
+      },
     },
     number('Size', (topic) => usageOf(topic)?.bytes, bytes),
     number('Per second', (topic) => usageOf(topic)?.perSecond, perSecond),

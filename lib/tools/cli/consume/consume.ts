@@ -63,7 +63,7 @@ async function run(
   const partitions = await partitionsOf(cluster, topic, flags.partition, timeoutMs)
   const whole = await wholeRanges(cluster, partitions, timeoutMs, isolation)
   checkOffset(start, whole)
-  const all = await rangesFrom(cluster, whole, start, timeoutMs)
+  const all = await rangesFrom(cluster, whole, start, timeoutMs, isolation)
   const ranges = flags.exitAtEnd === true ? all.filter(({ from, to }) => from < to) : all
   const ends = flags.exitAtEnd === true ? new Map(ranges.map(({ partition, to }) => [partition, to])) : undefined
   const consumer = new Fetcher(cluster, {

@@ -25,7 +25,7 @@ export const declareConsume = (program: CliCommand) =>
     )
     .option(
       '--from <place>',
-      'beginning, end, an offset, -N for the last N of each partition, or a time; with --group, only for partitions without a committed offset',
+      'beginning, end, an offset, -N for the last N records of each partition, or a time; with --group, only for partitions without a committed offset',
       'beginning',
     )
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))

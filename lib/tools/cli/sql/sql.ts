@@ -125,7 +125,7 @@ async function readAll(
     read += chunk.records.length
     await output.write(run.take())
     if (run.isDone) break
-    progress.show(() => `Read ${count(read)} of ${count(total)} records`)
+    progress.show(() => `Read ${count(read)} of up to ${count(total)} records`)
   }
   progress.clear()
   if (!ended.aborted) await output.write(run.finish())
