@@ -38,10 +38,23 @@ export interface DeniedRequest extends ClientName {
   readonly resourceName: string
 }
 
-/** The time of a connection's latest fetch, and the offsets of its first fetch. */
+/** The position of a connection in one partition. Ages are relative to the time of the query. */
+export interface FetchPosition extends NamedPartition {
+  /** The offset of the first fetch. */
+  readonly offset: Offset
+  /** The offset of the latest fetch, or -1 if the node is too old to report it and the following fields. */
+  readonly latestOffset: Offset
+  /** The time since the last fetch that included this partition. */
+  readonly agoMs: Millis
+  /** How many times in a row the connection has moved back to the same offset. */
+  readonly rewinds: number
+  readonly rewoundAgoMs: Millis
+}
+
+/** The time of a connection's latest fetch, and its positions. */
 export interface FetchActivity extends ClientName {
   readonly at: Timestamp
-  readonly positions: readonly (NamedPartition & { readonly offset: Offset })[]
+  readonly positions: readonly FetchPosition[]
 }
 
 /** The recent activity of a group's clients. */

@@ -1,9 +1,8 @@
-/** The result types of a group diagnosis, and helpers for detecting and describing stalled partitions. */
+/** The result types of a group diagnosis, and the formatting that its texts share. */
 import type { Timestamp } from '../../common/ids.ts'
-import { clockTime, plural } from '../../common/quantities.ts'
-import { type NamedPartition, partitionKey } from '../topic-partition.ts'
+import { clockTime, localDay, plural } from '../../common/quantities.ts'
+import type { NamedPartition } from '../topic-partition.ts'
 import type { ClientName } from './client-activity.ts'
-import type { GroupEvidence, PartitionEvidence } from './group-evidence.ts'
 
 /** Identifies the cause of a finding. The values appear in `--json` output and must not change. */
 export type Cause =
@@ -12,19 +11,33 @@ export type Cause =
   | 'not allowed'
   | 'no such topic'
   | 'a record ends its members'
+  | 'members exit repeatedly'
   | 'handler too slow'
   | 'no members'
   | 'dead member'
   | 'rebalances'
   | 'open transaction'
+  | 'transactions abort'
   | 'records removed'
+  | 'offset beyond the end'
+  | 'offsets move backward'
   | 'quota'
   | 'slower than what arrives'
+  | 'constant lag'
+  | 'catching up'
   | 'member does not commit'
+  | 'partition not fetched'
+  | 'records are retried'
   | 'partition without a member'
+  | 'unsubscribed topic'
   | 'more members than partitions'
   | 'began at the end'
+  | 'scheduled job'
+  | 'undetermined'
   | 'none'
+
+/** Whether a finding is a problem. It is `uncertain` if the evidence fits both a problem and intended behavior. */
+export type Health = 'unhealthy' | 'uncertain' | 'healthy'
 
 /** A suggested command and its purpose, such as `To inspect the record`. */
 export interface Remedy {
@@ -32,48 +45,19 @@ export interface Remedy {
   readonly command: string
 }
 
-/** A diagnosed cause, with its explanation and suggested commands. */
+/** A diagnosis, with the observations that it rests on. */
 export interface Finding {
   readonly cause: Cause
-  /** The explanation. The first sentence states the cause. */
+  readonly health: Health
+  /** The diagnosis. The first sentence summarizes it. */
   readonly sentences: readonly string[]
+  /** The facts that were observed, without interpretation. */
+  readonly observations: readonly string[]
+  /** The causes that fit the observations equally well, each with a way to recognize it. */
+  readonly possibleCauses: readonly string[]
   readonly remedies: readonly Remedy[]
   /** The partitions that this finding explains. */
   readonly partitions: readonly NamedPartition[]
-}
-
-/** A partition that has unconsumed records but whose committed offset is not advancing. */
-export interface Stalled {
-  readonly partition: PartitionEvidence
-  /** The time since which the group could have made progress. */
-  readonly since: Timestamp
-}
-
-/** How long without progress is still normal, given the default commit interval of five seconds. */
-const stallThresholdMs = 12_000
-
-/** Returns the partitions that have unconsumed records and no recent progress. */
-export function stalledPartitions({ at, partitions, log }: GroupEvidence): readonly Stalled[] {
-  return partitions.flatMap((partition) => {
-    const [first] = partition.unread
-    if (first === undefined) return []
-    const moved =
-      partition.committed === null
-        ? (log?.lives.find(({ partitions: own }) => own.includes(partitionKey(partition)))?.from ?? 0)
-        : lastMove(partition, log?.commits.get(partitionKey(partition)))
-    const since = Math.max(moved, first.timestamp)
-    return at - since < stallThresholdMs ? [] : [{ partition, since }]
-  })
-}
-
-/** Returns when the committed offset last changed, or 0 if the log no longer has that commit. */
-function lastMove({ committed }: PartitionEvidence, commits: readonly { at: Timestamp; offset: number }[] = []) {
-  let since = 0
-  for (const commit of [...commits].reverse()) {
-    if (commit.offset !== committed) return since === 0 ? commit.at : since
-    since = commit.at
-  }
-  return since
 }
 
 /** Formats partitions as `orders/3` or `orders/0 and 2 other partitions`. */
@@ -93,5 +77,15 @@ export function formatClient({ clientId, clientHost }: ClientName): string {
 /** Formats a time as `14:02:31`, and adds the date if it is 12 or more hours ago. */
 export function formatTime(time: Timestamp, now: Timestamp): string {
   const text = clockTime(time).slice(0, 8)
-  return now - time < 12 * 3_600_000 ? text : `${new Date(time).toISOString().slice(0, 10)} ${text}`
+  return now - time < 12 * 3_600_000 ? text : `${localDay(time)} ${text}`
+}
+
+/** Formats a number of repetitions as `once`, `twice` or `3 times`. */
+export function formatTimes(times: number): string {
+  return times === 1 ? 'once' : times === 2 ? 'twice' : plural(times, 'time')
+}
+
+/** Quotes a name for a POSIX shell if necessary. Group ids may contain any character. */
+export function shellWord(name: string): string {
+  return /^[\w.:@%+,/-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`
 }

@@ -1,39 +1,60 @@
 /** Finds a record whose format differs from the preceding records, and describes the difference. */
+import type { Offset } from '../../common/ids.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 
 /** Minimum number of records needed to establish a baseline. */
 const minBaseline = 3
 
-/** A record and a description of what is unusual about it, such as `its value is empty`. */
+/** A record that differs from the records around it. */
 export interface UnusualRecord {
-  readonly record: ConsumedRecord
+  readonly offset: Offset
+  /** A description of the difference, such as `its value is empty`. */
   readonly difference: string
+  /** Whether the difference would break a typical parser. An additional field or a large value usually does not. */
+  readonly isMalformed: boolean
+  /** The number of later records in the sample that have the same format. */
+  readonly similar: number
 }
 
-/** Returns the first record of `next` whose format or size is unlike every record of `before`, if there is one. */
+/**
+ * Returns the first record of `next` whose format or size is unlike every record of `before`. If there is none, checks
+ * the last record of `before`, because some clients commit a record as soon as they deliver it.
+ */
 export function unusualRecord(
   before: readonly ConsumedRecord[],
   next: readonly ConsumedRecord[],
 ): UnusualRecord | undefined {
   // Near the start of a partition there are too few preceding records, so use the following ones as the baseline.
-  const baseline = before.length >= minBaseline ? before : next.slice(1)
+  if (before.length < minBaseline) return firstUnusual(next.slice(1), next.slice(0, 1))
+  return firstUnusual(before, next) ?? firstUnusual(before.slice(0, -1), before.slice(-1))
+}
+
+function firstUnusual(
+  baseline: readonly ConsumedRecord[],
+  candidates: readonly ConsumedRecord[],
+): UnusualRecord | undefined {
   if (baseline.length < minBaseline) return undefined
   const usual = baseline.map(formOf)
-  const isUsual = (form: string): boolean => usual.includes(form)
-  const candidates = before.length >= minBaseline ? next : next.slice(0, 1)
-  const sizes = baseline.map(sizeOf)
-  const largest = Math.max(...sizes)
-  for (const record of candidates) {
-    const form = formOf(record)
-    if (!isUsual(form)) return { record, difference: differenceOf(form, usual, baseline, record) }
-    if (sizeOf(record) > Math.max(1000, 10 * largest))
-      return {
-        record,
-        difference: `its value has ${sizeOf(record)} bytes, and no preceding value has more than ${largest}`,
-      }
+  const forms = candidates.map(formOf)
+  const largest = Math.max(...baseline.map(sizeOf))
+  // If the records have many formats anyway, another format means nothing.
+  const isUniform = new Set(usual).size <= Math.max(1, baseline.length / 10)
+  for (const [index, record] of candidates.entries()) {
+    const [{ offset }, form] = [record, forms[index] ?? '']
+    const similar = forms.slice(index + 1).filter((other) => other === form).length
+    if (!usual.includes(form) && (isUniform || !form.startsWith('object '))) {
+      const difference = differenceOf(form, usual, baseline, record)
+      return { offset, difference, isMalformed: isUniform && !harmless.test(difference), similar }
+    }
+    if (sizeOf(record) > Math.max(1000, 10 * largest)) {
+      const difference = `its value has ${sizeOf(record)} bytes, and the other values have at most ${largest}`
+      return { offset, difference, isMalformed: false, similar: 0 }
+    }
   }
   return undefined
 }
+
+const harmless = /^it has (a field|different fields)/
 
 function sizeOf({ value }: ConsumedRecord): number {
   return value?.length ?? 0

@@ -48,7 +48,7 @@ export interface Services {
   readonly broker: Broker
   readonly fetchSessions: FetchSessions
   /** Returns the tracked activity of a group and of the given clients. */
-  readonly groupActivity: { describe(groupId: string, others: readonly Client[]): KnownActivity }
+  readonly groupActivity: { describe(groupId: string, others: readonly Client[], caller: AbortSignal): KnownActivity }
   readonly throttledClients: Pick<ThrottledClients, 'current'>
   readonly clock: Clock
   readonly random: Random

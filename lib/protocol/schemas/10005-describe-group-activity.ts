@@ -34,10 +34,22 @@ export const describeGroupActivity = api(10005, 'DescribeGroupActivity', '0', '0
       /** The reason that the client gave for leaving. */
       reason: string('0+', { nullable: '0+' }),
     }),
-    /** The time of each connection's latest fetch, and the offsets of its first fetch. */
+    /** The time of each connection's latest fetch, and its position in each partition. */
     fetches: array('0+', {
       ...client,
-      positions: array('0+', { topic: string('0+'), partition: int32('0+'), offset: int64('0+') }),
+      positions: array('0+', {
+        topic: string('0+'),
+        partition: int32('0+'),
+        /** The offset of the first fetch. */
+        offset: int64('0+'),
+        /** The offset of the latest fetch. Nodes of version 0.1 send neither this field nor the following ones. */
+        latestOffset: int64('0+', { tag: 0, default: -1 }),
+        /** The time since the last fetch that included this partition. */
+        agoMs: int64('0+', { tag: 1, default: 0 }),
+        /** How many times in a row the connection has moved back to the same offset. */
+        rewinds: int32('0+', { tag: 2, default: 0 }),
+        rewoundAgoMs: int64('0+', { tag: 3, default: 0 }),
+      }),
     }),
     /** Requests that ACLs denied. Returned only to users with the Describe permission on the cluster. */
     refusals: array('0+', {

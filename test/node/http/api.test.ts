@@ -165,7 +165,7 @@ t.test("reports a group's lag, and resets its offsets after a preview", async (t
   })
   const { json } = await ask('GET', '/api/groups/billing/explanation')
   assertMatch(t, json, {
-    findings: [{ cause: 'none', sentences: [/billing is healthy: it has consumed all records/] }],
+    findings: [{ cause: 'none', sentences: [/billing is healthy: it has no unread records/] }],
   })
 })
 

@@ -148,21 +148,21 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
   assertMatch(t, await cell(page, 'billing', 'Oldest unread'), /^\d+ (min|h) old$/)
   t.equal(await cell(page, 'billing', 'Topics'), 'orders')
   await page.getByRole('link', { name: 'billing' }).click()
-  await page.getByText(`The group is ${plural(group.lag, 'record')} behind`).waitFor()
+  await page.getByText(`The group is up to ${plural(group.lag, 'record')} behind`).waitFor()
   await page
     .getByRole('listitem')
-    .filter({ hasText: `3 partitions, ${count(group.lag)} behind` })
+    .filter({ hasText: `3 partitions, lag ${count(group.lag)}` })
     .waitFor()
 
   await page.getByRole('link', { name: 'Topics' }).click()
-  await page.getByRole('cell', { name: '302', exact: true }).waitFor()
+  await page.getByRole('cell', { name: '≤ 302', exact: true }).waitFor()
   const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0)
   const kept = sum(topic.partitionList.map(({ startOffset, endOffset }) => endOffset - startOffset))
   const size = bytes(sum(topic.partitionList.flatMap(({ sizes }) => sizes.map((replica) => replica.bytes))))
   t.strictSame(
     await cells(page, 'orders', ['Records', 'Size', 'Retention', 'Partitions', 'Replicas']),
     [
-      count(kept),
+      `≤ ${count(kept)}`,
       size,
       duration(Number(topic.configs['retention.ms'])),
       count(topic.partitions),
@@ -172,7 +172,7 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
   )
   t.equal(await cell(page, 'orders', 'Retention'), '3 days')
   await page.getByRole('link', { name: 'orders' }).click()
-  await page.getByText(`3 partitions, ${plural(kept, 'record')} retained, ${size} on disk`).waitFor()
+  await page.getByText(`3 partitions, up to ${plural(kept, 'record')} retained, ${size} on disk`).waitFor()
   await page.goBack()
   await page.getByRole('button', { name: 'Records' }).click()
   assertMatch(

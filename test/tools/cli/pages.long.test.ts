@@ -93,7 +93,6 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
         'samsa consume T --group G --exit-at-end; samsa group delete-offsets G --topic T:0',
     },
     omitted: {
-      'samsa explain group billing': 'no group is in trouble here; test/client/explain.test.ts',
       'samsa transaction abort ID': 'there is no transaction; test/tools/cli/transaction/transaction.long.test.ts',
     },
   },
@@ -110,7 +109,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
   },
   'docs/explain.md': {
     before: ['samsa up'],
-    omitted: { 'samsa explain group billing': 'needs a stuck group; test/client/explain.test.ts' },
+    omitted: { 'samsa explain group billing': 'needs a stuck group; test/client/explain' },
   },
   'docs/chaos.md': {
     before: ['samsa up'],

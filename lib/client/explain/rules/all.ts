@@ -1,41 +1,51 @@
 /** The list of rules that `samsa explain group` applies. */
-import type { Cause } from '../finding.ts'
 import {
-  handlerTooSlow,
-  poisonPill,
-  noMembers,
-  deadMember,
-  rebalances,
-  unassigned,
-  memberDoesNotCommit,
-  idleMembers,
-} from './members.ts'
-import { quotaReached, slower } from './throughput.ts'
-import { recordsRemoved, beganAtEnd, noOffsetYet } from './start.ts'
-import { heldOffsets, noLeader, notAllowed, noSuchTopic, openTransaction } from './waiting.ts'
+  beganAtEnd,
+  beyondEnd,
+  mayHaveBegunAtEnd,
+  movesBackward,
+  noOffsetYet,
+  recordsRemoved,
+  unsubscribedTopic,
+} from './offsets.ts'
+import { flapping, rejoining, restartLoop, scheduledJob } from './restarts.ts'
 import type { Rule } from './rule.ts'
-
-/** The rules in order of priority. A partition that one rule explains is not passed to later rules. */
-export const rules: readonly Rule[] = [
+import { deadMember, noMembers, notCommitting, stuckRebalance, tooEarly, unassigned } from './stuck.ts'
+import { backlog, idleMembers, throttled, withQuota } from './throughput.ts'
+import {
+  abortedTransactions,
   heldOffsets,
   noLeader,
-  notAllowed,
-  poisonPill,
-  handlerTooSlow,
-  noMembers,
-  rebalances,
-  deadMember,
-  recordsRemoved,
-  openTransaction,
-  unassigned,
-  beganAtEnd,
-  noOffsetYet,
-  memberDoesNotCommit,
-  quotaReached,
-  slower,
   noSuchTopic,
-  idleMembers,
-]
+  notAllowed,
+  nothingToRead,
+  openTransaction,
+} from './waiting.ts'
 
-/** Causes that are often side effects of another cause. They are omitted if an earlier rule found something. */
-export const symptoms: ReadonlySet<Cause> = new Set<Cause>(['rebalances', 'dead member', 'no members'])
+/**
+ * The rules in order of priority. A partition that one rule explains is not passed to later rules. Of the rules in one
+ * inner list, only the first that applies is used, because the later ones would describe side effects of its cause.
+ */
+export const rules: readonly (readonly Rule[])[] = [
+  [heldOffsets],
+  [noLeader],
+  [notAllowed],
+  [unsubscribedTopic],
+  [beyondEnd],
+  [recordsRemoved],
+  [movesBackward],
+  [beganAtEnd],
+  [openTransaction],
+  [throttled],
+  [restartLoop, flapping, rejoining, deadMember, scheduledJob],
+  [abortedTransactions],
+  [tooEarly],
+  [noMembers],
+  [stuckRebalance],
+  [unassigned],
+  [noOffsetYet],
+  [withQuota(notCommitting)],
+  [withQuota(backlog)],
+  [noSuchTopic, nothingToRead, mayHaveBegunAtEnd],
+  [idleMembers],
+]

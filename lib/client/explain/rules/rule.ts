@@ -1,44 +1,144 @@
 /** The rule interface, and helpers shared by several rules. */
-import type { Timestamp } from '../../../common/ids.ts'
-import { type Finding, type Remedy, type Stalled, formatTime } from '../finding.ts'
+import { count, duration } from '../../../common/quantities.ts'
+import type { GroupMember } from '../../admin/groups.ts'
+import { type NamedPartition, partitionKey } from '../../topic-partition.ts'
+import type { Progress } from '../commit-rhythm.ts'
+import {
+  type Finding,
+  formatClient,
+  formatPartitions,
+  formatTime,
+  formatTimes,
+  type Remedy,
+  shellWord,
+} from '../finding.ts'
 import type { GroupEvidence, PartitionEvidence } from '../group-evidence.ts'
+import { lagOf } from '../lag-trend.ts'
+import type { Ending, Exit } from '../membership.ts'
 
-/** The input of a rule: the evidence, and the stalled partitions that earlier rules have not explained. */
+/** The progress of a partition, and the member that it is assigned to. */
+export interface Assigned extends Progress {
+  readonly owner: GroupMember | undefined
+  /** Whether the commit is overdue only because the same consumer is working on the backlog of other partitions. */
+  readonly isQueued: boolean
+}
+
+/** The input of a rule: the evidence, and what has been derived from it. */
 export interface Case extends GroupEvidence {
   readonly name: string
-  readonly stalled: readonly Stalled[]
-  /** Keys of the partitions that earlier rules have explained. */
-  readonly explained: ReadonlySet<string>
+  readonly all: readonly Assigned[]
+  /** The partitions that earlier rules have not explained. */
+  readonly open: readonly Assigned[]
+  /** The open partitions that are stuck and not queued, starting with the one that has waited longest. */
+  readonly stuck: readonly Assigned[]
+  readonly exits: readonly Exit[]
 }
 
-/** Returns a finding, or undefined if the evidence does not point to this rule's cause. */
-export type Rule = (group: Case) => Finding | undefined
-
-/** Transactions that have been open for less than this are normal and are not reported. */
-export const minReportedAgeMs = 10_000
-
-/** Formats a time as `since 14:02:31`. */
-export function since({ at }: Case, time: Timestamp): string {
-  return time <= 0 ? 'for a long time' : `since ${formatTime(time, at)}`
+/** A finding as a rule returns it. Lists that are omitted are empty. */
+export interface Verdict extends Pick<Finding, 'cause' | 'health' | 'sentences' | 'observations'> {
+  readonly possibleCauses?: readonly string[]
+  readonly remedies?: readonly Remedy[]
+  readonly partitions?: readonly NamedPartition[]
+  /** Whether watching the group for longer could change the verdict. */
+  readonly isProvisional?: boolean
 }
 
-/** Returns the time at which the first of these partitions stalled. */
-export function earliestStall(stalled: readonly Stalled[]): Timestamp {
-  return Math.min(...stalled.map((entry) => entry.since))
-}
+/** Returns a verdict, or undefined if the evidence does not point to this rule's cause. */
+export type Rule = (group: Case) => Verdict | undefined
 
 /** Returns the partition of each entry. */
-export function partitionsOf(stalled: readonly Stalled[]): readonly PartitionEvidence[] {
-  return stalled.map(({ partition }) => partition)
+export function partitionsOf(entries: readonly Progress[]): readonly PartitionEvidence[] {
+  return entries.map(({ partition }) => partition)
 }
 
-/** Suggests a command that prints the record at `offset`, by default at the group's position. */
-export function inspectRemedy(
-  { topic, partition, committed, start }: PartitionEvidence,
-  offset = committed ?? start ?? 0,
-): Remedy {
+/** Formats the partitions of the entries as `orders/0 and 2 other partitions`. */
+export function where(entries: readonly Progress[]): string {
+  return formatPartitions(partitionsOf(entries))
+}
+
+/** Returns whether the group has no members. */
+export function isEmpty({ group }: GroupEvidence): boolean {
+  return group.members.length === 0
+}
+
+/** Returns whether a group without members receives commits anyway, as it does from consumers that use assign(). */
+export function hasStandaloneConsumer(evidence: GroupEvidence): boolean {
+  const emptySince = evidence.history?.rebalances.at(-1) ?? 0
+  // A single commit may be an offset reset.
+  const isCommitting = ({ commits }: PartitionEvidence): boolean =>
+    commits.filter(({ at }) => at > emptySince).length > 1 ||
+    commits.some(({ at }) => at > Math.max(emptySince, evidence.watchedSince))
+  return isEmpty(evidence) && evidence.partitions.some(isCommitting)
+}
+
+/** Describes the wait of partitions whose committed offset is not advancing, using the first one as the example. */
+export function observeWait({ at, watchedSince }: Case, entries: readonly Progress[]): readonly string[] {
+  const [first] = entries
+  if (first === undefined) return []
+  const { partition, movedAt, intervalMs } = first
+  const { committed, unread, unusual, commits } = partition
+  const name = formatPartitions([partition])
+  const repeats = commits.filter((commit) => commit.at > (movedAt ?? Infinity)).length
+  const age =
+    typeof unread?.timestamp !== 'number'
+      ? ''
+      : `, and the oldest unread record is ${duration(Math.max(0, at - unread.timestamp))} old`
+  const others = partitionsOf(entries.slice(1))
+  const names = others.slice(0, 10).map((other) => formatPartitions([other]))
+  return [
+    committed === null
+      ? `${name} has no committed offset.`
+      : `The committed offset of ${name} has been ${committed} since ${movedAt === undefined ? `at least ${formatTime(watchedSince, at)}` : formatTime(movedAt, at)}${repeats === 0 ? '' : `, and was committed again ${formatTimes(repeats)}`}.`,
+    `The lag of ${name} is ${count(lagOf([partition]))}${age}.`,
+    ...(others.length === 0
+      ? []
+      : [
+          `The other affected partitions have a total lag of ${count(lagOf(others))}: ${names.join(', ')}${others.length > names.length ? ` and ${count(others.length - names.length)} more` : ''}.`,
+        ]),
+    ...(intervalMs === undefined ? [] : [`Earlier records were usually committed within ${duration(intervalMs)}.`]),
+    ...(unusual === null
+      ? []
+      : [`The record at offset ${unusual.offset} differs from the other records: ${unusual.difference}.`]),
+  ]
+}
+
+const endings: Readonly<Record<Ending, string>> = {
+  left: 'left the group',
+  pollTimeout: 'left the group when its max.poll.interval.ms had passed',
+  expired: 'was removed by the coordinator while it was still connected',
+  disconnected: 'disconnected without leaving the group',
+  silent: 'left or was removed, at least a session timeout after its last progress',
+  unknown: 'left or was removed',
+}
+
+/** Describes how a former member ended. */
+export function observeExit({ at }: Case, exit: Exit): string {
+  return `At ${formatTime(exit.to, at)}, after ${duration(exit.to - exit.from)} as a member, ${formatClient(exit)} ${endings[exit.ending]}.`
+}
+
+/** Returns whether a former member owned the partition when it ended. */
+export function owned(exit: Exit, { partition }: Progress): boolean {
+  return exit.partitions.includes(partitionKey(partition))
+}
+
+/** Suggests a command that prints the unusual record of a partition, or else its next record. */
+export function inspectRemedy({ topic, partition, unread, unusual }: PartitionEvidence): Remedy {
+  const offset = unusual?.offset ?? unread?.offset ?? 0
   return { purpose: 'To inspect the record', command: `samsa consume ${topic} -p ${partition} --from ${offset} -n 1` }
 }
 
-/** Minimum number of exits that indicates a pattern. Two exits in a row could be a deployment. */
-export const minEnded = 3
+/** Suggests the command that lists the members. */
+export function membersRemedy({ name }: Case): Remedy {
+  return { purpose: 'To see the members and their partitions', command: `samsa group members ${shellWord(name)}` }
+}
+
+/** Suggests the command that shows the lag continuously. */
+export function lagRemedy({ name }: Case): Remedy {
+  return { purpose: 'To watch the lag', command: `samsa group lag ${shellWord(name)} --watch` }
+}
+
+/** Formats the `--topic` flag for those of the partitions that belong to the first one's topic. */
+export function topicFlag(partitions: readonly NamedPartition[]): string {
+  const topic = partitions[0]?.topic
+  return `--topic ${topic}:${partitions.flatMap((other) => (other.topic === topic ? other.partition : [])).join(',')}`
+}

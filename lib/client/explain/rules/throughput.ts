@@ -1,112 +1,244 @@
-/** Rules for a group that is making progress but is too slow. */
-import { count, duration, plural } from '../../../common/quantities.ts'
-import { formatClient, formatPartitions } from '../finding.ts'
-import type { PartitionEvidence } from '../group-evidence.ts'
-import { partitionKey } from '../../topic-partition.ts'
-import type { Case, Rule } from './rule.ts'
+/** Rules for a group that is making progress, but has a backlog or more members than it can use. */
+import type { Millis } from '../../../common/ids.ts'
+import { bytes, count, duration, plural } from '../../../common/quantities.ts'
+import { minWatchMs } from '../commit-rhythm.ts'
+import { formatClient } from '../finding.ts'
+import { growthOf, hasBacklog, lagOf, type Trend, trendOf } from '../lag-trend.ts'
+import {
+  type Assigned,
+  type Case,
+  lagRemedy,
+  observeWait,
+  partitionsOf,
+  type Rule,
+  type Verdict,
+  where,
+} from './rule.ts'
 
-/** Estimates the group's consumption rate in records per minute from its commits in the last two minutes. */
-function consumedPerMinute({ log, at }: Case, partition: PartitionEvidence): number | undefined {
-  const commits = (log?.commits.get(partitionKey(partition)) ?? []).filter((commit) => commit.at > at - 120_000)
-  const [first, last] = [commits[0], commits.at(-1)]
-  if (first === undefined || last === undefined || last.at - first.at < 2000) return undefined
-  return ((last.offset - first.offset) * 60_000) / (last.at - first.at)
+/** A backlog that takes less than this to consume is normal, unless it keeps growing. */
+const normalBacklogMs: Millis = 12_000
+
+/** The partitions of one consumer. They are judged together, because a consumer may work on one of them at a time. */
+interface Share {
+  readonly entries: readonly Assigned[]
+  /** The partitions that have a backlog, starting with the largest. */
+  readonly behind: readonly Assigned[]
+  readonly intervalMs: Millis
+  readonly trend: Trend | undefined
 }
 
-interface Pace {
-  readonly partition: PartitionEvidence
-  readonly lag: number
-  readonly consumed: number
-  readonly produced: number
+function sharesWithBacklog({ open }: Case): readonly Share[] {
+  const isBehind = ({ partition, isQueued }: Assigned): boolean => isQueued || hasBacklog(partition)
+  return Array.from(new Set(open.filter(isBehind).map(({ owner }) => owner)), (owner): Share => {
+    const entries = open.filter((entry) => entry.owner === owner)
+    const behind = entries.filter(isBehind).sort((a, b) => lagOf([b.partition]) - lagOf([a.partition]))
+    const intervalMs = Math.min(...entries.map((entry) => entry.intervalMs ?? 0))
+    return { entries, behind, intervalMs, trend: trendOf(partitionsOf(entries), intervalMs) }
+  }).sort((a, b) => lagOf(partitionsOf(b.entries)) - lagOf(partitionsOf(a.entries)))
 }
 
-/** Returns the partitions that have significant lag although the group is making progress. */
-function paces(group: Case): readonly Pace[] {
-  return group.partitions.flatMap((partition) => {
-    const { committed, end, unread, producedPerMinute } = partition
-    const consumed = consumedPerMinute(group, partition)
-    if (
-      group.explained.has(partitionKey(partition)) ||
-      unread.length === 0 ||
-      committed === null ||
-      end === null ||
-      consumed === undefined
+function rate(perSecond: number): string {
+  return perSecond < 100 ? String(Number(perSecond.toPrecision(perSecond < 10 ? 2 : 3))) : count(perSecond)
+}
+
+function observeShare({ entries, behind, trend }: Share): readonly string[] {
+  const owner = entries[0]?.owner
+  const queued = behind.filter(({ isQueued }) => isQueued)
+  return [
+    `${owner === undefined ? 'The group' : formatClient(owner)} has a lag of ${count(lagOf(partitionsOf(entries)))} in ${plural(entries.length, 'partition')}.`,
+    ...(trend === undefined
+      ? []
+      : [
+          `In the ${count(trend.periodMs / 1000)} s before the last commit, that lag went from about ${count(trend.lagBefore)} to ${count(trend.lagAfter)}.`,
+          `Recently, the committed offsets advanced by ${rate(trend.consumed)} per second, and the end offsets by ${rate(trend.produced)}.`,
+        ]),
+    ...(queued.length === 0
+      ? []
+      : [`Nothing was committed recently in ${where(queued)}, while the same consumer worked on other partitions.`]),
+  ]
+}
+
+/** Returns the fetch quotas that may apply to a partition's owner. The group does not report its members' users. */
+function quotasOf({ quotas }: Case, { owner }: Assigned): readonly { readonly text: string; readonly limit: number }[] {
+  return quotas
+    .filter(({ entity }) =>
+      entity.every(
+        ({ entityType, entityName }) =>
+          entityType !== 'client-id' || entityName === null || entityName === owner?.clientId,
+      ),
     )
-      return []
-    const lag = end - committed
-    // Ignore lag that can build up between two commits (up to 15 seconds of consumption).
-    return lag * 60_000 <= consumed * 15_000 ? [] : [{ partition, lag, consumed, produced: producedPerMinute ?? 0 }]
-  })
+    .flatMap(({ entity, values }) => {
+      const names = entity.map(({ entityType, entityName }) => `${entityType} ${entityName ?? '(default)'}`).join(', ')
+      return values
+        .filter(({ key }) => key === 'consumer_byte_rate')
+        .map(({ value }) => ({
+          limit: value,
+          text: `The consumer_byte_rate quota for ${names} is ${bytes(value)}/s per broker.`,
+        }))
+    })
 }
 
-/** Detects a consumer that is throttled by a quota. */
-export const quotaReached: Rule = (group) => {
-  const quotas = group.quotas.flatMap(({ entity, values }) =>
-    values.filter(({ key }) => key === 'consumer_byte_rate').map(({ value }) => ({ entity, value })),
+const quotaRemedy = { purpose: 'To see the quotas', command: 'samsa quota list' }
+
+/** Detects a lagging consumer that Samsa's nodes are throttling. */
+export const throttled: Rule = (group) => {
+  const throttleOf = ({ owner }: Assigned) =>
+    group.throttled.find(({ clientId, quota }) => clientId === owner?.clientId && quota !== 'producer_byte_rate')
+  const affected = group.open.filter(
+    (entry) => (entry.state !== 'onTime' || hasBacklog(entry.partition)) && throttleOf(entry) !== undefined,
   )
-  if (quotas.length === 0) return undefined
-  for (const { partition, consumed } of paces(group)) {
-    const { member, unread } = partition
-    if (member === undefined) continue
-    const recordBytes =
-      unread.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0) + 10, 0) / unread.length
-    const own = group.partitions.filter(
-      (other) => other.member?.memberId === member.memberId && other.leader === partition.leader,
-    )
-    const rate = own.reduce(
-      (sum, other) => sum + (consumedPerMinute(group, other) ?? (other === partition ? consumed : 0)),
-      0,
-    )
-    const bytesPerSecond = (rate * recordBytes) / 60
-    const quota = quotas.find(
-      ({ entity, value }) =>
-        entity.every(
-          ({ entityType, entityName }) =>
-            entityType !== 'client-id' || entityName === null || entityName === member.clientId,
-        ) && bytesPerSecond > 0.6 * value,
-    )
-    if (quota === undefined) continue
-    const quotaEntity = quota.entity
-      .map(({ entityType, entityName }) => `${entityType} ${entityName ?? '(default)'}`)
-      .join(', ')
+  const [first] = affected
+  const throttle = first === undefined ? undefined : throttleOf(first)
+  if (first?.owner === undefined || throttle === undefined) return undefined
+  return {
+    cause: 'quota',
+    health: 'unhealthy',
+    sentences: [
+      `${group.name} is lagging on ${where(affected)}, and a quota is throttling ${formatClient(first.owner)}.`,
+    ],
+    observations: [
+      `Node ${throttle.broker} has throttled the client id "${throttle.clientId}" of ${throttle.user} for ${duration(throttle.forMs)} because of its ${throttle.quota} quota.`,
+      ...quotasOf(group, first).map(({ text }) => text),
+      ...observeWait(group, affected),
+    ],
+    remedies: [quotaRemedy],
+    partitions: partitionsOf(affected),
+  }
+}
+
+/** Adds a quota to the possible causes of a verdict, on clusters that do not report whom they throttle. */
+export function withQuota(rule: Rule): Rule {
+  return (group) => {
+    const verdict = rule(group)
+    const entry = group.open.find(({ partition }) => partition === verdict?.partitions?.[0])
+    const quotas = entry === undefined || group.clients !== null ? [] : quotasOf(group, entry)
+    if (verdict === undefined || quotas.length === 0) return verdict
+    const cause = 'A quota is throttling the consumer. Then its fetch-throttle-time-avg metric is above zero.'
     return {
-      cause: 'quota',
-      sentences: [
-        `${group.name} is throttled by a quota: ${formatClient(member)} reads about ${count(bytesPerSecond / 1000)} kB/s from node ${partition.leader}, and the quota for ${quotaEntity} is ${count(quota.value / 1000)} kB/s.`,
+      ...verdict,
+      observations: [
+        ...verdict.observations,
+        ...quotas.map(({ text }) => text),
+        `The next records take about ${bytes(entry?.partition.recordBytes ?? 0)} each.`,
       ],
-      remedies: [{ purpose: 'To see the quotas', command: 'samsa quota list' }],
-      partitions: own,
+      possibleCauses:
+        verdict.health === 'healthy'
+          ? []
+          : [cause, ...(verdict.possibleCauses ?? ['The handler is too slow. Then that metric is zero.'])],
+      remedies: [...(verdict.remedies ?? []), quotaRemedy],
     }
   }
-  return undefined
 }
 
-/** Detects a group that consumes more slowly than records are produced, or is working through a backlog. */
-export const slower: Rule = (group) => {
-  const lagging = paces(group)
-  if (lagging.length === 0) return undefined
-  const total = (pick: (pace: Pace) => number): number => lagging.reduce((sum, pace) => sum + pick(pace), 0)
-  const [lag, consumed, produced] = [
-    total((pace) => pace.lag),
-    total((pace) => pace.consumed),
-    total((pace) => pace.produced),
-  ]
-  const slowest = Math.max(
-    ...lagging.map((pace) => (pace.consumed > pace.produced ? pace.lag / (pace.consumed - pace.produced) : Infinity)),
+/** Says whether more consumers would be enough for the share that is furthest behind. */
+function scalingAdvice({ group, all }: Case, { entries }: Share, { periodMs, consumed }: Trend): string {
+  const hot = entries.find(({ partition }) => growthOf(partition, periodMs) > consumed)
+  if (hot === undefined)
+    return `Make the handler faster, or add consumers: the group has ${plural(group.members.length, 'member')} for ${plural(all.length, 'partition')}.`
+  const total = all.reduce((sum, { partition }) => sum + growthOf(partition, periodMs), 0)
+  const fraction = growthOf(hot.partition, periodMs) / total
+  const isSkewed = all.length > 1 && fraction > 1.5 / all.length
+  return `More consumers will not be enough, because ${where([hot])} alone receives more than one consumer processes${isSkewed ? `: ${Math.round(100 * fraction)}% of all records` : ''}. Make the handler faster, or spread the records ${isSkewed ? 'more evenly' : 'over more partitions'}.`
+}
+
+/** Returns whether a backlog is too small to mention. */
+function isNormal({ trend, intervalMs }: Share): boolean {
+  return (
+    trend !== undefined &&
+    trend.direction !== 'growing' &&
+    trend.direction !== 'rising' &&
+    1000 * trend.lagAfter < trend.consumed * Math.max(normalBacklogMs, 1.5 * intervalMs)
   )
-  const members = new Set(lagging.map(({ partition }) => partition.member?.memberId)).size
-  const free = group.partitions.length - members
-  const rates = `It consumes ${count(consumed / 60)} records per second, while ${count(produced / 60)} are produced.`
+}
+
+type Diagnosis = Pick<Verdict, 'cause' | 'health' | 'sentences' | 'possibleCauses' | 'isProvisional'>
+
+function diagnose(group: Case, shares: readonly Share[], worst: Share): Diagnosis {
+  const { trend } = worst
+  const { name } = group
+  const partitions = where(shares.flatMap(({ behind }) => behind))
+  if (trend?.direction === 'growing')
+    return {
+      cause: 'slower than what arrives',
+      health: 'unhealthy',
+      isProvisional: trend.isTurning,
+      sentences: [
+        `${name} is falling behind on ${partitions}: records arrive faster than it consumes them.`,
+        scalingAdvice(group, worst, trend),
+      ],
+    }
+  if (trend?.direction === 'steady')
+    return {
+      cause: 'constant lag',
+      health: 'uncertain',
+      sentences: [
+        `${name} keeps pace with the producers on ${partitions}, but stays about ${duration((1000 * trend.lagAfter) / Math.max(trend.consumed, 0.001))} behind them.`,
+      ],
+      possibleCauses: [
+        'The application delays records or commits on purpose, as the consumer of a retry topic does. Then the delay matches its configuration.',
+        'The consumer has no spare capacity to work off its backlog. Then it is busy all the time.',
+      ],
+    }
+  if (trend?.direction === 'shrinking' && !trend.isTurning) {
+    const remainingMs = Math.max(
+      ...shares.map((share) =>
+        share.trend === undefined ? 0 : (1000 * share.trend.lagAfter) / (share.trend.consumed - share.trend.produced),
+      ),
+    )
+    return {
+      cause: 'catching up',
+      health: 'healthy',
+      sentences: [
+        `${name} is working through a backlog in ${partitions}. At the current rates, it will catch up in about ${duration(remainingMs)}.`,
+      ],
+    }
+  }
   return {
-    cause: 'slower than what arrives',
+    cause: 'undetermined',
+    health: 'uncertain',
+    isProvisional: true,
     sentences: [
-      slowest === Infinity
-        ? `${group.name} is slower than the producers on ${formatPartitions(lagging.map(({ partition }) => partition))}: it is ${plural(lag, 'record')} behind and the lag is growing.`
-        : `${group.name} is making progress but is ${plural(lag, 'record')} behind on ${formatPartitions(lagging.map(({ partition }) => partition))}: it will catch up in about ${duration(slowest * 60_000)}.`,
-      rates,
-      ...(slowest === Infinity && free > 0 ? [`You can add up to ${plural(free, 'consumer')}.`] : []),
+      `${name} is making progress but has a backlog in ${partitions}, and it is too early to tell whether it will catch up. Run this command again in a minute.`,
     ],
-    remedies: [{ purpose: 'To watch the lag', command: `samsa group lag ${group.name} --watch` }],
-    partitions: lagging.map(({ partition }) => partition),
+    possibleCauses: [
+      'The backlog comes from a burst or an interruption. Then the lag will shrink.',
+      'Records arrive faster than the group consumes them. Then the lag will keep growing.',
+    ],
+  }
+}
+
+/** Describes the consumers whose backlog develops in the same way as that of the worst one. */
+export const backlog: Rule = (group) => {
+  const rank = ({ trend }: Share): number =>
+    trend === undefined ? 1 : { growing: 0, rising: 1, steady: 2, shrinking: trend.isTurning ? 1 : 3 }[trend.direction]
+  const all = sharesWithBacklog(group)
+  // Rates are derived from record timestamps, and only watching shows whether those are arrival times.
+  const isVerified = group.at - group.watchedSince >= minWatchMs
+  const notable = all.filter((share) => !isNormal(share)).sort((a, b) => rank(a) - rank(b))
+  const [worst] = notable
+  if (worst === undefined) return undefined
+  const shares = notable.filter((share) => rank(share) === rank(worst))
+  const diagnosis = diagnose(group, shares, worst)
+  return {
+    ...diagnosis,
+    observations: shares.slice(0, 3).flatMap(observeShare),
+    remedies: [lagRemedy(group)],
+    partitions: partitionsOf(shares.flatMap(({ behind, entries }) => [...new Set([...behind, ...entries])])),
+    isProvisional: diagnosis.isProvisional === true || !isVerified,
+  }
+}
+
+/** Notes members that are idle because the group has more members than partitions. */
+export const idleMembers: Rule = ({ name, group, all }) => {
+  const idle = group.members.filter(({ assignment }) => assignment.every(({ partitions }) => partitions.length === 0))
+  if (group.state !== 'Stable' || idle.length === 0 || all.length === 0 || group.members.length <= all.length)
+    return undefined
+  return {
+    cause: 'more members than partitions',
+    health: 'healthy',
+    sentences: [
+      `${name} has ${plural(idle.length, 'idle member')}, because it has more members than partitions. Idle members add no throughput, but take over if another member fails.`,
+    ],
+    observations: [`The group has ${plural(group.members.length, 'member')} and ${plural(all.length, 'partition')}.`],
   }
 }

@@ -3,14 +3,19 @@ import { enumeration } from '../../../common/enumeration.ts'
 import { nearest } from '../../../common/nearest.ts'
 import type { AclOperation } from '../../../common/acls.ts'
 import type { ErrorName } from '../../../common/errors.ts'
-import type { Timestamp } from '../../../common/ids.ts'
+import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { describeDenial, withUser } from '../../acl-denials.ts'
 import type { TransactionInfo } from '../../admin/transactions.ts'
 import type { DeniedRequest } from '../client-activity.ts'
 import { duration } from '../../../common/quantities.ts'
-import { type Finding, type Remedy, formatClient, formatPartitions, formatTime } from '../finding.ts'
+import { formatClient, formatPartitions, formatTime, formatTimes, type Remedy, shellWord } from '../finding.ts'
 import { type NamedPartition, partitionKey } from '../../topic-partition.ts'
-import { type Rule, minReportedAgeMs, since } from './rule.ts'
+import { type Case, inspectRemedy, isEmpty, observeWait, partitionsOf, type Rule, type Verdict, where } from './rule.ts'
+
+/** Transactions that have been open for less than this are normal and are not reported. */
+const minReportedAgeMs: Millis = 10_000
+/** The default transaction timeout. A transaction that is younger than this may still complete normally. */
+const defaultTimeoutMs: Millis = 60_000
 
 function transactionName({ transactionalId, producerId }: TransactionInfo): string {
   return transactionalId === null
@@ -18,67 +23,125 @@ function transactionName({ transactionalId, producerId }: TransactionInfo): stri
     : `transaction "${transactionalId}"`
 }
 
-function abortRemedy({ transactionalId, producerId }: TransactionInfo): Remedy {
+/** Returns the parts of a verdict that describe a blocking transaction. */
+function aboutTransaction({ at }: Case, transaction: TransactionInfo): Omit<Verdict, 'cause' | 'sentences'> {
+  const { since, timeoutMs, partitions, producerId, transactionalId } = transaction
+  const lastWrite = Math.max(...partitions.map(({ lastTimestamp }) => lastTimestamp))
+  const isYoung = at - (since ?? 0) < defaultTimeoutMs
+  const facts = {
+    health: isYoung ? 'uncertain' : 'unhealthy',
+    isProvisional: isYoung,
+    observations: [
+      `The transaction has been open since ${formatTime(since ?? at, at)}${since === null || timeoutMs === null ? '' : `, and times out at ${formatTime(since + timeoutMs, at)}`}.`,
+      ...(lastWrite > 0
+        ? [`Its latest write to the affected partitions has the timestamp ${formatTime(lastWrite, at)}.`]
+        : []),
+    ],
+  } as const
+  // Only a hanging transaction is certain never to commit, so aborting it discards nothing that could become visible.
+  const abort: Remedy = {
+    purpose: 'To abort it, which discards its records',
+    command: `samsa transaction abort --producer ${producerId}`,
+  }
+  if (transactionalId === null) return { ...facts, remedies: [abort] }
   return {
-    purpose: 'To abort it',
-    command: `samsa transaction abort ${transactionalId ?? `--producer ${producerId}`}`,
+    ...facts,
+    possibleCauses: [
+      'The producer is running, and its transactions are long or it is blocked. Check its process and its log.',
+      'The producer has died. Restarting it with the same transactional.id aborts the transaction at once.',
+    ],
+    remedies: [{ purpose: 'To see the open transactions', command: 'samsa transaction list' }],
   }
 }
-
-const offsetsTopic = '__consumer_offsets'
 
 /** Detects pending transactional offset commits, which block OffsetFetch until the transaction completes. */
 export const heldOffsets: Rule = (group) => {
+  const { at, watchedSince, history, transactions } = group
   if (!group.areOffsetsHeld) return undefined
-  const inOffsets = group.transactions.filter(({ partitions }) =>
-    partitions.some(({ topic, partition }) => topic === offsetsTopic && partition === group.offsetsPartition),
-  )
-  const [transaction] = inOffsets
-  if (transaction === undefined)
-    return {
-      cause: 'offsets held by a transaction',
-      sentences: [`${group.name} cannot fetch its offsets: an open transaction has pending commits for the group.`],
-      remedies: [{ purpose: 'To find it', command: 'samsa transaction list' }],
-      partitions: group.partitions,
-    }
-  if (group.at - (transaction.since ?? 0) < minReportedAgeMs) return undefined
-  const { timeoutMs, since: begun } = transaction
-  const ends = timeoutMs === null || begun === null ? undefined : formatTime(begun + timeoutMs, group.at)
+  const pending = history?.pendingCommits.find((commit) => at - commit.at > minReportedAgeMs)
+  if (pending === undefined && (history !== null || at - watchedSince < minReportedAgeMs)) return undefined
+  const transaction = transactions.find(({ producerId }) => producerId === pending?.producerId)
+  const details =
+    transaction === undefined
+      ? ({
+          health: 'uncertain',
+          observations: ['The coordinator reported pending offset commits in every snapshot.'],
+          remedies: [{ purpose: 'To find it', command: 'samsa transaction list' }],
+        } as const)
+      : aboutTransaction(group, transaction)
   return {
+    ...details,
     cause: 'offsets held by a transaction',
     sentences: [
-      `${group.name} cannot fetch its offsets: ${transactionName(transaction)} has been open ${since(group, begun ?? 0)} with pending commits.`,
-      `New members must wait until it completes${ends === undefined ? '' : ` or times out at ${ends}`}.`,
+      `${group.name} cannot advance: ${transaction === undefined ? 'a transaction' : transactionName(transaction)} has pending offset commits for it and is still open.`,
+      'Consumers that are assigned these partitions cannot fetch their offsets until the transaction completes.',
     ],
-    remedies: inOffsets.map(abortRemedy),
-    partitions: group.partitions,
+    partitions: partitionsOf(group.open.filter(({ state }) => state !== 'onTime')),
   }
 }
 
-/** Detects partitions that have no leader. */
+/** Detects a transactional application whose transactions, and the offset commits in them, keep being aborted. */
+export const abortedTransactions: Rule = (group) => {
+  const [first] = group.stuck
+  const aborts = group.history?.aborts.filter((at) => at > (first?.since ?? Infinity)) ?? []
+  if (first === undefined || aborts.length < 2) return undefined
+  return {
+    cause: 'transactions abort',
+    health: 'unhealthy',
+    sentences: [
+      `${group.name} is stuck on ${where(group.stuck)}: the transactions that contain its offset commits keep being aborted.`,
+    ],
+    observations: [
+      ...observeWait(group, group.stuck),
+      `Since then, such a transaction was aborted ${formatTimes(aborts.length)}, most recently at ${formatTime(aborts.at(-1) ?? 0, group.at)}.`,
+    ],
+    possibleCauses: [
+      'The application aborts after an error and retries. Its log shows the error.',
+      'The transactions exceed transaction.timeout.ms, or another instance with the same transactional.id fences the producer. Then its log reports that it was fenced.',
+    ],
+    remedies: [inspectRemedy(first.partition)],
+    partitions: partitionsOf(group.stuck),
+  }
+}
+
+/** Detects partitions that have no leader, or whose leader does not respond. */
 export const noLeader: Rule = ({ partitions }) => {
   const leaderless = partitions.filter(({ leader }) => leader < 0)
-  const [first] = leaderless
+  const affected = [
+    ...leaderless,
+    ...partitions.filter(({ leader, start, end }) => leader >= 0 && (start === null || end === null)),
+  ]
+  const [first] = affected
   if (first === undefined) return undefined
+  const isOffline = leaderless.length > 0
   return {
-    cause: 'no leader',
+    cause: isOffline ? 'no leader' : 'undetermined',
+    health: isOffline ? 'unhealthy' : 'uncertain',
     sentences: [
-      `${formatPartitions(leaderless)} ${leaderless.length === 1 ? 'has no leader, so it' : 'have no leader, so they'} cannot be read.`,
+      isOffline
+        ? `${formatPartitions(leaderless)} cannot be read without a leader.`
+        : `The lag of ${formatPartitions(affected)} is unknown.`,
+    ],
+    observations: [
+      `${formatPartitions([first])} ${isOffline ? 'has no leader' : `is led by node ${first.leader}, which did not return its offsets`}.`,
     ],
     remedies: [{ purpose: 'To see why', command: `samsa explain ${first.topic}/${first.partition}` }],
-    partitions: leaderless,
+    partitions: affected,
   }
 }
 
 /** Detects an ACL denial for the group or one of its topics that is more recent than the last commit. */
-export const notAllowed: Rule = ({ name, at, clients, partitions, missingTopics, log }) => {
+export const notAllowed: Rule = ({ name, at, clients, partitions, missingTopics }) => {
   const topics = new Set([...partitions.map(({ topic }) => topic), ...missingTopics])
-  const committed = Math.max(0, ...[...(log?.commits.values() ?? [])].map((commits) => commits.at(-1)?.at ?? 0))
+  const committed = Math.max(0, ...partitions.map(({ commits }) => commits.at(-1)?.at ?? 0))
   const refusal = clients?.refusals.find(
     ({ resourceType, resourceName, at: refusedAt }) =>
       refusedAt > committed && (resourceType === 'topic' ? topics.has(resourceName) : resourceName === name),
   )
-  return refusalFinding(`A client of ${name}`, at, refusal)
+  const verdict = refusalVerdict(`A client of ${name}`, at, refusal)
+  const isAffected = ({ topic }: NamedPartition): boolean =>
+    refusal?.resourceType !== 'topic' || topic === refusal.resourceName
+  return verdict === undefined ? undefined : { ...verdict, partitions: partitions.filter(isAffected) }
 }
 
 const errors: Readonly<Record<string, ErrorName>> = {
@@ -89,7 +152,7 @@ const errors: Readonly<Record<string, ErrorName>> = {
 }
 
 /** Describes the permission that a client is missing, and the command that grants it. */
-export function refusalFinding(who: string, now: Timestamp, refusal: DeniedRequest | undefined): Finding | undefined {
+export function refusalVerdict(who: string, now: Timestamp, refusal: DeniedRequest | undefined): Verdict | undefined {
   if (refusal === undefined) return undefined
   const { principal, operation, resourceType, resourceName } = refusal
   // Suggest Read instead of Describe: consumers need Read anyway, and it implies Describe.
@@ -100,12 +163,10 @@ export function refusalFinding(who: string, now: Timestamp, refusal: DeniedReque
   const user = principal.slice(principal.indexOf(':') + 1)
   return {
     cause: 'not allowed',
-    sentences: [
-      `${who} is missing a permission: ${withUser(denial.text, user)}`,
-      `${formatClient(refusal)} was last denied ${duration(now - refusal.at)} ago.`,
-    ],
+    health: 'unhealthy',
+    sentences: [`${who} is missing a permission: ${withUser(denial.text, user)}`],
+    observations: [`${formatClient(refusal)} was last denied ${duration(now - refusal.at)} ago.`],
     remedies: [{ purpose: 'To allow it', command: withUser(denial.command, user) }],
-    partitions: [],
   }
 }
 
@@ -117,35 +178,84 @@ export const noSuchTopic: Rule = ({ name, missingTopics, topicNames }) => {
   const names = enumeration(missingTopics.map((topic) => `"${topic}"`))
   return {
     cause: 'no such topic',
+    health: 'unhealthy',
     sentences: [
       `${name} subscribes to ${names}, which ${missingTopics.length === 1 ? 'does' : 'do'} not exist.${guess === undefined ? '' : ` Did you mean "${guess}"?`}`,
     ],
-    remedies: [{ purpose: 'To create it', command: `samsa topic create ${first}` }],
-    partitions: [],
+    observations: [`The cluster lists no topic "${first}" for this user.`],
+    remedies: [{ purpose: 'To create it', command: `samsa topic create ${shellWord(first)}` }],
   }
 }
 
-/** Detects read-committed consumers that are blocked at the last stable offset by a long-running transaction. */
+/** Detects members whose topics have never had a record, as happens when a misspelled name creates a topic. */
+export const nothingToRead: Rule = (group) => {
+  const { name, partitions, topicNames } = group
+  if (isEmpty(group) || partitions.some(({ end }) => end !== 0)) return undefined
+  const { state, protocolType } = group.group
+  const topics = [...new Set(partitions.map(({ topic }) => topic))]
+  const [first] = topics
+  const guess =
+    first === undefined
+      ? undefined
+      : nearest(
+          first,
+          topicNames.filter((topic) => !topics.includes(topic)),
+          2,
+        )
+  const facts = { cause: 'undetermined', health: 'uncertain', isProvisional: state !== 'Stable' } as const
+  if (protocolType !== 'consumer')
+    return {
+      ...facts,
+      sentences: [`${name} is not a group of consumers, so it has no lag to explain.`],
+      observations: [`Its protocol type is "${protocolType}".`],
+    }
+  return {
+    ...facts,
+    sentences: [`${name} has nothing to consume.`],
+    observations: [
+      first === undefined
+        ? `The group is in the state ${state}, and no member has been assigned a partition.`
+        : `No record has ever been written to ${enumeration(topics.map((topic) => `"${topic}"`))}.`,
+      ...(guess === undefined ? [] : [`There is a topic with a similar name, "${guess}".`]),
+    ],
+    possibleCauses: [
+      'The producers have not written anything yet. Then the group is healthy.',
+      'The consumers and the producers use different topics, because a name or a pattern is misspelled. Compare their configurations.',
+    ],
+  }
+}
+
+/** Detects consumers that wait at the last stable offset for a long-running transaction. */
 export const openTransaction: Rule = (group) => {
-  const waiting = group.partitions.filter(
-    ({ committed, lastStable, end }) =>
-      committed !== null && lastStable !== null && end !== null && committed >= lastStable && lastStable < end,
+  // A group that has committed beyond the last stable offset reads uncommitted records, so no transaction blocks it.
+  const waiting = partitionsOf(group.open).filter(
+    ({ unread, committed, lastStable, end }) =>
+      unread === null && lastStable !== null && end !== null && lastStable < end && (committed ?? 0) <= lastStable,
   )
   const holds = (info: TransactionInfo, place: NamedPartition): boolean =>
     info.partitions.some((partition) => partitionKey(partition) === partitionKey(place))
-  const long = group.transactions.filter(
+  const transaction = group.transactions.find(
     (info) => group.at - (info.since ?? group.at) > minReportedAgeMs && waiting.some((place) => holds(info, place)),
   )
-  const [transaction] = long
   if (transaction === undefined) return undefined
-  const places = waiting.filter((place) => long.some((info) => holds(info, place)))
+  const affected = waiting.filter((place) => holds(transaction, place))
+  const details = aboutTransaction(group, transaction)
   return {
+    ...details,
     cause: 'open transaction',
     sentences: [
-      `${group.name} has consumed all committed records in ${formatPartitions(places)} and is blocked by ${transactionName(transaction)}, which has been open ${since(group, transaction.since ?? 0)}.`,
+      `${group.name} is blocked in ${formatPartitions(affected)} by ${transactionName(transaction)}, which is still open.`,
       'Consumers with isolation.level=read_committed receive later records only after the transaction completes.',
     ],
-    remedies: long.map(abortRemedy),
-    partitions: places,
+    observations: [
+      ...affected
+        .slice(0, 1)
+        .map(
+          (first) =>
+            `The group has consumed ${formatPartitions([first])} up to the last stable offset, ${first.lastStable}, and the partition ends at ${first.end}.`,
+        ),
+      ...details.observations,
+    ],
+    partitions: affected,
   }
 }

@@ -1,5 +1,6 @@
 /** The view of one consumer group: its lag in records and in time, and a form for resetting its offsets. */
 import { useState } from 'preact/hooks'
+import type { Finding } from '../../../client/explain/finding.ts'
 import type { GroupView as Group } from '../live/picture.ts'
 import { useAction, useData } from '../parts/action.tsx'
 import { DeleteButton } from '../parts/delete-button.tsx'
@@ -11,11 +12,9 @@ import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
 
-/** A group is keeping up if its oldest unread record is younger than this. */
-const keepsUpMs = 3000
-/** The cause of lag is looked up once records have waited this long, and refreshed every `explainedAgainMs`. */
-const explainedMs = 15_000
+/** The diagnosis is refreshed at this interval, when the members change, and when records start or stop waiting. */
 const explainedAgainMs = 60_000
+const waitingMs = 15_000
 
 /** The live view of one group. */
 export function GroupView({ name }: { readonly name: string }) {
@@ -35,7 +34,7 @@ export function GroupView({ name }: { readonly name: string }) {
       {group !== undefined && (
         <>
           <p class="lead">{progress(group)}</p>
-          {isStuck(group) && <Why name={name} at={picture.at} />}
+          <Diagnosis group={group} at={picture.at} />
           <Members group={group} />
           <Table
             label="Partitions"
@@ -82,45 +81,33 @@ export function GroupView({ name }: { readonly name: string }) {
   )
 }
 
-/** Summarizes the group's lag in a sentence or two. */
-function progress({ lag, lagMs, catchUpMs, members, partitions, consumedPerSecond }: Group): string {
+/** States the group's lag. Only the diagnosis interprets it, so that the page agrees with `samsa explain group`. */
+function progress({ lag, lagMs, partitions }: Group): string {
   const reason = partitions.find((partition) => partition.reason !== null)?.reason ?? null
   if (lag === null)
     return reason === null ? 'The group has not committed any offsets yet.' : `The lag is unknown: ${reason}.`
   if (lag === 0) return 'The group has consumed all records.'
-  const behind = `The group is ${plural(lag, 'record')} behind${lagMs === null ? '' : `, and the oldest unread record is ${duration(lagMs)} old`}.`
-  const last = partitions.toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0))[0]
-  if (members.length === 0) return `${behind} It has no members, so nothing is being consumed.`
-  if (catchUpMs !== null) return `${behind} At this rate it will catch up in ${duration(catchUpMs)}.`
-  if (lagMs !== null && lagMs < keepsUpMs) return `${behind} It is keeping up.`
-  if (consumedPerSecond === null) return `${behind} Measuring its consumption rate takes 30 seconds.`
-  if (consumedPerSecond === 0 && last !== undefined)
-    return `${behind} It is making no progress; ${last.topic}/${last.partition} has the highest lag.`
-  return `${behind} Records are arriving faster than it consumes them.`
+  return `The group is up to ${plural(lag, 'record')} behind${lagMs === null ? '' : `, and the oldest unread record is ${duration(lagMs)} old`}.`
 }
 
-/** Returns whether the metrics suggest that the group will not catch up on its own. */
-function isStuck({ lag, lagMs, catchUpMs }: Group): boolean {
-  return lag !== 0 && catchUpMs === null && (lagMs === null || lagMs > explainedMs)
-}
+const healthClasses = { unhealthy: 'bad', uncertain: 'warn', healthy: undefined } as const
 
-interface Finding {
-  readonly cause: string
-  readonly sentences: readonly string[]
-  readonly remedies: readonly { readonly purpose: string; readonly command: string }[]
-}
-
-/** Shows the causes of the lag, as `samsa explain group` reports them. */
-function Why({ name, at }: { readonly name: string; readonly at: number }) {
-  const path = `/api/groups/${encodeURIComponent(name)}/explanation`
-  const { data, problem } = useData<{ readonly findings: readonly Finding[] }>(path, Math.floor(at / explainedAgainMs))
+/** Shows the findings of `samsa explain group`. */
+function Diagnosis({ group: { group, members, lagMs }, at }: { readonly group: Group; readonly at: number }) {
+  const path = `/api/groups/${encodeURIComponent(group)}/explanation`
+  const version = `${Math.floor(at / explainedAgainMs)} ${members.length} ${(lagMs ?? 0) > waitingMs}`
+  const { data, problem } = useData<{ readonly findings: readonly Finding[] }>(path, version)
   if (problem !== undefined) return <p class="problem">{problem}</p>
-  if (data === undefined) return <p class="quiet">Looking for the cause, which takes a few seconds …</p>
+  if (data === undefined) return <p class="quiet">Watching the group to diagnose it, which can take up to a minute …</p>
   return (
-    <section aria-label="Why">
-      {data.findings.map(({ cause, sentences, remedies }) => (
-        <div key={cause}>
-          <p>{sentences.join(' ')}</p>
+    <section aria-label="Diagnosis">
+      {data.findings.map(({ health, sentences: [first, ...others], observations, possibleCauses, remedies }) => (
+        <div key={first}>
+          <p>
+            <b class={healthClasses[health]}>{first}</b> {others.join(' ')}
+          </p>
+          {health !== 'healthy' && <List title="Observed" items={observations} />}
+          <List title="Possible causes" items={possibleCauses} />
           {remedies.map(({ purpose, command }) => (
             <p key={command}>
               {purpose}: <code>{command}</code>
@@ -132,6 +119,20 @@ function Why({ name, at }: { readonly name: string; readonly at: number }) {
   )
 }
 
+function List({ title, items = [] }: { readonly title: string; readonly items: readonly string[] | undefined }) {
+  if (items.length === 0) return null
+  return (
+    <>
+      <p>{title}:</p>
+      <ul aria-label={title}>
+        {items.map((item) => (
+          <li key={item}>{item}</li>
+        ))}
+      </ul>
+    </>
+  )
+}
+
 function Members({ group: { members } }: { readonly group: Group }) {
   if (members.length === 0) return null
   return (
@@ -139,7 +140,7 @@ function Members({ group: { members } }: { readonly group: Group }) {
       {members.map(({ memberId, clientId, clientHost, partitions, lag }) => (
         <li key={memberId} title={memberId}>
           <b>{clientId}</b> <span class="quiet">{clientHost.replace('/', '')}</span> {plural(partitions, 'partition')},{' '}
-          {count(lag)} behind
+          lag {count(lag)}
         </li>
       ))}
     </ul>

@@ -15,6 +15,7 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
       const { members, ended, fetches, refusals } = groupActivity.describe(
         groupId,
         clients.map(({ clientId, clientHost }) => ({ clientId, host: clientHost.replace('/', '') })),
+        context.signal,
       )
       const now = clock.monotonic()
       const client = (source: { readonly clientId: string; readonly host: string }, atMs: number) => ({
@@ -38,10 +39,18 @@ export function describeGroupActivityApi({ groupActivity, quorum, clock }: Servi
         })),
         fetches: fetches.map((fetcher) => ({
           ...client(fetcher, fetcher.atMs),
-          positions: fetcher.topics.flatMap(({ topic, topicId, partitions }) => {
-            const name = topic === '' ? quorum.image.topicsById.get(topicId)?.name : topic
-            if (name === undefined || !authorize(context, 'describe', { type: 'topic', name })) return []
-            return partitions.map(({ partition, fetchOffset }) => ({ topic: name, partition, offset: fetchOffset }))
+          positions: [...fetcher.topics].flatMap(([nameOrId, positions]) => {
+            const name = quorum.image.topicsById.get(nameOrId)?.name ?? nameOrId
+            if (!authorize(context, 'describe', { type: 'topic', name })) return []
+            return Array.from(positions, ([partition, position]) => ({
+              topic: name,
+              partition,
+              offset: position.firstOffset,
+              latestOffset: position.offset,
+              agoMs: Math.round(now - (position.droppedMs ?? fetcher.atMs)),
+              rewinds: position.rewinds,
+              rewoundAgoMs: position.rewinds === 0 ? 0 : Math.round(now - position.rewoundMs),
+            }))
           }),
         })),
         refusals: authorize(context, 'describe', clusterResource)

@@ -1,9 +1,7 @@
 /** Types for the group activity that group-activity.ts tracks. */
 import type { Resource } from '../../authorizer/acl-index.ts'
 import type { AclOperation } from '../../../common/acls.ts'
-import type { Millis } from '../../../common/ids.ts'
-import type { RequestOf } from '../../../protocol/schema.ts'
-import type { fetch } from '../../../protocol/schemas/01-fetch.ts'
+import type { Millis, Offset } from '../../../common/ids.ts'
 
 /** Identifies the client behind a group member. */
 export interface Client {
@@ -36,11 +34,24 @@ export interface EndedMember extends Client {
   readonly reason: string | null
 }
 
+/** The position of a connection in one partition. */
+export interface FetchPosition {
+  readonly firstOffset: Offset
+  /** The offset of the latest fetch. */
+  offset: Offset
+  /** The time of the last request that included the partition, or undefined if the latest request did. */
+  droppedMs: Millis | undefined
+  /** How many times in a row the connection has moved back to the offset `rewoundTo`, most recently at `rewoundMs`. */
+  rewinds: number
+  rewoundTo: Offset
+  rewoundMs: Millis
+}
+
 /** A connection that has sent Fetch requests. */
 export interface Fetcher extends Client {
   atMs: Millis
-  /** Topics of the session's first request. */
-  readonly topics: RequestOf<typeof fetch>['topics']
+  /** The positions by topic and partition. The key is the topic's name or its id, depending on the request version. */
+  readonly topics: Map<string, Map<number, FetchPosition>>
 }
 
 /** An operation that a client was denied. */

@@ -17,10 +17,10 @@ import { leaveGroup } from '../../../protocol/schemas/13-leave-group.ts'
 import { syncGroup } from '../../../protocol/schemas/14-sync-group.ts'
 import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import type { ApiHandler, RequestContext } from '../handler.ts'
+import { FetchPositions } from './fetch-positions.ts'
 import type {
   Client,
   EndedMember,
-  Fetcher,
   KnownActivity,
   MemberEnd,
   DeniedOperation,
@@ -37,8 +37,6 @@ interface Group {
 const maxGroups = 20_000
 const maxEnded = 16
 const maxDenials = 200
-/** The fetch positions of requests with more partitions than this are not recorded. */
-const maxPositions = 100
 /** How long a denial is reported. */
 const recentMs: Millis = 600_000
 
@@ -49,8 +47,7 @@ export class GroupActivity {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #groups = new Map<string, Group>()
-  /** Keyed by the abort signal of the connection. */
-  readonly #fetches = new Map<AbortSignal, Fetcher>()
+  readonly #fetches = new FetchPositions()
   readonly #denials = new Map<string, DeniedOperation>()
   readonly #watches = new Map<number, Watch>([
     watch(joinGroup, (request, { errorCode, memberId }, context) => {
@@ -85,7 +82,7 @@ export class GroupActivity {
       return {
         ...api,
         handle: (request, context) => {
-          this.#recordFetch(request as RequestOf<typeof fetch>, context)
+          this.#fetches.record(request as RequestOf<typeof fetch>, context, this.#now())
           return api.handle(request, context)
         },
       }
@@ -110,8 +107,11 @@ export class GroupActivity {
     evictOldest(this.#denials, maxDenials)
   }
 
-  /** Returns the activity of a group's clients, and of the clients in `others`. */
-  describe(groupId: string, others: readonly Client[]): KnownActivity {
+  /**
+   * Returns the activity of a group's clients, and of the clients in `others`. The fetches of the connection `caller`
+   * are omitted, because a diagnostic tool may have the same client id as a member.
+   */
+  describe(groupId: string, others: readonly Client[], caller?: AbortSignal): KnownActivity {
     const group = this.#groups.get(groupId)
     const members = group?.members ?? []
     const ended = group?.ended ?? []
@@ -120,7 +120,7 @@ export class GroupActivity {
     return {
       members,
       ended,
-      fetches: [...this.#fetches.values()].filter((fetcher) => clients.has(keyOf(fetcher))),
+      fetches: this.#fetches.fetchers(caller).filter((fetcher) => clients.has(keyOf(fetcher))),
       refusals: [...this.#denials.values()].filter(
         (denial) =>
           denial.atMs > after &&
@@ -135,17 +135,6 @@ export class GroupActivity {
   /** Returns the time as an integer, which takes less memory than a double. */
   #now(): Millis {
     return Math.round(this.#clock.monotonic())
-  }
-
-  #recordFetch({ topics }: RequestOf<typeof fetch>, { signal, clientId, host }: RequestContext): void {
-    const fetcher = this.#fetches.get(signal)
-    const atMs = this.#clock.monotonic()
-    if (fetcher !== undefined) fetcher.atMs = atMs
-    else if (!signal.aborted) {
-      const isShort = topics.reduce((sum, { partitions }) => sum + partitions.length, 0) <= maxPositions
-      this.#fetches.set(signal, { clientId: clientId ?? '', host, atMs, topics: isShort ? topics : [] })
-      signal.addEventListener('abort', () => this.#fetches.delete(signal), { once: true })
-    }
   }
 
   #recordResponse(request: { groupId: string; memberId: string }, code: number, context: RequestContext): void {

@@ -1,5 +1,5 @@
 /** `samsa explain group`: prints why a consumer group is stuck, and the commands that can fix it. */
-import { explainGroup, watchMs } from '../../../client/explain/explain-group.ts'
+import { explainGroup, maxWatchMs } from '../../../client/explain/explain-group.ts'
 import type { Finding } from '../../../client/explain/finding.ts'
 import { duration } from '../../../common/quantities.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
@@ -10,24 +10,31 @@ import { withCluster } from '../shared/with-cluster.ts'
 /** Prints the findings, most important first. The exit code is 0 regardless of the findings. */
 export async function explainGroupCommand(groupId: string, flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const onWatch = (): void => say(`Watching ${groupId} for ${duration(watchMs)} …`)
+    const onWatch = (): void => say(`Watching ${groupId} for up to ${duration(maxWatchMs)} …`)
     const findings = await explainGroup(cluster, groupId, timeoutMs, onWatch).catch((error: unknown) => {
       throw groupFailure(error, groupId)
     })
-    if (flags.json === true) return printJson({ group: groupId, findings: findings.map(findingJson) })
+    if (flags.json === true) return printJson({ group: groupId, health: findings[0]?.health, findings })
     print(findings.map(findingText).join('\n\n'))
   })
 }
 
-function findingJson({ partitions, ...finding }: Finding) {
-  return { ...finding, partitions: partitions.map(({ topic, partition }) => ({ topic, partition })) }
-}
+const colors = { unhealthy: 'red', uncertain: 'yellow', healthy: 'green' } as const
 
-function findingText({ cause, sentences: [first = '', ...others], remedies }: Finding): string {
-  const width = Math.max(...remedies.map(({ purpose }) => purpose.length)) + 3
+function findingText({
+  health,
+  sentences: [first = '', ...others],
+  observations,
+  possibleCauses,
+  remedies,
+}: Finding): string {
+  const list = (title: string, items: readonly string[]): readonly string[] =>
+    items.length === 0 ? [] : [title, ...items.map((item) => `  - ${item}`)]
   return [
-    styled(first, cause === 'none' ? 'green' : 'yellow'),
+    styled(first, colors[health]),
     ...others,
-    ...remedies.map(({ purpose, command }) => `${`${purpose}:`.padEnd(width)}${command}`),
+    ...list('Observed:', observations),
+    ...list('Possible causes:', possibleCauses),
+    ...remedies.map(({ purpose, command }) => `${purpose}:\n  ${command}`),
   ].join('\n')
 }

@@ -1,0 +1,337 @@
+/** Rules for partitions whose commits are overdue, although no member keeps restarting. */
+import type { Millis } from '../../../common/ids.ts'
+import { count, duration, plural } from '../../../common/quantities.ts'
+import { stepsOf } from '../commit-rhythm.ts'
+import { formatClient, formatTime } from '../finding.ts'
+import { lagOf } from '../lag-trend.ts'
+import { fetchOf } from './fetches.ts'
+import {
+  type Assigned,
+  type Case,
+  hasStandaloneConsumer,
+  inspectRemedy,
+  isEmpty,
+  lagRemedy,
+  membersRemedy,
+  observeExit,
+  observeWait,
+  partitionsOf,
+  type Rule,
+  type Verdict,
+  where,
+} from './rule.ts'
+
+/** Consumers send heartbeats and fetches much more often than this. */
+const silentMs: Millis = 12_000
+/** A group that has been empty for less than this may be restarting. */
+const restartMs: Millis = 20_000
+
+/** Withholds a diagnosis until watching has confirmed that a commit is overdue. */
+export const tooEarly: Rule = (group) => {
+  const { name, at, watchedSince, history } = group
+  const isLongEmpty = isEmpty(group) && at - (history?.rebalances.at(-1) ?? at) > restartMs
+  if (isLongEmpty && !hasStandaloneConsumer(group) && group.exits.length < 2) return undefined
+  const joins = new Map(history?.lives.map(({ memberId, from }) => [memberId, from]))
+  const hasNewOwner = ({ owner, patienceMs, since }: Assigned): boolean =>
+    at - (joins.get(owner?.memberId ?? '') ?? 0) < patienceMs && group.exits.filter(({ to }) => to > since).length < 2
+  const pending = group.open.filter(
+    (entry) => !entry.isQueued && (entry.state === 'late' || (entry.state === 'stuck' && hasNewOwner(entry))),
+  )
+  // Once one partition is stuck, the others cannot change the verdict, and they usually share its cause.
+  if (pending.length === 0 || group.stuck.some((entry) => !hasNewOwner(entry))) return undefined
+  return {
+    cause: 'undetermined',
+    health: 'uncertain',
+    sentences: [
+      `It is too early to tell whether ${name} is stuck on ${where(pending)}. Run this command again in a minute.`,
+    ],
+    observations: [...observeWait(group, pending), `The group was watched for ${duration(at - watchedSince)}.`],
+    possibleCauses: [
+      'The application commits rarely, is starting, or is processing a slow record. Then the committed offset will advance.',
+      'The application has stopped or is blocked. Then the committed offset will stay the same.',
+    ],
+    remedies: [lagRemedy(group)],
+    partitions: partitionsOf(pending),
+    isProvisional: true,
+  }
+}
+
+/** Detects a group that has unread records but no consumers. */
+export const noMembers: Rule = (group) => {
+  const { name, at, history } = group
+  const lagging = group.open.filter(({ partition }) => partition.unread !== null).sort((a, b) => a.since - b.since)
+  const [first] = lagging
+  if (!isEmpty(group) || hasStandaloneConsumer(group) || first === undefined) return undefined
+  const last = group.exits.at(-1)
+  const hasFailed = last !== undefined && last.ending !== 'left' && last.ending !== 'unknown'
+  const leftBacklog =
+    last !== undefined && lagging.some(({ partition }) => (partition.unread?.timestamp ?? Infinity) < last.to - 2000)
+  return {
+    cause: 'no members',
+    health: hasFailed || leftBacklog || group.exits.length > 2 ? 'unhealthy' : 'uncertain',
+    sentences: [`${name} has no members, and nothing is committing the records in ${where(lagging)}.`],
+    observations: [...observeWait(group, lagging), ...(last === undefined ? [] : [observeExit(group, last)])],
+    possibleCauses: [
+      'The application has stopped or crashed. Check its log, and start it to resume at the committed offsets.',
+      ...(hasFailed ? [] : ['The application runs on a schedule. Then this is normal until its next run is due.']),
+      ...(last === undefined
+        ? [
+            'The application uses assign(), which needs no membership, and commits rarely or not at all. Check whether it is running.',
+          ]
+        : []),
+    ],
+    partitions: partitionsOf(lagging),
+    isProvisional: at - (history?.rebalances.at(-1) ?? first.movedAt ?? 0) < restartMs,
+  }
+}
+
+/** Detects a member that has died or is frozen, but whose session has not expired yet. */
+export const deadMember: Rule = (group) => {
+  const { name, clients, at } = group
+  const { members, state } = group.group
+  const lastSeen = new Map(clients?.members.map((seen) => [seen.memberId, seen.at]))
+  const dead = members.flatMap((member) => {
+    const seenAt = lastSeen.get(member.memberId)
+    // During a rebalance, a member is silent while it waits for the response to its JoinGroup request.
+    if (seenAt !== undefined)
+      return state === 'Stable' && at - seenAt > 2 * silentMs
+        ? [{ member, since: seenAt, how: 'has been connected but silent' }]
+        : []
+    const end = clients?.ended.findLast(({ memberId }) => memberId === member.memberId)
+    return end?.how === 'disconnected' ? [{ member, since: end.at, how: 'has been disconnected' }] : []
+  })
+  const [first] = dead
+  if (first === undefined) return undefined
+  const affected = group.open.filter(
+    (entry) =>
+      entry.state !== 'onTime' && (entry.owner === undefined || dead.some(({ member }) => member === entry.owner)),
+  )
+  const sessionMs = group.history?.lives.findLast(
+    ({ memberId }) => memberId === first.member.memberId,
+  )?.sessionTimeoutMs
+  return {
+    cause: 'dead member',
+    health: first.member.instanceId !== null && at - first.since < 2 * restartMs ? 'uncertain' : 'unhealthy',
+    sentences: [
+      `${name} is waiting for ${formatClient(first.member)}, which has stopped, is frozen or is unreachable, but has not left the group.`,
+      `Its partitions will be reassigned when its session expires${typeof sessionMs !== 'number' ? '' : ` (session.timeout.ms is ${duration(sessionMs)})`}.`,
+      ...(first.member.instanceId === null ? [] : ['It is a static member, so this is normal while it restarts.']),
+    ],
+    observations: [
+      `${formatClient(first.member)} ${first.how} since ${formatTime(first.since, at)}.`,
+      ...observeWait(group, affected),
+    ],
+    remedies: [membersRemedy(group)],
+    partitions: partitionsOf(affected),
+    isProvisional: at - first.since < restartMs,
+  }
+}
+
+/** Detects a rebalance that does not complete. */
+export const stuckRebalance: Rule = (group) => {
+  const { name, at, stuck, settledAt, watchedSince } = group
+  const affected = group.group.type === 'classic' ? stuck : stuck.filter(({ owner }) => owner === undefined)
+  if (affected.length === 0 || settledAt === at) return undefined
+  const since = settledAt ?? watchedSince
+  return {
+    cause: 'rebalances',
+    health: 'unhealthy',
+    sentences: [`${name} is stuck on ${where(affected)}, and a rebalance is waiting for a member.`],
+    observations: [
+      `The group is in the state ${group.group.state}, and has not been stable since at least ${formatTime(since, at)}.`,
+      ...observeWait(group, affected),
+      ...group.exits.slice(-1).map((exit) => observeExit(group, exit)),
+    ],
+    possibleCauses: [
+      'A member is blocked in its handler or its rebalance listener. It is removed after max.poll.interval.ms, and a stack dump shows where it is blocked.',
+      'A member has crashed, perhaps on one of the next records. It is removed after session.timeout.ms, and its log shows the error.',
+    ],
+    remedies: [membersRemedy(group)],
+    partitions: partitionsOf(affected),
+    isProvisional: at - since < silentMs,
+  }
+}
+
+/** Detects partitions that no consumer is responsible for. */
+export const unassigned: Rule = (group) => {
+  const isStandalone = hasStandaloneConsumer(group)
+  const affected = group.stuck.filter(
+    ({ owner, partition }) => owner === undefined && (!isStandalone || partition.committed === null),
+  )
+  if (affected.length === 0) return undefined
+  return {
+    cause: 'partition without a member',
+    health: isStandalone ? 'uncertain' : 'unhealthy',
+    sentences: [
+      isStandalone
+        ? `The consumers of ${group.name} choose their partitions with assign(), and none of them has ever committed ${where(affected)}.`
+        : `No member of ${group.name} is assigned ${where(affected)}, although the group subscribes to that topic.`,
+    ],
+    observations: observeWait(group, affected),
+    possibleCauses: [
+      'The partitions were added after the consumers had started. Then a restart or the next metadata refresh (metadata.max.age.ms) picks them up.',
+      isStandalone
+        ? "The application's list of partitions omits them, by mistake or on purpose. Check its call to assign()."
+        : 'The assignor omits them, for example because the members subscribe to different topics. Compare the subscriptions of the members.',
+    ],
+    remedies: isStandalone ? [] : [membersRemedy(group)],
+    partitions: partitionsOf(affected),
+  }
+}
+
+const causes = {
+  blocked:
+    'The handler is blocked, or is taking unusually long for one record. A stack dump of the consumer shows where it is waiting.',
+  retrying:
+    "The handler fails on a record and keeps retrying it. The application's log shows the same error repeatedly.",
+  paused: 'The application has paused the partition and has not resumed it. Look for calls to pause().',
+  notCommitting:
+    'The application processes the records, but does not commit their offsets or commits a wrong offset. Then its output is up to date.',
+  dead: 'The consumer has died or is frozen. Check whether its process is running.',
+} as const
+
+const generic = { cause: 'member does not commit', summary: 'is not committing the next records' } as const
+
+/** The part of a verdict that depends on what the owner's fetches show. */
+type Symptom = Pick<Verdict, 'cause' | 'observations'> & {
+  readonly summary: string
+  readonly possibleCauses: readonly string[]
+}
+
+/** Lists the causes that fit if the owner's fetches are unknown. */
+function symptomWithoutFetches({ at, history, all }: Case, { owner, since }: Assigned): Symptom {
+  const sessionMs = history?.lives.findLast(({ memberId }) => memberId === owner?.memberId)?.sessionTimeoutMs
+  const isCommitting = all.some(
+    (other) => other.owner === owner && (other.partition.commits.at(-1)?.at ?? 0) > at - silentMs,
+  )
+  const isAlive = isCommitting || at - since > (sessionMs ?? Infinity) + silentMs
+  const possibleCauses = [causes.blocked, causes.retrying, causes.paused, causes.notCommitting]
+  return { ...generic, observations: [], possibleCauses: isAlive ? possibleCauses : [...possibleCauses, causes.dead] }
+}
+
+function symptomOf(group: Case, entry: Assigned): Symptom {
+  const { at } = group
+  const fetches = fetchOf(group, entry)
+  const position = fetches?.position
+  if (fetches === undefined || position?.latestOffset === -1) return symptomWithoutFetches(group, entry)
+  const name = where([entry])
+  if (position !== undefined && position.rewinds > 2 && position.rewoundAgoMs < 3 * silentMs)
+    return {
+      cause: 'records are retried',
+      summary:
+        "keeps seeking back to the same record, as an error handler does when it retries. The application's log should show the error",
+      observations: [`The consumer has moved back to the same offset of ${name} ${plural(position.rewinds, 'time')}.`],
+      possibleCauses: [],
+    }
+  if (at - fetches.lastAt > silentMs)
+    return {
+      ...generic,
+      summary: 'has stopped fetching',
+      observations: [`The consumer's last fetch was ${duration(at - fetches.lastAt)} ago.`],
+      possibleCauses: [causes.blocked, causes.retrying, causes.paused],
+    }
+  if (position === undefined || position.agoMs > silentMs)
+    return {
+      cause: 'partition not fetched',
+      summary: `fetches other partitions, but not ${name}`,
+      observations: [
+        position === undefined
+          ? `The consumer has never fetched ${name}.`
+          : `The consumer last fetched ${name} ${duration(position.agoMs)} ago.`,
+      ],
+      possibleCauses: [
+        causes.paused,
+        `${causes.blocked} Clients stop fetching a partition whose buffer is full.`,
+        causes.retrying,
+      ],
+    }
+  const observations = [`The consumer is fetching ${name} from offset ${position.latestOffset}.`]
+  if (position.latestOffset <= (entry.partition.unread?.offset ?? 0))
+    return {
+      cause: 'records are retried',
+      summary: 'keeps fetching the same records',
+      observations,
+      possibleCauses: [
+        causes.retrying,
+        'The client cannot decode the batch, for example because of its size or compression. Its log shows the error.',
+      ],
+    }
+  return {
+    ...generic,
+    observations,
+    possibleCauses: [
+      `${causes.blocked} Many clients keep fetching in the background.`,
+      causes.retrying,
+      causes.notCommitting,
+    ],
+  }
+}
+
+/** Returns the batch size if a partition is committed every so many records, and the next batch is incomplete. */
+function incompleteBatch({ partition }: Assigned): number | undefined {
+  const sizes = stepsOf(partition.commits)
+    .slice(-3)
+    .map(({ from, to }) => to.offset - from.offset)
+  const [size = 0] = sizes
+  return sizes.length > 1 && sizes.every((other) => other === size) && lagOf([partition]) < size ? size : undefined
+}
+
+/** Detects partitions that have a consumer, but whose committed offset does not advance. */
+export const notCommitting: Rule = (group) => {
+  const [first] = group.stuck
+  if (first === undefined) return undefined
+  const { owner } = first
+  const affected = group.open.filter((entry) => entry.owner === owner && entry.state !== 'onTime' && !entry.isQueued)
+  affected.sort((a, b) => Number(b === first) - Number(a === first))
+  const { summary, ...symptom } = symptomOf(group, first)
+  const consumer = owner === undefined ? 'its consumer, which uses assign(),' : formatClient(owner)
+  const others = group.all.filter(
+    (entry) => entry.owner === owner && entry.state === 'onTime' && (entry.movedAt ?? 0) > first.since + silentMs,
+  )
+  const batch = affected.every((entry) => incompleteBatch(entry) !== undefined) ? incompleteBatch(first) : undefined
+  const isOffByOne =
+    group.all.every(
+      ({ partition }) =>
+        partition.committed === null ||
+        (lagOf([partition]) === 1 && (partition.unread?.timestamp ?? 0) < (partition.commits.at(-1)?.at ?? 0)),
+    ) && first.partition.committed !== null
+  const hasNeverCommitted = group.partitions.every(({ committed }) => committed === null)
+  const specific = [
+    ...(batch === undefined
+      ? []
+      : [
+          `The application commits every ${count(batch)} records, as it did before, and is waiting for more. Then this lag is harmless.`,
+        ]),
+    ...(isOffByOne
+      ? [
+          'The application commits the offset of the last processed record instead of the next one. Then the lag never drops below 1, and that record is processed again after a restart.',
+        ]
+      : []),
+    ...(hasNeverCommitted
+      ? [
+          'The application stores its offsets elsewhere, does not need them, or has a very long commit interval. Check enable.auto.commit and its calls to commit().',
+        ]
+      : []),
+  ]
+  return {
+    cause: symptom.cause,
+    health: batch === undefined ? 'unhealthy' : 'uncertain',
+    sentences: [
+      hasNeverCommitted && summary === generic.summary
+        ? `${group.name} has never committed an offset, although ${where(affected)} ${affected.length === 1 ? 'has' : 'have'} records. After a restart, ${consumer} will start where auto.offset.reset says, unless it seeks.`
+        : `${group.name} ${batch === undefined ? 'is stuck on' : 'has uncommitted records in'} ${where(affected)}: ${consumer} ${summary}.`,
+    ],
+    observations: [
+      ...observeWait(group, affected),
+      ...symptom.observations,
+      ...(others.length === 0
+        ? []
+        : [
+            `Meanwhile, the group has committed records in ${where(others)}${owner === undefined ? '' : ' through the same consumer'}.`,
+          ]),
+    ],
+    possibleCauses: [...specific, ...symptom.possibleCauses],
+    remedies: [inspectRemedy(first.partition)],
+    partitions: partitionsOf(affected),
+  }
+}
