@@ -235,3 +235,37 @@ t.test('the search sink loses no other documents when an index is blocked or one
     /^{"create".*\n{"@timestamp":"1970-01-01T00:00:00.000Z","id":1}\n{"create"/,
   )
 })
+
+t.test('sends the credentials of a URL as a header, and omits them from errors', async (t) => {
+  const server = await serve(t, ({ line }) =>
+    line === 'POST /hook' ? { status: 400 } : { status: 200, body: '{"items":[{"index":{"status":201}}]}' },
+  )
+  const url = server.url.replace('//', '//me:p%40ss%@')
+  const hook = await open(httpSink, { 'http.url': `${url}/hook` })
+  await hook.write(record(0, null, 'a'))
+  await (await open(searchSink, { 'connection.url': url })).write(record(0, 'key', { id: 1 }))
+  const basic = `Basic ${btoa('me:p@ss%')}`
+  t.strictSame(
+    server.requests.map(({ line, headers }) => [line, headers.authorization]),
+    [
+      ['POST /hook', basic],
+      ['POST /_bulk', basic],
+    ],
+  )
+  t.strictSame(hook.rejected, [`0: POST ${server.url}/hook: 400 `])
+})
+
+t.test('sends a single record as an array if the config asks for arrays', async (t) => {
+  const server = await serve(t, () => ({ status: 200 }))
+  for (const config of [
+    { 'batch.json.as.array': 'true' },
+    { 'request.body.format': 'json' },
+    { 'request.body.format': 'json', 'batch.json.as.array': 'false' },
+    {},
+  ])
+    await (await open(httpSink, { 'http.url': server.url, ...config })).write(record(0, null, { id: 1 }))
+  t.strictSame(
+    server.requests.map(({ body }) => body),
+    ['[{"id":1}]', '[{"id":1}]', '{"id":1}', '{"id":1}'],
+  )
+})

@@ -3,7 +3,7 @@ import { parseJson } from '../json.ts'
 import { plainText } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'
-import { type HttpResponse, basicAuthorization, send } from './requests.ts'
+import { type HttpResponse, basicAuthorization, send, withoutCredentials } from './requests.ts'
 
 const settings = {
   'http.url': setting(
@@ -51,7 +51,14 @@ const settings = {
   'batch.prefix': setting('string', null, 'The text that precedes the records of a batch.'),
   'batch.separator': setting('string', null, 'The text between the records of a batch.'),
   'batch.suffix': setting('string', null, 'The text that follows the records of a batch.'),
-  'batch.json.as.array': setting('boolean', 'false', 'Whether a batch is a JSON array.'),
+  'batch.json.as.array': setting(
+    'boolean',
+    null,
+    'Whether the body is a JSON array, even for a single record. The default is true with request.body.format=json.',
+  ),
+  'request.body.format': setting('string', 'string', 'json changes the default of batch.json.as.array to true.', {
+    oneOf: ['string', 'json'],
+  }),
   'behavior.on.null.values': setting('string', 'ignore', 'How to handle records with a null value.', {
     oneOf: ['ignore', 'log', 'delete', 'fail'],
   }),
@@ -65,8 +72,7 @@ export const httpSink = defineSink({
   name: 'http-sink',
   classes: ['io.aiven.kafka.connect.http.HttpSinkConnector', 'io.confluent.connect.http.HttpSinkConnector'],
   settings,
-  otherKeys:
-    /^(confluent\..*|request\.body\.format|ssl\.enabled|max\.(outstanding\.records|retries)|(kafka\.)?retry\.backoff\.ms)$/,
+  otherKeys: /^(confluent\..*|ssl\.enabled|max\.(outstanding\.records|retries)|(kafka\.)?retry\.backoff\.ms)$/,
   check: (config) =>
     config['http.authorization.type'] === 'oauth2' && config['oauth2.access.token.url'] === null
       ? { 'oauth2.access.token.url': 'http.authorization.type=oauth2 needs the URL of a token endpoint.' }
@@ -131,7 +137,7 @@ class HttpSink implements Sink {
     }
     const isGone = method === 'DELETE' && status === 404
     if (status < 300 || isGone) return records.forEach(this.#context.done)
-    const error = new Error(`${method} ${url}: ${status} ${text.slice(0, 500)}`)
+    const error = new Error(`${method} ${withoutCredentials(url)}: ${status} ${text.slice(0, 500)}`)
     // These statuses mean a wrong URL or wrong credentials, not a bad record. The exception is 404 for a per-record
     // URL.
     const isRecordUrl = status === 404 && config['http.url'].includes('${')
@@ -148,8 +154,8 @@ class HttpSink implements Sink {
   #bodyOf(records: readonly SinkRecord[]): string {
     const { config } = this.#context
     const texts = records.map(({ value }) => plainText(value.data))
-    if (this.#batchSize === 1) return texts[0] ?? ''
-    const isArray = config['batch.json.as.array']
+    const isArray = config['batch.json.as.array'] ?? config['request.body.format'] === 'json'
+    if (this.#batchSize === 1 && !isArray) return texts[0] ?? ''
     const part = (name: 'prefix' | 'separator' | 'suffix', standard: string): string =>
       (config[`batch.${name}`] ?? standard).replaceAll('\\n', '\n')
     return (
@@ -180,16 +186,17 @@ class HttpSink implements Sink {
 
   async #newToken(): Promise<string> {
     const { config } = this.#context
+    const url = config['oauth2.access.token.url'] ?? ''
     const scope = config['oauth2.client.scope']
     const request = {
       method: 'POST',
       headers: { authorization: basicAuthorization(config['oauth2.client.id'], config['oauth2.client.secret']) },
       body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== null && { scope }) }),
     }
-    const { status, text } = await this.#request(config['oauth2.access.token.url'] ?? '', request)
+    const { status, text } = await this.#request(url, request)
     const token = status < 400 ? (parseJson(text) as { readonly access_token?: unknown }).access_token : undefined
     if (typeof token !== 'string')
-      throw new Error(`Cannot get a token from ${config['oauth2.access.token.url']}: status ${status}`)
+      throw new Error(`Cannot get a token from ${withoutCredentials(url)}: status ${status}`)
     return token
   }
 }

@@ -1,4 +1,5 @@
 /** HTTP requests for the HTTP sink and the search sink. */
+import { unescape } from 'node:querystring'
 import type { Clock } from '../../../common/deps.ts'
 import { RetryError } from '../types.ts'
 
@@ -13,11 +14,19 @@ export interface HttpResponse {
  * response.
  */
 export async function send(url: string, request: RequestInit, timeoutMs: number, clock: Clock): Promise<HttpResponse> {
-  const { origin } = new URL(url)
+  const { origin, username, password } = new URL(url)
+  // `fetch` rejects a URL that contains credentials. Credentials from the connector's settings take precedence.
+  const sent = new Headers(request.headers)
+  if (username + password !== '' && !sent.has('authorization'))
+    sent.set('authorization', basicAuthorization(unescape(username), unescape(password)))
   let response: Response
   let text: string
   try {
-    response = await fetch(url, { ...request, signal: AbortSignal.timeout(timeoutMs) })
+    response = await fetch(withoutCredentials(url), {
+      ...request,
+      headers: sent,
+      signal: AbortSignal.timeout(timeoutMs),
+    })
     text = await response.text()
   } catch (cause) {
     const reason = cause instanceof Error && cause.cause instanceof Error ? cause.cause.message : String(cause)
@@ -27,6 +36,11 @@ export async function send(url: string, request: RequestInit, timeoutMs: number,
   if (status !== 429 && status < 500) return { status, text }
   const afterMs = retryAfterMs(headers.get('retry-after'), clock.now())
   throw new RetryError(`${origin} is not accepting records: ${status} ${text.slice(0, 500)}`, { afterMs })
+}
+
+/** Removes the user name and the password from a URL. */
+export function withoutCredentials(url: string): string {
+  return url.replace(/^(\w+:\/\/)[^/?#]*@/, '$1')
 }
 
 /** Parses a Retry-After header, which contains either seconds or a date. */

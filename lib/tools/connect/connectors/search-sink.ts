@@ -4,7 +4,7 @@ import { plainText, toJson } from '../schema-json.ts'
 import { isFields } from '../transforms/definition.ts'
 import { defineSink, RetryError, setting, type Sink, type SinkContext, type SinkRecord } from '../types.ts'
 import { isUnavailable } from './postgres/placeholder.ts'
-import { basicAuthorization, send } from './requests.ts'
+import { basicAuthorization, send, withoutCredentials } from './requests.ts'
 
 const settings = {
   'connection.url': setting('list', undefined, 'The URLs of the nodes. After a failure, the next one is tried.'),
@@ -153,7 +153,7 @@ class SearchSink implements Sink {
         return [...(await this.#bulk(operations.slice(0, half))), ...(await this.#bulk(operations.slice(half)))]
       }
       if (isRejected) return [{ status: 400, error: { reason: `${status} ${text.slice(0, 500)}` } }]
-      if (status >= 400) throw new RetryError(`${base}/_bulk: ${status} ${text.slice(0, 500)}`)
+      if (status >= 400) throw new RetryError(`${withoutCredentials(base)}/_bulk: ${status} ${text.slice(0, 500)}`)
       const { items } = parseJson(text) as { readonly items: readonly Readonly<Record<string, Outcome>>[] }
       return items.flatMap((item) => Object.values(item))
     } catch (error) {
