@@ -191,7 +191,7 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
     if ((topics.length === 0) === (regex === '')) problems.set('topics', 'Must configure one of topics or topics.regex')
   }
   if (problems.size === 0)
-    for (const [key, problem] of Object.entries(connector?.check?.(values) ?? {})) problems.set(key, problem)
+    for (const [key, problem] of Object.entries(connector?.check?.(values, texts) ?? {})) problems.set(key, problem)
   const knownKeys = new Set([...settingNames(settings), ...(chain?.names ?? [])])
   const isKnown = (key: string): boolean =>
     knownKeys.has(key) || ignoredKeys.test(key) || connector?.otherKeys?.test(key) === true

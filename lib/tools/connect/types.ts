@@ -264,7 +264,7 @@ interface ConnectorDefinition<S extends Settings> {
   /**
    * Validates combinations of settings that are each valid on their own. Returns errors keyed by the setting to change.
    */
-  check?(config: ConfigValues<S>): Readonly<Record<string, string>>
+  check?(config: ConfigValues<S>, texts: ReadonlyMap<string, string>): Readonly<Record<string, string>>
   /** Validates the config against the external system, if that is reachable. Only the validate endpoint calls it. */
   examine?(config: ConfigValues<S>): Promise<Readonly<Record<string, string>>>
 }

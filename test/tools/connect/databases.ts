@@ -3,7 +3,7 @@
  * folder with the binaries of another version of PostgreSQL, MariaDB or MySQL.
  */
 import { execFileSync } from 'node:child_process'
-import { chown } from 'node:fs/promises'
+import { chown, readFile, writeFile } from 'node:fs/promises'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { findFreePorts, freePort } from '../../../lib/tools/local-cluster/port-search.ts'
@@ -67,10 +67,13 @@ export const postgresVersion =
     ? 0
     : Number(/ (\d+)/.exec(execFileSync(join(postgres, 'postgres'), ['--version'], { encoding: 'utf8' }))?.[1])
 
-/** Starts PostgreSQL, as a replica if `primary` is given. Returns undefined if it is not installed. */
-export async function startPostgres(primary?: DatabaseServer): Promise<DatabaseServer | undefined> {
+/**
+ * Starts PostgreSQL, as a replica if `primary` is given. Returns undefined if it is not installed. `keystore` is a PEM
+ * file with a key and a self-signed certificate, which enables TLS and is also the CA for client certificates.
+ */
+export async function startPostgres(primary?: DatabaseServer, keystore?: string): Promise<DatabaseServer | undefined> {
   if (postgres === undefined) return undefined
-  return startServer('postgres', (folder, port) => {
+  return startServer('postgres', keystore, (folder, port) => {
     const data = ['-D', join(folder, 'data')]
     const from = ['-h', '127.0.0.1', '-p', String(primary?.port), '-U', 'postgres', '-R', '-c', 'fast']
     return {
@@ -81,6 +84,9 @@ export async function startPostgres(primary?: DatabaseServer): Promise<DatabaseS
       start: [
         ...[join(postgres, 'postgres'), ...data, '-p', String(port), '-h', '127.0.0.1', '-k', folder],
         ...['-c', 'wal_level=logical', '-c', 'fsync=off', '-c', 'wal_sender_timeout=4s'],
+        ...(keystore === undefined
+          ? []
+          : ['--ssl=on', ...['cert', 'key', 'ca'].map((name) => `--ssl_${name}_file=${folder}/tls.pem`)]),
       ],
       url: `jdbc:postgresql://127.0.0.1:${port}/postgres?user=postgres`,
     }
@@ -88,12 +94,12 @@ export async function startPostgres(primary?: DatabaseServer): Promise<DatabaseS
 }
 
 /** Starts MariaDB, or MySQL if DATABASE_BIN contains it. Returns undefined if neither is installed. */
-export async function startMariadb(): Promise<DatabaseServer | undefined> {
+export async function startMariadb(keystore?: string): Promise<DatabaseServer | undefined> {
   const mysqld = chosen('mariadbd') === undefined ? chosen('mysqld') : undefined
   const program = mysqld ?? chosen('mariadbd') ?? 'mariadbd'
   const isInstalled = await runChild(program, ['--version']).catch(() => undefined)
   if (isInstalled === undefined) return undefined
-  return startServer('mysql', (folder, port) => {
+  return startServer('mysql', keystore, (folder, port) => {
     const data = `--datadir=${join(folder, 'data')}`
     const initialize = [program, '--no-defaults', data, '--initialize-insecure'].join(' ')
     const installer = chosen('mariadb-install-db') ?? 'mariadb-install-db'
@@ -110,6 +116,7 @@ export async function startMariadb(): Promise<DatabaseServer | undefined> {
         ...[program, '--no-defaults', data, `--port=${port}`, '--bind-address=127.0.0.1'],
         `--socket=${join(folder, 'socket')}`,
         ...(mysqld === undefined ? [] : ['--mysqlx=off']),
+        ...(keystore === undefined ? [] : ['cert', 'key', 'ca'].map((name) => `--ssl-${name}=${folder}/tls.pem`)),
       ],
       url: `jdbc:mariadb://127.0.0.1:${port}/test?user=root`,
     }
@@ -118,6 +125,7 @@ export async function startMariadb(): Promise<DatabaseServer | undefined> {
 
 async function startServer(
   user: string,
+  keystore: string | undefined,
   commands: (
     folder: string,
     port: number,
@@ -127,7 +135,9 @@ async function startServer(
   const port = await nextPort()
   const { create, start, url } = commands(folder, port)
   const owner = await userFor(user)
-  if (owner.uid !== undefined) await chown(folder, owner.uid, owner.gid ?? owner.uid)
+  const keys = join(folder, 'tls.pem')
+  await writeFile(keys, keystore === undefined ? '' : await readFile(keystore), { mode: 0o600 })
+  for (const path of [folder, keys]) if (owner.uid !== undefined) await chown(path, owner.uid, owner.gid ?? owner.uid)
   // Use a private TMPDIR, because a starting server deletes other servers' temporary tables.
   const options = { ...owner, cwd: folder, env: { ...process.env, TMPDIR: folder } }
   const created = await runChild(create[0] ?? '', create.slice(1), options)

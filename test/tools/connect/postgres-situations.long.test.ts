@@ -142,31 +142,43 @@ situation('takes a snapshot of tables that are added to the config later', 'late
   t.strictSame(rowsOf(next), ['r 2', 'c 3', 'c 4'])
 })
 
-situation('takes a snapshot of a table that is swapped in by a rename', 'swap', async (t, run, config, server) => {
-  for (const mode of ['all_tables', 'filtered']) {
-    const own = { 'publication.autocreate.mode': mode, 'publication.name': mode, 'slot.name': mode }
-    await run('create table swapped (id int primary key)', 'insert into swapped values (1)')
-    const task = new SourceTask(server)
-    await task.start({ ...config, ...own, 'table.include.list': 'public.swapped' })
-    await task.has(1)
-    await run(
-      'create table next (id int primary key, note text)',
-      "insert into next values (1, 'new')",
-      'alter table swapped rename to previous',
-      'alter table next rename to swapped',
-      "insert into swapped values (2, 'new')",
-    )
-    const notes = () => new Set(rowsOf(task, 'note').filter((row) => row.endsWith('new'))).size
-    await task.until(
-      'all rows of the new table',
-      () => notes() > 0 && rowsOf(task).includes('r 1') && new Set(rowsOf(task)).has('r 2'),
-      60_000,
-    )
-    await task.stop()
-    await run('drop table swapped, previous', `drop publication ${mode}`)
-  }
-  t.pass('the new table was captured in both publication modes')
-})
+situation(
+  'takes a snapshot of a table that is swapped in by a rename',
+  'swap',
+  async (t, run, config, server, database) => {
+    for (const mode of ['all_tables', 'filtered']) {
+      const own = { 'publication.autocreate.mode': mode, 'publication.name': mode, 'slot.name': mode }
+      await run('create table swapped (id int primary key)', 'insert into swapped values (1)')
+      const task = new SourceTask(server)
+      await task.start({ ...config, ...own, 'table.include.list': 'public.swapped' })
+      await task.has(1)
+      await run(
+        'create table next (id int primary key, note text)',
+        "insert into next values (1, 'new')",
+        'alter table swapped rename to previous',
+        'alter table next rename to swapped',
+        "insert into swapped values (2, 'new')",
+      )
+      await task.until('the snapshot of the new table', () => rowsOf(task).includes('r 2'), 60_000)
+      await run("insert into swapped values (3, 'later')")
+      await task.until('a change of the new table', () => rowsOf(task).includes('c 3'), 60_000)
+      await task.stop()
+      const rows = task.records.map((record) => payload(record)?.['after'])
+      t.strictSame(rows[0], { id: 1 }, `${mode}: the row of the previous table`)
+      // A publication for all tables also streams the inserts that the snapshot has already seen.
+      t.strictSame(
+        [...new Set(rows.slice(1).map((row) => JSON.stringify(row)))],
+        ['{"id":1,"note":"new"}', '{"id":2,"note":"new"}', '{"id":3,"note":"later"}'],
+        `${mode}: the rows of the new table`,
+      )
+      const { rows: publications } = await database.run(
+        `select puballtables from pg_publication where pubname = '${mode}'`,
+      )
+      t.strictSame(publications, [{ puballtables: mode === 'all_tables' }])
+      await run('drop table swapped, previous', `drop publication ${mode}`)
+    }
+  },
+)
 
 situation(
   'does not prevent applications from updating tables without a key',

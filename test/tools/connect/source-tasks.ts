@@ -86,6 +86,11 @@ export class SourceTask {
     return until(what, work, limitMs)
   }
 
+  /** Waits until the source has read everything. */
+  ended(): Promise<void> {
+    return within('the source ends', this.#done)
+  }
+
   async stop(): Promise<void> {
     this.#end.abort()
     await within('the source stops', this.#done, 3000)

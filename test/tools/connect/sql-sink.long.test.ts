@@ -404,7 +404,9 @@ function testSituations(t: Test, url: string): void {
       const pooler = createServer().listen(0, '127.0.0.1')
       await once(pooler, 'listening')
       const { port } = pooler.address() as AddressInfo
-      const connecting = openDatabase(parseAddress(`postgresql://shop@127.0.0.1:${port}/shop`)).catch(String)
+      const connecting = openDatabase(parseAddress(`postgresql://shop@127.0.0.1:${port}/shop?sslmode=disable`)).catch(
+        String,
+      )
       const [socket] = (await once(pooler, 'connection')) as [Socket]
       const [startup] = (await once(socket, 'data')) as [Buffer]
       const names = startup
@@ -416,6 +418,14 @@ function testSituations(t: Test, url: string): void {
       await connecting
       pooler.close()
     })
+
+  t.test('connects to a server without TLS only if the mode allows that', async (t) => {
+    const [prefer, require] = kind === 'postgresql' ? ['prefer', 'require'] : ['PREFERRED', 'REQUIRED']
+    const database = await openDatabase(parseAddress(`${url}&sslMode=${prefer}`))
+    t.strictSame(await rowsOf(database, 'select 1 as one'), ['1'])
+    await database.close()
+    await assertRejects(t, openDatabase(parseAddress(`${url}&sslMode=${require}`)), /[Ss]erver does not support/)
+  })
 
   t.test("handles identifiers that exceed the database's length limit", async (t) => {
     const database = await openDatabase(parseAddress(url))

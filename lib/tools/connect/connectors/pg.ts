@@ -1,6 +1,7 @@
 /** Loads the `pg` library, and declares the parts of its API that connectors use. */
 import { loadLibrary } from './library.ts'
 import type { DatabaseAddress } from './sql/address.ts'
+import { connectWithTls } from './sql/tls.ts'
 
 /** The timeout for connecting to a database. */
 export const connectTimeoutMs = 10_000
@@ -8,6 +9,15 @@ export const connectTimeoutMs = 10_000
  * The idle time before TCP keepalive probes start. With the system default, a dead server goes unnoticed for two hours.
  */
 export const keepAliveMs = 10_000
+
+/** The socket of a database driver. */
+export interface DriverSocket {
+  pause(): void
+  resume(): void
+  setTimeout(ms: number): void
+  on(event: 'timeout', listener: () => void): void
+  destroy(error?: Error): void
+}
 
 /** A connection to PostgreSQL. */
 export interface PgClient {
@@ -24,7 +34,7 @@ export interface PgClient {
   readonly connection: {
     on(event: 'copyData', listener: (message: { readonly chunk: Buffer }) => void): void
     sendCopyFromChunk(chunk: Buffer): void
-    readonly stream: { pause(): void; resume(): void; destroy(): void }
+    readonly stream: DriverSocket
   }
 }
 
@@ -48,17 +58,30 @@ export async function loadPg(): Promise<Pg> {
 }
 
 /** Opens a connection with additional `pg` options. Errors from the library are propagated. */
-export async function connectPostgres({ kind: _, ...login }: DatabaseAddress, extraOptions: object): Promise<PgClient> {
+export async function connectPostgres(address: DatabaseAddress, extraOptions: object): Promise<PgClient> {
+  const { host, port, database, user, password } = address
   const { Client } = await loadPg()
-  const client = new Client({
-    ...login,
-    application_name: 'samsa',
-    connectionTimeoutMillis: connectTimeoutMs,
-    keepAlive: true,
-    keepAliveInitialDelayMillis: keepAliveMs,
-    ...extraOptions,
+  return connectWithTls(address.tls, async (tls) => {
+    const client = new Client({
+      host,
+      port,
+      database,
+      user,
+      password,
+      // Without `host`, older versions of `pg` compare the certificate of an IP address with "localhost".
+      ssl: tls && { ...tls, host, ...(!tls.verifyIdentity && { checkServerIdentity: () => undefined }) },
+      application_name: 'samsa',
+      connectionTimeoutMillis: address.connectTimeoutMs ?? connectTimeoutMs,
+      keepAlive: true,
+      keepAliveInitialDelayMillis: keepAliveMs,
+      ...address.library,
+      ...extraOptions,
+    })
+    client.on('error', () => undefined) // Pending queries fail with the same error.
+    await client.connect().catch((error: unknown) => {
+      client.connection.stream.destroy()
+      throw error
+    })
+    return client
   })
-  client.on('error', () => undefined) // Pending queries fail with the same error.
-  await client.connect()
-  return client
 }

@@ -17,7 +17,7 @@ import { connectPostgres, loadPg, type PgClient } from './pg.ts'
 import { Capture } from './postgres/capture.ts'
 import {
   createSlot,
-  planPublications,
+  dropSlot,
   quoted,
   readJson,
   readServer,
@@ -30,6 +30,7 @@ import {
 } from './postgres/catalog.ts'
 import { followChanges } from './postgres/following.ts'
 import { isLogOffset, type LogOffset, findLossReason, type Offset } from './postgres/offsets.ts'
+import { planPublications } from './postgres/publications.ts'
 import { type Context, Recorder, type Step } from './postgres/recorder.ts'
 import { ReplicationStream } from './postgres/replication.ts'
 import { postgresSettings } from './postgres/settings.ts'
@@ -37,6 +38,7 @@ import { beginSnapshot, readSnapshot, rowSources } from './postgres/snapshot.ts'
 import { TypeCatalog } from './postgres/types.ts'
 import type { ValueOptions } from './postgres/values.ts'
 import { classifyError, isDisconnected } from './sql/error-kinds.ts'
+import { postgresTls, type TlsMode } from './sql/tls.ts'
 
 /** The PostgreSQL change data capture connector. See docs/connect.md. */
 export const postgresChanges = defineSource({
@@ -90,6 +92,9 @@ class PostgresChanges implements Source {
   #offset: Offset | undefined
   #stored: Offset | undefined
   #stream: ReplicationStream | undefined
+  /** The subjects of the warnings about publications, which are withdrawn once their cause is gone. */
+  #planned: readonly string[] = []
+  #hasCreatedSlot = false
 
   constructor(context: Context, parseArray: (text: string) => unknown) {
     this.#context = context
@@ -164,7 +169,7 @@ class PostgresChanges implements Source {
       yield* this.#record([{ events: [], offset: { ...this.#offset, unread: JSON.stringify(unread.map(quoted)) } }])
       // Commit the table list first. Once the tables are in the publication, that list is the only record that they
       // need a snapshot.
-      while (this.#stored !== this.#offset && !signal.aborted) await pause(storedMs, signal, clock)
+      await this.#untilStored(signal)
     }
     for (const text of statements)
       await client.query({ text }).catch((error: unknown) => {
@@ -174,6 +179,7 @@ class PostgresChanges implements Source {
     await replication.query({ text: beginSnapshot })
     // Creating a slot waits for all transactions that started before the tables were added to the publication.
     let start = slot?.start
+    this.#hasCreatedSlot ||= start === undefined
     if (start === undefined) start = await createSlot(client, replication, name)
     else if (unread.length > 0) await createSlot(client, replication, `samsa_${replication.processID}`, 'TEMPORARY')
     // Read the tables again, because they may have changed before the slot's starting point.
@@ -195,7 +201,10 @@ class PostgresChanges implements Source {
     }
     await replication.query({ text: 'commit' })
     await replication.end()
-    if (mode === 'initial_only') return true
+    if (mode === 'initial_only') {
+      await this.#releaseSlot(client, signal)
+      return true
+    }
     // Use a new connection, because the previous one may have cached table definitions newer than the first changes.
     const stream = new ReplicationStream(await connect(config, { replication: 'database' }), clock)
     whenAborted(signal, () => stream.close())
@@ -223,13 +232,29 @@ class PostgresChanges implements Source {
     for (const [index, warning] of this.#capture.unmatchedIncludes(tables).entries())
       this.#warn(`name ${index}`, warning)
     const captured = tables.filter((table) => !table.isPartitioned && this.#capture.nameOf(table) !== undefined)
-    for (const table of captured.filter(({ hasIdentity }) => !hasIdentity).map(quoted))
-      this.#warn(
-        table,
-        `${table} has no key, so only its new rows are copied: alter table ${table} replica identity full`,
+    const plan = await planPublications(client, config, tables, captured)
+    for (const subject of this.#planned.filter((key) => !plan.warnings.has(key))) this.#notes.delete(subject)
+    this.#planned = [...plan.warnings.keys()]
+    for (const [subject, text] of plan.warnings) this.#warn(subject, text)
+    return { captured, ...plan }
+  }
+
+  /** Drops the slot after a snapshot that no streaming follows, because the server would retain its WAL forever. */
+  async #releaseSlot(client: PgClient, signal: AbortSignal): Promise<void> {
+    const name = this.#context.config['slot.name']
+    // A slot that existed before may belong to another connector.
+    if (!this.#hasCreatedSlot)
+      return this.#warn(
+        'slot',
+        `slot ${name} retains WAL until it is dropped: select pg_drop_replication_slot('${name}')`,
       )
-    const { 'publication.name': publication, 'publication.autocreate.mode': mode } = config
-    return { captured, ...(await planPublications(client, publication, mode, captured)) }
+    await this.#untilStored(signal)
+    if (!signal.aborted) await dropSlot(client, name)
+  }
+
+  /** Waits until the last batch is committed. */
+  async #untilStored(signal: AbortSignal): Promise<void> {
+    while (this.#stored !== this.#offset && !signal.aborted) await pause(storedMs, signal, this.#context.clock)
   }
 
   /** Returns the replication slot, or undefined if a new slot and a new snapshot are needed. */
@@ -245,6 +270,7 @@ class PostgresChanges implements Source {
       if (slot === undefined) this.#offset = undefined
       return slot
     }
+    if (mode === 'initial_only' && slot === undefined) return undefined
     const loss = await findLossReason(this.#offset, server, slot, replication)
     if (loss === undefined) return slot
     const reason = `Cannot resume from the replication slot ${name}, so changes have been lost: ${loss}.`
@@ -324,7 +350,7 @@ class PostgresChanges implements Source {
         (lastTables === undefined || this.#stream !== undefined)
       ) {
         const plan = lastTables === undefined ? undefined : await this.#plan(client).catch(() => undefined)
-        if (plan !== undefined && plan.missing.length > 0) this.#stream?.interrupt()
+        if (plan !== undefined && plan.statements.length > 0) this.#stream?.interrupt()
         lastTables = state.tables
       }
       // Clear the last failure now. If the server were still failing, it would have caused another reconnect by now.
@@ -337,7 +363,13 @@ class PostgresChanges implements Source {
 }
 
 async function connect(config: Context['config'], extraOptions: object = {}): Promise<PgClient> {
-  const mode = config['database.sslmode']
+  const tls = {
+    mode: config['database.sslmode'] as TlsMode,
+    ca: config['database.sslrootcert'] || undefined,
+    certificate: config['database.sslcert'] || undefined,
+    key: config['database.sslkey'] || undefined,
+    keyPassword: config['database.sslpassword'] ?? undefined,
+  }
   const client = await connectPostgres(
     {
       kind: 'postgresql',
@@ -346,13 +378,16 @@ async function connect(config: Context['config'], extraOptions: object = {}): Pr
       database: config['database.dbname'],
       user: config['database.user'] ?? undefined,
       password: config['database.password'] ?? undefined,
-      ssl: /^(require|verify)/.test(mode) ? { rejectUnauthorized: mode !== 'require' } : undefined,
+      tls: postgresTls(tls, config['database.sslfactory'] ?? undefined),
     },
     { options: session, types: { getTypeParser: () => String }, ...extraOptions },
   )
   // Disable timeouts that are meant for applications, since they would abort every attempt at a long snapshot.
-  await client.query({
-    text: "select set_config(name, '0', false) from pg_settings where name ~ '^(statement|lock|transaction|idle_.*session)_timeout$'",
+  const text =
+    "select set_config(name, '0', false) from pg_settings where name ~ '^(statement|lock|transaction|idle_.*session)_timeout$'"
+  await client.query({ text }).catch((error: unknown) => {
+    client.connection.stream.destroy()
+    throw error
   })
   return client
 }

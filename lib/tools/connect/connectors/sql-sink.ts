@@ -1,4 +1,5 @@
 /** Writes records to PostgreSQL, MySQL, MariaDB or SQLite tables. Accepts the configs of JDBC sinks. */
+import type { Timer } from '../../../common/deps.ts'
 import {
   ConfigError,
   defineSink,
@@ -28,8 +29,13 @@ export const sqlSink = defineSink({
   ],
   settings: sqlSettings,
   otherKeys:
-    /^(max\.retries|retry\.backoff\.ms|connection\.(attempts|backoff\.ms|pool\..*)|dialect\.name|table\.types|hibernate\..*)$/,
-  check(config) {
+    /^(max\.retries|retry\.backoff\.ms|connection\.(\w+|backoff\.ms|pool\..*)|dialect\.name|table\.types|hibernate\..*)$/,
+  check(config, texts) {
+    try {
+      addressOf(config, texts)
+    } catch (error) {
+      return { 'connection.url': (error as Error).message }
+    }
     const { 'insert.mode': mode, 'pk.mode': key } = config
     if (!/^[\w.]*$/.test(config['offsets.table']))
       return { 'offsets.table': 'The name may contain only letters, digits, underscores and dots.' }
@@ -44,15 +50,31 @@ export const sqlSink = defineSink({
 
 type Context = SinkContext<typeof sqlSettings>
 
+/** An idle task closes its connection after this time, because many sinks together could exhaust the server. */
+const idleMs = 5000
+
+/** The last task that has started to open in this process, keyed by database URL. */
+const opening = new Map<string, Promise<unknown>>()
+
+/** Opens the tasks for one database in turn, so that a high `tasks.max` does not cause a burst of connections. */
 async function openSink(context: Context): Promise<Sink> {
+  const url = context.config['connection.url']
+  const address = addressOf(context.config, context.texts)
+  const prepare = () => prepareSink(context, address)
+  const own = (opening.get(url) ?? Promise.resolve()).then(prepare, prepare)
+  opening.set(url, own)
+  return own.finally(() => {
+    if (opening.get(url) === own) opening.delete(url)
+  })
+}
+
+/** Checks the connection, and creates the offsets table. */
+async function prepareSink(context: Context, address: DatabaseAddress): Promise<Sink> {
   const { config, logger, name } = context
-  const address = addressOf(config)
   const database = await openDatabase(address)
-  const tableName = config['offsets.table']
-  const offsets = tableName === '' ? undefined : new OffsetTable(tableName, name)
+  let offsets = config['offsets.table'] === '' ? undefined : new OffsetTable(config['offsets.table'], name)
   try {
     await offsets?.create(database)
-    return new SqlSink(context, address, database, offsets)
   } catch (error) {
     if (isDisconnected(error)) {
       await database.close().catch(() => undefined)
@@ -62,29 +84,41 @@ async function openSink(context: Context): Promise<Sink> {
       { reason: String(error) },
       'cannot create the offsets table; records may be written twice after a failure',
     )
-    return new SqlSink(context, address, database, undefined)
+    offsets = undefined
   }
+  const sink = new SqlSink(context, address, database, offsets)
+  // The task may never be assigned a partition.
+  if (hasServer(address)) await sink.close()
+  return sink
 }
+
+/** A connection to SQLite stays open, because it costs no server anything and may hold an in-memory database. */
+const hasServer = ({ kind }: DatabaseAddress): boolean => kind !== 'sqlite'
 
 class SqlSink implements Sink {
   readonly #context: Context
   readonly #address: DatabaseAddress
   readonly #offsets: OffsetTable | undefined
   readonly progress: Sink['progress']
-  /** The connection, or undefined after a failure until the sink reconnects. */
-  #database: Database | undefined
+  /** The connection, or undefined while the sink is idle and after a failure. */
+  #database: Promise<Database> | undefined
+  /** The number of operations that are using the connection. */
+  #users = 0
+  #idleTimer: Timer | undefined
   readonly #tables = new Map<string, Table>()
+  /** The time units of each topic's table. */
+  readonly #units = new Map<string, Map<string, bigint>>()
   /** Maps each table name to the full name that it had before PostgreSQL truncated it. */
   readonly #names = new Map<string, string>()
 
   constructor(context: Context, address: DatabaseAddress, database: Database, offsets: OffsetTable | undefined) {
     this.#context = context
     this.#address = address
-    this.#database = database
+    this.#database = Promise.resolve(database)
     this.#offsets = offsets
     if (offsets !== undefined)
       this.progress = async (partitions) => {
-        const stored = await offsets.read(await this.#connect(), partitions)
+        const stored = await this.#use((database) => offsets.read(database, partitions))
         offsets.learn(stored)
         return stored
       }
@@ -92,20 +126,7 @@ class SqlSink implements Sink {
 
   async write(records: readonly SinkRecord[], progress: readonly Progress[]): Promise<void> {
     try {
-      const database = await this.#connect()
-      const steps = await this.#plan(database, records)
-      await database.run('begin')
-      try {
-        await this.#offsets?.store(database, progress)
-        const mode = this.#context.config['insert.mode'] as InsertMode
-        const waiting = await applySteps(database, steps, mode, this.#context.reject)
-        if (waiting.size > 0) throw new OrderError(waiting)
-        // If the response is lost, the next write finds unexpected offsets in the table, and the task restarts.
-        await database.run('commit')
-      } catch (error) {
-        if (!isDisconnected(error)) await database.run('rollback').catch(() => undefined)
-        throw error
-      }
+      await this.#use((database) => this.#write(database, records, progress))
       this.#offsets?.learn(progress)
     } catch (error) {
       const fault = error instanceof OrderError ? undefined : classifyError(error)
@@ -121,14 +142,43 @@ class SqlSink implements Sink {
   }
 
   async close(): Promise<void> {
-    const database = this.#database
+    const connecting = this.#database
     this.#database = undefined
+    this.#idleTimer?.cancel()
     this.#tables.clear()
-    await database?.close().catch(() => undefined)
+    await connecting?.then((database) => database.close()).catch(() => undefined)
   }
 
-  async #connect(): Promise<Database> {
-    return (this.#database ??= await openDatabase(this.#address))
+  /** Runs `work` with the connection, which is opened if necessary. */
+  async #use<T>(work: (database: Database) => Promise<T>): Promise<T> {
+    this.#idleTimer?.cancel()
+    this.#users++
+    try {
+      this.#database ??= openDatabase(this.#address).catch((error: unknown) => {
+        this.#database = undefined
+        throw error
+      })
+      return await work(await this.#database)
+    } finally {
+      if (--this.#users === 0 && this.#database !== undefined && hasServer(this.#address))
+        this.#idleTimer = this.#context.clock.after(idleMs, () => void this.close())
+    }
+  }
+
+  async #write(database: Database, records: readonly SinkRecord[], progress: readonly Progress[]): Promise<void> {
+    const steps = await this.#plan(database, records)
+    await database.run('begin')
+    try {
+      await this.#offsets?.store(database, progress)
+      const mode = this.#context.config['insert.mode'] as InsertMode
+      const waiting = await applySteps(database, steps, mode, this.#context.reject)
+      if (waiting.size > 0) throw new OrderError(waiting)
+      // If the response is lost, the next write finds unexpected offsets in the table, and the task restarts.
+      await database.run('commit')
+    } catch (error) {
+      if (!isDisconnected(error)) await database.run('rollback').catch(() => undefined)
+      throw error
+    }
   }
 
   /** Converts records to steps, and creates or alters tables as needed. */
@@ -170,11 +220,14 @@ class SqlSink implements Sink {
     const isDebezium = texts.get('connector.class')?.startsWith('io.debezium.') === true
     const name = config['table.name.format'].replaceAll('${topic}', isDebezium ? topic.replaceAll('.', '_') : topic)
     const isBasic = config['schema.evolution'] === 'basic'
+    const units = this.#units.get(topic) ?? new Map<string, bigint>()
+    this.#units.set(topic, units)
     const table = new Table(database, name.split('.').slice(-2), keys, {
       mayCreate: isBasic || config['auto.create'],
       mayExtend: isBasic || config['auto.evolve'],
       isUnquoted: /never|false/.test(config['quote.sql.identifiers']),
       maxRows: config['batch.size'],
+      units,
     })
     const other = this.#names.get(table.name) ?? name
     if (other.toLowerCase() !== name.toLowerCase())
@@ -185,11 +238,18 @@ class SqlSink implements Sink {
   }
 }
 
-/** Parses the connection settings. Throws ConfigError. */
-function addressOf(config: Context['config']): DatabaseAddress {
+/**
+ * Parses the connection settings. As in Confluent's sink, any other key `connection.NAME` is a parameter for the
+ * driver. Throws ConfigError.
+ */
+function addressOf(config: Context['config'], texts: Context['texts']): DatabaseAddress {
   const { 'connection.url': url, 'connection.user': user, 'connection.password': password } = config
+  const parameters = [...texts].flatMap(([key, value]) => {
+    const name = /^connection\.(?!(?:url|user|username|password|attempts|provider)$)(\w+)$/.exec(key)?.[1]
+    return name === undefined ? [] : [[name, value] as const]
+  })
   try {
-    return parseAddress(url, user ?? undefined, password ?? undefined)
+    return parseAddress(url, { user: user ?? undefined, password: password ?? undefined, parameters })
   } catch (error) {
     throw new ConfigError((error as Error).message)
   }

@@ -1,5 +1,4 @@
-/** Queries and manages the tables, publications and replication slots of a PostgreSQL database. */
-import { ConfigError } from '../../types.ts'
+/** Queries the tables and publications of a PostgreSQL database, and manages its replication slots. */
 import type { PgClient } from '../pg.ts'
 import type { Column } from './pgoutput.ts'
 
@@ -18,13 +17,15 @@ export interface Table extends TableName {
   readonly ancestors: readonly TableName[]
   /** The columns that identify a deleted row: the replica identity index, or else the primary key. */
   readonly keys: readonly string[]
-  /**
-   * Whether the table has a replica identity. Without one, PostgreSQL rejects updates and deletes that are published.
-   */
-  readonly hasIdentity: boolean
+  /** The table's REPLICA IDENTITY setting. */
+  readonly identity: 'default' | 'index' | 'full' | 'nothing'
+  /** Whether the index of `keys` can serve as the replica identity, which a deferrable or invalid index cannot. */
+  readonly hasUsableKey: boolean
   readonly columns: readonly (Column & {
     /** Whether this is a generated column, which most publications omit. */
     readonly isGenerated: boolean
+    /** Whether this is a generated column that is not stored, and therefore can never be published. */
+    readonly isVirtual: boolean
   })[]
 }
 
@@ -47,14 +48,16 @@ export function readTables(client: PgClient, only?: TableName): Promise<readonly
   return readJson(
     client,
     `select c.oid::int8 as id, n.nspname as schema, c.relname as table, c.relkind = 'p' as "isPartitioned",
-        c.relreplident = 'f' or exists (select from pg_index i where i.indrelid = c.oid and c.relreplident <> 'n' and ${isIdentity}) as "hasIdentity",
+        case c.relreplident when 'd' then 'default' when 'i' then 'index' when 'f' then 'full' else 'nothing' end as identity,
+        exists (select from pg_index i where i.indrelid = c.oid and c.relreplident <> 'n' and ${isIdentity}
+          and i.indimmediate and i.indisvalid) as "hasUsableKey",
         coalesce((select json_agg(${names} order by a.place) from pg_partition_ancestors(c.oid) with ordinality a (id, place)
           join pg_class ac on ac.oid = a.id join pg_namespace an on an.oid = ac.relnamespace where a.place > 1), '[]') as ancestors,
         coalesce((select json_agg(a.attname order by array_position(i.indkey::int2[], a.attnum)) from pg_index i
           join pg_attribute a on a.attrelid = c.oid and array_position(i.indkey::int2[], a.attnum) < i.indnkeyatts
           where i.indrelid = c.oid and ${isIdentity}), '[]') as keys,
         coalesce((select json_agg(json_build_object('name', a.attname, 'typeId', a.atttypid::int8, 'modifier', a.atttypmod,
-            'isGenerated', a.attgenerated <> '') order by a.attnum)
+            'isGenerated', a.attgenerated <> '', 'isVirtual', a.attgenerated = 'v') order by a.attnum)
           from pg_attribute a where a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped), '[]') as columns
       from pg_class c join pg_namespace n on n.oid = c.relnamespace
       where c.relkind in ('r', 'p') and c.relpersistence = 'p' and n.nspname !~ '^pg_' and n.nspname <> 'information_schema' ${which}
@@ -73,69 +76,6 @@ export function readPublished(client: PgClient): Promise<readonly Published[]> {
         current_setting('server_version_num')::int >= 180000 as "mayHaveGenerated"
       from pg_publication_tables p`,
   )
-}
-
-/** The changes that a connector's publications need. */
-export interface PublicationPlan {
-  /** The publications that exist once the statements have run. */
-  readonly names: readonly string[]
-  readonly statements: readonly string[]
-  /** The captured tables that are not published yet. */
-  readonly missing: readonly Table[]
-}
-
-/**
- * Plans the publications for the captured tables. `mode` is `publication.autocreate.mode`.
- *
- * Tables without a key go into a separate insert-only publication, because applications could otherwise no longer
- * update or delete their rows. Both publications are created together, since PostgreSQL looks up a publication as of
- * the time of each change. A partitioned table is added as a whole, so that future partitions are included.
- */
-export async function planPublications(
-  client: PgClient,
-  name: string,
-  mode: string,
-  tables: readonly Table[],
-): Promise<PublicationPlan> {
-  const insertions = `${name.slice(0, 50)}_insertions`
-  const existing = await readJson<{ readonly name: string; readonly isForAll: boolean }>(
-    client,
-    `select pubname as name, puballtables as "isForAll" from pg_publication where pubname in (${literal(name)}, ${literal(insertions)})`,
-  )
-  const superusers = await readJson(client, 'select from pg_roles where rolname = current_user and rolsuper')
-  const names = existing.map((publication) => publication.name)
-  const isNew = !names.includes(name)
-  if (isNew && mode === 'disabled')
-    throw new ConfigError(
-      `Publication ${name} does not exist, and publication.autocreate.mode=disabled forbids creating it.`,
-    )
-  if (mode === 'disabled' || existing.some(({ isForAll }) => isForAll)) return { names, statements: [], missing: [] }
-  if (isNew && mode === 'all_tables' && superusers.length > 0)
-    return { names: [name], statements: [`create publication ${quote(name)} for all tables`], missing: tables }
-  const members = await readJson<TableName & { readonly publication: string }>(
-    client,
-    `select p.pubname as publication, n.nspname as schema, c.relname as table from pg_publication p
-      join pg_publication_rel r on r.prpubid = p.oid join pg_class c on c.oid = r.prrelid join pg_namespace n on n.oid = c.relnamespace`,
-  )
-  const published = new Set(
-    [...members, ...(await readPublished(client))].map((member) => member.publication + quoted(member)),
-  )
-  const rootOf = (table: Table): string => quoted(table.ancestors.at(-1) ?? table)
-  const keyless = new Set(tables.filter((table) => !table.hasIdentity).map(rootOf))
-  const mayBeKeyless = isNew || names.includes(insertions)
-  const missing = tables.filter((table) => {
-    const root = rootOf(table)
-    return !published.has(name + root) && (!keyless.has(root) || (mayBeKeyless && !published.has(insertions + root)))
-  })
-  const roots = [...new Set(missing.map(rootOf))]
-  const statements = [name, insertions].flatMap((publication) => {
-    const own = roots.filter((root) => keyless.has(root) === (publication === insertions))
-    const list = own.length === 0 ? '' : ` table ${own.join(', ')}`
-    if (names.includes(publication)) return list === '' ? [] : `alter publication ${quote(publication)} add${list}`
-    if (!isNew) return []
-    return `create publication ${quote(publication)}${list && ` for${list}`}${publication === name ? '' : " with (publish = 'insert')"}`
-  })
-  return { names: mayBeKeyless ? [name, insertions] : [name], statements, missing }
 }
 
 /** The identity of a server, as reported on a replication connection. */
@@ -201,8 +141,11 @@ export async function readState(client: PgClient, slot: string, backend: number)
         from pg_replication_slots where slot_name = ${literal(slot)}) as keeps,
       (select string_agg(format('the open transaction of process %s (%s), started at %s', pid, application_name, xact_start), ', ')
         from pg_stat_activity where pid = any (pg_blocking_pids(${backend}))) as "waitsFor",
-      (select md5(string_agg(concat_ws(' ', oid, relname, relnamespace, relreplident), ',' order by oid))
+      (select md5(string_agg(concat_ws(' ', oid, relname, relnamespace, relreplident, relnatts, relispartition), ',' order by oid))
         from pg_class where relkind in ('r', 'p') and relpersistence = 'p') ||
+        (select md5(string_agg(concat_ws(' ', indexrelid, indisvalid), ',' order by indexrelid)) from pg_index i
+          join pg_class c on c.oid = i.indrelid where (indisprimary or indisreplident) and relpersistence = 'p') ||
+        (select coalesce(md5(string_agg(p::text, ',' order by oid)), '') from pg_publication p) ||
         (select coalesce(md5(string_agg(concat_ws(' ', prpubid, prrelid), ',' order by oid)), '') from pg_publication_rel) as tables`,
   )
   return state
@@ -218,14 +161,19 @@ export async function createSlot(
   name: string,
   kind: 'TEMPORARY' | '' = '',
 ): Promise<number> {
-  await client.query({
-    text: 'select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1',
-    values: [name],
-  })
+  await dropSlot(client, name)
   const { rows } = await replication.query({
     text: `CREATE_REPLICATION_SLOT ${quote(name)} ${kind} LOGICAL pgoutput USE_SNAPSHOT`,
   })
   return lsnOf((rows[0] as { readonly consistent_point: string }).consistent_point)
+}
+
+/** Drops a slot if it exists. */
+export async function dropSlot(client: PgClient, name: string): Promise<void> {
+  await client.query({
+    text: 'select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1',
+    values: [name],
+  })
 }
 
 /** Runs a query and returns its rows with JSON types. */

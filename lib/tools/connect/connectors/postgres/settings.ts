@@ -1,5 +1,6 @@
 /** Settings of the PostgreSQL change data capture connector, with Debezium's names and defaults. */
 import { fixed, setting } from '../../types.ts'
+import { tlsFactories, tlsModes } from '../sql/tls.ts'
 
 /** The setting definitions. See docs/connect.md. */
 export const postgresSettings = {
@@ -10,8 +11,23 @@ export const postgresSettings = {
   }),
   'database.password': setting('password', null, 'The password of the database user.', { importance: 'high' }),
   'database.dbname': setting('string', undefined, 'The database to capture.'),
-  'database.sslmode': setting('string', 'prefer', 'The TLS mode. In Samsa, prefer connects without TLS.', {
-    oneOf: ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'],
+  'database.sslmode': setting('string', 'prefer', 'The TLS mode. prefer uses TLS if the server supports it.', {
+    oneOf: tlsModes,
+    aliases: ['driver.sslmode'],
+  }),
+  'database.sslrootcert': setting('string', null, 'The file with the CA certificates for verify-ca and verify-full.', {
+    aliases: ['driver.sslrootcert'],
+  }),
+  'database.sslcert': setting('string', null, 'The file with the client certificate.', { aliases: ['driver.sslcert'] }),
+  'database.sslkey': setting('string', null, 'The file with the client key, in PEM, PKCS#8 or PKCS#12 format.', {
+    aliases: ['driver.sslkey'],
+  }),
+  'database.sslpassword': setting('password', null, 'The password of the client key.', {
+    aliases: ['driver.sslpassword'],
+  }),
+  'database.sslfactory': setting('string', null, 'The JDBC class that selects how certificates are verified.', {
+    oneOf: tlsFactories,
+    aliases: ['driver.sslfactory'],
   }),
   'topic.prefix': setting(
     'string',

@@ -1,13 +1,14 @@
 /**
  * Parses database URLs in JDBC or native form, such as `jdbc:postgresql://host:5432/shop?user=me` or `postgres://…`.
  */
-import { readFileSync } from 'node:fs'
+import { type DriverOptions, mysqlOptions, postgresOptions, sqliteOptions } from './driver-options.ts'
+import { UrlParameters } from './parameters.ts'
 
 /** The kinds of databases that the SQL sink writes to. */
 export type DatabaseKind = 'postgresql' | 'mysql' | 'sqlite'
 
-/** The location of a database and the credentials for it. */
-export interface DatabaseAddress {
+/** The location of a database, the credentials for it, and the options of the connection. */
+export interface DatabaseAddress extends DriverOptions {
   readonly kind: DatabaseKind
   readonly host: string
   readonly port: number | undefined
@@ -15,53 +16,68 @@ export interface DatabaseAddress {
   readonly database: string
   readonly user: string | undefined
   readonly password: string | undefined
-  /** Whether to fetch a MySQL server's public key without TLS. A man in the middle could then read the password. */
-  readonly allowPublicKeyRetrieval?: boolean
-  /** The TLS options, or undefined for a plaintext connection. */
-  readonly ssl: { readonly rejectUnauthorized: boolean; readonly ca?: string } | undefined
 }
 
-const kinds: Readonly<Record<string, DatabaseKind>> = {
-  postgresql: 'postgresql',
-  postgres: 'postgresql',
-  mysql: 'mysql',
-  mariadb: 'mysql',
-  sqlite: 'sqlite',
+/** Connection settings from outside the URL. */
+export interface SeparateSettings {
+  /** `user` and `password` override the credentials in the URL. */
+  readonly user?: string | undefined
+  readonly password?: string | undefined
+  /** Parameters that apply unless the URL has them too. */
+  readonly parameters?: readonly (readonly [name: string, value: string])[]
 }
 
-/** Parses a URL. `user` and `password` override the credentials in the URL. Throws for an unsupported database. */
-export function parseAddress(url: string, user?: string, password?: string): DatabaseAddress {
-  const [, scheme = '', rest = ''] = /^(?:jdbc:)?(\w+):(.*)$/.exec(url) ?? []
-  const kind = kinds[scheme]
-  const location = rest.startsWith('//') && URL.canParse(`http:${rest}`) ? new URL(`http:${rest}`) : undefined
-  if (kind === 'sqlite')
-    return { kind, host: '', port: undefined, database: rest, user: undefined, password: undefined, ssl: undefined }
-  if (kind === undefined || location === undefined)
-    throw new Error(
-      `Expected a database URL such as jdbc:postgresql://localhost:5432/shop, jdbc:mysql://localhost:3306/shop or jdbc:sqlite:shop.db, not "${/^[\w:]*/.exec(url)?.[0]}…".`,
-    )
-  const option = (name: string): string | undefined => location.searchParams.get(name) ?? undefined
-  const part = (text: string): string | undefined => (text === '' ? undefined : decodeURIComponent(text))
+/** Parses a URL. Throws for an unsupported database, and for a parameter that cannot be honoured. */
+export function parseAddress(url: string, separate: SeparateSettings = {}): DatabaseAddress {
+  const [, jdbc, scheme = '', rest = '', query = ''] = /^(jdbc:)?(\w+):([^?]*)(?:\?(.*))?$/s.exec(url) ?? []
+  const parameters = new UrlParameters([...(separate.parameters ?? []), ...new URLSearchParams(query)])
+  const [user, password] = [parameters.text('user'), parameters.text('password')]
+  let address: DatabaseAddress
+  if (scheme === 'sqlite')
+    address = {
+      kind: 'sqlite',
+      host: '',
+      port: undefined,
+      database: rest,
+      user,
+      password,
+      ...sqliteOptions(parameters),
+    }
+  else if (scheme === 'postgresql' || scheme === 'postgres') {
+    const options = postgresOptions(parameters, jdbc === undefined ? 'native' : 'jdbc')
+    address = { kind: 'postgresql', ...parseLocation(url, rest), ...options }
+  } else if (scheme === 'mysql' || scheme === 'mariadb') {
+    const location = parseLocation(url, rest)
+    address = { kind: 'mysql', ...location, ...mysqlOptions(parameters, scheme, location.host) }
+  } else throw invalidUrl(url)
+  parameters.rejectOthers()
   return {
-    kind,
-    host: location.hostname.replace(/^\[|\]$/g, ''),
-    port: location.port === '' ? undefined : Number(location.port),
-    database: part(location.pathname.slice(1)) ?? '',
-    user: user ?? option('user') ?? part(location.username),
-    password: password ?? option('password') ?? part(location.password),
-    ...(kind === 'mysql' && {
-      allowPublicKeyRetrieval:
-        option('allowPublicKeyRetrieval') === 'true' || /^(localhost|127\..*|\[::1\])$/.test(location.hostname),
-    }),
-    ssl: parseTlsOptions((option('sslmode') ?? option('sslMode') ?? '').toLowerCase().replace('-', '_'), option),
+    ...address,
+    user: separate.user ?? user ?? address.user,
+    password: separate.password ?? password ?? address.password,
   }
 }
 
-/** Reads the TLS options, for which the PostgreSQL and MySQL drivers use different names. */
-function parseTlsOptions(mode: string, option: (name: string) => string | undefined): DatabaseAddress['ssl'] {
-  const isOn = option('ssl') === 'true' || option('useSSL') === 'true' || option('requireSSL') === 'true'
-  if (!isOn && !/^(require|verify)/.test(mode)) return undefined
-  const isVerified = mode.startsWith('verify') || option('verifyServerCertificate') === 'true'
-  const ca = option('sslrootcert') ?? option('serverSslCert')
-  return { rejectUnauthorized: isVerified, ...(ca === undefined ? {} : { ca: readFileSync(ca, 'utf8') }) }
+/** Parses the part of a URL between its scheme and its parameters. */
+function parseLocation(url: string, rest: string): Omit<DatabaseAddress, 'kind' | keyof DriverOptions> {
+  if (/^(\w+:)?\/\/([^/]*@)?[^/@]*,[^/@]*(\/|$)/.test(rest))
+    throw new Error('A database URL with several hosts is not supported. Use an address that leads to the primary.')
+  // A scheme such as "http" would drop its default port, and "#" does not start a fragment in a database URL.
+  const text = `database:${rest.replaceAll('#', '%23')}`
+  if (!rest.startsWith('//') || !URL.canParse(text)) throw invalidUrl(url)
+  const { hostname, port, pathname, username, password } = new URL(text)
+  const part = (encoded: string): string | undefined => (encoded === '' ? undefined : decodeURIComponent(encoded))
+  return {
+    host: hostname.replace(/^\[|\]$/g, '') || 'localhost',
+    port: port === '' ? undefined : Number(port),
+    database: part(pathname.slice(1)) ?? '',
+    user: part(username),
+    password: part(password),
+  }
+}
+
+function invalidUrl(url: string): Error {
+  return new Error(
+    `Expected a database URL such as jdbc:postgresql://localhost:5432/shop, jdbc:mysql://localhost:3306/shop or jdbc:sqlite:shop.db, not "${/^[\w:]*/.exec(url)?.[0]}…".`,
+  )
 }

@@ -24,6 +24,9 @@ interface Failure {
   readonly error: Error
 }
 
+/** Savepoints must be released, because each one holds a slot in the lock table that all PostgreSQL sessions share. */
+const release = 'release savepoint records'
+
 type Reject = (record: SinkRecord, error: Error) => Promise<void>
 
 /** Applies steps in the open transaction. Returns the records that may succeed later, each with its error. */
@@ -75,6 +78,7 @@ class StepWriter {
       const fault = classifyError(error)
       if (fault === 'pause' || fault === 'table') throw error
       await this.#database.run('rollback to savepoint records')
+      await this.#database.run(release)
       // A key that the column's character set cannot represent is not in the table, so there is nothing to delete.
       if (second === undefined && first.row === undefined && lacksCharacters(error)) return
       if (second === undefined)
@@ -135,6 +139,7 @@ class StepWriter {
       const stuck = new Set(this.#takeWaiting().map(({ step }) => step))
       if (stuck.size === 0) break
       await this.#database.run('rollback to savepoint exchange')
+      await this.#database.run('release savepoint exchange')
       outside.push(...all.filter(({ step }) => stuck.has(step)))
       all = all.filter(({ step }) => !stuck.has(step))
     }
@@ -188,6 +193,7 @@ function* statements(steps: readonly Step[], mode: InsertMode): Generator<Statem
     }
   }
   for (const [table, work] of works) yield* finish(table, work, mode)
+  yield { sql: release, values: [] }
 }
 
 function* finish(table: Table, { deleted, rows }: Work, mode: InsertMode): Generator<Statement> {

@@ -1,8 +1,9 @@
 /** A common connection interface for PostgreSQL, MySQL, MariaDB and SQLite. */
 import { ConfigError } from '../../types.ts'
 import { loadLibrary } from '../library.ts'
-import { connectPostgres, connectTimeoutMs, keepAliveMs } from '../pg.ts'
+import { connectPostgres, connectTimeoutMs, type DriverSocket, keepAliveMs } from '../pg.ts'
 import type { DatabaseAddress, DatabaseKind } from './address.ts'
+import { connectWithTls, type TlsOptions } from './tls.ts'
 
 /** A statement parameter. Only PostgreSQL accepts arrays. */
 export type SqlValue = string | number | boolean | Buffer | null | readonly unknown[]
@@ -35,8 +36,16 @@ export interface Database {
   close(): Promise<void>
 }
 
+/** How long ALTER TABLE waits for its lock. Meanwhile, the application's statements on that table wait behind it. */
+export const lockTimeoutSeconds = 1
+
 /** MySQL's error number for a string that a column's character set cannot represent. */
 const foreignCharacters = 3988
+/**
+ * The number of prepared statements that a MySQL connection keeps. By default, a server allows 151 connections and
+ * 16,382 prepared statements for all of them together.
+ */
+const maxPreparedStatements = 32
 /** The built-in SQLite module, available since Node.js 22.13. */
 const nodeSqlite: string = 'node:sqlite'
 
@@ -48,23 +57,24 @@ export function openDatabase(address: DatabaseAddress): Promise<Database> {
     case 'mysql':
       return openMysql(address)
     case 'sqlite':
-      return openSqlite(address.database)
+      return openSqlite(address)
   }
 }
 
 async function openPostgres(address: DatabaseAddress): Promise<Database> {
   const client = await connectPostgres(address, { pipeline: true })
-  // This is a separate statement because poolers such as PgBouncer reject it as a connection option.
-  await client.query({ text: "set timezone = 'UTC'" })
   /** The error that closed the connection. Later queries would report only a generic error. */
   let lost: Error | undefined
   client.on('error', (error) => (lost ??= error))
-  const run: Database['run'] = async (text, values = []) => {
+  const { stream } = client.connection
+  const run = withTimeout(stream, address, async (text, values = []) => {
     const { rows, rowCount } = await client.query({ text, values }).catch((error: unknown) => {
       throw lost ?? error
     })
     return { rows: rows as Result['rows'], changed: rowCount ?? 0 }
-  }
+  })
+  // This is a separate statement because poolers such as PgBouncer reject it as a connection option.
+  await setUp(stream, run, ["set timezone = 'UTC'"])
   return {
     kind: 'postgresql',
     maxBytes: 256 * 1024 * 1024,
@@ -82,6 +92,39 @@ async function openPostgres(address: DatabaseAddress): Promise<Database> {
         if (outcome.status === 'rejected') throw withColumn(outcome.reason as Error, sent[index] as Statement)
     },
     close: () => client.end(),
+  }
+}
+
+/** Closes the connection if the server is silent for `socketTimeoutMs` while a statement is running. */
+function withTimeout(
+  socket: DriverSocket,
+  { socketTimeoutMs = 0 }: DatabaseAddress,
+  run: Database['run'],
+): Database['run'] {
+  if (socketTimeoutMs === 0) return run
+  let running = 0
+  socket.on('timeout', () => socket.destroy(new Error(`socket timeout expired after ${socketTimeoutMs} ms`)))
+  return (sql, values) => {
+    if (running++ === 0) socket.setTimeout(socketTimeoutMs)
+    return run(sql, values).finally(() => {
+      if (--running === 0) socket.setTimeout(0)
+    })
+  }
+}
+
+/** Runs the first statements of a connection, and returns the last result. Closes the connection if one fails. */
+async function setUp(
+  socket: DriverSocket,
+  run: Database['run'],
+  statements: readonly string[],
+): Promise<Result['rows']> {
+  try {
+    let rows: Result['rows'] = []
+    for (const sql of statements) ({ rows } = await run(sql))
+    return rows
+  } catch (error) {
+    socket.destroy()
+    throw error
   }
 }
 
@@ -117,39 +160,75 @@ function oneByOne(run: Database['run']): Database['runAll'] {
 interface MysqlConnection {
   query(sql: string): Promise<readonly [unknown]>
   execute(sql: string, values: readonly SqlValue[]): Promise<readonly [unknown]>
-  on(event: 'error', listener: (error: Error) => void): void
+  connect(): Promise<void>
   end(): Promise<void>
 }
 
-async function openMysql({ kind, ...login }: DatabaseAddress): Promise<Database> {
-  const mysql = await loadLibrary<{ createConnection(options: object): Promise<MysqlConnection> }>('mysql2/promise', 3)
-  const options = { connectTimeout: connectTimeoutMs, keepAliveInitialDelay: keepAliveMs, charset: 'utf8mb4' }
-  const connection = await mysql.createConnection({ ...login, ...options }).catch((error: unknown) => {
-    if ((error as { readonly code?: unknown }).code !== 'PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED') throw error
-    throw new ConfigError(`${login.host} requires TLS to send the password: add ?sslMode=REQUIRED to connection.url.`)
+/** A connection of `mysql2` with its callback API, which exposes the socket. */
+interface MysqlCore {
+  readonly stream: DriverSocket
+  on(event: 'error', listener: (error: Error) => void): void
+  promise(): MysqlConnection
+}
+
+async function connectMysql(address: DatabaseAddress, tls: TlsOptions | false): Promise<MysqlCore> {
+  const { host, port, database, user, password } = address
+  const mysql = await loadLibrary<{ readonly default: { createConnection(options: object): MysqlCore } }>('mysql2', 3)
+  const core = mysql.default.createConnection({
+    host,
+    port,
+    database,
+    user,
+    password,
+    ssl: tls,
+    connectTimeout: address.connectTimeoutMs ?? connectTimeoutMs,
+    keepAliveInitialDelay: keepAliveMs,
+    charset: 'utf8mb4',
+    maxPreparedStatements,
+    ...address.library,
   })
-  connection.on('error', () => undefined)
-  // Without strict mode, some servers truncate long values and store 0 for invalid numbers.
-  await connection.query("set time_zone = '+00:00', sql_mode = concat(@@sql_mode, ',STRICT_ALL_TABLES')")
-  const [facts] = await connection.query('select version() as version, @@max_allowed_packet as packet')
-  const { version, packet } = (facts as readonly { readonly version: string; readonly packet: number }[])[0] ?? {}
-  const run: Database['run'] = async (sql, values = []) => {
+  core.on('error', () => undefined) // Pending queries fail with the same error.
+  // For an IP address, mysql2 passes no host to Node.js, which then compares the certificate with "localhost" unless
+  // the socket has this property.
+  Object.assign(core.stream, { _host: host })
+  try {
+    await core.promise().connect()
+    return core
+  } catch (error) {
+    core.stream.destroy()
+    if ((error as { readonly code?: unknown }).code !== 'PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED') throw error
+    throw new ConfigError(`${host} requires TLS to send the password: add ?sslMode=REQUIRED to connection.url.`)
+  }
+}
+
+async function openMysql(address: DatabaseAddress): Promise<Database> {
+  const core = await connectWithTls(address.tls, (tls) => connectMysql(address, tls))
+  const connection = core.promise()
+  const run = withTimeout(core.stream, address, async (sql, values = []) => {
     // `execute` sends the values separately from the statement, whereas `query` would interpolate them.
     const [result] = await (values.length === 0 ? connection.query(sql) : connection.execute(sql, values))
     if (Array.isArray(result)) return { rows: result as Result['rows'], changed: 0 }
     return { rows: [], changed: (result as { readonly affectedRows: number }).affectedRows }
-  }
-  const [, major = '8'] = /^(\d+)/.exec(version ?? '') ?? []
-  const binaryCollation = /MariaDB/i.test(version ?? '')
+  })
+  const [facts] = await setUp(core.stream, run, [
+    // Without strict mode, some servers truncate long values and store 0 for invalid numbers.
+    "set time_zone = '+00:00', sql_mode = concat(@@sql_mode, ',STRICT_ALL_TABLES')",
+    `set lock_wait_timeout = ${lockTimeoutSeconds}`,
+    ...(address.setup ?? []),
+    'select version() as version, @@max_allowed_packet as packet',
+  ])
+  const version = String(facts?.['version'])
+  const [, major = '8'] = /^(\d+)/.exec(version) ?? []
+  const binaryCollation = /MariaDB/i.test(version)
     ? 'utf8mb4_nopad_bin'
     : Number(major) >= 8
       ? 'utf8mb4_0900_bin'
       : 'utf8mb4_bin'
   return {
-    kind,
+    kind: 'mysql',
     binaryCollation,
     // Leave room in the packet for names and types.
-    maxBytes: Math.floor(Number(packet) * 0.9),
+    maxBytes: Math.floor(Number(facts?.['packet']) * 0.9),
     run,
     runAll: oneByOne(run),
     close: () => connection.end(),
@@ -166,7 +245,7 @@ interface Sqlite {
   close(): void
 }
 
-async function openSqlite(path: string): Promise<Database> {
+async function openSqlite({ database: path, setup = [] }: DatabaseAddress): Promise<Database> {
   const builtIn = (await import(nodeSqlite).catch(() => undefined)) as
     | { readonly DatabaseSync: new (path: string) => Sqlite }
     | undefined
@@ -174,7 +253,7 @@ async function openSqlite(path: string): Promise<Database> {
     builtIn?.DatabaseSync ??
     (await loadLibrary<{ readonly default: new (path: string) => Sqlite }>('libsql', '0.5')).default
   const database = new Library(path)
-  database.exec('pragma journal_mode = wal; pragma busy_timeout = 5000')
+  database.exec(setup.join('; '))
   // Run inside a promise, so that errors become rejections as with the other drivers.
   const run: Database['run'] = (sql, values = []) =>
     Promise.resolve().then(() => {

@@ -32,10 +32,12 @@ const mysql: ReadonlyMap<number, ErrorKind> = new Map([
     1048, 1153, 1264, 1265, 1267, 1292, 1364, 1366, 1367, 1390, 1406, 1411, 1416, 1644, 1690, 3140, 3819, 3988, 4025,
   ].map((code) => [code, 'record'] as const),
   ...[1054, 1136, 1146, 1412, 1615].map((code) => [code, 'table'] as const),
-  // 1021 and 1114 disk full, 1044 to 1227 permissions, 1205 and 1213 locks, 1290 and 1792 read-only server.
-  ...[1021, 1026, 1030, 1040, 1041, 1044, 1045, 1053, 1114, 1142, 1143, 1203, 1205, 1213, 1227, 1290, 1792, 1836].map(
-    (code) => [code, 'pause'] as const,
-  ),
+  // 1021 and 1114 disk full, 1044 to 1227 permissions, 1205 and 1213 locks, 1290 and 1792 read-only server,
+  // 1226 and 1461 too many connections or prepared statements.
+  ...[
+    1021, 1026, 1030, 1040, 1041, 1044, 1045, 1053, 1114, 1142, 1143, 1203, 1205, 1213, 1226, 1227, 1290, 1461, 1792,
+    1836,
+  ].map((code) => [code, 'pause'] as const),
 ])
 
 const sqlite: readonly (readonly [RegExp, ErrorKind])[] = [

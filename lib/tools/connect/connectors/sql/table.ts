@@ -5,7 +5,7 @@ import type { Part, Schema } from '../../types.ts'
 import { isUnavailable } from '../postgres/placeholder.ts'
 import type { Cells } from './changes.ts'
 import { type ColumnType, columnType, sqlType } from './columns.ts'
-import type { Database, SqlValue, Statement } from './database.ts'
+import { type Database, lockTimeoutSeconds, type SqlValue, type Statement } from './database.ts'
 import { type Column, type Dialect, dialects } from './dialects.ts'
 import { unitOf } from './times.ts'
 import { type Convert, converterFor, unusedValue } from './values.ts'
@@ -43,6 +43,11 @@ export interface TableOptions {
   readonly isUnquoted: boolean
   /** The maximum number of rows per statement. */
   readonly maxRows: number
+  /**
+   * The time unit of each schemaless numeric column, inferred from its first value that is plausible as a current time.
+   * The table adds to this map, which outlives the connection.
+   */
+  readonly units: Map<string, bigint>
 }
 
 /** Row counts are powers of two up to this limit, so that the server has to prepare only a few distinct statements. */
@@ -69,10 +74,6 @@ export class Table {
   readonly #needed = new Map<string, ColumnType>()
   /** The field schemas of the previous row. Most rows have the same schemas and need no new columns. */
   #schemas: readonly (Schema | undefined)[] = []
-  /**
-   * The time unit of each schemaless numeric column, inferred from its first value that is plausible as a current time.
-   */
-  readonly #units = new Map<string, bigint>()
 
   /** `path` is the table name, optionally preceded by its schema. */
   constructor(database: Database, path: readonly string[], keys: readonly string[], options: TableOptions) {
@@ -104,9 +105,9 @@ export class Table {
   #needColumn(field: string, { data, schema }: Part): void {
     const name = this.nameOf(field)
     const type = schema === undefined && isUnavailable(data) ? undefined : columnType(data, schema)
-    if (schema === undefined && typeof data === 'number' && !this.#units.has(name)) {
+    if (schema === undefined && typeof data === 'number' && !this.#options.units.has(name)) {
       const unit = unitOf(data)
-      if (unit !== undefined) this.#units.set(name, unit)
+      if (unit !== undefined) this.#options.units.set(name, unit)
     }
     if (type !== undefined && (type !== 'bigint' || !this.#needed.has(name))) this.#needed.set(name, type)
   }
@@ -136,7 +137,10 @@ export class Table {
         const change = columns.has(this.#fold(name))
           ? (this.#dialect.widen?.(this.#quote(name), sqlType(type, this.#database.kind)) ?? '')
           : `add ${definitions[index]}`
-        await this.#database.run(`alter table ${this.name} ${change}`)
+        // MySQL connections always have this timeout, which applies only to table locks there.
+        const timeout =
+          this.#database.kind === 'postgresql' ? `set local lock_timeout = '${lockTimeoutSeconds}s'; ` : ''
+        await this.#database.run(`${timeout}alter table ${this.name} ${change}`)
       }
     this.#columns = await this.#read()
   }
@@ -153,7 +157,8 @@ export class Table {
       if (column === undefined) throw new Error(this.#missingColumnMessage(name))
       if (row.has(name)) throw new Error(`Several fields map to column ${name} of ${this.name}: rename them`)
       try {
-        const value = cell.data === null ? null : isKept ? unchanged : column.convert(cell, this.#units.get(name))
+        const value =
+          cell.data === null ? null : isKept ? unchanged : column.convert(cell, this.#options.units.get(name))
         size += typeof value === 'string' || Buffer.isBuffer(value) ? value.length : 8
         row.set(name, value)
       } catch (error) {
