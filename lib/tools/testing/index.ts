@@ -83,8 +83,8 @@ export interface VerifyOptions {
   /** The topics that the worker produces to. */
   readonly out: string | readonly string[]
   /**
-   * The field that links an output record to its input: `key`, a JSON field such as `id`, or `header:NAME`. If the
-   * input and output use different fields, give both: `id=order.id`.
+   * Where an input record has its id: a JSON field, `key` or `header:NAME`. Defaults to `id`. The id is found anywhere
+   * in an output record, unless both places are given: `id=order.id`.
    */
   readonly match?: string
   /** The delivery guarantee to check. Defaults to `exactly-once`. */
@@ -97,8 +97,16 @@ export interface VerifyOptions {
   readonly seed?: number
   /** The kinds of faults to inject, as for `samsa chaos app --faults`. */
   readonly faults?: readonly string[]
-  /** Templates for the input records. Each generated record gets a unique value in the `match` field. */
-  readonly sample?: readonly object[]
+  /** Up to 200 templates for the input records. A string is sent as it is, except that each record gets a unique id. */
+  readonly sample?: readonly (object | string)[]
+  /** The field of the sample to use as the record key. */
+  readonly keyField?: string
+  /** Records to write to other topics before the worker starts, as `{ topic: { key: value } }`. */
+  readonly lookup?: Readonly<Record<string, Readonly<Record<string, object | string>>>>
+  /** Resets the worker's own data between the runs without and with faults. */
+  readonly reset?: () => unknown
+  /** Requires the output of each key to be in order, even if it is not without faults. */
+  readonly ordered?: boolean
 }
 
 /** A child process, as returned by `spawn` or `fork`. */

@@ -1,8 +1,17 @@
 /** Implements `verify()` of a test cluster: the equivalent of `samsa chaos app` for a worker that the test starts. */
-import { ApplicationRun } from '../chaos/application/run.ts'
+import { ApplicationRun, type FaultPlan } from '../chaos/application/run.ts'
+import { findObstacle } from '../chaos/core/application/baseline.ts'
 import type { Expectation } from '../chaos/core/application/events.ts'
-import { parseMatch } from '../chaos/core/application/match.ts'
-import { recordMaker } from '../chaos/core/application/sample.ts'
+import { firstSerial } from '../chaos/core/application/ids.ts'
+import { type Match, parseMatch } from '../chaos/core/application/match.ts'
+import {
+  defaultSample,
+  findMissingField,
+  keyedBy,
+  maxSampleRecords,
+  type SampleRecord,
+  withIdField,
+} from '../chaos/core/application/sample.ts'
 import { findingLines, totalsText } from '../chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../chaos/core/application/verdict.ts'
 import {
@@ -29,7 +38,11 @@ interface VerifyOptions {
   readonly rate?: number
   readonly seed?: number
   readonly faults?: readonly string[]
-  readonly sample?: readonly object[]
+  readonly sample?: readonly (object | string)[]
+  readonly keyField?: string
+  readonly lookup?: Readonly<Record<string, Readonly<Record<string, object | string>>>>
+  readonly reset?: () => unknown
+  readonly ordered?: boolean
 }
 
 type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'
@@ -44,30 +57,42 @@ interface WorkerProcess {
 type Worker = WorkerProcess | (() => unknown)
 type StartWorker = () => Worker | undefined | void | Promise<Worker | undefined | void>
 
-/** Duration of the initial run without faults. */
-const cleanMs = 1000
+/** The first serial number that no run of this process has used. Workers may deduplicate across runs. */
+let unusedSerial: number | undefined
 
 /** Runs the worker first without faults and then with them. Throws Failure with the verdict if a run fails. */
 export async function verify(nodes: TestNodes, options: VerifyOptions, start: StartWorker): Promise<void> {
   const workers = new Workers(start)
   const seed = options.seed ?? systemRandom.below(1_000_000_000)
-  const run = async (kinds: readonly FaultKind[], durationMs: number): Promise<void> => {
-    const chaos = new ApplicationRun(
-      { ...runOptions(nodes, options, seed), kinds, durationMs },
-      { ...runDeps(nodes), application: workers },
-      new AbortController().signal,
-    )
-    const verdict = await chaos.run().finally(() => workers.stop())
-    if (!verdict.passed) throw verdictFailure(verdict, findingLines(verdict, chaos.seen.judged), kinds.length > 0, seed)
-  }
-  await run([], cleanMs)
   const requested = options.faults?.map(kindOf) ?? noticedKinds
-  const kinds = possibleKinds(requested, nodes.ids.length).filter((kind) => kind !== 'kill-all')
+  const shared = runOptions(nodes, options, seed)
+  const runOnce = async (faults: FaultPlan | undefined) => {
+    const deps = { ...runDeps(nodes), application: workers }
+    const first = firstSerial(deps.client.clock.now(), unusedSerial)
+    const run = new ApplicationRun({ ...shared, faults, firstSerial: first }, deps, new AbortController().signal)
+    const verdict = await run.run().finally(() => (unusedSerial = run.unusedSerial))
+    return { run, verdict, lines: findingLines(verdict, run.seen.judged) }
+  }
+  const clean = await runOnce(undefined)
+  const baseline = clean.run.baseline()
+  const obstacle = findObstacle(baseline)
+  if (obstacle !== undefined) throw usageFailure(asOptions(`${obstacle.problem}.`), asOptions(obstacle.advice))
+  if (!clean.verdict.passed) throw verdictFailure(clean, 'This failed with no faults injected.')
+  await options.reset?.()
   // An in-process worker can only be stopped gracefully, not killed or paused.
-  await run(
-    kinds.filter((kind) => workers.areProcesses || (kind !== 'app-kill' && kind !== 'app-pause')),
-    (options.seconds ?? 10) * 1000,
+  const kinds = possibleKinds(requested, nodes.ids.length).filter(
+    (kind) => kind !== 'kill-all' && (workers.areProcesses || (kind !== 'app-kill' && kind !== 'app-pause')),
   )
+  const { normal } = baseline.learned
+  const faulty = await runOnce({ kinds, normal, durationMs: (options.seconds ?? 10) * 1000, pauseMs: 500 })
+  if (!faulty.verdict.passed) throw verdictFailure(faulty, `To reproduce, use seed: ${seed}`)
+}
+
+/** Replaces the flags of `samsa chaos app` in a message with the options of `verify()`. */
+function asOptions(text: string): string {
+  return text
+    .replaceAll(/--(match|expect|out) ([\w:.=,-]*\w)(?<! (?:to|so|or))/g, "$1: '$2'")
+    .replaceAll(/--(match|expect|out|sample|lookup)(?: (?:TOPIC=)?FILE)?/g, 'the option "$1"')
 }
 
 function kindOf(word: string): FaultKind {
@@ -80,27 +105,48 @@ function kindOf(word: string): FaultKind {
 function runOptions(nodes: TestNodes, options: VerifyOptions, seed: number) {
   const match = parseMatch(options.match ?? 'id')
   if (match === undefined) throw usageFailure(`match is "${options.match}", which is not a valid record field.`)
-  const sample = options.sample?.map((document) => ({ document }))
-  const firstId = Math.floor(Date.now() / 10) % 2_000_000_000
+  const lookups = Object.entries(options.lookup ?? {}).map(
+    ([topic, table]) =>
+      [topic, Object.entries(table).map(([key, value]) => ({ key: Buffer.from(key), value: bytesOf(value) }))] as const,
+  )
   const brokers = [...nodes.running.values()].flatMap(({ nodeId, client }) =>
     client === undefined ? [] : [{ id: nodeId, host: client.host, port: client.port }],
   )
   return {
     seed,
-    match,
     brokers,
     name: 'the worker',
     nodes: nodes.ids,
-    in: [options.in].flat(),
+    workload: { topics: [options.in].flat(), match, sample: sampleOf(options, match), keys: 100 },
+    lookups: new Map(lookups),
     out: [options.out].flat(),
-    make: recordMaker(match, sample, firstId, 100),
     expect: options.expect ?? 'exactly-once',
     rate: options.rate ?? 50,
-    pauseMs: 500,
+    requiresOrder: options.ordered ?? false,
     partitions: 3,
+    isDisposable: false,
     startMs: 10_000,
     patienceMs: 15_000,
   }
+}
+
+function sampleOf({ sample: documents = [], keyField }: VerifyOptions, match: Match): readonly SampleRecord[] {
+  const { input } = match
+  if (documents.length > maxSampleRecords)
+    throw usageFailure(`sample has ${documents.length} records, but at most ${maxSampleRecords} are supported.`)
+  const given = documents.map((document) => ({
+    value: bytesOf(input.in === 'field' && typeof document !== 'string' ? withIdField(document, input.path) : document),
+  }))
+  const sample = given.length === 0 ? defaultSample(match) : given
+  const missing =
+    (input.in === 'field' ? findMissingField(sample, input.path, '"match"') : undefined) ??
+    (keyField === undefined ? undefined : findMissingField(sample, keyField.split('.'), '"keyField"'))
+  if (missing !== undefined) throw usageFailure(`sample: ${missing.problem}.`, missing.advice)
+  return keyField === undefined ? sample : keyedBy(sample, keyField.split('.'))
+}
+
+function bytesOf(document: object | string): Buffer {
+  return Buffer.from(typeof document === 'string' ? document : JSON.stringify(document))
 }
 
 function runDeps(nodes: TestNodes) {
@@ -131,13 +177,10 @@ function runDeps(nodes: TestNodes) {
 }
 
 function verdictFailure(
-  verdict: ApplicationVerdict,
-  lines: readonly string[],
-  hadFaults: boolean,
-  seed: number,
+  { verdict, lines }: { readonly verdict: ApplicationVerdict; readonly lines: readonly string[] },
+  lastLine: string,
 ): Failure {
-  const last = hadFaults ? `To reproduce, use seed: ${seed}` : 'This failed with no faults injected.'
-  return new Failure(exit.failed, totalsText(verdict), { advice: [...lines, last].join('\n') })
+  return new Failure(exit.failed, totalsText(verdict), { advice: asOptions([...lines, lastLine].join('\n')) })
 }
 
 /** Controls the worker under test, which is either a child process or runs in this process. */

@@ -30,7 +30,7 @@ t.test('each application bug fails the check, and only its actual cause is repor
   const wrong: readonly (readonly [Manner, Expectation, Cause])[] = [
     ['send, commit', 'exactly-once', 'no-transaction'],
     ['commit, send', 'at-least-once', 'committed-before-work'],
-    ['send without waiting, commit', 'at-least-once', 'not-awaited'],
+    ['send without waiting, commit', 'at-least-once', 'committed-before-stored'],
     ['begin at the end', 'at-least-once', 'began-at-end'],
     ['begin at the end, never commit', 'at-least-once', 'began-at-end'],
   ]
@@ -62,7 +62,7 @@ t.test('the report explains a finding, and events round-trip through JSON', (t) 
   assertMatch(t, totalsText(verdict), /^orders 400 → invoices \d+$/)
   const text = findingLines(verdict, undefined).join('\n')
   assertMatch(t, text, /^RED {2}Missing output for id \d+ \(orders\/0 @\d+\).*\.\n/)
-  assertMatch(t, text, /was committed up to offset \d+, before its result was stored\n.* billing\.js was killed/)
+  assertMatch(t, text, /offset \d+ of orders\/0 was committed, which is past the record\n.* billing\.js was killed/)
   assertMatch(t, text, /Fix: Commit an offset after its record is processed/)
   t.end()
 })

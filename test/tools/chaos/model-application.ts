@@ -57,7 +57,7 @@ export function eventsOf(manner: Manner, expect: Expectation, seed: number): rea
     expect,
     wallClock: 0,
   }
-  const judged = { unlinked: 0, example: null, elsewhere: [], missedFaults: 0, crashes: 0 }
+  const judged = { elsewhere: [], missedFaults: 0, crashes: 0 }
   // Without a commit, the checker cannot know that the application has read everything.
   const ending = manner === 'begin at the end, never commit' ? 'stuck' : 'idle'
   return [begun, ...events.sort((a, b) => a.t - b.t), { e: 'judged', t: endMs, ending, ...judged }]

@@ -9,8 +9,10 @@ t.setTimeout(180_000)
 t.test('verify passes a correct worker and fails one that drops records', async (t) => {
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())
-  /** Returns a worker that drops every seventh record if `dropsRecords` is set. */
-  const startWorker = (dropsRecords: boolean) => async () => {
+  const handled = new Set<number>()
+  let [received, dropsAfter] = [0, Infinity]
+  /** The worker skips the ids that it has handled, and drops every seventh record after `dropsAfter` records. */
+  const startWorker = async () => {
     const kafka = new Kafka({ brokers: cluster.brokers, logLevel: logLevel.NOTHING })
     const producer = kafka.producer()
     const consumer = kafka.consumer({ groupId: 'worker', maxWaitTimeInMs: 50 })
@@ -19,7 +21,8 @@ t.test('verify passes a correct worker and fails one that drops records', async 
     await consumer.run({
       eachMessage: async ({ message: { key, value } }) => {
         const { id } = JSON.parse(String(value)) as { readonly id: number }
-        if (dropsRecords && id % 7 === 0) return
+        if (handled.has(id) || (++received > dropsAfter && id % 7 === 0)) return
+        handled.add(id)
         await producer.send({ topic: 'invoices', messages: [{ key, value: JSON.stringify({ id }) }] })
       },
     })
@@ -29,12 +32,16 @@ t.test('verify passes a correct worker and fails one that drops records', async 
     }
   }
   const options = { in: 'orders', out: 'invoices', expect: 'at-least-once', seconds: 3, faults: ['app-stop'] } as const
-  await cluster.verify(options, startWorker(false))
-  await assertRejects(t, cluster.verify(options, startWorker(true)), {
-    message:
-      /^orders \d+ → invoices \d+\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*with no faults injected/,
+  await cluster.verify(options, startWorker)
+  const reset = (): number => (dropsAfter = received)
+  await assertRejects(t, cluster.verify({ ...options, reset }, startWorker), {
+    message: /^orders \d+ → invoices \d+.*\nRED {2}Missing output for id \d+ \(orders\/\d @\d+\)[^]*use seed: \d+$/,
   })
-  await assertRejects(t, cluster.verify({ ...options, faults: ['storm'] }, startWorker(false)), {
+  await assertRejects(t, cluster.verify(options, startWorker), {
+    message:
+      /^cannot learn the normal output of the worker[^]*has nothing\.[^]*loses output even without faults[^]*expect: 'at-most-once'/,
+  })
+  await assertRejects(t, cluster.verify({ ...options, faults: ['storm'] }, startWorker), {
     message: /"storm" is not/,
   })
 })

@@ -1,33 +1,51 @@
-/** Sends records at a constant rate to the input topics of an application. */
+/** Sends records to the topics of an application. */
 import type { Cluster } from '../../../client/cluster.ts'
-import { BatchingProducer } from '../../../client/producer/producer.ts'
-import type { MadeRecord } from '../core/application/sample.ts'
+import { BatchingProducer, type ProducerRecord } from '../../../client/producer/producer.ts'
+import type { Timestamp } from '../../../common/ids.ts'
+import type { MadeRecord, SampleRecord } from '../core/application/sample.ts'
 import { delay } from '../deps.ts'
 
-/** The input topics, the records to send, and their rate. */
+/** The records to send, and their rate. */
 export interface Feed {
-  readonly in: readonly string[]
   readonly make: (number: number) => MadeRecord
   /** Records per second. */
   readonly rate: number
+  /** The total number of records, and how many of them are sent in one burst at the end. */
+  readonly count: number
+  readonly burst: number
+  readonly onSend: (record: MadeRecord, timestamp: Timestamp) => void
 }
 
-/** Sends records until `signal` is aborted, and resolves once all of them are acknowledged. */
-export async function feed(cluster: Cluster, { in: topics, make, rate }: Feed, signal: AbortSignal): Promise<void> {
+/** Sends records until there are enough or `isOver` returns true, and resolves once all of them are acknowledged. */
+export async function feed(cluster: Cluster, plan: Feed, isOver: () => boolean): Promise<void> {
+  const { make, rate, count, burst, onSend } = plan
   const { clock } = cluster.deps
   const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
   const startedAt = clock.monotonic()
-  for (let number = 0; !signal.aborted;) {
+  for (let number = 0; number < count && !isOver();) {
     const due = ((clock.monotonic() - startedAt) / 1000) * rate
-    for (; number < due; number++) {
-      const { key, value, headers } = make(number)
-      await producer.append(topics[number % topics.length] ?? '', {
-        key: key === null ? null : Buffer.from(key),
-        value: Buffer.from(value),
-        headers: headers.map((header) => ({ key: header.key, value: Buffer.from(header.value) })),
-      })
+    for (; number < (due >= count - burst ? count : due); number++) {
+      const [record, timestamp] = [make(number), clock.now()]
+      onSend(record, timestamp)
+      await producer.append(record.topic, { ...producerRecord(record), timestamp })
     }
     await delay(clock, 10)
   }
   await producer.flush()
+}
+
+/** Sends the records of lookup topics as they are. Throws the broker's error. */
+export async function fill(cluster: Cluster, lookups: ReadonlyMap<string, readonly SampleRecord[]>): Promise<void> {
+  const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
+  for (const [topic, records] of lookups)
+    await Promise.all(records.map((record) => producer.send(topic, producerRecord(record))))
+}
+
+function producerRecord({ key = null, value, headers = [] }: SampleRecord): ProducerRecord {
+  const buffer = (bytes: Uint8Array | null): Buffer | null => (bytes === null ? null : Buffer.from(bytes))
+  return {
+    key: buffer(key),
+    value: buffer(value),
+    headers: headers.map((header) => ({ key: header.key, value: buffer(header.value) })),
+  }
 }

@@ -63,7 +63,8 @@ export class GroupWatch {
   readonly #log: GroupLog
   readonly #wallClock: Timestamp
   readonly #groups = new Map<string, Group>()
-  readonly #committed = new Map<string, Offset>()
+  /** The committed offsets by partition and then by group. The group that committed last comes last. */
+  readonly #committed = new Map<string, Map<string, Offset>>()
   #follower: Follower | undefined
   #hasStopped = false
   /** The time of the last offset commit. */
@@ -120,9 +121,26 @@ export class GroupWatch {
     return [...this.#groups.values()].flatMap(({ members }) => members.map(({ id }) => id))
   }
 
-  /** Returns the last committed offset, or undefined before the first commit. */
-  committedOf(topicPartition: { readonly topic: string; readonly partition: number }): Offset | undefined {
-    return this.#committed.get(placeName(topicPartition))
+  /** The longest time for which a dead member can keep its partitions. */
+  get longestSessionMs(): Millis {
+    return Math.max(
+      0,
+      ...[...this.#groups.values()].flatMap(({ members }) => members.map(({ sessionMs }) => sessionMs)),
+    )
+  }
+
+  /** The groups that have committed offsets for the application's topics. */
+  get committers(): ReadonlySet<string> {
+    return new Set([...this.#committed.values()].flatMap((offsets) => [...offsets.keys()]))
+  }
+
+  /** Returns the lowest offset of the groups that own a partition, or else the offset that was committed last. */
+  committedOf(partitionName: string): Offset | undefined {
+    const offsets = this.#committed.get(partitionName) ?? new Map<string, Offset>()
+    const owners = [...this.#groups].filter(([, { members }]) =>
+      members.some(({ partitions }) => partitions.includes(partitionName)),
+    )
+    return owners.length === 0 ? [...offsets.values()].at(-1) : Math.min(...owners.map(([id]) => offsets.get(id) ?? 0))
   }
 
   /**
@@ -177,12 +195,13 @@ export class GroupWatch {
       case types.offsetCommit: {
         const { group, ...topicPartition } = codec(offsetCommitKey, 0).decode(key)
         if (![...this.#topics.values()].includes(topicPartition.topic)) return
-        readVersioned(offsetCommitValue, value, ({ offset }) => {
-          if (this.#committed.get(placeName(topicPartition)) === offset) return
-          this.#committed.set(placeName(topicPartition), offset)
-          this.committedAt = this.#log.now()
-          this.#log.add({ e: 'commit', t, group, ...topicPartition, offset })
-        })
+        const offset = readVersioned(offsetCommitValue, value, (commit) => commit.offset) ?? -1
+        const offsets = this.#committed.get(placeName(topicPartition)) ?? new Map<string, Offset>()
+        if (offsets.get(group) === offset) return
+        offsets.delete(group)
+        if (offset >= 0) this.#committed.set(placeName(topicPartition), offsets.set(group, offset))
+        this.committedAt = this.#log.now()
+        this.#log.add({ e: 'commit', t, group, ...topicPartition, offset: Math.max(-1, offset) })
         return
       }
       case types.groupMetadata: {

@@ -78,9 +78,12 @@ export class WatchedProcesses implements ApplicationProcesses {
     for (let instance = 1; instance <= this.count; instance++) if (this.#down.has(instance)) await this.start(instance)
   }
 
-  /** Stops restarting processes that exit. */
-  leaveAlone(): void {
+  /** Stops all processes permanently, and removes their members so that they do not delay the next run. */
+  async close(): Promise<void> {
     this.#hasStopped = true
+    const members = new Set(this.#groups.members)
+    await Promise.all(Array.from({ length: this.count }, (_, index) => this.#processes.stop(index + 1)))
+    await this.#groups.remove((member) => members.has(member)).catch(() => undefined)
   }
 
   #onExit(instance: number, code: number | undefined): void {
@@ -122,7 +125,7 @@ export class WatchedProcesses implements ApplicationProcesses {
       do {
         await this.#groups.remove(isDead)
         await delay(this.#clock, 250)
-      } while (this.#recorder.now() < until)
+      } while (this.#recorder.now() < until && !this.#hasStopped)
     }
     void remove().catch((error: unknown) => this.#recorder.trouble('dead members', error))
   }

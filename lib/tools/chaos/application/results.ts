@@ -1,62 +1,129 @@
-/** Records the application's inputs and results, keyed by the value that links a result to its input. */
+/** Records the application's inputs and results, keyed by the id that links a result to its input. */
 import type { FetchedBatch, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
+import { crc32c } from '../../../common/crc32c.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { isTransactional, producerId } from '../../../common/record-batch.ts'
-import { type Match, matchedValue } from '../core/application/match.ts'
+import type { Links } from '../core/application/baseline.ts'
+import { serialsIn } from '../core/application/ids.ts'
+import { linkingPlace, type MatchedRecord, serialsByPlace, stringsOf } from '../core/application/match.ts'
+import { commandDestination } from '../core/application/observation.ts'
+import { type MadeRecord, maxSampleRecords, type Workload } from '../core/application/sample.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 
-/** The input and output topics, and the rule that links their records. */
-interface LinkedTopics {
-  readonly in: readonly string[]
-  readonly out: readonly string[]
-  readonly match: Match
+interface SentRecord {
+  readonly id: string
+  readonly kind: number
+  readonly timestamp: Timestamp
 }
 
-/** Collects the inputs and results of one run. */
+/** The maximum number of locations of ids that are remembered for suggestions. */
+const maxPlaces = 5
+
+/** Collects the inputs and results of one run. Output for the records of other runs belongs to no input. */
 export class Results {
-  readonly #topics: LinkedTopics
+  readonly #workload: Workload
   readonly #recorder: ApplicationRecorder
   /** The wall-clock time at which the run started. */
   readonly #wallClock: Timestamp
-  /** The number of results that are linked to an input record. */
-  linked = 0
-  /** The number of output records that are missing the linking value. */
-  unlinked = 0
-  /** The value of the first such record. */
-  example: string | null = null
-  /** The time at which the last result was read. */
+  readonly #sent = new Map<number, SentRecord>()
+  /** The first records that were sent. */
+  readonly examples: MadeRecord[] = []
+  readonly links: ReadonlyMap<string, Links>
+  /** The time at which the last result was read, and the time of the last result that was the first of its record. */
   lastAt: Millis = 0
+  lastNewAt: Millis = 0
 
-  constructor(topics: LinkedTopics, recorder: ApplicationRecorder, wallClock: Timestamp) {
-    this.#topics = topics
+  constructor(workload: Workload, recorder: ApplicationRecorder, wallClock: Timestamp) {
+    this.#workload = workload
     this.#recorder = recorder
     this.#wallClock = wallClock
+    this.links = new Map(
+      recorder.seen.destinations.map((name) => [
+        name,
+        { linked: 0, unlinked: 0, example: undefined, places: new Set() },
+      ]),
+    )
+  }
+
+  /** The number of records that were sent. */
+  get sent(): number {
+    return this.#sent.size
+  }
+
+  /** The number of results that belong to an input record. */
+  get linked(): number {
+    return [...this.links.values()].reduce((sum, { linked }) => sum + linked, 0)
+  }
+
+  /** Registers a record before it is sent, because its output may be read before the record itself. */
+  onSend(record: MadeRecord, timestamp: Timestamp): void {
+    this.#sent.set(record.serial, { id: record.id, kind: record.kind, timestamp })
+    if (this.examples.length < maxSampleRecords) this.examples.push(record)
   }
 
   /** Records a batch from an input or output topic. */
   take(batch: FetchedBatch, { topic, partition, records }: RecordChunk): void {
-    const { match, in: inputs, out } = this.#topics
     const t = this.#recorder.now()
+    const links = this.links.get(topic)
     for (const record of records) {
-      const { offset, timestamp, value } = record
-      const key = record.key?.toString() ?? null
-      if (inputs.includes(topic)) {
-        const id = matchedValue(match.input, record)
-        if (id !== undefined) this.#recorder.add({ e: 'input', t, id, key, topic, partition, offset })
-      }
-      if (!out.includes(topic)) continue
-      const id = matchedValue(match.output, record)
-      if (id === undefined) {
-        this.unlinked++
-        this.example ??= (value?.toString() ?? '').slice(0, 200)
+      const found = serialsByPlace(stringsOf(record), (serial) => this.#sent.has(serial))
+      const place = linkingPlace([...found.keys()], this.#workload.match)
+      const location = { t, key: record.key?.toString() ?? null, topic, partition, offset: record.offset }
+      const [input] = this.#workload.topics.includes(topic) ? this.#recordsOf([...found.values()].flat()) : []
+      if (input !== undefined && !this.#recorder.seen.inputs.has(input.id)) {
+        const { id, kind, timestamp } = input
+        this.#recorder.add({ e: 'input', id, ...location, sent: timestamp - this.#wallClock, kind })
         continue
       }
-      this.linked++
-      this.lastAt = t
-      const location = { id, key, topic, partition, offset }
-      const transactional = isTransactional(batch.bytes)
-      const idempotent = producerId(batch.bytes) >= 0
-      this.#recorder.add({ e: 'result', t, ...location, sent: timestamp - this.#wallClock, transactional, idempotent })
+      if (links === undefined) continue
+      for (const name of found.keys()) if (links.places.size < maxPlaces) links.places.add(name)
+      if (place === undefined) {
+        links.unlinked++
+        links.example ??= record
+        continue
+      }
+      const producer = { transactional: isTransactional(batch.bytes), idempotent: producerId(batch.bytes) >= 0 }
+      for (const { id, timestamp } of this.#recordsOf(found.get(place) ?? [])) {
+        // Kafka Streams and some other applications copy the timestamp of the input, or use an event time.
+        const isOwnTime = record.timestamp > timestamp && record.timestamp - this.#wallClock <= t + 1
+        const sent = isOwnTime ? Math.min(record.timestamp - this.#wallClock, t - 0.1) : t
+        this.#count(links, t, !this.#recorder.seen.results.has(id))
+        this.#recorder.add({ e: 'result', id, ...location, sent, checksum: checksumOf(record), ...producer })
+      }
     }
   }
+
+  /** Records the lines that the `--result` command printed, and returns their ids. Its last run started at `since`. */
+  takeLines(lines: readonly string[], since: Millis): readonly string[] {
+    const t = this.#recorder.now()
+    const links = this.links.get(commandDestination) as Links
+    const perLine = lines.map((line) => this.#recordsOf(serialsIn(line)).map(({ id }) => id))
+    const unlinked = lines.filter((_, index) => perLine[index]?.length === 0)
+    links.unlinked = unlinked.length
+    links.example = { key: null, value: Buffer.from(unlinked.at(-1) ?? ''), headers: [] }
+    const counts = new Map<string, number>()
+    const added = perLine.flat().filter((id) => {
+      const before = counts.get(id) ?? 0
+      counts.set(id, before + 1)
+      return before >= (this.#recorder.seen.rows.get(id)?.length ?? 0)
+    })
+    for (const id of added) this.#count(links, t, !this.#recorder.seen.rows.has(id))
+    if (added.length > 0) this.#recorder.add({ e: 'rows', t, since, ids: added })
+    return perLine.flat()
+  }
+
+  #count(links: Links, t: Millis, isFirst: boolean): void {
+    links.linked++
+    this.lastAt = t
+    if (isFirst) this.lastNewAt = t
+  }
+
+  #recordsOf(serials: readonly number[]): readonly SentRecord[] {
+    return [...new Set(serials)].flatMap((serial) => this.#sent.get(serial) ?? [])
+  }
+}
+
+function checksumOf({ key, value, headers }: MatchedRecord): number {
+  const parts = [key, value, ...headers.map((header) => header.value)]
+  return parts.reduce((checksum: number, part) => (part === null ? checksum : crc32c(part, checksum)), 0)
 }

@@ -1,53 +1,69 @@
 /**
  * A chaos run against the user's application. Records are sent to its input topics while faults are injected. Once the
- * application is idle, its results are compared with the input records. The verdict depends only on the history.
+ * application is idle, its results are compared with its normal behaviour. The verdict depends only on the history.
  */
 import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import type { FetchedBatch, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Address } from '../../../common/address.ts'
 import type { Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
-import type { Ending, Expectation } from '../core/application/events.ts'
-import type { Match } from '../core/application/match.ts'
+import type { Baseline } from '../core/application/baseline.ts'
+import { learn } from '../core/application/behaviour.ts'
+import { completeness, endingOf } from '../core/application/ending.ts'
+import type { Behaviour, Ending, Expectation } from '../core/application/events.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
-import type { MadeRecord } from '../core/application/sample.ts'
+import { kindCount, recordMaker, type SampleRecord, type Workload } from '../core/application/sample.ts'
 import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
 import { drawSchedule, type FaultKind } from '../core/schedule.ts'
 import { chaosClient } from '../clients.ts'
 import { FaultInjector } from '../fault-injector.ts'
 import { type ApplicationProcesses, type ChaosDeps, delay } from '../deps.ts'
 import { TopicWatch } from '../topic-watch.ts'
-import { feed } from './feeder.ts'
+import { feed, fill } from './feeder.ts'
 import { Follower } from './follower.ts'
 import { GroupWatch } from './group-watch.ts'
 import { WatchedProcesses } from './processes.ts'
 import { ApplicationRecorder } from './recorder.ts'
+import { ResultPoller } from './result-poller.ts'
 import { Results } from './results.ts'
-import { endsOfTopics, requireTopics } from './topics.ts'
+import { endsOfTopics, forgetInput, grownTopics, requireTopics, topicsWithOpenTransactions } from './topics.ts'
+
+/** The faults of a run, and the behaviour that the application must keep under them. */
+export interface FaultPlan {
+  readonly kinds: readonly FaultKind[]
+  /** How long the run sends records and injects faults. */
+  readonly durationMs: Millis
+  /** The mean time between two faults. */
+  readonly pauseMs: Millis
+  readonly normal: Behaviour
+}
 
 /** The workload, the faults and the cluster of a run. */
 export interface ApplicationRunOptions {
   readonly seed: number
-  /** How long the run sends records and injects faults. */
-  readonly durationMs: Millis
-  /** The kinds of faults; empty for a run without faults. */
-  readonly kinds: readonly FaultKind[]
-  readonly pauseMs: Millis
+  /** Undefined for the run without faults, which shows the application's normal behaviour. */
+  readonly faults: FaultPlan | undefined
+  readonly workload: Workload
+  /** The serial number in the id of the first record. */
+  readonly firstSerial: number
   /** Records per second. */
   readonly rate: number
   /** The application's name in messages, such as `billing.js`. */
   readonly name: string
-  readonly in: readonly string[]
-  /** The output topics; empty if a command prints the results. */
+  /** The output topics; empty if only a command prints the results. */
   readonly out: readonly string[]
-  readonly match: Match
-  readonly make: (number: number) => MadeRecord
+  /** The records that other topics must contain before the application starts. */
+  readonly lookups: ReadonlyMap<string, readonly SampleRecord[]>
   readonly expect: Expectation
+  readonly requiresOrder: boolean
   readonly nodes: readonly NodeId[]
   readonly brokers: readonly (Address & { readonly id: NodeId })[]
   /** The partition count of topics that the run creates; undefined if all topics must exist. */
   readonly partitions: number | undefined
+  /** Whether the cluster exists only for this check, so that the run without faults may delete its input afterwards. */
+  readonly isDisposable: boolean
   /** How long the application may take to start reading its topics. */
   readonly startMs: Millis
   /** The application is considered stuck if it produces no result for this long. */
@@ -57,7 +73,7 @@ export interface ApplicationRunOptions {
 /** The dependencies of a run against an application. */
 export interface ApplicationDeps extends ChaosDeps {
   readonly application: ApplicationProcesses
-  /** Returns the results, if the application does not write them to topics. */
+  /** Returns the lines that the `--result` command prints. */
   readonly results?: () => Promise<readonly string[]>
 }
 
@@ -67,7 +83,7 @@ export class ApplicationEndedError extends Error {
   readonly code: number | undefined
 
   constructor(code: number | undefined) {
-    super(`the application ended with exit code ${code}`)
+    super(`the application exited with code ${code}, although no fault was injected`)
     this.code = code
   }
 }
@@ -75,11 +91,12 @@ export class ApplicationEndedError extends Error {
 /** The application is running, but has not read any record. */
 export class ApplicationNotReadingError extends Error {
   override readonly name = 'ApplicationNotReadingError'
+  override readonly message = 'the application has not joined a group, committed an offset or written any output'
 }
 
 /** The progress of a run, for display. */
 export interface ApplicationView {
-  readonly phase: 'starting' | 'running' | 'waiting'
+  readonly phase: 'starting' | 'running' | 'waiting' | 'blocked'
   /** The time since the first record was sent. */
   readonly elapsedMs: Millis
   readonly inputs: number
@@ -88,12 +105,27 @@ export interface ApplicationView {
   readonly faultsBegun: number
 }
 
-/** How long the application must be inactive to be considered idle. The time depends on its progress. */
-const quietMs = { complete: 1500, uncommitted: 8000, incomplete: 6000, unread: 1500 } as const
-/** How long to send records to an application that has not joined a group, since it may consume without a group. */
-const probeMs: Millis = 1000
-/** The interval at which the `--result` command is run. */
-const resultPollMs: Millis = 1000
+/** The parts of a run that exist while the application is running. */
+interface Watchers {
+  readonly adminClient: Cluster
+  readonly processes: WatchedProcesses
+  readonly groups: GroupWatch
+  readonly follower: Follower
+  readonly watch: TopicWatch
+  readonly poller: ResultPoller | undefined
+}
+
+/**
+ * The run without faults ends with a burst of records on few keys. That shows output that depends on earlier records
+ * of a key, and whether the application preserves the order of a key when it has a backlog.
+ */
+const baseline = { seconds: 2, minRecords: 20, passes: 3, burst: 30, keys: 10 } as const
+
+/** How long an application without any sign of life gets after the last record of the run without faults. */
+const unreadMs: Millis = 4000
+
+/** How long an open transaction may take to time out: the default `transaction.timeout.ms`, and the broker's check. */
+const transactionMs: Millis = 75_000
 
 /** One run against an application. An instance cannot be reused. */
 export class ApplicationRun {
@@ -108,30 +140,46 @@ export class ApplicationRun {
   #topics: readonly TopicInfo[] = []
   #phase: ApplicationView['phase'] = 'starting'
   #runningSince: Millis = 0
+  #openTransactions: readonly string[] = []
   readonly #wallClock: Timestamp
   readonly #results: Results
 
   /** Aborting `signal` ends the run early. */
   constructor(options: ApplicationRunOptions, deps: ApplicationDeps, signal: AbortSignal) {
+    const { seed, faults, name, workload, out, expect, requiresOrder } = options
     this.#options = options
     this.#deps = deps
     this.#signal = signal
     this.#recorder = new ApplicationRecorder(deps.client.clock, (line) => deps.append(line))
     this.#wallClock = deps.client.clock.now()
-    this.#results = new Results(options, this.#recorder, this.#wallClock)
+    this.#recorder.add({
+      e: 'application',
+      version: 1,
+      seed,
+      seconds: faults === undefined ? baseline.seconds : faults.durationMs / 1000,
+      kinds: faults?.kinds ?? [],
+      name,
+      processes: deps.application.count,
+      in: workload.topics,
+      out,
+      match: workload.match.name,
+      expect,
+      wallClock: this.#wallClock,
+      hasCommand: deps.results !== undefined,
+      requiresOrder,
+      ...(faults === undefined ? {} : { normal: faults.normal }),
+    })
+    this.#results = new Results(workload, this.#recorder, this.#wallClock)
   }
 
   view(): ApplicationView {
-    const { inputs } = this.#recorder.seen
-    const faults = this.#injector?.inForce.map(({ what }) => what) ?? []
-    const faultsBegun = this.#injector?.begun ?? 0
     return {
       phase: this.#phase,
       elapsedMs: this.#recorder.now() - this.#runningSince,
-      inputs: inputs.size,
+      inputs: this.seen.inputs.size,
       results: this.#results.linked,
-      faults,
-      faultsBegun,
+      faults: this.#injector?.inForce.map(({ what }) => what) ?? [],
+      faultsBegun: this.#injector?.begun ?? 0,
     }
   }
 
@@ -140,14 +188,20 @@ export class ApplicationRun {
     return this.#recorder.seen
   }
 
-  /** Heals all faults and restarts all nodes. */
-  async restore(): Promise<void> {
-    await this.#injector?.restore()
+  /** The first serial number that this run has not used. */
+  get unusedSerial(): number {
+    return this.#options.firstSerial + this.#results.sent
+  }
+
+  /** Returns what a completed run without faults has shown. */
+  baseline(): Baseline {
+    const { links, examples } = this.#results
+    return { seen: this.seen, workload: this.#options.workload, learned: learn(this.seen), sent: examples, links }
   }
 
   /**
-   * Performs the run and returns the verdict. Throws ApplicationEndedError if the application exits in a run without
-   * faults, and rethrows cluster errors.
+   * Performs the run, stops the application, and returns the verdict. Throws ApplicationEndedError and
+   * ApplicationNotReadingError in a run without faults, and rethrows cluster errors.
    */
   async run(): Promise<ApplicationVerdict> {
     try {
@@ -159,208 +213,215 @@ export class ApplicationRun {
   }
 
   async #run(): Promise<ApplicationVerdict> {
-    const options = this.#options
-    this.#recorder.add({
-      e: 'application',
-      version: 1,
-      seed: options.seed,
-      seconds: options.durationMs / 1000,
-      kinds: options.kinds,
-      name: options.name,
-      processes: this.#deps.application.count,
-      in: options.in,
-      out: options.out,
-      match: options.match.name,
-      expect: options.expect,
-      wallClock: this.#wallClock,
-    })
+    const { faults, isDisposable } = this.#options
+    const { results, application, client } = this.#deps
     const adminClient = this.#client()
     await this.#prepare(adminClient)
     const ids = new Map(this.#topics.map(({ id, name }) => [id, name]))
     const groups = new GroupWatch(this.#client(), adminClient, ids, this.#recorder, this.#wallClock)
     const follower = await this.#follow(adminClient)
-    const processes = new WatchedProcesses(this.#deps.application, groups, this.#recorder, this.#deps.client.clock)
-    const names = this.#topics.map(({ name }) => name)
-    const watch = new TopicWatch(adminClient, names, () => this.#recorder.now())
+    const processes = new WatchedProcesses(application, groups, this.#recorder, client.clock)
+    const watch = new TopicWatch(adminClient, [...ids.values()], () => this.#recorder.now())
+    const poller = results && new ResultPoller(results, this.#results, this.#recorder, client.clock)
+    const watchers = { adminClient, processes, groups, follower, watch, poller }
     const watching = [groups.run(), follower.run(), watch.run()]
     try {
-      await this.#start(processes, groups)
+      const usesGroup = await this.#start(watchers)
+      poller?.start()
       this.#phase = 'running'
       this.#runningSince = this.#recorder.now()
-      const isProbing = options.kinds.length === 0 && groups.assigned.size === 0
-      await this.#feed(processes, watch, isProbing ? probeMs : options.durationMs)
-      this.#phase = 'waiting'
-      const ending = await this.#untilIdle(processes, groups, follower)
-      await this.#end(adminClient, ending)
-      if (isProbing && groups.assigned.size === 0 && this.#hasNoOutput()) throw new ApplicationNotReadingError()
-      return judge(this.#recorder.seen)
+      await (faults === undefined ? this.#feedBaseline(watchers) : this.#feedWithFaults(watchers, faults))
+      await this.#end(watchers, await this.#untilIdle(watchers, usesGroup))
+      await processes.close()
+      if (faults === undefined && isDisposable) await forgetInput(adminClient, this.#inputs(), groups.committers)
+      return judge(this.seen)
     } finally {
-      processes.leaveAlone()
+      await this.#injector?.restore().catch((error: unknown) => this.#recorder.trouble('end', error))
+      await Promise.all([processes.close(), poller?.stop()])
       groups.stop()
       watch.stop()
       follower.stop()
-      await this.#injector?.restore().catch((error: unknown) => this.#recorder.trouble('end', error))
-      for (const client of this.#clients) client.close()
+      for (const each of this.#clients) each.close()
       await Promise.all(watching)
     }
   }
 
   async #prepare(cluster: Cluster): Promise<void> {
-    const { in: inputs, out, partitions, seed } = this.#options
+    const { workload, out, lookups, partitions, seed, faults } = this.#options
+    this.#topics = await requireTopics(cluster, [...new Set([...workload.topics, ...out])], partitions)
+    await requireTopics(cluster, [...lookups.keys()], partitions)
+    if (faults === undefined) await fill(cluster, lookups)
     this.#initialEnds = await endsOfTopics(cluster)
-    this.#topics = await requireTopics(cluster, [...new Set([...inputs, ...out])], partitions)
     // The first FindCoordinator request creates the offsets topic, and clients get errors until that topic is ready.
     const coordinator = new GroupCoordinator(cluster, `samsa-chaos-${seed}`)
     await cluster.retry(10_000, () => committedOffsets(coordinator, 10_000))
   }
 
-  /** Returns the topics other than the inputs that have received records since the start. */
-  async #findOtherOutputs(cluster: Cluster): Promise<readonly string[]> {
-    const grown = [...(await endsOfTopics(cluster))].filter(
-      ([partitionName, end]) => end > (this.#initialEnds.get(partitionName) ?? 0),
-    )
-    const names = grown.map(([partitionName]) => partitionName.slice(0, partitionName.lastIndexOf('/')))
-    return [...new Set(names)].filter((name) => !this.#options.in.includes(name))
+  #inputs(): readonly NamedPartition[] {
+    return partitionsOf(this.#topics.filter(({ name }) => this.#options.workload.topics.includes(name)))
   }
 
   async #follow(cluster: Cluster): Promise<Follower> {
-    const topicPartitions = this.#topics.flatMap(({ name, partitions }) =>
-      partitions.map(({ partition }) => ({ topic: name, partition })),
-    )
-    const startPositions = topicPartitions.map((topicPartition) => ({
+    const startPositions = partitionsOf(this.#topics).map((topicPartition) => ({
       ...topicPartition,
       offset: this.#initialEnds.get(placeName(topicPartition)) ?? 0,
     }))
-    await Promise.all(topicPartitions.map(({ topic }) => cluster.topic(topic)))
+    await Promise.all(this.#topics.map(({ name }) => cluster.topic(name)))
     const onBatch = (batch: FetchedBatch, chunk: RecordChunk): void => this.#results.take(batch, chunk)
     return new Follower(this.#client(), startPositions, onBatch, (error) => this.#recorder.trouble('reader', error))
   }
 
-  /**
-   * Starts the application, and waits until its group has assigned all input partitions or the start timeout expires.
-   */
-  async #start(processes: WatchedProcesses, groups: GroupWatch): Promise<void> {
-    const inputPartitions = this.#topics
-      .filter(({ name }) => this.#options.in.includes(name))
-      .flatMap(({ name, partitions }) => partitions.map(({ partition }) => placeName({ topic: name, partition })))
+  /** Starts the application, and returns whether its group has assigned all input partitions before the timeout. */
+  async #start(watchers: Watchers): Promise<boolean> {
+    const { processes } = watchers
     for (let instance = 1; instance <= processes.count; instance++) await processes.start(instance)
-    const { startMs } = this.#options
-    // Each member that joins takes partitions from the others, so records are sent only after the last one has joined.
-    const members = Math.min(processes.count, inputPartitions.length)
-    const isReading = (): boolean =>
-      groups.members.length >= members && inputPartitions.every((partitionName) => groups.assigned.has(partitionName))
-    await this.#until(() => isReading() || processes.ended.length > 0, startMs)
+    const hasJoined = (): boolean => this.#isReading(watchers) && this.seen.rebalances.some(({ t }) => t >= 0)
+    await this.#until(() => hasJoined() || processes.ended.length > 0, this.#options.startMs)
     this.#throwIfExited(processes)
+    if (!hasJoined()) return false
     // The application still has to look up its start offsets.
-    if (isReading()) await this.#until(() => processes.ended.length > 0, 500)
+    await this.#until(() => processes.ended.length > 0, 1000)
+    return true
+  }
+
+  /** Each member that joins takes partitions from the others, so the application is ready when the last has joined. */
+  #isReading({ groups, processes }: Watchers): boolean {
+    const [inputs, { assigned, members }] = [this.#inputs(), groups]
+    return (
+      members.length >= Math.min(processes.count, inputs.length) &&
+      inputs.every((each) => assigned.has(placeName(each)))
+    )
   }
 
   /** Throws if a process has exited in a run without faults. */
   #throwIfExited({ ended }: WatchedProcesses): void {
     const [first] = ended
-    if (first !== undefined && this.#options.kinds.length === 0) throw new ApplicationEndedError(first.code)
+    if (first !== undefined && this.#options.faults === undefined) throw new ApplicationEndedError(first.code)
   }
 
-  /** Whether the application has produced no output at all. */
-  #hasNoOutput(): boolean {
-    const { seen } = this.#recorder
-    return (
-      this.#results.linked +
-        this.#results.unlinked +
-        (seen.printed?.length ?? 0) +
-        (seen.judged?.elsewhere.length ?? 0) ===
-      0
-    )
+  #feed(workload: Workload, count: number, burst: number, isOver: () => boolean): Promise<void> {
+    const { rate, firstSerial } = this.#options
+    const onSend = this.#results.onSend.bind(this.#results)
+    return feed(this.#client(), { make: recordMaker(workload, firstSerial), rate, count, burst, onSend }, isOver)
   }
 
-  async #feed(processes: WatchedProcesses, watch: TopicWatch, durationMs: Millis): Promise<void> {
-    const { kinds, nodes, brokers, pauseMs, seed } = this.#options
-    const stop = new AbortController()
-    const feeding = feed(this.#client(), this.#options, stop.signal)
-    if (kinds.length === 0) await this.#until(() => processes.ended.length > 0, durationMs)
-    else {
-      // Faults start after the first result, because an application that has not started cannot lose anything.
-      const { out, startMs } = this.#options
-      if (out.length > 0) await this.#until(() => this.#results.lastAt > 0, startMs)
-      const cluster = {
-        nodes,
-        brokers: brokers.map(({ id }) => id),
-        leaderOf: (index: number) => watch.leaderOf(index),
-        // An application that starts slowly would otherwise be killed before it has processed anything.
-        patienceMs: startMs,
-        // The application must also have produced a result since `sinceMs`.
-        isHealthy: (sinceMs: Millis) =>
-          watch.isWholeSince(sinceMs) && (this.#results.lastAt > sinceMs || this.#options.out.length === 0),
-      }
-      const deps = { ...this.#deps, application: processes }
-      const injector = (this.#injector = new FaultInjector(deps, cluster, this.#recorder, this.#signal))
-      const partitions = this.#topics.reduce((sum, topic) => sum + topic.partitions.length, 0)
-      const plan = { seed, durationMs, pauseMs, kinds, nodes: nodes.length, partitions }
+  #feedBaseline({ processes }: Watchers): Promise<void> {
+    const { workload, rate } = this.#options
+    const { seconds, minRecords, passes, burst, keys } = baseline
+    const count = Math.max(Math.max(seconds * rate, minRecords) + burst, passes * kindCount(workload))
+    const isOver = (): boolean => this.#signal.aborted || processes.ended.length > 0
+    return this.#feed({ ...workload, keys: Math.min(workload.keys, keys) }, count, burst, isOver)
+  }
+
+  async #feedWithFaults({ processes, watch }: Watchers, { kinds, durationMs, pauseMs }: FaultPlan): Promise<void> {
+    const { nodes, brokers, seed, startMs, workload } = this.#options
+    let isOver = false
+    const feeding = this.#feed(workload, Infinity, 0, () => isOver)
+    // Faults start after the first result, because an application that has not started cannot lose anything.
+    await this.#until(() => this.#results.lastAt > 0, startMs)
+    const cluster = {
+      nodes,
+      brokers: brokers.map(({ id }) => id),
+      leaderOf: (index: number) => watch.leaderOf(index),
+      // An application that starts slowly would otherwise be killed before it has processed anything.
+      patienceMs: startMs,
+      // The application must also have produced a result since `sinceMs`.
+      isHealthy: (sinceMs: Millis) => watch.isWholeSince(sinceMs) && this.#results.lastAt > sinceMs,
+    }
+    const deps = { ...this.#deps, application: processes }
+    const injector = (this.#injector = new FaultInjector(deps, cluster, this.#recorder, this.#signal))
+    const plan = {
+      seed,
+      durationMs,
+      pauseMs,
+      kinds,
+      nodes: nodes.length,
+      partitions: partitionsOf(this.#topics).length,
+    }
+    try {
       await injector.run(drawSchedule(plan), this.#recorder.now() + durationMs)
       await injector.restore().catch((error: unknown) => this.#recorder.trouble('recovery', error))
+    } finally {
+      isOver = true
     }
-    stop.abort()
     await feeding
     await processes.startAll()
   }
 
-  /** Waits until every record has a result and the application is idle, or until the application is stuck. */
-  async #untilIdle(processes: WatchedProcesses, groups: GroupWatch, follower: Follower): Promise<Ending> {
-    const { out, patienceMs, kinds } = this.#options
+  /** Waits until the application is idle or stuck. */
+  async #untilIdle(watchers: Watchers, usesGroup: boolean): Promise<Ending> {
+    const { processes, groups, poller, adminClient } = watchers
+    const { faults, startMs } = this.#options
     const since = this.#recorder.now()
-    const { inputs, results } = this.#recorder.seen
-    let printed: ReadonlySet<string> = new Set()
-    let polledAt = -Infinity
-    let printedAt = since
-    for (;;) {
-      if (this.#signal.aborted) return 'interrupted'
+    let [activeAt, wasRejoining] = [since, false]
+    for (; !this.#signal.aborted; await delay(this.#deps.client.clock, 250)) {
       this.#throwIfExited(processes)
       const now = this.#recorder.now()
-      if (this.#deps.results !== undefined && now - polledAt >= resultPollMs) {
-        const latest = new Set(await this.#deps.results())
-        if (latest.size !== printed.size) printedAt = this.#recorder.now()
-        printed = latest
-        polledAt = this.#recorder.now()
+      const isRejoining = usesGroup && !this.#isReading(watchers)
+      const isFirstRejoin = wasRejoining && !isRejoining && now - since < startMs + groups.longestSessionMs
+      if (isFirstRejoin) activeAt = now
+      wasRejoining = isRejoining
+      if (faults === undefined && !usesGroup && now - since > unreadMs && (await this.#isSilent(watchers)))
+        throw new ApplicationNotReadingError()
+      const progress = {
+        output: this.seen.inputs.size < this.#results.sent ? 'incomplete' : completeness(this.seen, faults?.normal),
+        isCommitted: this.#isCommitted(watchers),
+        isRejoining,
+        quietMs: now - Math.max(activeAt, this.#results.lastAt, groups.committedAt),
+        stagnantMs: now - Math.max(activeAt, this.#results.lastNewAt),
+        mayHaveDeadMember: faults !== undefined && now - since < Math.max(startMs, groups.longestSessionMs + 5000),
+      } as const
+      const isBroken = faults === undefined && poller?.isFailing === true
+      const ending = isBroken ? 'stuck' : endingOf(progress, this.#options.patienceMs, faults !== undefined)
+      if (ending === undefined && this.#phase !== 'blocked') {
+        this.#phase = 'waiting'
+        continue
       }
-      const quiet = now - Math.max(since, this.#results.lastAt, printedAt, groups.committedAt)
-      const isComplete = [...inputs.keys()].every((id) => (out.length === 0 ? printed.has(id) : results.has(id)))
-      const lag = this.#lagOf(groups, follower)
-      const isQuiet =
-        isComplete && (lag === 0 || kinds.length === 0)
-          ? quiet > quietMs.complete
-          : isComplete
-            ? quiet > quietMs.uncommitted
-            : lag === 0 && quiet > (kinds.length === 0 ? quietMs.complete * 2 : quietMs.incomplete)
-      if (isQuiet) return 'idle'
-      const isUnread =
-        kinds.length === 0 && groups.assigned.size === 0 && this.#results.linked + this.#results.unlinked === 0
-      if (quiet > (isUnread ? quietMs.unread : patienceMs)) return 'stuck'
-      await delay(this.#deps.client.clock, 50)
+      // The transaction of a killed process hides all later output until it times out.
+      this.#openTransactions = await topicsWithOpenTransactions(adminClient)
+      const isOpen = this.#openTransactions.length > 0
+      if (isOpen && now - since > transactionMs) return 'stuck'
+      if (!isOpen && this.#phase !== 'blocked' && ending !== undefined) return ending
+      this.#phase = isOpen ? 'blocked' : 'waiting'
+      activeAt = now
     }
+    return 'interrupted'
   }
 
-  /** Returns the number of input records whose offsets the application's groups have not committed. */
-  #lagOf(groups: GroupWatch, follower: Follower): number {
-    return this.#topics
-      .filter(({ name }) => this.#options.in.includes(name))
-      .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
-      .map((topicPartition) => {
-        const end = follower.positionOf(topicPartition)
-        return end === (this.#initialEnds.get(placeName(topicPartition)) ?? 0)
-          ? 0
-          : end - (groups.committedOf(topicPartition) ?? 0)
-      })
-      .reduce((sum, lag) => sum + Math.max(0, lag), 0)
+  /** Returns whether the application has shown no sign of reading its input. */
+  async #isSilent({ groups, adminClient }: Watchers): Promise<boolean> {
+    const hasCommitted = [...this.seen.commits.values()].flat().some(({ t }) => t >= 0)
+    if (groups.assigned.size > 0 || hasCommitted || this.#results.linked > 0) return false
+    return (await this.#writtenTopics(adminClient)).length === 0
   }
 
-  async #end(cluster: Cluster, ending: Ending): Promise<void> {
-    if (this.#deps.results !== undefined && ending !== 'interrupted')
-      this.#recorder.add({ e: 'printed', t: this.#recorder.now(), ids: await this.#deps.results() })
-    const elsewhere = this.#results.linked + this.#results.unlinked === 0 ? await this.#findOtherOutputs(cluster) : []
+  /** Returns the topics other than the inputs that have received records since the start. */
+  async #writtenTopics(cluster: Cluster): Promise<readonly string[]> {
+    const grown = grownTopics(this.#initialEnds, await endsOfTopics(cluster))
+    return grown.filter((name) => !this.#options.workload.topics.includes(name))
+  }
+
+  #isCommitted({ groups, follower }: Watchers): boolean {
+    return this.#inputs().every((topicPartition) => {
+      const name = placeName(topicPartition)
+      const committed = Math.max(this.#initialEnds.get(name) ?? 0, groups.committedOf(name) ?? 0)
+      return committed >= follower.positionOf(topicPartition)
+    })
+  }
+
+  async #end({ adminClient, poller }: Watchers, ending: Ending): Promise<void> {
+    if (ending !== 'interrupted') await poller?.finish()
+    const written = ending === 'interrupted' ? [] : await this.#writtenTopics(adminClient)
     const { missed = 0, crashes = 0 } = this.#injector ?? {}
-    const t = this.#recorder.now()
-    const diagnostics = { unlinked: this.#results.unlinked, example: this.#results.example, elsewhere }
-    this.#recorder.add({ e: 'judged', t, ending, ...diagnostics, missedFaults: missed, crashes })
+    this.#recorder.add({
+      e: 'judged',
+      t: this.#recorder.now(),
+      ending,
+      openTransactions: this.#openTransactions,
+      elsewhere: written.filter((name) => !this.#options.out.includes(name)),
+      missedFaults: missed,
+      crashes,
+    })
   }
 
   async #until(condition: () => boolean, limitMs: Millis): Promise<void> {
@@ -374,4 +435,8 @@ export class ApplicationRun {
     this.#clients.push(client)
     return client
   }
+}
+
+function partitionsOf(topics: readonly TopicInfo[]): readonly NamedPartition[] {
+  return topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
 }

@@ -1,22 +1,25 @@
-/** Creates an application's topics, and looks up their end offsets. */
+/** Creates, fills and empties an application's topics, and looks up their end offsets. */
 import { throwError } from '../../../client/admin/changes.ts'
-import { latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
-import { createTopics } from '../../../client/admin/topics.ts'
+import { deleteOffsets } from '../../../client/admin/group-offsets.ts'
+import { type Isolation, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
+import { createTopics, deleteRecords } from '../../../client/admin/topics.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
+import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { placeName } from '../core/application/observation.ts'
 
 const timeoutMs = 15_000
 
 /** Returns the end offset of each partition, keyed by names such as `orders/3`. Internal topics are left out. */
-export async function endsOfTopics(cluster: Cluster): Promise<ReadonlyMap<string, Offset>> {
+export async function endsOfTopics(cluster: Cluster, isolation?: Isolation): Promise<ReadonlyMap<string, Offset>> {
   const { topics } = await cluster.metadata(null)
   const queries = topics
     .filter(({ name }) => !name.startsWith('__'))
     .flatMap(({ name, partitions }) =>
       partitions.map(({ partition }) => ({ topic: name, partition, timestamp: latestTimestamp })),
     )
-  const ends = queries.length === 0 ? [] : await listOffsets(cluster, queries, timeoutMs)
+  const ends = queries.length === 0 ? [] : await listOffsets(cluster, queries, timeoutMs, isolation)
   return new Map(ends.map((end) => [placeName(end), end.offset]))
 }
 
@@ -36,4 +39,32 @@ export async function requireTopics(
     throwError(await createTopics(cluster, newTopics, timeoutMs))
   }
   return Promise.all(names.map((name) => cluster.retryTopic(timeoutMs, () => cluster.topic(name))))
+}
+
+/** Returns the topics in which a partition ends later in `after` than in `before`. */
+export function grownTopics(
+  before: ReadonlyMap<string, Offset>,
+  after: ReadonlyMap<string, Offset>,
+): readonly string[] {
+  const grown = [...after].filter(([partitionName, end]) => end > (before.get(partitionName) ?? 0))
+  return [...new Set(grown.map(([partitionName]) => partitionName.slice(0, partitionName.lastIndexOf('/'))))]
+}
+
+/** Returns the topics in which an open transaction hides records from `read_committed` consumers. */
+export async function topicsWithOpenTransactions(cluster: Cluster): Promise<readonly string[]> {
+  const ends = await endsOfTopics(cluster)
+  return grownTopics(await endsOfTopics(cluster, 'readCommitted'), ends)
+}
+
+/**
+ * Deletes the records of these partitions, and the offsets that these groups have committed for them. The application
+ * then starts as on its first deployment, while offsets that it stores outside Kafka remain valid.
+ */
+export async function forgetInput(
+  cluster: Cluster,
+  partitions: readonly NamedPartition[],
+  groups: Iterable<string>,
+): Promise<void> {
+  await Promise.all(partitions.map(({ topic, partition }) => deleteRecords(cluster, topic, partition, -1, timeoutMs)))
+  for (const group of groups) await deleteOffsets(new GroupCoordinator(cluster, group), partitions, timeoutMs)
 }

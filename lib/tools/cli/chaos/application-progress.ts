@@ -7,8 +7,8 @@ import { cutOff, say } from '../shared/output.ts'
 const terminalMs: Millis = 250
 const otherMs: Millis = 10_000
 
-/** Shows the progress until the returned function is called. */
-export function showProgress(view: () => ApplicationView, durationMs: Millis): () => void {
+/** Shows the progress until the returned function is called. The run without faults has no duration. */
+export function showProgress(view: () => ApplicationView, durationMs: Millis | undefined): () => void {
   const { isTTY, columns } = process.stderr
   const show = (): void => {
     const line = progressLine(view(), durationMs)
@@ -23,11 +23,13 @@ export function showProgress(view: () => ApplicationView, durationMs: Millis): (
 }
 
 /** Formats the current progress. */
-export function progressLine(view: ApplicationView, durationMs: Millis): string {
+export function progressLine(view: ApplicationView, durationMs: Millis | undefined): string {
   const { phase, elapsedMs, inputs, results, faults, faultsBegun } = view
   const done = `${count(inputs)} records, ${plural(results, 'result')}`
   if (phase === 'starting') return 'waiting until the application reads its topics'
-  if (phase === 'waiting') return `${done}; no more faults, waiting until the application is idle`
+  if (phase === 'blocked') return `${done}; waiting until an open transaction ends or times out`
+  if (phase === 'waiting') return `${done}; waiting until the application is idle`
+  if (durationMs === undefined) return done
   const now = faults.length === 0 ? '' : `: ${faults.join('; ')}`
   const time = `${Math.min(Math.round(elapsedMs / 1000), Math.round(durationMs / 1000))} of ${durationMs / 1000} s`
   return `${time}, ${done}, ${plural(faultsBegun, 'fault')}${now}`

@@ -1,10 +1,11 @@
 /** Prints the verdict of `samsa chaos app`, and builds the errors for runs that reach none. */
 import type { ChaosAppFlags } from './flags.ts'
-import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run.ts'
+import type { ApplicationEndedError, ApplicationRun, ApplicationRunOptions } from '../../chaos/application/run.ts'
+import type { SampleProblem } from '../../chaos/core/application/sample.ts'
 import { totalsText } from '../../chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../../chaos/core/application/verdict.ts'
 import type { FaultKind } from '../../chaos/core/schedule.ts'
-import { exit, Failure } from '../../common/failure.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { print, styled } from '../shared/output.ts'
 import { type CommandProcesses, graceMs, maxLogBytes } from './application-processes.ts'
@@ -15,13 +16,14 @@ export interface Plan {
   readonly flags: ChaosAppFlags
   readonly seed: number
   readonly kinds: readonly FaultKind[]
-  readonly options: Omit<ApplicationRunOptions, 'kinds' | 'durationMs' | 'nodes' | 'brokers' | 'patienceMs'>
+  readonly options: Omit<ApplicationRunOptions, 'faults' | 'firstSerial' | 'nodes' | 'brokers'>
   readonly logPath: string
   readonly stop: AbortController
 }
 
 /** The result of one run. */
 export interface Outcome {
+  readonly run: ApplicationRun
   readonly verdict: ApplicationVerdict
   readonly lines: readonly string[]
   readonly history: string
@@ -50,8 +52,18 @@ export function unreadFailure({ options, flags, logPath }: Plan, { tail }: Comma
     `If it takes longer to start, use --start ${flags.start * 6}.`,
     output === '' ? 'It printed nothing.' : `${output}\n(from ${logPath})`,
   ]
-  const message = `${options.name} is running, but has read nothing from ${options.in.join(', ')} in ${flags.start} s.`
+  const message = `${options.name} is running, but in ${flags.start} s it has neither joined a group for ${options.workload.topics.join(', ')} nor written any output.`
   return new Failure(exit.failed, message, { advice: advice.join('\n') })
+}
+
+/** Builds the error for an application whose output cannot be checked. */
+export function obstacleFailure(
+  { logPath }: Plan,
+  { problem, advice }: SampleProblem,
+  { tail }: CommandProcesses,
+): Failure {
+  const output = tail.trim() === '' ? '' : `\nLast output of the application, from ${logPath}:\n${lastLines(tail, 3)}`
+  return usageFailure(`${problem}.`, advice + output)
 }
 
 /** Prints the verdict, and returns the exit code. */
@@ -63,20 +75,23 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
   else {
     print(totalsText(verdict))
     for (const line of lines) print(line.replace(/^RED/, styled('RED', 'red')))
-    if (!hadFaults && !passed) print('This happened without faults, so none were injected. Fix it first.')
+    if (!hadFaults && !passed) print('This failed with no faults injected. Fix it first, then run again.')
     const isStuck = verdict.findings.some(({ kind }) => kind === 'unfinished')
     if (isStuck && processes.tail !== '')
       print(`Last output of the application, from ${logPath}:\n${lastLines(processes.tail, 3)}`)
-    if (!hadFaults) for (const note of notesOn(plan, processes)) print(note)
+    if (hadFaults && passed && verdict.faults === 0)
+      print('No fault was injected. Use a higher --seconds, or other --faults.')
+    for (const note of notesOn(plan, processes)) print(note)
     if (ending === 'interrupted') print('Interrupted: missing output was not checked.')
-    else if (passed) print(`${styled('GREEN', 'green')}  every record was processed ${outcomeText(flags.expect)}.`)
+    else if (passed)
+      print(`${styled('GREEN', 'green')}  every record had its normal output ${outcomeText(flags.expect)}.`)
     print(`     Repeat: --seed ${seed}      Timeline: ${page}      History: ${history}`)
   }
   return passed ? (ending === 'interrupted' ? exit.interrupted : exit.ok) : exit.failed
 }
 
 /** Returns notes on the application's behaviour that do not affect the verdict. */
-export function notesOn({ options, logPath }: Plan, { hung, printed }: CommandProcesses): readonly string[] {
+function notesOn({ options, logPath }: Plan, { hung, printed }: CommandProcesses): readonly string[] {
   return [
     ...(hung === 0 ? [] : [`${options.name} did not exit within ${graceMs / 1000} s after SIGTERM, and was killed.`]),
     ...(printed <= maxLogBytes

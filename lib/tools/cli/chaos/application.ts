@@ -1,19 +1,23 @@
 /** `samsa chaos app`: tests the user's application, first without faults and then with them. */
-import { execFile } from 'node:child_process'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
-import { promisify } from 'node:util'
 import type { ChaosAppFlags } from './flags.ts'
-import { ApplicationEndedError, ApplicationNotReadingError, ApplicationRun } from '../../chaos/application/run.ts'
+import {
+  ApplicationEndedError,
+  ApplicationNotReadingError,
+  ApplicationRun,
+  type FaultPlan,
+} from '../../chaos/application/run.ts'
+import { behaviourLines, findObstacle, recordText } from '../../chaos/core/application/baseline.ts'
+import { firstSerial } from '../../chaos/core/application/ids.ts'
 import { findingLines, totalsText } from '../../chaos/core/application/text.ts'
 import { judge } from '../../chaos/core/application/verdict.ts'
 import { parseApplicationEvent } from '../../chaos/core/application/events.ts'
 import { Observation } from '../../chaos/core/application/observation.ts'
 import { runPage } from '../../chaos/core/application/page.ts'
-import { parseMatch } from '../../chaos/core/application/match.ts'
-import { recordMaker } from '../../chaos/core/application/sample.ts'
+import { type Match, parseMatch } from '../../chaos/core/application/match.ts'
+import { defaultSample, maxSampleRecords, type SampleRecord } from '../../chaos/core/application/sample.ts'
 import {
   applicationFaultKinds,
   type FaultKind,
@@ -27,27 +31,21 @@ import { type ClusterState, requireState } from '../../local-cluster/cluster-sta
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
+import { plural } from '../../../common/quantities.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { requireProgram } from '../exec/command-process.ts'
 import { environment, killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { Watchdog } from '../exec/watchdog.ts'
 import { print, say } from '../shared/output.ts'
+import { runShellCommand } from './application-commands.ts'
 import { CommandProcesses } from './application-processes.ts'
 import { showProgress } from './application-progress.ts'
-import { endedFailure, notesOn, type Outcome, type Plan, report, unreadFailure } from './application-report.ts'
-import { readSampleFile } from './application-sample.ts'
+import { endedFailure, obstacleFailure, type Outcome, type Plan, report, unreadFailure } from './application-report.ts'
+import { readLookupFile, readSampleFile } from './application-sample.ts'
 import { faultsOf } from './fault-words.ts'
 import { chaosActions } from './fault-injection.ts'
 import { eachLine, HistoryFile, historiesPath } from './history-file.ts'
 import { processesOf } from './node-processes.ts'
-
-const run = promisify(execFile)
-
-/** How long records are sent in the run without faults. */
-const cleanMs = 2000
-
-/** How long the `--result` command is retried, because a database may be locked while the application writes. */
-const maxLockedMs = 5000
 
 /** Runs the application twice, and prints the verdict. */
 export async function chaosApplication(command: readonly string[], flags: ChaosAppFlags): Promise<number> {
@@ -55,15 +53,30 @@ export async function chaosApplication(command: readonly string[], flags: ChaosA
   const release = stopOnSignal(plan.stop)
   try {
     if (flags.json !== true) say(`${plan.options.name} without faults…`)
-    const clean = await runOnce(plan, [])
-    if (!clean.verdict.passed) return report(plan, clean, false)
-    for (const note of notesOn(plan, clean.processes)) say(note)
-    if (flags.json !== true)
-      say(`${totalsText(clean.verdict)}: clean. Running for ${flags.seconds} s with faults, seed ${plan.seed}…`)
-    return report(plan, await runOnce(plan, plan.kinds), true)
+    return await withCluster(flags, (cluster) => runTwice(plan, cluster))
   } finally {
     release()
   }
+}
+
+/** Both runs use one cluster, because an application may keep offsets or state that refer to its topics. */
+async function runTwice(plan: Plan, cluster: UsedCluster): Promise<number> {
+  const { flags, kinds, seed } = plan
+  const clean = await runOnce(plan, cluster, undefined)
+  if (clean.verdict.ending === 'interrupted') return report(plan, clean, false)
+  const baseline = clean.run.baseline()
+  const obstacle = findObstacle(baseline)
+  if (obstacle !== undefined) throw obstacleFailure(plan, obstacle, clean.processes)
+  if (!clean.verdict.passed) return report(plan, clean, false)
+  if (flags.json !== true) {
+    say(`${totalsText(clean.verdict)} without faults. The first record was ${recordText(baseline.sent[0])}.`)
+    for (const line of behaviourLines(baseline)) say(`  ${line}`)
+    say(`Running for ${flags.seconds} s with faults, seed ${seed}…`)
+  }
+  if (flags.reset !== undefined) await runShellCommand('--reset', flags.reset, cluster.env)
+  const { normal } = baseline.learned
+  const faults = { kinds, normal, durationMs: flags.seconds * 1000, pauseMs: flags.pauseBetween * 1000 }
+  return report(plan, await runOnce(plan, cluster, faults), true)
 }
 
 async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Promise<Plan> {
@@ -79,7 +92,10 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
       'Set --out to the output topic, or --result to a command that prints the results.',
     )
   await requireProgram(command[0] ?? '')
-  const sample = flags.sample === undefined ? undefined : await readSampleFile(flags.sample, match)
+  const workload = { topics: flags.in, match, sample: await readSample(flags, match), keys: flags.keys }
+  const lookups = new Map<string, readonly SampleRecord[]>()
+  for (const [topic, file] of flags.lookup ?? [])
+    lookups.set(topic, [...(lookups.get(topic) ?? []), ...(await readLookupFile(file))])
   const seed = flags.seed ?? systemRandom.below(1_000_000_000)
   const folder = historiesPath(newClusterDir())
   await mkdir(newClusterDir(), { recursive: true })
@@ -87,8 +103,6 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
   await mkdir(folder, { recursive: true })
   const logPath = join(folder, `${seed}.log`)
   await rm(logPath, { force: true })
-  // Applications may deduplicate across runs, so each run uses new ids.
-  const firstId = Math.floor(Date.now() / 10) % 2_000_000_000
   return {
     command,
     flags,
@@ -98,18 +112,28 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
     stop: new AbortController(),
     options: {
       seed,
-      pauseMs: flags.pauseBetween * 1000,
+      workload,
+      lookups,
       rate: flags.rate,
       name: applicationName(command),
-      in: flags.in,
       out: flags.out ?? [],
-      match,
-      make: recordMaker(match, sample, firstId, flags.keys),
       expect: flags.expect,
+      requiresOrder: flags.ordered === true,
       partitions: flags.dir === '' ? flags.partitions : undefined,
+      isDisposable: flags.dir === '',
       startMs: flags.start * 1000,
+      patienceMs: flags.recovery * 1000,
     },
   }
+}
+
+async function readSample({ sample: path, keyField }: ChaosAppFlags, match: Match): Promise<readonly SampleRecord[]> {
+  if (path === undefined && keyField !== undefined) throw usageFailure('--key-field requires --sample.')
+  if (path === undefined) return defaultSample(match)
+  const sample = await readSampleFile(path, match, keyField)
+  if (sample.length > maxSampleRecords)
+    say(`${path} has ${plural(sample.length, 'record')}, of which the first ${maxSampleRecords} are used.`)
+  return sample.slice(0, maxSampleRecords)
 }
 
 function parseKinds({ faults, nodes }: ChaosAppFlags): readonly FaultKind[] {
@@ -141,19 +165,23 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
   return verdict.passed ? exit.ok : exit.failed
 }
 
-/** Performs one run, on a temporary cluster unless `--dir` specifies one. */
-async function runOnce(plan: Plan, kinds: readonly FaultKind[]): Promise<Outcome> {
-  const { flags } = plan
-  if (flags.dir !== '') return runOn(await requireState(flags.dir), plan, kinds, () => undefined)
+/** The cluster of both runs, and the environment in which commands find it. */
+interface UsedCluster {
+  readonly state: ClusterState
+  readonly env: NodeJS.ProcessEnv
+  readonly watch: (groups: readonly number[]) => void
+}
+
+/** Calls `use` with a temporary cluster, unless `--dir` specifies a cluster. */
+async function withCluster(flags: ChaosAppFlags, use: (cluster: UsedCluster) => Promise<number>): Promise<number> {
+  const useState = (state: ClusterState, watch: UsedCluster['watch']): Promise<number> =>
+    use({ state, env: environment(state.bootstrap, state.dir, flags.env), watch })
+  if (flags.dir !== '') return useState(await requireState(flags.dir), () => undefined)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-app-'))
   const watchdog = new Watchdog(dir)
   try {
-    const state = await startTemporaryCluster(dir, {
-      nodes: kinds.length === 0 ? 1 : flags.nodes,
-      set: flags.set ?? [],
-      timeout: 60,
-    })
-    return await runOn(state, plan, kinds, (groups) => watchdog.watch(...groups))
+    const state = await startTemporaryCluster(dir, { nodes: flags.nodes, set: flags.set ?? [], timeout: 60 })
+    return await useState(state, (groups) => watchdog.watch(...groups))
   } finally {
     await killNodes(dir)
     await rm(dir, removal)
@@ -161,25 +189,25 @@ async function runOnce(plan: Plan, kinds: readonly FaultKind[]): Promise<Outcome
   }
 }
 
-async function runOn(
-  state: ClusterState,
+async function runOnce(
   plan: Plan,
-  kinds: readonly FaultKind[],
-  watch: (groups: readonly number[]) => void,
+  { state, env, watch }: UsedCluster,
+  faults: FaultPlan | undefined,
 ): Promise<Outcome> {
   const { flags, options, seed, stop } = plan
-  const env = environment(state.bootstrap, state.dir, flags.env)
+  const { result } = flags
   const processes = new CommandProcesses(flags.processes, plan.command, env, plan.logPath, watch)
   const history = await HistoryFile.create(newClusterDir(), seed, new Date())
-  const isClean = kinds.length === 0
-  const chaos = new ApplicationRun(
+  // Applications may deduplicate across runs, so no id is used twice.
+  const serialPath = join(historiesPath(newClusterDir()), 'next-id')
+  const unused = await readFile(serialPath, 'utf8').then(Number, () => undefined)
+  const run = new ApplicationRun(
     {
       ...options,
-      kinds,
-      durationMs: isClean ? cleanMs : flags.seconds * 1000,
+      faults,
+      firstSerial: firstSerial(Date.now(), unused),
       nodes: state.nodes.map(({ id }) => id),
       brokers: state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }])),
-      patienceMs: isClean ? 5000 : flags.recovery * 1000,
     },
     {
       client: localClientDeps(state.dir),
@@ -188,18 +216,17 @@ async function runOn(
       processes: async () => processesOf(await requireState(state.dir)),
       append: (line) => history.append(line),
       application: processes,
-      ...(flags.result === undefined ? {} : { results: () => printedResults(flags.result ?? '', env) }),
+      ...(result === undefined ? {} : { results: () => runShellCommand('--result', result, env) }),
     },
     stop.signal,
   )
-  const hide = isClean || flags.json === true ? undefined : showProgress(() => chaos.view(), flags.seconds * 1000)
+  const hide = flags.json === true ? undefined : showProgress(() => run.view(), faults?.durationMs)
   try {
-    const verdict = await chaos.run()
-    hide?.()
-    const lines = findingLines(verdict, chaos.seen.judged)
+    const verdict = await run.run()
+    const lines = findingLines(verdict, run.seen.judged)
     const page = join(historiesPath(newClusterDir()), `${seed}.html`)
-    await writeFile(page, runPage(chaos.seen, [totalsText(verdict), ...lines]))
-    return { verdict, lines, history: history.path, page, processes }
+    await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines]))
+    return { run, verdict, lines, history: history.path, page, processes }
   } catch (error) {
     if (error instanceof ApplicationEndedError) throw endedFailure(plan, error, processes)
     throw error instanceof ApplicationNotReadingError ? unreadFailure(plan, processes) : error
@@ -207,27 +234,7 @@ async function runOn(
     hide?.()
     await processes.close()
     await history.close()
-  }
-}
-
-async function printedResults(
-  command: string,
-  env: NodeJS.ProcessEnv,
-  deadline = Date.now() + maxLockedMs,
-): Promise<readonly string[]> {
-  try {
-    const { stdout } = await run('/bin/sh', ['-c', command], { env, maxBuffer: 1 << 30, timeout: 10_000 })
-    return stdout.split(/\r?\n/).flatMap((line) => (line.trim() === '' ? [] : [line.trim()]))
-  } catch (error) {
-    if (Date.now() < deadline) {
-      await delay(200)
-      return printedResults(command, env, deadline)
-    }
-    const { stderr = '', message } = error as Error & { readonly stderr?: string }
-    throw new Failure(exit.failed, `the --result command failed: ${command}`, {
-      advice: stderr.trim() === '' ? message : stderr.trim(),
-      cause: error,
-    })
+    await writeFile(serialPath, String(run.unusedSerial))
   }
 }
 

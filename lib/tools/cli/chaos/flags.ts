@@ -12,7 +12,7 @@ import {
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
 import { configEntry } from '../shared/config-units.ts'
-import { names, positiveNumber, variableNames } from '../shared/parsers.ts'
+import { keyValue, names, positiveNumber, variableNames } from '../shared/parsers.ts'
 
 /** Declares a subcommand that injects a fault into nodes. */
 export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
@@ -136,7 +136,8 @@ export const declareChaosRun = (chaos: CliCommand) =>
 
 export type ChaosRunFlags = FlagsOf<typeof declareChaosRun>
 
-export const declareChaosApp = (chaos: CliCommand) =>
+/** Declares `chaos app` with the options that describe the application's input and output. */
+const declareApplication = (chaos: CliCommand) =>
   chaos
     .command('app')
     .summary('test your application under faults')
@@ -148,17 +149,31 @@ export const declareChaosApp = (chaos: CliCommand) =>
     .option('--out <topics>', 'output topics of the application', names)
     .option(
       '--result <command>',
-      'a command that prints the values of all results, one per line, if they are not in a topic',
+      'a command that prints the ids of all results, one per line, if they are not in a topic',
     )
     .option(
       '--match <place>',
-      'value that links a result to its input record: key, a JSON field, header:NAME, or id=order.id',
+      'where an input record has its id: a JSON field, key or header:NAME; id=order.id also says where its output has it',
       'id',
     )
-    .option('--sample <file>', 'records to send: JSON lines, CSV or plain text (default: small JSON objects)')
+    .option('--sample <file>', 'records to send: JSON, CSV, TSV or plain text (default: small JSON objects)')
+    .option('--key-field <field>', 'field of the sample to use as the record key')
+    .option(
+      '--lookup <topic=file>',
+      'records to write to another topic before the application starts; can be repeated',
+      keyValue,
+    )
+    .option(
+      '--reset <command>',
+      "a command that resets the application's own data between the runs without and with faults",
+    )
+    .option('--ordered', 'require the output of each key to be in order, even if it is not without faults')
     .addOption(
       new Option('--expect <promise>', 'delivery guarantee to check').choices(expectations).default('exactly-once'),
     )
+
+export const declareChaosApp = (chaos: CliCommand) =>
+  declareApplication(chaos)
     .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
     .option(
       '--seed <number>',
@@ -171,7 +186,12 @@ export const declareChaosApp = (chaos: CliCommand) =>
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .option('--rate <count>', 'records per second', integer(1, 100_000), 50)
-    .option('--keys <count>', 'number of distinct record keys; 0 sends records without keys', integer(0), 100)
+    .option(
+      '--keys <count>',
+      'number of distinct keys, if the sample has none; 0 sends records without keys',
+      integer(0),
+      100,
+    )
     .option('--processes <count>', 'number of application processes', integer(1, 100), 1)
     .option('--start <seconds>', 'how long the application may take to start consuming', positiveNumber, 10)
     .option(
@@ -200,7 +220,7 @@ export const declareChaosApp = (chaos: CliCommand) =>
     )
     .note(
       'The application finds the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS and SPRING_KAFKA_BOOTSTRAP_SERVERS.',
-      'This command exits with 0 if no problem was found, with 1 if a problem was found, and with 130 if it was interrupted before finding one.',
+      'This command exits with 0 if no problem was found, with 1 if a problem was found, with 2 if it cannot check the output, and with 130 if it was interrupted before finding one.',
     )
 
 export type ChaosAppFlags = FlagsOf<typeof declareChaosApp>

@@ -22,7 +22,7 @@ export async function* objectLines(input: AsyncIterable<Lines>, file: string): A
 }
 
 /** The objects of a document, each with the line where it starts. */
-function* objectsIn(text: string): Generator<readonly [json: string, line: number]> {
+export function* objectsIn(text: string): Generator<readonly [json: string, line: number]> {
   const values = partsOf(`[${text}]`)
   if (!text.includes(values.at(-1) ?? '')) throw usageFailure('the JSON input is incomplete.')
   let line = 1

@@ -26,6 +26,11 @@ const fieldNames: ReadonlyMap<string, Field | null> = new Map<string, Field | nu
   ['broker', null],
 ])
 
+/** Returns whether a line may have a field of this name. */
+export function isRecordField(name: string): boolean {
+  return fieldNames.has(name)
+}
+
 /** A JSON value together with its original text. */
 class RawJson {
   readonly text: string

@@ -12,6 +12,17 @@ export const expectations = ['exactly-once', 'at-least-once', 'at-most-once'] as
 /** A delivery guarantee. */
 export type Expectation = (typeof expectations)[number]
 
+/** The number of outputs of one record in each output topic, followed by its number of `--result` lines. */
+export type OutputCounts = readonly number[]
+
+/** The normal behaviour of an application, as the run without faults has shown it. */
+export interface Behaviour {
+  /** The output counts that occurred for each kind of input record. */
+  readonly outputs: readonly (readonly OutputCounts[])[]
+  /** Whether the outputs of one key must be in the order of their inputs. */
+  readonly isOrdered: boolean
+}
+
 /** The start of a run, with the parameters needed to repeat it. */
 export interface ApplicationEvent {
   readonly e: 'application'
@@ -28,6 +39,12 @@ export interface ApplicationEvent {
   readonly match: string
   readonly expect: Expectation
   readonly wallClock: Timestamp
+  /** Whether a `--result` command prints results. */
+  readonly hasCommand?: boolean
+  /** Whether key order is checked even if the application does not preserve it without faults. */
+  readonly requiresOrder?: boolean
+  /** The behaviour that a run with faults is compared with. */
+  readonly normal?: Behaviour
 }
 
 interface LinkedRecord {
@@ -43,25 +60,39 @@ interface LinkedRecord {
 /** An input record was stored. */
 export interface InputEvent extends LinkedRecord {
   readonly e: 'input'
+  /** The time at which the record was sent. `t` is the time at which it was read back. */
+  readonly sent?: Millis
+  /** Records of one kind have the same topic and the same sample record, and differ only in their id and key. */
+  readonly kind?: number
 }
 
 /** A result was stored, and committed if it is part of a transaction. */
 export interface ResultEvent extends LinkedRecord {
   readonly e: 'result'
-  /** The record's timestamp, which is when the application passed it to its producer. */
+  /** The time at which the application passed the record to its producer. Equals `t` if the timestamp is copied. */
   readonly sent: Millis
+  /** A checksum of the key, the value and the headers. */
+  readonly checksum?: number
   readonly transactional: boolean
   readonly idempotent: boolean
 }
 
-/** The values that the `--result` command printed at the end of the run. */
+/** The `--result` command printed new lines, which it did not print when it ran at `since`. */
+export interface RowsEvent {
+  readonly e: 'rows'
+  readonly t: Millis
+  readonly since: Millis
+  readonly ids: readonly string[]
+}
+
+/** The ids that the `--result` command printed at the end of the run. */
 export interface PrintedEvent {
   readonly e: 'printed'
   readonly t: Millis
   readonly ids: readonly string[]
 }
 
-/** A group committed an offset. */
+/** A group committed an offset. The offset is -1 if the committed offset was deleted. */
 export interface CommitEvent {
   readonly e: 'commit'
   readonly t: Millis
@@ -112,9 +143,8 @@ export interface JudgedEvent {
   readonly e: 'judged'
   readonly t: Millis
   readonly ending: Ending
-  /** The number of output records that are missing the linking value, and the value of one such record. */
-  readonly unlinked: number
-  readonly example: string | null
+  /** The topics in which a transaction was still open. */
+  readonly openTransactions?: readonly string[]
   /** Other topics that have received records during the run. */
   readonly elsewhere: readonly string[]
   readonly missedFaults: number
@@ -126,6 +156,7 @@ export type ApplicationRunEvent =
   | ApplicationEvent
   | InputEvent
   | ResultEvent
+  | RowsEvent
   | PrintedEvent
   | CommitEvent
   | MembersEvent
@@ -137,6 +168,15 @@ export type ApplicationRunEvent =
   | JudgedEvent
 
 const isTextOrNull = (value: unknown): boolean => value === null || isText(value)
+const optional =
+  (isValid: (value: unknown) => boolean) =>
+  (value: unknown): boolean =>
+    value === undefined || isValid(value)
+const isBehaviour = (value: unknown): boolean => {
+  if (typeof value !== 'object' || value === null) return false
+  const { outputs, isOrdered } = value as Readonly<Record<string, unknown>>
+  return listOf(listOf(listOf(integerFrom(0))))(outputs) && isTruth(isOrdered)
+}
 const position: Shape = { topic: isText, partition: integerFrom(0, 100_000), offset: integerFrom(0, 2 ** 53) }
 const linkedRecord: Shape = { t: isNumber, id: isText, key: isTextOrNull, ...position }
 const isMember = (value: unknown): boolean => {
@@ -158,11 +198,21 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
     match: isText,
     expect: (value) => expectations.some((expectation) => expectation === value),
     wallClock: isNumber,
+    hasCommand: optional(isTruth),
+    requiresOrder: optional(isTruth),
+    normal: optional(isBehaviour),
   },
-  input: linkedRecord,
-  result: { ...linkedRecord, sent: isNumber, transactional: isTruth, idempotent: isTruth },
+  input: { ...linkedRecord, sent: optional(isNumber), kind: optional(integerFrom(0, 1_000_000)) },
+  result: {
+    ...linkedRecord,
+    sent: isNumber,
+    checksum: optional(isNumber),
+    transactional: isTruth,
+    idempotent: isTruth,
+  },
+  rows: { t: isNumber, since: isNumber, ids: listOf(isText) },
   printed: { t: isNumber, ids: listOf(isText) },
-  commit: { t: isNumber, group: isText, ...position },
+  commit: { t: isNumber, group: isText, ...position, offset: integerFrom(-1, 2 ** 53) },
   members: { t: isNumber, group: isText, coordinator: isNumber, members: listOf(isMember) },
   gone: { t: isNumber, group: isText, member: isText, how: isText, reason: isTextOrNull },
   process: { t: isNumber, instance: integerFrom(1, 1001), what: isText },
@@ -170,8 +220,7 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
   judged: {
     t: isNumber,
     ending: isText,
-    unlinked: isNumber,
-    example: isTextOrNull,
+    openTransactions: optional(listOf(isText)),
     elsewhere: listOf(isText),
     missedFaults: isNumber,
     crashes: isNumber,

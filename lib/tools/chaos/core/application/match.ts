@@ -1,4 +1,7 @@
-/** Parses `--match`, which selects the value that links a result to its input record. */
+/** Parses `--match`, which selects where an input record has its id, and finds those ids in output records. */
+import { addTo } from '../../../../common/lists.ts'
+import { serialsIn } from './ids.ts'
+import { parseDocument } from './json-fields.ts'
 
 /** The location of the linking value: the key, a header, or a field of a JSON value. */
 export type MatchPlace =
@@ -10,7 +13,8 @@ export type MatchPlace =
 export interface Match {
   readonly name: string
   readonly input: MatchPlace
-  readonly output: MatchPlace
+  /** Undefined if the id may be anywhere in an output record. */
+  readonly output: MatchPlace | undefined
 }
 
 /** The parts of a record that can hold the linking value. */
@@ -24,8 +28,9 @@ export interface MatchedRecord {
  * Parses `key`, `id`, `order.id`, `header:trace`, or a pair such as `id=order.id`. Returns undefined if it is invalid.
  */
 export function parseMatch(text: string): Match | undefined {
-  const [input, output = input, ...more] = text.split('=').map((part) => parseLocation(part.trim()))
-  return input === undefined || output === undefined || more.length > 0
+  const places = text.split('=').map((part) => parseLocation(part.trim()))
+  const [input, output] = places
+  return input === undefined || places.includes(undefined) || places.length > 2
     ? undefined
     : { name: shortName(input), input, output }
 }
@@ -51,48 +56,55 @@ export function describePlace(location: MatchPlace): string {
       : `field "${location.path.join('.')}"`
 }
 
-/** Returns the linking value of a record, or undefined if the record has none. */
-export function matchedValue(location: MatchPlace, { key, value, headers }: MatchedRecord): string | undefined {
-  switch (location.in) {
-    case 'key':
-      return decodeText(key)
-    case 'header':
-      return decodeText(headers.find((header) => header.key === location.name)?.value ?? null)
-    case 'field': {
-      const field = fieldOf(parseJson(decodeText(value)), location.path)
-      return typeof field === 'string' || typeof field === 'number' ? String(field) : undefined
-    }
-  }
+/** Formats a location as `--match` takes it. */
+export function formatPlace(location: MatchPlace): string {
+  return location.in === 'key' ? 'key' : location.in === 'header' ? `header:${location.name}` : location.path.join('.')
 }
+
+/** The strings of a record by location. The whole value has the empty name if it is not a JSON document. */
+export type RecordStrings = ReadonlyMap<string, readonly string[]>
 
 const decoder = new TextDecoder()
 
-function decodeText(bytes: Uint8Array | null): string | undefined {
-  return bytes === null ? undefined : decoder.decode(bytes)
-}
+/** The depth below which the fields of a document are ignored, so that no record can overflow the stack. */
+const maxDepth = 50
 
-function parseJson(text: string | undefined): unknown {
-  try {
-    return text === undefined ? undefined : (JSON.parse(text) as unknown)
-  } catch {
-    return undefined
+/** Returns the strings and numbers of a record. The elements of an array share the location of the array. */
+export function stringsOf({ key, value, headers }: MatchedRecord): RecordStrings {
+  const strings = new Map<string, string[]>()
+  const visit = (node: unknown, path: readonly string[]): void => {
+    if (typeof node === 'string' || typeof node === 'number') addTo(strings, path.join('.'), String(node))
+    else if (typeof node === 'object' && node !== null && path.length < maxDepth)
+      for (const [name, child] of Array.isArray(node) ? node.flat(maxDepth).entries() : Object.entries(node))
+        visit(child, typeof name === 'number' ? path : [...path, name])
   }
+  const text = value === null ? undefined : decoder.decode(value)
+  visit(text === undefined ? undefined : (parseDocument(text) ?? text), [])
+  if (key !== null) addTo(strings, 'key', decoder.decode(key))
+  for (const header of headers)
+    if (header.value !== null) addTo(strings, `header:${header.key}`, decoder.decode(header.value))
+  return strings
 }
 
-/** Returns the value of a field in a JSON document, or undefined if the field is missing. */
-export function fieldOf(document: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>(
-    (parent, name) =>
-      typeof parent === 'object' && parent !== null && Object.hasOwn(parent, name)
-        ? (parent as Readonly<Record<string, unknown>>)[name]
-        : undefined,
-    document,
+/** Returns the serial numbers of sent records that an output record contains, by location. */
+export function serialsByPlace(
+  strings: RecordStrings,
+  wasSent: (serial: number) => boolean,
+): ReadonlyMap<string, readonly number[]> {
+  const found = [...strings].map(([place, values]) => [place, values.flatMap(serialsIn).filter(wasSent)] as const)
+  return new Map(found.filter(([, serials]) => serials.length > 0))
+}
+
+/**
+ * Chooses the location that identifies the input of an output record. An output may also mention other records, such
+ * as the previous order of a customer, so the location that is named like the input's id takes precedence.
+ */
+export function linkingPlace(places: readonly string[], { name, input, output }: Match): string | undefined {
+  if (output !== undefined) return places.find((place) => place === formatPlace(output))
+  return (
+    places.find((place) => place === formatPlace(input)) ??
+    places.find((place) => place.endsWith(`.${name}`)) ??
+    places.find((place) => !/prev|last|prior|parent/i.test(place)) ??
+    places[0]
   )
-}
-
-/** Returns a copy of a JSON document with the value of one field replaced. */
-export function withField(document: unknown, [name = '', ...rest]: readonly string[], value: unknown): unknown {
-  const object =
-    typeof document === 'object' && document !== null ? (document as Readonly<Record<string, unknown>>) : {}
-  return { ...object, [name]: rest.length === 0 ? value : withField(object[name], rest, value) }
 }

@@ -1,9 +1,10 @@
 /** Indexes the events of a run against an application, so that the timeline of a record can be reconstructed. */
-import type { Millis, Offset } from '../../../../common/ids.ts'
+import type { Millis } from '../../../../common/ids.ts'
 import { addTo } from '../../../../common/lists.ts'
 import type {
   ApplicationEvent,
   ApplicationRunEvent,
+  CommitEvent,
   GoneEvent,
   InputEvent,
   JudgedEvent,
@@ -11,12 +12,6 @@ import type {
   ProcessEvent,
   ResultEvent,
 } from './events.ts'
-
-/** An offset commit. The offset is the next one to read. */
-export interface Commit {
-  readonly t: Millis
-  readonly offset: Offset
-}
 
 /** A fault that affected nodes. */
 export interface SeenFault {
@@ -28,29 +23,52 @@ export interface SeenFault {
   healedAt: Millis
 }
 
+/** An output record, or a line that the `--result` command printed. */
+export interface Output {
+  /** The index in `Observation.destinations`. */
+  readonly destination: number
+  /** The application wrote the output between these times. */
+  readonly from: Millis
+  readonly to: Millis
+  /** Undefined for a line of the `--result` command. */
+  readonly record: ResultEvent | undefined
+}
+
+/** The name of the destination that the `--result` command reads. */
+export const commandDestination = '--result'
+
 /** Formats a partition as `orders/3`. */
 export function placeName({ topic, partition }: { readonly topic: string; readonly partition: number }): string {
   return `${topic}/${partition}`
+}
+
+/** Formats the location of a record as `orders/3 @17`. */
+export function recordName(record: InputEvent | ResultEvent): string {
+  return `${placeName(record)} @${record.offset}`
+}
+
+/** Returns the earliest time at which the application can have read a record. */
+export function sentAt(input: InputEvent): Millis {
+  return input.sent ?? input.t
 }
 
 /** Collects events in the order of the history. */
 export class Observation {
   begun: ApplicationEvent | undefined
   judged: JudgedEvent | undefined
+  /** The input records. Within a partition, they are in offset order. */
   readonly inputs = new Map<string, InputEvent>()
   readonly results = new Map<string, ResultEvent[]>()
-  /** The results that the `--result` command printed; undefined if the results are in topics. */
-  printed: readonly string[] | undefined
+  /** The times at which the lines of the `--result` command first appeared, by id. */
+  readonly rows = new Map<string, { readonly since: Millis; readonly t: Millis }[]>()
   readonly processes: ProcessEvent[] = []
   readonly faults: SeenFault[] = []
   readonly gone: GoneEvent[] = []
-  /** The commits in chronological order, keyed by group and then by partition. */
-  readonly #commits = new Map<string, Map<string, Commit[]>>()
-  readonly #members = new Map<string, MembersEvent[]>()
-  /** The groups that read each partition. */
-  readonly #groups = new Map<string, Set<string>>()
-  /** The results, keyed by input partition and sorted by input offset. `resultsOf` builds this index. */
-  readonly #resultsByPartition = new Map<string, { readonly offset: Offset; readonly sent: Millis }[]>()
+  readonly rebalances: MembersEvent[] = []
+  /** The commits of all groups, by partition. */
+  readonly commits = new Map<string, CommitEvent[]>()
+  /** The number of lines that the `--result` command printed for each id at the end of the run. */
+  #printed: Map<string, number> | undefined
 
   add(event: ApplicationRunEvent): void {
     switch (event.e) {
@@ -63,19 +81,21 @@ export class Observation {
       case 'result':
         addTo(this.results, event.id, event)
         return
+      case 'rows':
+        for (const id of event.ids) addTo(this.rows, id, event)
+        return
       case 'printed':
-        this.printed = event.ids
+        this.#printed = new Map()
+        for (const id of event.ids) this.#printed.set(id, (this.#printed.get(id) ?? 0) + 1)
         return
       case 'commit': {
-        const commits = this.#commits.get(event.group) ?? new Map<string, Commit[]>()
-        this.#commits.set(event.group, commits)
-        addTo(commits, placeName(event), event)
-        this.#addReader(event.group, placeName(event))
+        const name = placeName(event)
+        if (event.offset >= 0) addTo(this.commits, name, event)
+        else this.commits.set(name, this.commits.get(name)?.filter(({ group }) => group !== event.group) ?? [])
         return
       }
       case 'members':
-        addTo(this.#members, event.group, event)
-        for (const { partitions } of event.members) for (const name of partitions) this.#addReader(event.group, name)
+        this.rebalances.push(event)
         return
       case 'gone':
         this.gone.push(event)
@@ -98,46 +118,35 @@ export class Observation {
     }
   }
 
-  /**
-   * Returns the group that reads a partition. With several groups it returns undefined, since any of them may have sent
-   * the results.
-   */
-  groupOf(partitionName: string): string | undefined {
-    const groups = this.#groups.get(partitionName)
-    return groups?.size === 1 ? [...groups][0] : undefined
+  /** The output topics, followed by the `--result` command if there is one. */
+  get destinations(): readonly string[] {
+    const { out = [], hasCommand = out.length === 0 } = this.begun ?? {}
+    return hasCommand ? [...out, commandDestination] : out
   }
 
-  /**
-   * Returns the commits for a partition, oldest first. The list is empty unless exactly one group reads the partition.
-   */
-  commitsOf(partitionName: string): readonly Commit[] {
-    const group = this.groupOf(partitionName)
-    return (group === undefined ? undefined : this.#commits.get(group)?.get(partitionName)) ?? []
+  /** Returns the outputs of an input record. Within a destination, they are in the order of reading. */
+  outputsOf(input: InputEvent): readonly Output[] {
+    const { out = [] } = this.begun ?? {}
+    const records = (this.results.get(input.id) ?? []).map((record) => ({
+      destination: out.indexOf(record.topic),
+      from: record.sent === record.t ? sentAt(input) : record.sent,
+      to: record.sent,
+      record,
+    }))
+    const rows = this.rows.get(input.id) ?? []
+    const length = this.#printed === undefined ? rows.length : (this.#printed.get(input.id) ?? 0)
+    const lines = Array.from({ length }, (_, index) => ({
+      destination: out.length,
+      from: rows[index]?.since ?? sentAt(input),
+      to: rows[index]?.t ?? this.judged?.t ?? 0,
+      record: undefined,
+    }))
+    return [...records, ...lines]
   }
 
-  /** Returns the members of the group that reads a partition, after each rebalance. */
-  rebalancesOf(partitionName: string): readonly MembersEvent[] {
-    const group = this.groupOf(partitionName)
-    return (group === undefined ? undefined : this.#members.get(group)) ?? []
-  }
-
-  /** Returns when the results of a partition's records were sent, sorted by input offset. */
-  resultsOf(partitionName: string): readonly { readonly offset: Offset; readonly sent: Millis }[] {
-    if (this.#resultsByPartition.size === 0) {
-      for (const [id, results] of this.results) {
-        const input = this.inputs.get(id)
-        if (input !== undefined)
-          for (const { sent } of results)
-            addTo(this.#resultsByPartition, placeName(input), { offset: input.offset, sent })
-      }
-      for (const list of this.#resultsByPartition.values()) list.sort((a, b) => a.offset - b.offset)
-    }
-    return this.#resultsByPartition.get(partitionName) ?? []
-  }
-
-  #addReader(group: string, partitionName: string): void {
-    const groups = this.#groups.get(partitionName)
-    if (groups === undefined) this.#groups.set(partitionName, new Set([group]))
-    else groups.add(group)
+  /** Returns the times at which outputs were read, in order. */
+  outputTimes(): readonly Millis[] {
+    const outputs = [...this.results.values(), ...this.rows.values()].flat()
+    return outputs.map(({ t }) => t).sort((a, b) => a - b)
   }
 }

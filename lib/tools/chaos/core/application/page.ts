@@ -46,8 +46,8 @@ svg { width: 100%; font-size: 12px } text { fill: currentColor }
 @media (prefers-color-scheme: dark) { body { color: #ddd; background: #1b1b1b } pre { background: #2a2a2a } }`
 
 /** Renders the results-per-second graph. */
-function renderCurve({ results }: Observation, end: Millis): string {
-  const seconds = [...results.values()].flat().map(({ t }) => Math.floor(t / 1000))
+function renderCurve(seen: Observation, end: Millis): string {
+  const seconds = seen.outputTimes().map((t) => Math.floor(t / 1000))
   const counts = Array.from({ length: Math.ceil(end / 1000) + 1 }, () => 0)
   for (const second of seconds) counts[second] = (counts[second] ?? 0) + 1
   const peak = Math.max(1, ...counts)

@@ -1,18 +1,34 @@
-/**
- * Generates an application's input records, from a sample (JSON lines, CSV or plain text) or from a built-in template.
- */
-import { fieldOf, type Match, type MatchPlace, withField } from './match.ts'
+/** Generates an application's input records from sample records. Only the id differs from the sample. */
+import { SeededRandom } from '../seeded-random.ts'
+import { idLike } from './ids.ts'
+import { fieldReplacer, fieldText, parseDocument } from './json-fields.ts'
+import { type Match, type MatchedRecord, stringsOf } from './match.ts'
 
-/** A record to send. `id` links it to its results. */
-export interface MadeRecord {
-  readonly id: string
-  readonly key: string | null
-  readonly value: string
-  readonly headers: readonly { readonly key: string; readonly value: string }[]
+/** A record of the sample. */
+export interface SampleRecord {
+  /** Undefined if the sample does not specify keys. */
+  readonly key?: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly headers?: MatchedRecord['headers']
 }
 
-/** A line of the sample, which is a JSON document or plain text. */
-type Template = { readonly document: object } | { readonly text: string }
+/** A record to send. Its id contains `serial`. */
+export interface MadeRecord extends MatchedRecord {
+  readonly id: string
+  readonly serial: number
+  readonly topic: string
+  /** Identifies the combination of input topic and sample record. */
+  readonly kind: number
+}
+
+/** The records that an application receives. */
+export interface Workload {
+  readonly topics: readonly string[]
+  readonly match: Match
+  readonly sample: readonly SampleRecord[]
+  /** The number of distinct keys for sample records without a key. */
+  readonly keys: number
+}
 
 /** The reason why a sample cannot be used, and how to fix it. */
 export interface SampleProblem {
@@ -20,95 +36,102 @@ export interface SampleProblem {
   readonly advice: string
 }
 
-/** Parses a sample into templates. `rows` parses CSV, whose first row has the field names. */
-export function readSample(
-  text: string,
-  match: Match,
-  rows: ((text: string) => readonly (readonly string[])[]) | undefined,
-): readonly Template[] | SampleProblem {
-  const templates = rows === undefined ? lineTemplates(text) : rowTemplates(rows(text))
-  if ('problem' in templates) return templates
-  if (templates.length === 0) return { problem: 'the file is empty', advice: 'Each line is one record.' }
-  const { input } = match
-  if (input.in !== 'field') return templates
-  const index = templates.findIndex(
-    (template) => !('document' in template) || fieldOf(template.document, input.path) === undefined,
-  )
-  const invalid = templates[index]
-  if (invalid === undefined) return templates
-  const name = input.path.join('.')
-  if ('text' in invalid)
+/** The number of sample records that are used. The run without faults must send each of them several times. */
+export const maxSampleRecords = 200
+
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder('utf-8', { ignoreBOM: true })]
+
+const textOf = (bytes: Uint8Array | null | undefined): string => decoder.decode(bytes ?? new Uint8Array())
+
+/** Returns the sample that is used if the user has none. */
+export function defaultSample({ input }: Match): readonly SampleRecord[] {
+  const order = { item: 'coffee', amount: 3 }
+  return [{ value: encoder.encode(JSON.stringify(input.in === 'field' ? withIdField(order, input.path) : order)) }]
+}
+
+/** Returns a copy of a document that has a field at this path. A missing field is added as a number. */
+export function withIdField(document: object, [name = '', ...rest]: readonly string[]): object {
+  if (Array.isArray(document)) return document as readonly unknown[]
+  const value = (document as Readonly<Record<string, unknown>>)[name]
+  const parent = typeof value === 'object' && value !== null ? value : {}
+  return { ...document, [name]: rest.length === 0 ? (value ?? 0) : withIdField(parent, rest) }
+}
+
+/** Checks that every record has a string or a number in a field. `option` is the option that names the field. */
+export function findMissingField(
+  sample: readonly SampleRecord[],
+  path: readonly string[],
+  option: string,
+): SampleProblem | undefined {
+  const name = path.join('.')
+  for (const [index, { value }] of sample.entries()) {
+    if (parseDocument(textOf(value)) === undefined)
+      return {
+        problem: `record ${index + 1} is not a JSON object, so it has no field "${name}"`,
+        advice: 'Records in other formats need their id in the key (--match key) or in a header (--match header:NAME).',
+      }
+    if (fieldText(textOf(value), path) !== undefined) continue
+    const fields = [...stringsOf({ key: null, value, headers: [] }).keys()]
     return {
-      problem: `record ${index + 1} is plain text, which has no field "${name}"`,
-      advice: 'Match records by key (--match key) or by header (--match header:NAME).',
+      problem: `record ${index + 1} has no field "${name}"`,
+      advice: `Its fields are ${fields.slice(0, 30).join(', ') || 'none'}: choose one with ${option}.`,
     }
-  const fields = Object.keys(invalid.document)
-  return {
-    problem: `record ${index + 1} has no field "${name}"`,
-    advice: `Its fields are ${fields.join(', ') || 'none'}: choose one with --match.`,
   }
+  return undefined
 }
 
-/** Parses the sample as JSON lines if its first line is an object, and as plain text otherwise. */
-function lineTemplates(text: string): readonly Template[] | SampleProblem {
-  const lines = text.split(/\r?\n/).flatMap((line, index) => (line.trim() === '' ? [] : [{ line, number: index + 1 }]))
-  if (!/^\s*\{/.test(lines[0]?.line ?? '')) return lines.map(({ line }) => ({ text: line }))
-  const templates: Template[] = []
-  for (const { line, number } of lines) {
-    const document = parseObject(line)
-    if (document === undefined)
-      return { problem: `line ${number} is not a JSON object`, advice: 'Write one JSON object per line.' }
-    templates.push({ document })
-  }
-  return templates
+/** Uses a field as the key of each record. `findMissingField` must have accepted the field. */
+export function keyedBy(sample: readonly SampleRecord[], path: readonly string[]): readonly SampleRecord[] {
+  return sample.map((record) => ({ ...record, key: encoder.encode(fieldText(textOf(record.value), path)) }))
 }
 
-function rowTemplates([names = [], ...rows]: readonly (readonly string[])[]): readonly Template[] {
-  const nonEmpty = rows.filter((row) => row.some((field) => field.trim() !== ''))
-  return nonEmpty.map((row) => ({
-    document: Object.fromEntries(names.map((name, index) => [name.trim(), row[index] ?? ''])),
-  }))
+/** Returns the number of combinations of input topic and sample record. */
+export function kindCount({ topics, sample }: Workload): number {
+  return topics.length * sample.length
 }
 
-function parseObject(line: string): object | undefined {
-  try {
-    const document: unknown = JSON.parse(line)
-    return typeof document === 'object' && document !== null && !Array.isArray(document) ? document : undefined
-  } catch {
-    return undefined
-  }
-}
-
-/** Returns the template that is used without a sample. */
-function defaultTemplate({ input }: Match): Template {
-  const document = { item: 'coffee', amount: 3 }
-  return { document: input.in === 'field' ? (withField(document, input.path, 0) as object) : document }
-}
-
-/**
- * Returns a record generator. Each record has a unique value for `--match`. Keys repeat, so that per-key ordering can
- * be checked.
- */
-export function recordMaker(
-  match: Match,
-  sample: readonly Template[] | undefined,
-  firstId: number,
-  keys: number,
-): (number: number) => MadeRecord {
-  const templates = sample ?? [defaultTemplate(match)]
+/** Returns a generator that cycles through the kinds of records, and numbers them from `firstSerial`. */
+export function recordMaker(workload: Workload, firstSerial: number): (number: number) => MadeRecord {
+  const { topics, match, sample, keys } = workload
+  const makers = sample.map((record) => variantMaker(record, match))
   return (number) => {
-    const template = templates[number % templates.length] as Template
-    const id = firstId + number
-    const key = match.input.in === 'key' ? String(id) : keys === 0 ? null : `key-${number % keys}`
-    const headers = match.input.in === 'header' ? [{ key: match.input.name, value: String(id) }] : []
-    return { id: String(id), key, headers, value: renderValue(template, match.input, id) }
+    const kind = number % kindCount(workload)
+    const serial = firstSerial + number
+    // Keys are drawn independently of the kind, so that output that depends on the key shows as irregular.
+    const key = keys === 0 ? null : encoder.encode(`key-${new SeededRandom(number).below(keys)}`)
+    const make = makers[Math.floor(kind / topics.length)] as (typeof makers)[number]
+    return { key, ...make(serial), serial, kind, topic: topics[kind % topics.length] ?? '' }
   }
 }
 
-function renderValue(template: Template, location: MatchPlace, id: number): string {
-  if ('text' in template) return template.text
-  if (location.in !== 'field') return JSON.stringify(template.document)
-  // The id keeps the JSON type that it has in the sample, because the application may validate it.
-  const isText = typeof fieldOf(template.document, location.path) === 'string'
-  return JSON.stringify(withField(template.document, location.path, isText ? String(id) : id))
+type Variant = Pick<MadeRecord, 'id' | 'value' | 'headers'> & Pick<SampleRecord, 'key'>
+
+/** Returns a function that gives a sample record a new id. A key or header that repeats the id gets the new id too. */
+function variantMaker(record: SampleRecord, { input }: Match): (serial: number) => Variant {
+  const { key, value, headers = [] } = record
+  const header = input.in === 'header' ? headers.find((candidate) => candidate.key === input.name) : undefined
+  const example =
+    input.in === 'field'
+      ? (fieldText(textOf(value), input.path) ?? '')
+      : textOf(input.in === 'key' ? key : header?.value)
+  const replace = input.in === 'field' ? fieldReplacer(textOf(value), input.path) : undefined
+  const repeatsId = (bytes: Uint8Array | null | undefined): boolean => example !== '' && textOf(bytes) === example
+  const isKeyId = input.in === 'key' || repeatsId(key)
+  const added = input.in === 'header' && header === undefined ? [input.name] : []
+  return (serial) => {
+    const id = /^-?[\d.]+(e[-+]?\d+)?$/i.test(example) ? String(serial) : idLike(example, serial)
+    const bytes = encoder.encode(id)
+    return {
+      id,
+      ...(isKeyId ? { key: bytes } : key === undefined ? {} : { key }),
+      value: replace === undefined ? value : encoder.encode(replace(id)),
+      headers: [
+        // A header such as a version number can equal a short id by chance.
+        ...headers.map((other) =>
+          other === header || (example.length > 3 && repeatsId(other.value)) ? { ...other, value: bytes } : other,
+        ),
+        ...added.map((name) => ({ key: name, value: bytes })),
+      ],
+    }
+  }
 }

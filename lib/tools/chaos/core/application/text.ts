@@ -2,6 +2,7 @@
 import { count, duration, plural } from '../../../../common/quantities.ts'
 import { advice } from './advice.ts'
 import type { JudgedEvent } from './events.ts'
+import { commandDestination } from './observation.ts'
 import type { ApplicationVerdict, Finding } from './verdict.ts'
 
 /** The maximum number of findings that are printed. */
@@ -9,49 +10,79 @@ const maxFindings = 3
 
 /** Formats the numbers of inputs, results and faults as one line. */
 export function totalsText({ begun, inputs, results, faults, longestPauseMs }: ApplicationVerdict): string {
-  const out = begun === undefined || begun.out.length === 0 ? 'results' : begun.out.join(', ')
+  const hasCommand = begun === undefined || begun.out.length === 0 || begun.hasCommand === true
+  const out = [...(begun?.out ?? []), ...(hasCommand ? ['results'] : [])].join(', ')
   const totals = `${begun?.in.join(', ') ?? 'records'} ${count(inputs)} → ${out} ${count(results)}`
   if (faults === 0) return totals
-  return `${totals}      ${plural(faults, 'fault')} in ${begun?.seconds ?? '?'} s, longest pause ${duration(longestPauseMs)}`
+  // The --result command is only polled, so its results have no exact times.
+  const pause = longestPauseMs === 0 ? '' : `, longest pause ${hasCommand ? 'about ' : ''}${duration(longestPauseMs)}`
+  return `${totals}      ${plural(faults, 'fault')} in ${begun?.seconds ?? '?'} s${pause}`
 }
 
-/** Formats the findings, each with its timeline and advice. */
+/** Formats a number of outputs, as in `2 records in invoices`. */
+export function outputsText(outputs: number, destination: string): string {
+  return destination === commandDestination
+    ? `${plural(outputs, 'line')} of ${commandDestination}`
+    : `${plural(outputs, 'record')} in ${destination}`
+}
+
+/** Formats the findings, each with its observations and its diagnosis, followed by notes on the run. */
 export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | undefined): readonly string[] {
-  return verdict.findings
-    .slice(0, maxFindings)
-    .flatMap((finding) => [
-      `RED  ${headline(verdict, finding)}`,
-      ...finding.story.map(({ t, text }) => `     ${(t / 1000).toFixed(1).padStart(5)} s  ${text}`),
-      ...hints(verdict, finding, judged).map((line) => `     ${line}`),
-    ])
+  const { findings, rerouted } = verdict
+  const lines = findings.slice(0, maxFindings).flatMap((finding, index) => {
+    const known = findings.slice(0, index).flatMap(({ cause }) => cause ?? [])
+    const details = known.some((cause) => finding.possibleCauses.includes(cause))
+      ? ['The cause above also fits here, but the observations do not rule out others.']
+      : [...observationLines(verdict, finding), ...diagnosisLines(finding)]
+    return [`RED  ${headline(verdict, finding)}`, ...details.map((line) => `     ${line}`)]
+  })
+  const { crashes = 0, missedFaults = 0 } = judged ?? {}
+  const notes = [
+    findings.length > maxFindings && `--json shows ${plural(findings.length - maxFindings, 'more finding')}.`,
+    rerouted > 0 && `${plural(rerouted, 'record')} had output in a place where the run without faults had none.`,
+    crashes > 0 && `The run failed because of the cluster: ${plural(crashes, 'node')} exited unexpectedly.`,
+    missedFaults > 0 && `The run is incomplete, because ${plural(missedFaults, 'fault')} could not be injected.`,
+  ]
+  return [...lines, ...notes.filter((note) => note !== false)]
 }
 
-function headline(verdict: ApplicationVerdict, { kind, id, record, results, others }: Finding): string {
-  const { begun } = verdict
+function headline({ begun }: ApplicationVerdict, { kind, id, record, others }: Finding): string {
   const name = `${begun?.match ?? 'record'} ${id} (${record})`
   const records = others === 0 ? name : `${name} and ${plural(others, 'other record')}`
-  const where = results.length === 0 ? '' : ` Output of ${begun?.match ?? 'record'} ${id}: ${results.join(', ')}.`
   switch (kind) {
     case 'missing':
       return `Missing output for ${records}.`
     case 'doubled':
-      return `Duplicate output for ${records}.${where}`
+      return `Duplicate output for ${records}.`
     case 'reordered':
-      return `Output out of key order for ${records}.${where}`
+      return `Output out of key order for ${records}.`
     case 'unfinished':
-      return `${begun?.name ?? 'the application'} is stuck and never processed ${records}.`
+      return `${begun?.name ?? 'The application'} stopped making progress, and did not finish ${records}.`
   }
 }
 
-function hints({ begun }: ApplicationVerdict, { cause }: Finding, judged: JudgedEvent | undefined): readonly string[] {
-  if (cause === null) return []
-  const details = judged === undefined ? [] : evidence(cause, judged, begun?.match ?? 'it')
-  return [...details, `Fix: ${advice[cause]}`]
+function observationLines({ begun }: ApplicationVerdict, { id, counts, story }: Finding): readonly string[] {
+  const outputs = counts.map(
+    ({ destination, actual, normal }) => `${outputsText(actual, destination)} instead of ${normal}`,
+  )
+  return [
+    `Observed${outputs.length === 0 ? ':' : `: ${begun?.match ?? 'record'} ${id} has ${outputs.join(', and ')}.`}`,
+    ...story.map(({ t, text }) => `${(t / 1000).toFixed(1).padStart(6)} s  ${text}`),
+  ]
 }
 
-function evidence(cause: string, { unlinked, example, elsewhere }: JudgedEvent, match: string): readonly string[] {
-  if (cause === 'wrong-topic') return [`There are new records in other topics: ${elsewhere.join(', ')}.`]
-  if (cause === 'wrong-match')
-    return [`There are ${plural(unlinked, 'result')} without "${match}", such as ${example ?? ''}`]
-  return []
+function diagnosisLines({ cause, possibleCauses }: Finding): readonly string[] {
+  if (cause !== null) {
+    const { cause: text, check, fix } = advice[cause]
+    // Several mistakes lead to an early commit, and they cannot be told apart from outside the process.
+    return [`Cause: ${text}`, ...(cause === 'committed-before-stored' ? [`Check: ${check}`] : []), `Fix: ${fix}`]
+  }
+  return [
+    `The observations do not prove a cause. ${possibleCauses.length === 1 ? 'This one fits' : 'These fit'}:`,
+    ...possibleCauses.flatMap((each) => [
+      `- ${advice[each].cause}`,
+      `  Check: ${advice[each].check}`,
+      `  Fix, if so: ${advice[each].fix}`,
+    ]),
+  ]
 }

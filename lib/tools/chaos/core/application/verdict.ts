@@ -1,10 +1,22 @@
-/** Compares an application's inputs with its results, and returns a verdict. It depends only on the history. */
+/** Compares an application's outputs with its normal behaviour. The verdict depends only on the history. */
 import type { Millis } from '../../../../common/ids.ts'
 import { addTo } from '../../../../common/lists.ts'
 import type { Cause } from './advice.ts'
-import type { ApplicationEvent, Ending, Expectation, InputEvent, ResultEvent } from './events.ts'
-import { type Observation, placeName } from './observation.ts'
-import { explainDoubled, explainMissing, explainUnfinished, type Explanation, type Moment } from './story.ts'
+import { compare, countOutputs, learn } from './behaviour.ts'
+import {
+  type Case,
+  diagnoseDoubled,
+  diagnoseMissing,
+  diagnoseReordered,
+  diagnoseUnfinished,
+  type Diagnosis,
+  habitsOf,
+} from './diagnosis.ts'
+import type { ApplicationEvent, Behaviour, Ending, InputEvent, OutputCounts } from './events.ts'
+import { findReordered } from './key-order.ts'
+import { type Observation, placeName, recordName } from './observation.ts'
+import { firstUnprocessed, partitionHistories } from './partition-history.ts'
+import { type Moment, storyOf } from './story.ts'
 
 /** The ways in which the results of a record can be wrong. */
 export type FindingKind = 'missing' | 'doubled' | 'reordered' | 'unfinished'
@@ -16,9 +28,14 @@ export interface Finding {
   /** The location of the input record, such as `orders/3 @17`. `results` holds the locations of its results. */
   readonly record: string
   readonly results: readonly string[]
+  /** The number of outputs that the record has, and that it normally has, in each destination that differs. */
+  readonly counts: readonly { readonly destination: string; readonly actual: number; readonly normal: number }[]
+  /** The observed events. */
   readonly story: readonly Moment[]
-  /** The cause, or null if it is unknown. */
+  /** The cause, or null if the observations do not single one out. */
   readonly cause: Cause | null
+  /** All causes that fit the observations. */
+  readonly possibleCauses: readonly Cause[]
   readonly others: number
 }
 
@@ -30,152 +47,147 @@ export interface ApplicationVerdict {
   readonly findings: readonly Finding[]
   readonly inputs: number
   readonly results: number
+  /** The number of records with output in a destination where they have none without faults. */
+  readonly rerouted: number
   readonly faults: number
-  /** The longest time without a result while inputs were pending. */
+  /** The longest time between two results, or before the first one. */
   readonly longestPauseMs: Millis
 }
 
-/** The maximum number of records that are explained per kind of problem. Additional records are only counted. */
-const maxExplained = 5000
+/** The maximum number of records that are diagnosed per kind of problem. Additional records are only counted. */
+const maxDiagnosed = 2000
 
-interface Problem extends Explanation {
+interface Problem {
   readonly kind: FindingKind
-  readonly input: InputEvent
-  readonly results: readonly ResultEvent[]
+  readonly subject: Case
+  /** The normal output counts of the record, for the destinations that are wrong. */
+  readonly normal: readonly (number | undefined)[]
+  readonly diagnose: () => Diagnosis
 }
 
 /** Judges a run. If the run was interrupted, only duplicate and reordered results are reported. */
 export function judge(seen: Observation): ApplicationVerdict {
   const { begun, judged } = seen
-  const expect = begun?.expect ?? 'exactly-once'
-  const isComplete = judged !== undefined && judged.ending !== 'interrupted'
-  const problems = [
-    ...(isComplete ? findMissing(seen, expect) : []),
-    ...(expect === 'at-least-once' ? [] : findDoubled(seen)),
-    ...findReordered(seen),
-  ]
-  const counts = seen.printed?.length ?? [...seen.results.values()].reduce((sum, { length }) => sum + length, 0)
+  const normal = begun?.normal ?? (begun?.kinds.length === 0 ? learn(seen).normal : undefined)
+  const { problems, results, rerouted } = findProblems(seen, normal)
   return {
     passed: problems.length === 0 && judged !== undefined && judged.crashes + judged.missedFaults === 0,
     begun,
     ending: judged?.ending,
     findings: summarize(problems),
     inputs: seen.inputs.size,
-    results: counts,
+    results,
+    rerouted,
     faults: seen.faults.length,
     longestPauseMs: longestPause(seen),
   }
 }
 
-function findMissing(seen: Observation, expect: Expectation): readonly Problem[] {
-  const { printed, results } = seen
-  const resultIds = new Set(printed ?? results.keys())
-  const absent = [...seen.inputs.values()].filter(({ id }) => !resultIds.has(id))
-  const problems = absent.flatMap((input, index): readonly Problem[] => {
-    const partitionName = placeName(input)
-    const isUnread =
-      seen.groupOf(partitionName) !== undefined && (seen.commitsOf(partitionName).at(-1)?.offset ?? 0) <= input.offset
-    const kind = isUnread && seen.judged?.ending === 'stuck' ? 'unfinished' : 'missing'
-    if (expect === 'at-most-once' && kind === 'missing') return []
-    if (resultIds.size === 0 && kind === 'missing') return [{ kind, input, results: [], ...explainEmpty(seen) }]
-    const explanation = index < maxExplained ? explainMissing(seen, input) : unknown
-    // A group that started at the end and has not committed yet looks like a group that is stuck.
-    if (kind === 'missing' || explanation.cause === 'began-at-end')
-      return [{ kind: 'missing', input, results: [], ...explanation }]
-    return [{ kind, input, results: [], ...explainUnfinished(seen, input) }]
-  })
-  return problems.some(({ cause }) => cause === 'began-at-end')
-    ? problems.map((problem) => alsoSkipped(seen, problem))
-    : problems
-}
-
-/**
- * Also attributes an unread record to `began-at-end`, because after the last restart there may be no result that shows
- * where the group started.
- */
-function alsoSkipped(seen: Observation, problem: Problem): Problem {
-  if (problem.kind !== 'unfinished' || seen.commitsOf(placeName(problem.input)).length > 0) return problem
-  return { ...problem, kind: 'missing', cause: 'began-at-end', story: [] }
-}
-
-const unknown: Explanation = { cause: undefined, story: [] }
-
-/** Explains a run without any result. */
-function explainEmpty({ judged }: Observation): Explanation {
-  if (judged === undefined) return unknown
-  if (judged.unlinked > 0) return { cause: 'wrong-match', story: [] }
-  return judged.elsewhere.length > 0 ? { cause: 'wrong-topic', story: [] } : unknown
-}
-
-function findDoubled(seen: Observation): readonly Problem[] {
-  if (seen.printed !== undefined) {
-    const once = new Set<string>()
-    const doubled = new Set(seen.printed.filter((id) => once.size === once.add(id).size))
-    return [...doubled].flatMap((id) => {
-      const input = seen.inputs.get(id)
-      return input === undefined ? [] : [{ kind: 'doubled', input, results: [], ...unknown } as const]
-    })
-  }
-  let explained = 0
-  return [...seen.results].flatMap(([id, results]): readonly Problem[] => {
-    const input = seen.inputs.get(id)
-    if (results.length < 2 || input === undefined) return []
-    const sorted = results.toSorted((a, b) => a.sent - b.sent)
-    const [first, second] = sorted
-    if (first === undefined || second === undefined) return []
-    const explanation = explained++ < maxExplained ? explainDoubled(seen, input, first, second) : unknown
-    return [{ kind: 'doubled', input, results: sorted, ...explanation }]
-  })
-}
-
-/**
- * Finds records of one key whose results are out of order. Order is guaranteed only if the results have the same key,
- * and are therefore in one partition. Only the first result of each record is considered.
- */
-function findReordered(seen: Observation): readonly Problem[] {
-  const firsts = new Map<string, ResultEvent[]>()
-  for (const [id, results] of seen.results) {
-    const key = seen.inputs.get(id)?.key ?? null
-    const first = results.reduce((a, b) => (b.offset < a.offset ? b : a))
-    if (key !== null && results.every((result) => result.key === key && placeName(result) === placeName(first)))
-      addTo(firsts, `${placeName(first)} ${key}`, first)
-  }
-  return [...firsts.values()].flatMap((results): readonly Problem[] => {
-    let last: InputEvent | undefined
-    for (const result of results.sort((a, b) => a.offset - b.offset)) {
-      const input = seen.inputs.get(result.id)
-      if (input === undefined) continue
-      if (last !== undefined && placeName(last) === placeName(input) && input.offset < last.offset)
-        return [
-          { kind: 'reordered', input, results: [...(seen.results.get(last.id) ?? []).slice(0, 1), result], ...unknown },
-        ]
-      last = input
+function findProblems(seen: Observation, normal: Behaviour | undefined) {
+  const { expect = 'exactly-once' } = seen.begun ?? {}
+  const { ending = 'interrupted', openTransactions = [] } = seen.judged ?? {}
+  const partitions = partitionHistories(seen)
+  const habits = habitsOf(seen, partitions)
+  const problems: Problem[] = []
+  const missing = new Set<InputEvent>()
+  let [results, rerouted] = [0, 0]
+  for (const partition of partitions) {
+    // An open transaction may hide the output of any record.
+    const end = openTransactions.length > 0 ? 0 : ending === 'stuck' ? firstUnprocessed(seen, partition) : Infinity
+    for (const input of partition.inputs) {
+      const subject = { seen, habits, partition, input }
+      const outputs = seen.outputsOf(input)
+      const counts = countOutputs(seen, outputs)
+      const deviation = compare(normal, input, counts)
+      results += outputs.length
+      rerouted += Number(deviation.isRerouted)
+      if (deviation.missing !== undefined && ending !== 'interrupted') {
+        const wrong = { subject, normal: lacking(counts, deviation.missing) }
+        missing.add(input)
+        if (input.offset >= end)
+          problems.push({ kind: 'unfinished', ...wrong, diagnose: () => diagnoseUnfinished(subject) })
+        else if (expect !== 'at-most-once')
+          problems.push({ kind: 'missing', ...wrong, diagnose: () => diagnoseMissing(subject, missing) })
+      }
+      if (deviation.excess === undefined || expect === 'at-least-once') continue
+      const { destination, normal: limit } = deviation.excess
+      const [first, ...later] = outputs
+        .filter((output) => output.destination === destination)
+        .sort((a, b) => a.to - b.to)
+      const second = later[limit - 1]
+      if (first === undefined || second === undefined) continue
+      const limits = counts.map((_, index) => (index === destination ? limit : undefined))
+      problems.push({
+        kind: 'doubled',
+        subject,
+        normal: limits,
+        diagnose: () => diagnoseDoubled(subject, first, second),
+      })
     }
-    return []
-  })
+  }
+  for (const reordering of normal?.isOrdered === false ? [] : findReordered(seen)) {
+    const { input } = reordering
+    const partition = partitions.find(({ name }) => name === placeName(input))
+    if (partition === undefined) continue
+    const subject = { seen, habits, partition, input }
+    problems.push({ kind: 'reordered', subject, normal: [], diagnose: () => diagnoseReordered(subject, reordering) })
+  }
+  return { problems, results, rerouted }
 }
 
-/** Merges the problems into one finding for each kind and cause. Findings with a known cause come first. */
+function lacking(counts: OutputCounts, normal: OutputCounts): readonly (number | undefined)[] {
+  return normal.map((count, index) => (count > (counts[index] ?? 0) ? count : undefined))
+}
+
+/**
+ * Merges the problems into one finding for each kind and certain cause, and one for the rest of each kind. Findings
+ * with a certain cause come first, and then those that affect more records.
+ */
 function summarize(problems: readonly Problem[]): readonly Finding[] {
-  const groups = new Map<string, Problem[]>()
-  for (const problem of problems) addTo(groups, `${problem.kind} ${problem.cause ?? ''}`, problem)
+  const diagnosed = new Map<FindingKind, number>()
+  const groups = new Map<string, { readonly problem: Problem; readonly diagnosis: Diagnosis | undefined }[]>()
+  for (const problem of problems) {
+    const before = diagnosed.get(problem.kind) ?? 0
+    diagnosed.set(problem.kind, before + 1)
+    const diagnosis = before < (problem.kind === 'unfinished' ? 100 : maxDiagnosed) ? problem.diagnose() : undefined
+    const key = problem.kind === 'unfinished' || diagnosis?.isCertain !== true ? '' : diagnosis.causes[0]
+    addTo(groups, `${problem.kind} ${key}`, { problem, diagnosis })
+  }
   return [...groups.values()]
-    .sort(([a], [b]) => Number(a?.cause === undefined) - Number(b?.cause === undefined))
     .flatMap((same): readonly Finding[] => {
-      const example = same.find(({ story }) => story.length > 0) ?? same[0]
+      // The example is a record with the most frequent diagnosis.
+      const byCauses = new Map<string, typeof same>()
+      for (const each of same) if (each.diagnosis !== undefined) addTo(byCauses, each.diagnosis.causes.join(), each)
+      const example = [...byCauses.values()].sort((a, b) => b.length - a.length)[0]?.[0] ?? same[0]
       if (example === undefined) return []
-      const { kind, input, results, story, cause = null } = example
-      const locations = results.map((result) => `${placeName(result)} @${result.offset}`)
-      const record = `${placeName(input)} @${input.offset}`
-      return [{ kind, id: input.id, record, results: locations, story, cause, others: same.length - 1 }]
+      return [findingOf(example.problem, example.diagnosis ?? example.problem.diagnose(), same.length - 1)]
     })
+    .sort((a, b) => Number(a.cause === null) - Number(b.cause === null) || b.others - a.others)
 }
 
-function longestPause({ results, inputs }: Observation): Millis {
-  const times = [...results.values()].flat().map(({ t }) => t)
-  const first = Math.min(...[...inputs.values()].map(({ t }) => t).slice(0, 1))
-  let [longest, before] = [0, first]
-  for (const t of times.sort((a, b) => a - b)) {
+function findingOf({ kind, subject, normal }: Problem, diagnosis: Diagnosis, others: number): Finding {
+  const { seen, partition, input } = subject
+  const actual = countOutputs(seen, seen.outputsOf(input))
+  return {
+    kind,
+    id: input.id,
+    record: recordName(input),
+    results: (seen.results.get(input.id) ?? []).map(recordName),
+    counts: seen.destinations.flatMap((destination, index) => {
+      const count = normal[index]
+      return count === undefined ? [] : [{ destination, actual: actual[index] ?? 0, normal: count }]
+    }),
+    story: storyOf(seen, partition, input, diagnosis.period),
+    cause: diagnosis.isCertain ? (diagnosis.causes[0] ?? null) : null,
+    possibleCauses: diagnosis.causes,
+    others,
+  }
+}
+
+function longestPause(seen: Observation): Millis {
+  const [first] = seen.inputs.values()
+  let [longest, before] = [0, first?.t ?? 0]
+  for (const t of seen.outputTimes()) {
     longest = Math.max(longest, t - before)
     before = t
   }

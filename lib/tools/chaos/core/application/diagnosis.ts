@@ -1,0 +1,281 @@
+/**
+ * Finds the causes that fit the observations of a record with wrong output. Each rule lists every cause with the
+ * condition under which it fits. A cause is certain only if it is the only one that fits and the history shows it.
+ */
+import type { Millis } from '../../../../common/ids.ts'
+import type { Cause } from './advice.ts'
+import type { InputEvent } from './events.ts'
+import type { Reordering } from './key-order.ts'
+import { type Observation, type Output, placeName, recordName, sentAt } from './observation.ts'
+import type { PartitionHistory, Tenure } from './partition-history.ts'
+import { nodeFaultsDuring, type Period } from './story.ts'
+
+/** The causes that fit, and the period whose events support them. */
+export interface Diagnosis {
+  readonly causes: readonly Cause[]
+  readonly isCertain: boolean
+  readonly period: Period
+}
+
+/** Observations about the application as a whole. */
+export interface Habits {
+  /** Whether all output records were written in transactions, and whether all by an idempotent producer. */
+  readonly isTransactional: boolean
+  readonly isIdempotent: boolean
+  /** Whether the application also writes to topics that may be the input of a later stage. */
+  readonly hasStages: boolean
+  /** Whether most outputs were sent after the commit of their input. */
+  readonly commitsFirst: boolean
+  /** Whether the final commit of every partition is one record short. */
+  readonly commitsOneShort: boolean
+}
+
+/** A record and its surroundings. */
+export interface Case {
+  readonly seen: Observation
+  readonly habits: Habits
+  readonly partition: PartitionHistory
+  readonly input: InputEvent
+}
+
+/** The tolerance for comparing timestamps of different processes on one machine. */
+const precisionMs: Millis = 5
+
+/** The time for which a fault or a commit may still have an effect, through retries, buffers and leader elections. */
+const aftermathMs: Millis = 3000
+
+/** Collects the observations about the application as a whole. */
+export function habitsOf(seen: Observation, partitions: readonly PartitionHistory[]): Habits {
+  const results = [...seen.results.values()].flat()
+  const sentLate = partitions.flatMap(({ inputs, commits }) =>
+    inputs.slice(0, 1000).flatMap((input) => {
+      const [first] = seen.results.get(input.id) ?? []
+      const commit = commits.find(({ offset }) => offset > input.offset)
+      return first === undefined || first.sent === first.t || commit === undefined ? [] : [first.sent > commit.t]
+    }),
+  )
+  return {
+    isTransactional: results.length > 0 && results.every(({ transactional }) => transactional),
+    isIdempotent: results.every(({ idempotent }) => idempotent),
+    hasStages: seen.judged?.elsewhere.some((topic) => !topic.endsWith('-changelog')) ?? false,
+    commitsFirst: sentLate.filter(Boolean).length > 0.8 * sentLate.length,
+    commitsOneShort: partitions.every(({ inputs, commits }) => commits.at(-1)?.offset === inputs.at(-1)?.offset),
+  }
+}
+
+/** `shown` marks a cause whose condition is direct evidence, and `true` one that merely cannot be ruled out. */
+type Fits = Partial<Record<Cause, boolean | 'shown'>>
+
+const shownIf = (condition: boolean): 'shown' | false => condition && 'shown'
+
+function conclude(fits: Fits, fallback: Cause, period: Period): Diagnosis {
+  const fitting = (Object.keys(fits) as Cause[]).filter((cause) => fits[cause] !== false)
+  const isCertain = fitting.length === 1 && Object.values(fits).includes('shown')
+  return { causes: fitting.length === 0 ? [fallback] : fitting, isCertain, period }
+}
+
+/** Diagnoses a record that the application has passed without writing all of its output. */
+export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>): Diagnosis {
+  const { seen, habits, partition, input } = subject
+  const from = sentAt(input)
+  const [row] = seen.rows.get(input.id) ?? []
+  if (row !== undefined && !seen.outputsOf(input).some(({ record }) => record === undefined)) {
+    const moments = [{ t: row.t, text: 'the --result command printed a line for the record, but not at the end' }]
+    const to = seen.processes.find(({ what, t }) => what === 'started' && t > row.t)?.t ?? row.t
+    return conclude({ 'not-durable': 'shown' }, 'dropped', { from, to, moments })
+  }
+  const commit = partition.commits.find(({ offset }) => offset > input.offset)
+  const tenures = partition.tenures.filter((each) => each.to > from && each.from <= (commit?.t ?? Infinity))
+  // The record was lost by the first owner that started after it, or else by the owner that committed past it.
+  const skipping = tenures.find((each) => skippedBacklog(subject, each, each === tenures.at(-1)))
+  const tenure = skipping ?? tenures.at(-1)
+  if (tenure === undefined || partition.concurrentGroups.length > 0) return diagnoseUnattributed(subject)
+  const processed = processedDuring(subject, tenure)
+  const previous = partition.tenures.findLast((other) => other.from < tenure.from && other.down !== undefined)
+  const hasSkipped = skipping !== undefined
+  // Records that were sent while the application was down cannot have been in progress.
+  const skippedUnread =
+    hasSkipped &&
+    partition.inputs.some(
+      (other) =>
+        missing.has(other) &&
+        other.offset < (processed[0]?.offset ?? Infinity) &&
+        sentAt(other) > (previous?.down?.t ?? -Infinity),
+    )
+  const { down } = tenure
+  const wasInProgress =
+    !hasSkipped &&
+    commit !== undefined &&
+    down !== undefined &&
+    (down.t - commit.t < aftermathMs || !processed.some(({ offset }) => offset > input.offset))
+  const next = processed.find(({ offset }) => offset > input.offset)
+  const nextAt = next === undefined ? undefined : seen.outputsOf(next).find(isDuring(tenure))?.to
+  // The record was due between its neighbours, even if the commit came much later.
+  const dueFrom = Math.max(from, tenure.from)
+  const dueTo = Math.max(dueFrom, Math.min(nextAt ?? Infinity, commit?.t ?? seen.judged?.t ?? dueFrom))
+  const nodeFaults = nodeFaultsDuring(seen, dueFrom - aftermathMs, dueTo + 500)
+  const wasPaused = seen.processes.some(({ what, t }) => what === 'resumed' && t >= dueFrom && t <= dueTo + aftermathMs)
+  const wasDisturbed = (nodeFaults.length > 0 || wasPaused) && !(wasInProgress && habits.commitsFirst)
+  const writesTopics = seen.results.size > 0
+  const isNewGroup = previous?.owner !== undefined && previous.owner.group !== tenure.owner?.group
+  const fits: Fits = {
+    'new-group': shownIf(hasSkipped && isNewGroup),
+    'began-at-end': shownIf(hasSkipped && !isNewGroup && tenure.committed === undefined),
+    'skipped-backlog': shownIf(hasSkipped && tenure.committed !== undefined),
+    'committed-before-work': shownIf(wasInProgress && habits.commitsFirst),
+    'committed-before-stored': shownIf(wasInProgress && !habits.commitsFirst),
+    'marked-before-stored': from < (previous?.down?.t ?? -Infinity) && !skippedUnread,
+    'send-failed': wasDisturbed && writesTopics && !habits.isTransactional,
+    'weak-acks': wasDisturbed && nodeFaults.length > 0 && !habits.isIdempotent,
+    'aborted-not-rewound': habits.isTransactional && !hasSkipped,
+    'later-stage': habits.hasStages && !hasSkipped,
+    dropped: !hasSkipped && !wasInProgress,
+  }
+  const moments =
+    next === undefined || nextAt === undefined
+      ? []
+      : [{ t: nextAt, text: `a later record (${recordName(next)}) got its output` }]
+  const to = Math.max(dueTo, commit?.t ?? 0, wasInProgress ? down.t : 0)
+  const start = hasSkipped ? Math.min(from, previous?.down?.t ?? from) : from
+  return conclude(fits, 'dropped', { from: Math.min(start, nodeFaults.at(-1)?.healedAt ?? start), to, moments })
+}
+
+/** All records of a gap have the same tenure, so the result of `processedDuring` is reused. */
+const processedByTenure = new WeakMap<Tenure, readonly InputEvent[]>()
+
+/** Returns the records for which output was written during a tenure, in offset order. */
+function processedDuring({ seen, partition }: Case, tenure: Tenure): readonly InputEvent[] {
+  const processed =
+    processedByTenure.get(tenure) ?? partition.inputs.filter((input) => seen.outputsOf(input).some(isDuring(tenure)))
+  processedByTenure.set(tenure, processed)
+  return processed
+}
+
+function isDuring(tenure: Tenure): (output: Output) => boolean {
+  return ({ to }) => to >= tenure.from - precisionMs && to < tenure.to
+}
+
+/** Returns whether the owner wrote no output for the records that were waiting when it got the partition. */
+function skippedBacklog(subject: Case, tenure: Tenure, isLast: boolean): boolean {
+  const { partition, input } = subject
+  const firstWaiting = partition.inputs.find(({ offset }) => offset >= (tenure.committed ?? 0))
+  // A consumer looks up the end offset some time after the assignment, so it may also skip later records.
+  if (firstWaiting === undefined || firstWaiting.t > tenure.from || sentAt(input) > tenure.from + aftermathMs)
+    return false
+  const [first] = processedDuring(subject, tenure)
+  if (first === undefined) return isLast && tenure.down === undefined
+  return first.offset > input.offset && first.t >= tenure.from - precisionMs
+}
+
+/** Lists the common causes of missing output if the commits cannot be attributed to the consumer that writes it. */
+function diagnoseUnattributed({ partition, input }: Case): Diagnosis {
+  const from = sentAt(input)
+  const text = `${partition.name} is read by several groups: ${partition.concurrentGroups.slice(0, 5).join(', ')}`
+  const moments = partition.concurrentGroups.length > 0 ? [{ t: from, text }] : []
+  const causes = ['committed-before-stored', 'began-at-end', 'send-failed', 'dropped'] as const
+  return { causes, isCertain: false, period: { from, to: from + aftermathMs, moments } }
+}
+
+/** Diagnoses a record with too many outputs. `first` is its first output, and `second` the first one in excess. */
+export function diagnoseDoubled(subject: Case, first: Output, second: Output): Diagnosis {
+  const { seen, habits, partition, input } = subject
+  const { tenures } = partition
+  // A new owner reads the record again if the previous owner could have read it and has not committed it.
+  const handovers = tenures.flatMap((tenure, index) => {
+    const previous = tenures[index - 1]
+    if (previous === undefined || tenure.from < sentAt(input) || tenure.from > second.to + precisionMs) return []
+    // A previous owner that is still alive may write its output after the handover.
+    return tenure.from > first.from - precisionMs || previous.down === undefined ? [{ previous, tenure }] : []
+  })
+  const handover = handovers.findLast(({ tenure }) => (tenure.committed ?? 0) <= input.offset)
+  const { previous, tenure } = handover ?? handovers.at(-1) ?? {}
+  const isNewGroup = previous?.owner?.group !== tenure?.owner?.group
+  const isReread = handover !== undefined && !isNewGroup
+  const [one, other] = [first.record, second.record]
+  const period = periodOfDuplicate(subject, first, second, previous)
+  if (one === undefined || other === undefined)
+    return conclude({ 'not-idempotent-write': handovers.length > 0 ? 'shown' : true }, 'not-idempotent-write', period)
+  const isTransactional = one.transactional && other.transactional
+  const isOneShort = habits.commitsOneShort && tenure?.committed === input.offset
+  const slowness = isReread && !isTransactional ? slownessOf(seen, previous) : false
+  const mayBeRetry = !one.idempotent && placeName(one) === placeName(other) && one.checksum === other.checksum
+  const isSameSend = first.from === first.to && first.to === second.to
+  const hasFault = nodeFaultsDuring(seen, first.from - aftermathMs, other.t).length > 0
+  const fits: Fits = {
+    'new-group': shownIf(isNewGroup),
+    'slow-handler': slowness,
+    'no-transaction': shownIf(isReread && !isTransactional && slowness !== 'shown'),
+    'commit-off-by-one': shownIf(isReread && isTransactional && isOneShort),
+    'offsets-outside': shownIf(isReread && isTransactional && !isOneShort),
+    'not-fenced': isReread && isTransactional && previous?.down === undefined,
+    'ignores-commit': handover === undefined && handovers.length > 0,
+    'not-idempotent': handovers.length === 0 && mayBeRetry && hasFault && (isSameSend ? 'shown' : true),
+    'application-retry': handover === undefined && !(mayBeRetry && hasFault && isSameSend),
+    'later-stage': handover === undefined && habits.hasStages,
+    'independent-consumers':
+      partition.concurrentGroups.length > 0 || (tenures[0]?.owner === undefined && seen.begun?.processes !== 1),
+  }
+  return conclude(fits, 'application-retry', period)
+}
+
+function periodOfDuplicate({ seen, input }: Case, first: Output, second: Output, previous: Tenure | undefined): Period {
+  const pause = seen.processes.findLast(({ what, t }) => what === 'paused' && t <= (previous?.removedAt ?? -1))
+  const wasOwner = pause !== undefined && previous?.down === undefined && pause.t >= sentAt(input)
+  const from = Math.min(first.from, wasOwner ? pause.t : Infinity, previous?.removedAt ?? Infinity)
+  return { from: from - precisionMs, to: Math.max(first.to, second.to) + precisionMs }
+}
+
+/** Returns whether the owner lost its partition because it was too slow, rather than because of a fault. */
+function slownessOf(seen: Observation, tenure: Tenure | undefined): boolean | 'shown' {
+  const { owner, removedAt, down } = tenure ?? {}
+  if (owner === undefined || removedAt === undefined) return false
+  const gone = seen.gone.findLast(({ member }) => member === owner.id)
+  const leftAt = Math.min(removedAt, gone?.t ?? Infinity)
+  const since = leftAt - owner.sessionMs
+  // Many applications exit when their next commit is rejected, so an exit after the removal does not count.
+  const wasDisturbed =
+    (down !== undefined && down.t <= leftAt + precisionMs) ||
+    seen.processes.some(({ what, t }) => what === 'paused' && t <= leftAt && t > since - aftermathMs) ||
+    nodeFaultsDuring(seen, since, leftAt).some(({ nodes }) => nodes.includes(owner.coordinator))
+  if (wasDisturbed) return false
+  // Clients leave the group if the application stops polling, and not all of them report that reason.
+  return gone?.how === 'expired' || /poll/i.test(gone?.reason ?? '') ? 'shown' : gone?.how === 'left'
+}
+
+/** Diagnoses a record that the application has neither committed nor passed. */
+export function diagnoseUnfinished({ seen, partition, input }: Case): Diagnosis {
+  const to = seen.judged?.t ?? Infinity
+  const tenure = partition.tenures.at(-1)
+  const commit = partition.commits.findLast(({ t }) => t >= 0)
+  const lastOutputAt = seen.outputTimes().at(-1) ?? 0
+  const exits = seen.processes.filter(({ what, t }) => what === 'ended' && t > lastOutputAt)
+  const open = seen.judged?.openTransactions ?? []
+  const keepsExiting = exits.length > 1
+  const hasNoOwner = tenure?.owner !== undefined && (tenure.removedAt !== undefined || tenure.down !== undefined)
+  const fits: Fits = {
+    'keeps-exiting': shownIf(keepsExiting),
+    'open-transaction': open.length > 0,
+    'left-group': shownIf(!keepsExiting && hasNoOwner),
+    'began-at-end': !keepsExiting && !hasNoOwner && commit === undefined && sentAt(input) < (tenure?.from ?? 0),
+    blocked: !keepsExiting && !hasNoOwner,
+  }
+  const moments = [
+    ...(commit === undefined
+      ? []
+      : [{ t: commit.t, text: `offset ${commit.offset} of ${partition.name} was committed` }]),
+    { t: to, text: `the run ended${open.length > 0 ? `, with an open transaction in ${open.join(', ')}` : ''}` },
+  ]
+  const from = Math.min(sentAt(input), tenure?.removedAt ?? Infinity, commit?.t ?? Infinity)
+  return conclude(fits, 'blocked', { from, to, moments })
+}
+
+/** Diagnoses a record whose output was stored after the output of a later record with the same key. */
+export function diagnoseReordered({ seen, input }: Case, { result, overtaking }: Reordering): Diagnosis {
+  const from = sentAt(input)
+  const text = `the output of a later record with the same key was stored first (${recordName(overtaking)})`
+  const fits: Fits = {
+    concurrent: true,
+    'not-idempotent': !result.idempotent && nodeFaultsDuring(seen, from - aftermathMs, result.t).length > 0,
+  }
+  return conclude(fits, 'concurrent', { from, to: result.t, moments: [{ t: overtaking.sent, text }] })
+}

@@ -1,0 +1,101 @@
+/** Tests that a cause is stated only if the history rules out the others, and that the others are listed. */
+import t from 'tap'
+import { findingLines } from '../../../lib/tools/chaos/core/application/text.ts'
+import type { ApplicationVerdict } from '../../../lib/tools/chaos/core/application/verdict.ts'
+import { History } from './application-history.ts'
+
+const transactional = { transactional: true }
+/** Returns a history in which the first of three records is processed and committed. */
+const begun = (settings = {}) => new History(settings).send(0).write([0]).commit(1).wait(5000).send(0, 0)
+const inTransactions = () => new History().send(0).write([0], transactional).wait(5000).send(0, 0)
+
+/** A certain cause is a string, and a list contains the causes that fit. */
+const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | readonly string[]]>> = {
+  'a thread pool commits the highest finished offset': [
+    begun().write([2]).commit(3).restart().end(),
+    'committed-before-stored',
+  ],
+  'a record is dropped while no fault is active': [begun().write([2]).commit(3).end(), ['dropped']],
+  'a record is dropped long before a crash': [begun().write([2]).commit(3).wait(9000).restart().end(), ['dropped']],
+  'a record is lost during a node fault': [begun().killNode().write([2]).commit(3).end(), ['send-failed', 'dropped']],
+  'a record is marked as done, and skipped after a crash': [
+    begun().restart().write([2]).commit(3).end(),
+    ['marked-before-stored', 'dropped'],
+  ],
+  'a consumer seeks to the end after a restart': [
+    begun().process('killed').send(0).start().send(0).write([4]).commit(5).end(),
+    'skipped-backlog',
+  ],
+  'an early commit and a later stage both fit': [
+    begun().write([2]).commit(3).restart().end('idle', ['billing-repartition']),
+    ['committed-before-stored', 'later-stage'],
+  ],
+  'a crash comes between the output and the commit': [
+    begun().write([1]).restart().write([1, 2]).end(),
+    'no-transaction',
+  ],
+  'each start uses a new group': [
+    begun().write([1, 2]).commit(3).process('killed').start('billing-2').write([0, 1, 2]).end(),
+    'new-group',
+  ],
+  'a committed record is processed again': [
+    begun().write([1, 2]).commit(3).restart().write([2]).end(),
+    ['ignores-commit', 'application-retry'],
+  ],
+  'a transaction does not contain the offsets': [
+    inTransactions().write([1], transactional).commit(1).restart().write([1, 2], transactional).commit(3).end(),
+    'offsets-outside',
+  ],
+  'a transaction commits the offset of the last record': [
+    inTransactions().write([1], transactional).commit(1).restart().write([1, 2], transactional).commit(2).end(),
+    'commit-off-by-one',
+  ],
+  'a paused process commits its transaction after it has lost the partition': [
+    inTransactions()
+      .commit(1)
+      .process('paused')
+      .assign()
+      .write([1, 2], transactional)
+      .process('resumed')
+      .write([1], transactional)
+      .end(),
+    ['offsets-outside', 'not-fenced'],
+  ],
+  'the same send is stored twice during a node fault': [
+    begun().killNode().write([1, 1], { idempotent: false, sent: 5800 }).write([2]).end(),
+    'not-idempotent',
+  ],
+  'two sends during a node fault may be retries of the producer or of the application': [
+    begun().killNode().write([1, 1], { idempotent: false }).write([2]).end(),
+    ['not-idempotent', 'application-retry'],
+  ],
+  'a row is inserted again after a crash': [
+    new History({ out: [] }).send(0).store(0).restart().store(0).end(),
+    'not-idempotent-write',
+  ],
+  'the application keeps exiting': [
+    begun().process('ended').start().process('ended').start().end('stuck'),
+    'keeps-exiting',
+  ],
+}
+
+for (const [name, [{ findings }, expected]] of Object.entries(cases))
+  t.test(name, async (t) => {
+    t.strictSame(
+      findings.map(({ cause, possibleCauses }) => cause ?? possibleCauses),
+      [expected],
+    )
+  })
+
+t.test('the report lists the observations in order, and then the diagnosis', async (t) => {
+  const verdict = begun().write([2]).commit(3).process('stopping').start().end()
+  t.strictSame(findingLines(verdict, undefined).slice(0, 7), [
+    'RED  Missing output for id 1 (orders/0 @1).',
+    '     Observed: id 1 has 0 records in invoices instead of 1.',
+    '        5.6 s  the record was sent (orders/0 @1)',
+    '        5.8 s  a later record (orders/0 @2) got its output',
+    '        5.9 s  offset 3 of orders/0 was committed, which is past the record',
+    '        6.0 s  billing.js was asked to stop (SIGTERM)',
+    '     Cause: The offset was committed while the output was not stored yet, and then the process went down.',
+  ])
+})

@@ -1,0 +1,100 @@
+/** Tests `samsa chaos app` with real applications that do more than copy each record to one topic. */
+import { readFile, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import t from 'tap'
+import { assertMatch } from '../../../support/assertions.ts'
+import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
+
+t.setTimeout(400_000)
+t.jobs = 4
+const folder = await temporaryFolder()
+t.teardown(() => removeFolder(folder))
+
+const preamble = `
+const fs = require('node:fs')
+const { Consumer, json, Producer } = require(${JSON.stringify(createRequire(import.meta.url).resolve('samsa'))})
+const bootstrapServers = process.env.KAFKA_BROKERS
+const consume = (groupId, topic) =>
+  new Consumer({ bootstrapServers, groupId, topics: [topic], autoOffsetReset: 'earliest', autoCommit: false, value: json() })
+const copy = async (outputsOf) => {
+  const consumer = consume('billing', 'orders')
+  const producer = new Producer({ bootstrapServers, transactionalId: 'billing', value: json() })
+  for await (const batch of consumer.batches())
+    await producer.transaction(async (transaction) => {
+      const outputs = batch.records.flatMap(({ value }) => outputsOf(value))
+      await Promise.all(outputs.map(([topic, value]) => transaction.send(topic, { value })))
+      await transaction.sendOffsets(batch, consumer.groupMetadata)
+    })
+}
+`
+
+/** Runs the command on a program, which gets `copy`, an exactly-once processor, and `consume`. */
+async function check(name: string, program: string, options: readonly string[]) {
+  const file = join(folder, `${name}.cjs`)
+  await writeFile(file, `${preamble}\nconst main = async () => {${program}}\nmain()`)
+  const words =
+    'chaos app --in orders --nodes 1 --partitions 2 --seconds 4 --rate 20 --start 90 --seed 1 --faults app-kill'
+  const env = { SAMSA_DIR: join(folder, name), TMPDIR: folder, NO_COLOR: '1' }
+  return samsa([...words.split(' '), ...options, '--', process.execPath, file], { env })
+}
+
+t.test('an application that filters, writes to two topics and generates its own ids passes', async (t) => {
+  const sample = join(folder, 'orders.json')
+  await writeFile(
+    sample,
+    '[{"id": "6f1c2a3e-9b1d-4c55-8a10-0d2f7e5b9c01", "paid": true}, {"id": "A-1", "paid": false}]',
+  )
+  const program = `await copy(({ id, paid }) =>
+    paid ? [['invoices', { id: Math.random(), data: { order: id } }], ['emails', { text: 'Order ' + id + ' is paid.' }]] : [])`
+  assertMatch(t, await check('filter', program, ['--out', 'invoices,emails', '--sample', sample]), {
+    code: 0,
+    stdout: /[1-9] faults? in 4 s[^]*GREEN/,
+    stderr: /sample record 1 is 1 record in invoices and 1 record in emails\.\n.*sample record 2 is nothing\./,
+  })
+})
+
+t.test('an application that keeps its results and offsets in a file passes, and its pause is measured', async (t) => {
+  const [ledger, customers, marker] = ['ledger', 'customers.csv', 'was-reset'].map((name) => join(folder, name))
+  await writeFile(ledger, '')
+  await writeFile(customers, 'customer,tier\nc1,gold\n')
+  const program = `
+    const lookup = await consume('lookup-' + process.pid, 'customers').batches()[Symbol.asyncIterator]().next()
+    const { tier } = lookup.value.records[0].value
+    const done = new Set(fs.readFileSync(${JSON.stringify(ledger)}, 'utf8').split('\\n').map((line) => line.split(' ')[0]))
+    for await (const { partition, offset, value } of consume('ledger', 'orders'))
+      if (!done.has(partition + '@' + offset))
+        fs.appendFileSync(${JSON.stringify(ledger)}, partition + '@' + offset + ' ' + value.id + ' ' + tier + '\\n')`
+  const options = [
+    '--result',
+    `cat ${ledger}`,
+    '--lookup',
+    `customers=${customers}`,
+    '--reset',
+    `echo once >>${marker}`,
+  ]
+  assertMatch(t, await check('ledger-app', program, options), {
+    code: 0,
+    stdout: /^orders (\d+) → results \1 .*longest pause about [1-9][^]*GREEN/,
+  })
+  t.equal(await readFile(marker, 'utf8'), 'once\n')
+})
+
+t.test('output that repeats another field than the id is a usage error, which suggests that field', async (t) => {
+  const sample = join(folder, 'numbers.jsonl')
+  await writeFile(sample, '{"id": 1, "item": "tea", "orderNumber": "A-1"}\n')
+  const program = `await copy(({ item, orderNumber }) => [['invoices', { id: 'INV-7', item, order: orderNumber }]])`
+  assertMatch(t, await check('own-id', program, ['--out', 'invoices', '--sample', sample, '--recovery', '10']), {
+    code: 2,
+    stdout: '',
+    stderr: /cannot relate the output in invoices to the input[^]*"INV-7"[^]*Use --match orderNumber\./,
+  })
+})
+
+t.test('an application without any output is a usage error, which shows what was sent', async (t) => {
+  assertMatch(t, await check('nothing', 'await copy(() => [])', ['--out', 'invoices', '--recovery', '10']), {
+    code: 2,
+    stdout: '',
+    stderr: /wrote no output to invoices for \d+ records[^]*An input record: \{"item":"coffee"[^]*--sample FILE/,
+  })
+})
