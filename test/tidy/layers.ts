@@ -270,7 +270,7 @@ export const publicEntryPoint = /^lib\/(client|tools\/streams|tools\/testing)\/i
 /** Maximum length of a comment line, in characters. */
 export const widestComment = 120
 
-/** Maximum number of lines in a file, unless its header explains why it is longer. */
+/** Maximum number of lines in a file. */
 export const longestFile = 500
 
 /** Maximum number of lines in a function. */

@@ -242,17 +242,15 @@ export function packages(dependencies: ReadonlySet<string>): Rule {
 
 const headerOf = (file: SourceFile): string => /^(?:#!.*\n)?\s*\/\*\*[\s\S]*?\*\//.exec(file.text)?.[0] ?? ''
 
-/** Source files must have a header comment, and the header of a long file must explain its length. */
+/** Source files must have a header comment, and no file may exceed the line limit. */
 export const fileSize: Rule = (files) =>
   files.flatMap((file) => {
     const header = headerOf(file)
     const found: string[] = []
     if (header === '' && !file.path.startsWith('test/'))
       found.push(`${file.path}:1: the header is missing; start the file with a /** comment */ that describes it`)
-    if (file.lines.length > longestFile && !/\blong\b|\blength\b/i.test(header)) {
-      found.push(
-        `${file.path}: ${file.lines.length} lines exceed the limit of ${longestFile}; split the file, or explain in its header why it is long`,
-      )
+    if (file.lines.length > longestFile) {
+      found.push(`${file.path}: ${file.lines.length} lines exceed the limit of ${longestFile}; split the file`)
     }
     return found
   })

@@ -44,7 +44,7 @@ const rules: Readonly<Record<string, Rule>> = {
   'pure folders have no side effects, and shells receive the clock and randomness as dependencies': purity,
   'only lib/platform depends on the operating system': portability,
   'packages are imported only in their allowed folders': packages(dependencies),
-  'files have a header, and long files explain their length': fileSize,
+  'files have a header, and are within the line limit': fileSize,
   'functions are short': functionSize,
   'only the listed index files re-export': barrels,
   'every file is used': reachable(Object.values(manifest.scripts)),
@@ -100,7 +100,7 @@ t.test('each tidy rule detects a sample violation', (t) => {
   t.ok(complains(packages(dependencies), 'lib/node/broker/a.ts', "import { Level } from 'level'"))
   t.ok(complains(packages(dependencies), 'lib/node/broker/a.ts', "import x from 'left-pad'"))
   t.ok(complains(fileSize, 'raft/a.ts', 'export const a = 1\n'))
-  t.ok(complains(fileSize, 'raft/a.ts', `/** A. */\n${'\n'.repeat(600)}`))
+  t.ok(complains(fileSize, 'raft/a.ts', `/** Sends one long poll. */\n${'\n'.repeat(600)}`))
   t.ok(complains(functionSize, 'raft/a.ts', `export function f() {${'\n'.repeat(71)}}`))
   const entryPoint = [['lib/client/index.ts', "export { a } from './a.ts'"]]
   t.ok(complains(documented, 'lib/client/a.ts', 'export const a = 1', entryPoint))

@@ -1,7 +1,7 @@
 /**
  * Reads assigned partitions from given offsets, with one long poll per broker at a time. The next fetch is sent while
- * the application processes records, unless the buffer is full. After each leader change, and before a committed offset
- * is used, the position is validated against the leader's log (KIP-320). group-consumer.ts adds the group protocol.
+ * the application processes records, unless the buffer is full. position-validator.ts detects log
+ * truncation, and group-consumer.ts adds the group protocol.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import { errorName } from '../../common/errors.ts'
@@ -13,11 +13,11 @@ import { loadCodecs } from '../../protocol/records/codecs.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { fetch as fetchApi } from '../../protocol/schemas/01-fetch.ts'
 import type { FetchEvent } from '../api/metrics.ts'
+import type { Truncation } from '../api/records.ts'
 import { fetched } from '../channels.ts'
 import type { Cluster } from '../cluster.ts'
 import { ResponseError, isTransient, withOperation } from '../errors.ts'
 import { type ConsumerOptions, defaultConsumerOptions, truncationText } from './consumer-options.ts'
-import { epochEnds, supportsEpochEnds } from './epoch-ends.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
 import { FetchSession } from './fetch-session.ts'
 import {
@@ -29,8 +29,8 @@ import {
   type RecordStream,
   streamBatch,
 } from './fetched-batches.ts'
-import type { EpochEnd } from './leader-epochs.ts'
 import { type Assignment, type Fetch, fetchOf, type Position, startOf } from './position.ts'
+import { PositionValidator } from './position-validator.ts'
 import { leaderCheckMs } from '../time-limit.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { isolationLevel } from '../admin/offsets.ts'
@@ -58,6 +58,7 @@ export class Fetcher {
   readonly #sessions = new Map<NodeId, FetchSession<Fetch>>()
   readonly #fetching = new Set<NodeId>()
   readonly #buffer = new FetchBuffer()
+  readonly #validator: PositionValidator
   /** Monotonic time before which nearby replicas are not used. */
   #nearbyAfter: Millis = 0
   #hasCodecs = false
@@ -73,6 +74,14 @@ export class Fetcher {
   constructor(cluster: Cluster, options: Partial<ConsumerOptions> = {}) {
     this.#cluster = cluster
     this.#options = { ...defaultConsumerOptions, ...options }
+    this.#validator = new PositionValidator({
+      cluster,
+      buffer: this.#buffer,
+      isCurrent: (position) => this.#positions.get(position.key) === position,
+      postpone: (positions, error) => this.#postpone(positions, error),
+      outOfRange: (position) => this.#outOfRange(position, ''),
+      onTruncation: (truncation) => this.#reportTruncation(truncation),
+    })
   }
 
   /** Adds partitions, or seeks in partitions that are already assigned and drops their buffered records. */
@@ -244,7 +253,7 @@ export class Fetcher {
         next = Math.min(next, position.notBefore)
       }
     }
-    for (const [leader, batch] of checks) void this.#check(leader, batch)
+    for (const [leader, batch] of checks) void this.#validator.check(leader, batch).then(() => this.#fetchMore())
     for (const [replica, batch] of fetches) {
       if (this.#fetching.has(replica)) continue
       this.#fetching.add(replica)
@@ -275,66 +284,8 @@ export class Fetcher {
     return leader
   }
 
-  /** Validates positions against a leader's log with OffsetForLeaderEpoch. Does not throw. */
-  async #check(leader: NodeId, checks: readonly Fetch[]): Promise<void> {
-    const positions = checks.map(({ position }) => position)
-    for (const position of positions) position.isChecking = true
-    try {
-      const connection = await this.#cluster.broker(leader)
-      const giveUp = (): void => connection.abandon('and other brokers report a new leader')
-      const ends = supportsEpochEnds(connection)
-        ? await withLeaderWatch(this.#cluster, leader, positions, leaderCheckMs, epochEnds(connection, checks), giveUp)
-        : undefined
-      for (const { position, key, leaderEpoch, offset } of checks) {
-        position.isChecking = false
-        if (this.#positions.get(key) !== position || position.offset !== offset) continue
-        const end = ends === undefined ? { epoch: Infinity, endOffset: Infinity } : ends.get(key)
-        if (end === undefined || end instanceof ResponseError)
-          this.#postpone([position], end ?? new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', connection.address))
-        else this.#compare(position, leaderEpoch, end)
-      }
-    } catch (error) {
-      for (const position of positions) position.isChecking = false
-      this.#postpone(positions, error)
-    }
-    this.#fetchMore()
-  }
-
-  /**
-   * Rewinds a position that has diverged from the leader's log. `end` is the leader's end offset for the position's
-   * last epoch.
-   */
-  #compare(position: Position, leaderEpoch: LeaderEpoch, end: EpochEnd): void {
-    if (end.epoch < 0 || end.endOffset < 0) return this.#outOfRange(position, '')
-    const { epochs, offset } = position
-    const shared = epochs.sharedWith(end, offset)
-    position.failures = 0
-    position.failingSince = undefined
-    if (shared === offset) {
-      position.validIn = leaderEpoch
-      return this.#reportTruncation(position)
-    }
-    this.#rewind(position, shared)
-    // The logs may also diverge in an earlier epoch, so validate again if there is one.
-    position.validIn = epochs.before(position.offset) < 0 ? leaderEpoch : -1
-    if (position.validIn === leaderEpoch) this.#reportTruncation(position)
-  }
-
-  /** Rewinds a position after a truncation, dropping its buffered records and the epochs of the removed records. */
-  #rewind(position: Position, to: Offset): void {
-    const returned = this.#returnedOf(position)
-    position.truncatedFrom ??= returned
-    position.offset = Math.min(returned, to)
-    position.epochs.cut(position.offset)
-    this.#buffer.drop(position)
-  }
-
-  /** Reports a pending truncation, unless none of the removed records had been delivered. */
-  #reportTruncation(position: Position, isNewTopic = false): void {
-    const { topic, partition, truncatedFrom: from, offset: to } = position
-    position.truncatedFrom = undefined
-    if (from === undefined || from <= to || this.#closed) return
-    const truncation = { topic, partition, from, to, isNewTopic }
+  #reportTruncation(truncation: Truncation): void {
+    if (this.#closed) return
     const { onTruncation, onRetry } = this.#options
     if (onTruncation === undefined) onRetry(new ResponseError('OFFSET_OUT_OF_RANGE', '', truncationText(truncation)))
     else onTruncation(truncation)
@@ -393,11 +344,7 @@ export class Fetcher {
     const diverges = response.divergingEpoch.endOffset >= 0
     if (position.nearby?.replica === replica && (error !== 'NONE' || diverges)) return this.#returnToLeader(position)
     if (isNewTopic && (error === 'NONE' || error === 'OFFSET_OUT_OF_RANGE')) {
-      this.#rewind(position, 0)
-      position.epochs.topicId = topicId
-      position.validIn = leaderEpoch
-      position.nearby = undefined
-      this.#reportTruncation(position, true)
+      this.#validator.restartInNewTopic(fetch)
       if (this.#positions.get(fetch.key) !== position || position.offset !== from) return
     }
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(position, broker)
@@ -408,7 +355,7 @@ export class Fetcher {
         new ResponseError(error, broker, where, { topic, partition, operation: 'read' }),
       )
     }
-    if (diverges) return this.#compare(position, leaderEpoch, response.divergingEpoch)
+    if (diverges) return this.#validator.compare(position, leaderEpoch, response.divergingEpoch)
     if (response.preferredReadReplica >= 0) {
       const until = this.#now() + this.#cluster.options.metadataMaxAgeMs
       position.nearby = { replica: response.preferredReadReplica, until }
