@@ -12,6 +12,14 @@ import type { Cluster } from '../cluster.ts'
 import type { Subject } from '../subject.ts'
 import { ResponseError, withResource } from '../errors.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
+import {
+  checkInteger,
+  checkList,
+  checkName,
+  checkPartition,
+  checkPartitions,
+  checkPosition,
+} from './check-arguments.ts'
 import { checkOptions } from './check-options.ts'
 import type { AdminOptions } from './client-options.ts'
 import { Lifetime } from './lifetime.ts'
@@ -150,7 +158,10 @@ export class Admin implements AsyncDisposable {
   createTopic(name: string, topic: NewTopic = {}): Promise<void> {
     return this.#call(
       async () => {
+        checkName('name', name, 'createTopic(name, { partitions, replicationFactor, configs })')
         const { partitions = -1, replicationFactor = -1, assignments, validateOnly } = topic
+        checkInteger('partitions', partitions, -Infinity)
+        checkInteger('replicationFactor', replicationFactor, -Infinity)
         const configs = plainConfigs(topic.configs ?? {})
         const request = { name, partitions, replicationFactor, configs, ...(assignments && { assignments }) }
         throwError(await createTopics(this.#cluster, [request], this.#timeoutMs, validateOnly))
@@ -163,6 +174,7 @@ export class Admin implements AsyncDisposable {
   deleteTopic(name: string): Promise<void> {
     return this.#call(
       async () => {
+        checkName('name', name, 'deleteTopic(name) for each topic')
         throwError(await deleteTopics(this.#cluster, [name], this.#timeoutMs))
       },
       { topic: name },
@@ -189,13 +201,18 @@ export class Admin implements AsyncDisposable {
         throw new ResponseError(topic?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION', answeredBy, null, { topic: name })
       return topic
     }
-    return this.#call(() => this.#cluster.retryTopic(this.#timeoutMs, describe))
+    return this.#call(async () => {
+      checkName('name', name, 'describeTopic(name) for each topic')
+      return this.#cluster.retryTopic(this.#timeoutMs, describe)
+    })
   }
 
   /** Adds partitions to a topic. `count` is the new total number of partitions. */
   createPartitions(topic: string, count: number): Promise<void> {
     return this.#call(
       async () => {
+        checkName('topic', topic, 'createPartitions(topic, count)')
+        checkInteger('count', count, -Infinity)
         throwError(await createPartitions(this.#cluster, [{ name: topic, count }], this.#timeoutMs))
       },
       { topic },
@@ -203,7 +220,9 @@ export class Admin implements AsyncDisposable {
   }
 
   /** Deletes all records before `nextOffset`, and returns the new log start offset. */
-  deleteRecords({ topic, partition, nextOffset }: Position): Promise<number> {
+  async deleteRecords(position: Position): Promise<number> {
+    checkPosition('position', position)
+    const { topic, partition, nextOffset } = position
     return this.#call(() => deleteRecords(this.#cluster, topic, partition, nextOffset, this.#timeoutMs), { topic })
   }
 
@@ -232,6 +251,8 @@ export class Admin implements AsyncDisposable {
   ): Promise<Position[]> {
     return this.#call(async () => {
       const timestamp = target === 'earliest' ? earliestTimestamp : target === 'latest' ? latestTimestamp : target
+      checkPartitions(partitions)
+      checkInteger('target', timestamp, -Infinity, '"earliest", "latest" or a timestamp in milliseconds')
       const queries = partitions.map(({ topic, partition }) => ({ topic, partition, timestamp }))
       const level = isolation === 'read-committed' ? 'readCommitted' : 'readUncommitted'
       const offsets = await this.#cluster.retryTopic(this.#timeoutMs, () =>
@@ -247,7 +268,8 @@ export class Admin implements AsyncDisposable {
   }
 
   /** Returns a group's state, members and assignments. Throws GROUP_ID_NOT_FOUND if it does not exist. */
-  describeGroup(groupId: string): Promise<GroupDescription> {
+  async describeGroup(groupId: string): Promise<GroupDescription> {
+    checkName('groupId', groupId, 'describeGroup(groupId) for each group')
     return this.#call(() => describeGroup(this.#cluster, groupId, this.#timeoutMs), { group: groupId })
   }
 
@@ -255,6 +277,7 @@ export class Admin implements AsyncDisposable {
   deleteGroup(groupId: string): Promise<void> {
     return this.#call(
       async () => {
+        checkName('groupId', groupId, 'deleteGroup(groupId) for each group')
         throwError(await deleteGroups(this.#cluster, [groupId], this.#timeoutMs))
       },
       { group: groupId },
@@ -281,6 +304,8 @@ export class Admin implements AsyncDisposable {
   alterGroupOffsets(groupId: string, positions: readonly Position[]): Promise<void> {
     return this.#call(
       async () => {
+        checkList('positions', positions)
+        positions.forEach((position, index) => checkPosition(`positions[${index}]`, position))
         const offsets = positions.map(({ topic, partition, nextOffset }) => ({ topic, partition, offset: nextOffset }))
         throwError(await commitOffsets(this.#coordinator(groupId), offsets, this.#timeoutMs))
       },
@@ -292,6 +317,7 @@ export class Admin implements AsyncDisposable {
   deleteGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
     return this.#call(
       async () => {
+        checkPartitions(partitions)
         throwError(await deleteOffsets(this.#coordinator(groupId), partitions, this.#timeoutMs))
       },
       { group: groupId },
@@ -301,6 +327,7 @@ export class Admin implements AsyncDisposable {
   /** Moves the leadership of each partition back to its preferred (first) replica. */
   electPreferredLeaders(partitions: readonly TopicPartition[]): Promise<void> {
     return this.#call(async () => {
+      checkPartitions(partitions)
       const elected = await electLeaders(this.#cluster, 'preferred', partitions, this.#timeoutMs)
       throwError(elected.filter(({ error }) => error?.error !== 'ELECTION_NOT_NEEDED'))
     })
@@ -312,6 +339,8 @@ export class Admin implements AsyncDisposable {
    */
   reassignPartition({ topic, partition }: TopicPartition, replicas: readonly number[] | null): Promise<void> {
     return this.#call(async () => {
+      checkPartition('partition', { topic, partition })
+      if (replicas !== null) checkList('replicas', replicas)
       throwError(await alterReassignments(this.#cluster, [{ topic, partition, replicas }], this.#timeoutMs))
     })
   }
@@ -345,6 +374,7 @@ export class Admin implements AsyncDisposable {
   }
 
   #coordinator(groupId: string): GroupCoordinator {
+    checkName('groupId', groupId, 'the method with the group id as its first argument')
     return new GroupCoordinator(this.#cluster, groupId)
   }
 }

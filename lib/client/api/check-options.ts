@@ -3,6 +3,8 @@
  * settings. TypeScript catches most of these at compile time, but JavaScript callers need a run-time check.
  */
 import { nearest } from '../../common/nearest.ts'
+import { checkList, isObject, wrongArgument } from './check-arguments.ts'
+import { checkSasl, checkSsl } from './check-security.ts'
 import type { AdminOptions } from './client-options.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
 import type { ProducerOptions } from './producer-options.ts'
@@ -25,6 +27,7 @@ const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
   clientId: 'string',
   connectTimeoutMs: 'number',
   requestTimeoutMs: 'number',
+  connectionsMaxIdleMs: 'number',
   retryBackoffMs: 'number',
   retryBackoffMaxMs: 'number',
   metadataMaxAgeMs: 'number',
@@ -77,11 +80,17 @@ const foreignOptionNames: Readonly<Record<string, string>> = {
   'isolation.level': 'isolation',
 }
 
+/** With a lower idle limit, a connection could expire before its first use. */
+const minIdleMs = 1000
+
 /** Throws TypeError if an option is unknown or invalid, or conflicts with another option. */
 export function checkOptions(options: object): void {
+  if (!isObject(options))
+    throw wrongArgument('options', "an object such as { bootstrapServers: 'localhost:9092' }", options)
   for (const [name, value] of Object.entries(options)) {
     const kind = Object.hasOwn(kinds, name) ? kinds[name as keyof AnyOptions] : undefined
     if (kind === undefined) throw new TypeError(`Unknown option "${name}"${suggestion(name)}`)
+    if (Number.isNaN(value)) throw wrongArgument(name, 'a valid value', value)
     if (value === undefined || kind === 'any') continue
     if (typeof kind === 'string' ? typeof value === kind : kind.includes(value as string)) continue
     const expected = typeof kind === 'string' ? `a ${kind}` : kind.map((allowed) => JSON.stringify(allowed)).join(', ')
@@ -90,9 +99,49 @@ export function checkOptions(options: object): void {
   const { bootstrapServers, acks, idempotence, transactionalId } = options as Partial<AnyOptions>
   if (bootstrapServers === undefined)
     throw new TypeError('bootstrapServers is missing: expected HOST:PORT of a broker.')
+  checkValues(options)
   if (acks === undefined || acks === 'all') return
   if (idempotence === true) throw new TypeError(`acks: ${acks} cannot be combined with idempotence: true.`)
   if (transactionalId !== undefined) throw new TypeError(`acks: ${acks} cannot be combined with a transactionalId.`)
+}
+
+/** Checks the options whose `typeof` does not tell whether they are valid. */
+function checkValues(options: Partial<AnyOptions>): void {
+  const { bootstrapServers, topics, signal, connectionsMaxIdleMs = minIdleMs } = options
+  if (typeof bootstrapServers !== 'string') checkNames('bootstrapServers', bootstrapServers)
+  if (topics !== undefined && !(topics instanceof RegExp)) checkNames('topics', topics)
+  if (signal !== undefined && typeof signal?.aborted !== 'boolean')
+    throw wrongArgument('signal', 'an AbortSignal', signal, 'Pass the "signal" property of an AbortController.')
+  if (connectionsMaxIdleMs < minIdleMs)
+    throw wrongArgument(
+      'connectionsMaxIdleMs',
+      `at least ${minIdleMs}`,
+      connectionsMaxIdleMs,
+      'Infinity disables the limit.',
+    )
+  for (const name of ['key', 'value', 'headers'] as const) {
+    const codec: unknown = options[name]
+    // A class with static methods is a valid codec too.
+    const methods = Object(codec) as object
+    if (codec !== undefined && !('encode' in methods || 'decode' in methods))
+      throw wrongArgument(
+        name,
+        'a codec',
+        codec,
+        'Import text, bytes or json from "samsa", and pass text, bytes or json().',
+      )
+  }
+  checkSsl(options.ssl)
+  checkSasl(options.sasl)
+}
+
+function checkNames(option: string, names: unknown): void {
+  checkList(option, names)
+  for (const [index, name] of (names as readonly unknown[]).entries()) {
+    if (typeof name === 'string') continue
+    const fix = name instanceof RegExp ? 'Pass one regular expression without square brackets.' : ''
+    throw wrongArgument(`${option}[${index}]`, 'a string', name, fix)
+  }
 }
 
 function suggestion(name: string): string {

@@ -13,7 +13,7 @@ export interface TlsOptions {
   readonly pfx?: Buffer
   /** The password for `key` or `pfx` (`ssl.key.password`). */
   readonly passphrase?: string
-  /** The host name to expect in the brokers' certificates. Defaults to each broker's host. */
+  /** The host name to send to the brokers (SNI) and to expect in their certificates. Defaults to each broker's host. */
   readonly servername?: string
   /** Replaces the default host name verification of Node.js (`ssl.endpoint.identification.algorithm`). */
   readonly checkServerIdentity?: (host: string, certificate: PeerCertificate) => Error | undefined
@@ -31,8 +31,13 @@ export type SaslOptions =
     }
   | {
       readonly mechanism: 'OAUTHBEARER'
-      /** Returns a token. Called for each new connection and before each re-authentication. */
+      /**
+       * Returns a token. Called for each new connection and before each re-authentication. If it throws or takes longer
+       * than `connectTimeoutMs`, the client uses the previous token while the brokers accept it, and keeps retrying.
+       */
       readonly token: () => string | Promise<string>
+      /** SASL extensions (KIP-342), such as `logicalCluster` and `identityPoolId` for Confluent Cloud. */
+      readonly extensions?: Readonly<Record<string, string>>
     }
 
 /** Options shared by all clients. Where Kafka's name for an option differs, it is given in parentheses. */
@@ -49,6 +54,8 @@ export interface ClientOptions {
   readonly connectTimeoutMs?: number
   /** How long to wait for a broker's response. Defaults to 30,000. */
   readonly requestTimeoutMs?: number
+  /** A connection that has been idle for this long is replaced. Defaults to 180,000; Kafka's default is 540,000. */
+  readonly connectionsMaxIdleMs?: number
   /** Backoff before the first retry. It doubles with each retry, up to `retryBackoffMaxMs`. Defaults to 100. */
   readonly retryBackoffMs?: number
   /** Maximum backoff between retries. Defaults to 1,000. */

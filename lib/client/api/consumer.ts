@@ -5,6 +5,7 @@ import type { ConsumedRecord, RecordChunk } from '../consumer/fetched-batches.ts
 import { GroupConsumer } from '../consumer/group-consumer.ts'
 import { PartitionOwnership } from '../consumer/partition-ownership.ts'
 import { InvalidRecordError } from '../errors.ts'
+import { checkPartitions, checkPosition, wrongArgument } from './check-arguments.ts'
 import { checkOptions } from './check-options.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
 import { consumerEngineOptions } from './engine-options.ts'
@@ -154,6 +155,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
     work: (record: ConsumerRecord<Key, Value, Header>) => unknown,
     { concurrency = 1 }: { readonly concurrency?: number } = {},
   ): Promise<void> {
+    if (typeof work !== 'function') throw wrongArgument('work', 'a function', work, 'Call forEach((record) => …).')
     if (!(concurrency >= 1)) throw new RangeError(`concurrency must be at least 1, not ${concurrency}.`)
     this.#assertOneLoop()
     this.#markProcessed()
@@ -235,6 +237,9 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
    * partition without `nextOffset` starts at the group's committed offset, or else according to `autoOffsetReset`.
    */
   assign(partitions: readonly (TopicPartition & { readonly nextOffset?: number })[]): void {
+    checkPartitions(partitions)
+    for (const [index, start] of partitions.entries())
+      if (start.nextOffset !== undefined || 'offset' in start) checkPosition(`partitions[${index}]`, start as Position)
     for (const { topic, partition, nextOffset } of partitions) {
       if (nextOffset === undefined) continue
       this.#starts.set(partitionKey({ topic, partition }), nextOffset)
@@ -245,12 +250,14 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
 
   /** Sets the offset of the next record to read from an assigned partition. */
   seek(position: Position): void {
+    checkPosition('position', position)
     if (this.#isCurrent(position)) this.#dropChunk()
     this.#consumer.seek(position, position.nextOffset)
   }
 
   /** Stops delivering records from these partitions until they are resumed or reassigned. */
   pause(partitions: readonly TopicPartition[]): void {
+    checkPartitions(partitions)
     for (const partition of partitions) {
       const chunk = this.#isCurrent(partition) ? this.#chunk : undefined
       this.#abandoned = chunk === undefined ? this.#abandoned : 0
@@ -264,6 +271,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
 
   /** Resumes delivering records from paused partitions. */
   resume(partitions: readonly TopicPartition[]): void {
+    checkPartitions(partitions)
     for (const partition of partitions) this.#consumer.resume(partition)
   }
 

@@ -2,6 +2,7 @@
 import type { Membership } from '../admin/group-offsets.ts'
 import type { OwnershipPeriod, PartitionOwnership } from '../consumer/partition-ownership.ts'
 import type { GroupMember } from '../producer/transactional-producer.ts'
+import { checkCommittable, wrongArgument } from './check-arguments.ts'
 import type { Committable, GroupMetadata, TopicPartition } from './records.ts'
 
 /** Returns the leader epoch of the record before an offset, or -1 if it is unknown. */
@@ -35,6 +36,7 @@ function groupMemberOf(groupId: string, { memberId, instanceId, epoch }: Members
 /** Returns the offsets to commit, each with the leader epoch that lets a later consumer detect truncation. */
 export function offsetsToCommit(upTo: Committable | readonly Committable[], epochBefore: EpochBefore) {
   return [upTo].flat().map((committable) => {
+    checkCommittable(committable)
     const { topic, partition, metadata } = committable
     const offset = 'nextOffset' in committable ? committable.nextOffset : committable.offset + 1
     const leaderEpoch = epochBefore({ topic, partition }, offset)
@@ -54,6 +56,7 @@ export function offsetsInTransaction(
 ) {
   const origin = origins.get(group)
   const offsets = offsetsToCommit(upTo, origin?.source.epochBefore ?? (() => -1))
+  if (typeof group?.groupId !== 'string') throw wrongArgument('group', 'consumer.groupMetadata', group)
   if (origin?.source.ownership === undefined) return { offsets, member: group, onCommitted: undefined }
   // Metadata that was read before the consumer had joined would commit without any fencing.
   const membership = origin.membership.epoch > 0 ? origin.membership : origin.source.membership()

@@ -1,7 +1,9 @@
 /** The public producer. */
+import { messageOf } from '../../common/errors.ts'
 import { BatchingProducer, type ProducerRecord as EncodedRecord } from '../producer/producer.ts'
 import type { BatchOutcome } from '../producer/batch-queue.ts'
 import { TransactionalProducer } from '../producer/transactional-producer.ts'
+import { checkName, checkRecord, wrongArgument } from './check-arguments.ts'
 import { checkOptions } from './check-options.ts'
 import { bytes, type Encoder, text } from './codecs.ts'
 import { abortable, Lifetime } from './lifetime.ts'
@@ -92,6 +94,8 @@ export class Producer<
    * commit fails, the transaction is aborted and the error is rethrown.
    */
   async transaction<T>(work: (transaction: Transaction<Key, Value, Header>) => T | Promise<T>): Promise<T> {
+    if (typeof work !== 'function')
+      throw wrongArgument('work', 'a function', work, 'To commit and abort explicitly, call beginTransaction().')
     const transaction = await this.beginTransaction()
     try {
       const result = await work(transaction)
@@ -120,6 +124,7 @@ export class Producer<
     { signal }: SendOptions = {},
   ): Promise<RecordMetadata | RecordMetadata[]> {
     const send = async (): Promise<RecordMetadata | RecordMetadata[]> => {
+      checkName('topic', topic, 'send(topic, record) or send(topic, records)')
       const producer = this.#openProducer()
       return isList(records)
         ? producer.sendAll(
@@ -137,6 +142,7 @@ export class Producer<
    * errors are thrown by `flush` and `close`.
    */
   async enqueue(topic: string, record: ProducerRecord<Key, Value, Header>): Promise<void> {
+    checkName('topic', topic, 'enqueue(topic, record)')
     const room = this.#openProducer().append(topic, this.#encode(record))
     if (room !== undefined) await this.#lifetime.during(() => room)
   }
@@ -168,11 +174,13 @@ export class Producer<
     return this.#producer
   }
 
-  #encode({ key, value, headers, timestamp, partition }: ProducerRecord<Key, Value, Header>): EncodedRecord {
+  #encode(record: ProducerRecord<Key, Value, Header>): EncodedRecord {
+    checkRecord(record)
+    const { key, value, headers, timestamp, partition } = record
     return {
-      key: key === null || key === undefined ? null : this.#key.encode(key),
-      value: value === null ? null : this.#value.encode(value),
-      ...(headers === undefined ? undefined : { headers: this.#encodeHeaders(headers) }),
+      key: key === null || key === undefined ? null : encodeField('key', this.#key, key),
+      value: value === null ? null : encodeField('value', this.#value, value),
+      ...(headers === undefined || headers === null ? undefined : { headers: this.#encodeHeaders(headers) }),
       ...(timestamp === undefined ? undefined : { timestamp }),
       ...(partition === undefined ? undefined : { partition }),
     }
@@ -180,8 +188,31 @@ export class Producer<
 
   #encodeHeaders(headers: NonNullable<ProducerRecord<Key, Value, Header>['headers']>) {
     const pairs = isIterable<readonly [string, Header | null]>(headers) ? [...headers] : Object.entries(headers)
-    return pairs.map(([key, value]) => ({ key, value: value === null ? null : this.#headers.encode(value) }))
+    return pairs.map((pair) => {
+      if (!Array.isArray(pair) || typeof pair[0] !== 'string')
+        throw new TypeError('headers: each element of a list must be a [name, value] pair whose name is a string.')
+      const [key, value] = pair
+      if (value === undefined)
+        throw new TypeError(`header "${key}": the value is undefined. Omit the header, or pass null.`)
+      return { key, value: value === null ? null : encodeField(`header "${key}"`, this.#headers, value) }
+    })
   }
+}
+
+/** Applies a codec. Throws the codec's own errors, and adds the field's name to those of `text` and `bytes`. */
+function encodeField<Input>(field: string, encoder: Encoder<Input>, input: Input): Uint8Array {
+  let encoded
+  try {
+    encoded = encoder.encode(input)
+  } catch (error) {
+    if (encoder !== (text as Encoder<unknown>) && encoder !== (bytes as Encoder<unknown>)) throw error
+    throw new TypeError(`${field}: ${messageOf(error).replace(/^E/, 'e')}`, { cause: error })
+  }
+  // A string or a promise would otherwise be stored as zeros or as an empty value.
+  if (encoded === null || ArrayBuffer.isView(encoded)) return encoded
+  throw new TypeError(
+    `${field}: the codec's "encode" method must return a Buffer or a Uint8Array, and cannot be asynchronous.`,
+  )
 }
 
 function isList<T>(value: T | readonly T[]): value is readonly T[] {
