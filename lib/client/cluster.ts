@@ -29,12 +29,13 @@ export interface ClusterOptions extends ConnectionOptions {
   readonly allowAutoTopicCreation: boolean
 }
 
-/** The defaults of Kafka's clients. */
+/** The defaults of Kafka's clients, except that the idle limit is below the four minutes of Azure's load balancers. */
 export const defaultClusterOptions = {
   clientId: 'samsa',
   clientVersion: '0.2.0',
   connectTimeoutMs: 10_000,
   requestTimeoutMs: 30_000,
+  connectionsMaxIdleMs: 180_000,
   retryBackoffMs: 100,
   retryBackoffMaxMs: 1000,
   metadataMaxAgeMs: 300_000,
@@ -393,6 +394,8 @@ export class Cluster {
     if (existing !== undefined) {
       const connection = await existing
       if (connection.isOpen) return connection
+      // The connection may only have been idle for too long.
+      connection.close()
       if (this.#connections.get(key) === existing) this.#removeConnection(key)
       return this.#connect(address, purpose)
     }

@@ -12,7 +12,7 @@ import type { ApiSchema, RequestInput, ResponseOf, VersionRange } from '../proto
 import { apiVersions } from '../protocol/schemas/18-api-versions.ts'
 import type { RequestEvent } from './api/metrics.ts'
 import { requests } from './channels.ts'
-import { ClientError, connectReason, handshakeProblem } from './errors.ts'
+import { ClientError, connectReason, handshakeProblem, ResponseError } from './errors.ts'
 import { authenticate, type Login } from './sasl.ts'
 import type { Channel, ClientDeps } from './deps.ts'
 import { type Address, formatAddress } from '../common/address.ts'
@@ -24,7 +24,12 @@ export interface ConnectionOptions {
   readonly connectTimeoutMs: Millis
   /** How long to wait for a response, unless the request sets its own timeout. */
   readonly requestTimeoutMs: Millis
+  /** A connection that has been idle for this long is not used again. By default, there is no limit. */
+  readonly connectionsMaxIdleMs?: Millis
 }
+
+/** The software name in ApiVersions. Unlike a client id, it may contain only letters, digits, "-" and "." (KIP-511). */
+export const softwareName = 'samsa'
 
 /** Options of one request. */
 export interface RequestSettings {
@@ -72,6 +77,8 @@ export class Connection {
   #features = new Map<string, number>()
   #nextCorrelationId = 1
   #lastDataAt: Millis = 0
+  /** When the last request without a response was sent. */
+  #lastSentOnlyAt: Millis = 0
   /** The broker reads no requests until this time, because the client has exceeded its quota (KIP-219). */
   #throttledUntil: Millis = 0
   #failure: ClientError | undefined
@@ -136,9 +143,12 @@ export class Connection {
     }
   }
 
-  /** False after an error or `close`. */
+  /** False after an error or `close`, and after `connectionsMaxIdleMs` without traffic. */
   get isOpen(): boolean {
-    return this.#failure === undefined
+    if (this.#failure !== undefined) return false
+    const { connectionsMaxIdleMs = Infinity } = this.#options
+    if (this.#pending.length > 0 || this.#unsentRejects.size > 0 || this.#authenticating !== undefined) return true
+    return this.#deps.clock.monotonic() - Math.max(this.#lastDataAt, this.#lastSentOnlyAt) < connectionsMaxIdleMs
   }
 
   /** Number of requests that are waiting for a response. */
@@ -227,6 +237,7 @@ export class Connection {
         this.#unsentRejects.add(reject)
         this.#channel.write(pieces, () => {
           this.#unsentRejects.delete(reject)
+          this.#lastSentOnlyAt = this.#deps.clock.monotonic()
           resolve(undefined)
         })
       })
@@ -294,7 +305,7 @@ export class Connection {
 
   async #negotiate(): Promise<void> {
     let version = apiVersions.versions.max
-    const input = { clientSoftwareName: this.#options.clientId, clientSoftwareVersion: this.#options.clientVersion }
+    const input = { clientSoftwareName: softwareName, clientSoftwareVersion: this.#options.clientVersion }
     for (;;) {
       const frame = await this.#exchange(apiVersions, version, input, this.#options.requestTimeoutMs)
       const isUnsupported = frame.length >= 6 && frame.readInt16BE(4) === errorCode('UNSUPPORTED_VERSION')
@@ -345,13 +356,18 @@ export class Connection {
   async #authenticate(login: Login): Promise<void> {
     const startedAt = this.#deps.clock.monotonic()
     try {
-      const lifetimeMs = await authenticate(login, (api, input) => this.#request(api, input), this.address)
+      const attempt = { broker: this.address, clock: this.#deps.clock, timeoutMs: this.#options.connectTimeoutMs }
+      const lifetimeMs = await authenticate(login, (api, input) => this.#request(api, input), attempt)
       // Like Kafka's clients, re-authenticate after 85-95% of the session lifetime. The jitter spreads the load.
       const share = 0.85 + this.#deps.random.below(100) / 1000
       this.#reauthenticateAt = lifetimeMs > 0 ? startedAt + lifetimeMs * share : Infinity
     } catch (error) {
-      this.#fail(new ClientError('closed', `Authentication with ${this.address} failed.`, error))
-      throw error
+      const closed = new ClientError('closed', `Authentication with ${this.address} failed.`, error)
+      this.#fail(closed)
+      // Kafka rejects a re-authentication within a second of the previous one, as happens just before a token expires.
+      const isTooSoon =
+        this.#reauthenticateAt < Infinity && error instanceof ResponseError && error.error === 'ILLEGAL_SASL_STATE'
+      throw isTooSoon ? closed : error
     }
   }
 
@@ -395,7 +411,9 @@ export class Connection {
   }
 
   #closed(error: Error | undefined): void {
-    const problem = handshakeProblem(error)
+    // With TLS 1.3, a client learns only after its handshake that its certificate was rejected. The first response
+    // proves that the handshake has succeeded on both sides, so a TLS error after it is an ordinary network failure.
+    const problem = this.#versions.size === 0 ? handshakeProblem(error) : undefined
     if (problem !== undefined) {
       this.#fail(new ClientError('handshake', `Cannot connect to ${this.address}: ${problem}.`, error))
       return

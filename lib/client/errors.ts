@@ -269,8 +269,12 @@ export function handshakeProblem(error: unknown): string | undefined {
   if (Object.hasOwn(certificateProblems, code)) return certificateProblems[code]
   if (/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/.test(code)) return 'it does not use TLS'
   if (/^ERR_SSL_.*(CERTIFICATE|UNKNOWN_CA)/.test(code)) return 'it requires a trusted client certificate'
+  if (transientTlsErrors.test(code)) return undefined
   return code.startsWith('ERR_SSL_') ? (error as Error).message : undefined
 }
+
+/** TLS errors that come from corrupt bytes or from an overloaded peer, and not from the configuration. */
+const transientTlsErrors = /BAD_RECORD_MAC|DECRYPTION_FAILED|INTERNAL_ERROR|UNEXPECTED_EOF/
 
 const unknownAuthority = 'its certificate is signed by a CA that this client does not trust'
 

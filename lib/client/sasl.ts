@@ -1,7 +1,7 @@
 /** SASL authentication (KIP-43, KIP-152) and session lifetimes (KIP-368). */
 import type { Millis } from '../common/ids.ts'
-import type { Random } from '../common/deps.ts'
-import { errorName } from '../common/errors.ts'
+import type { Clock, Random } from '../common/deps.ts'
+import { errorName, messageOf } from '../common/errors.ts'
 import type { ApiSchema, RequestInput, ResponseOf } from '../protocol/schema.ts'
 import { saslHandshake } from '../protocol/schemas/17-sasl-handshake.ts'
 import { saslAuthenticate } from '../protocol/schemas/36-sasl-authenticate.ts'
@@ -14,10 +14,20 @@ import {
   type ScramMechanism,
 } from '../protocol/scram.ts'
 import type { SaslOptions } from './api/client-options.ts'
-import { ResponseError } from './errors.ts'
+import { KafkaError, ResponseError } from './errors.ts'
+import { withTimeLimit } from './time-limit.ts'
 
 /** Sends one SASL message and resolves with the broker's reply. */
 type Exchange = (message: string) => Promise<string>
+
+/** The circumstances of one authentication. */
+interface Attempt {
+  /** The address of the broker. */
+  readonly broker: string
+  readonly clock: Clock
+  /** The timeout for obtaining credentials. */
+  readonly timeoutMs: Millis
+}
 
 /** A SASL mechanism and its credentials, shared by all connections of a client. */
 export interface Login {
@@ -25,7 +35,7 @@ export interface Login {
   /** The user name, or undefined if it is known only from a token. */
   readonly user?: string
   /** Runs the SASL exchange. Throws ResponseError if the broker fails to prove that it knows the password. */
-  authenticate(exchange: Exchange, broker: string): Promise<void>
+  authenticate(exchange: Exchange, attempt: Attempt): Promise<void>
 }
 
 /** Sends a request immediately, without waiting for authentication. */
@@ -35,7 +45,8 @@ type Send = <A extends ApiSchema>(api: A, input: RequestInput<A>) => Promise<Res
  * Authenticates a connection and returns the session lifetime, or 0 if it is unlimited. Throws ResponseError if
  * authentication fails.
  */
-export async function authenticate(login: Login, send: Send, broker: string): Promise<Millis> {
+export async function authenticate(login: Login, send: Send, attempt: Attempt): Promise<Millis> {
+  const { broker } = attempt
   const { mechanism } = login
   const { errorCode, mechanisms } = await send(saslHandshake, { mechanism })
   if (errorCode !== 0) {
@@ -58,7 +69,7 @@ export async function authenticate(login: Login, send: Send, broker: string): Pr
     }
     lifetimeMs = Number(response.sessionLifetimeMs)
     return response.authBytes.toString()
-  }, broker)
+  }, attempt)
   return lifetimeMs
 }
 
@@ -66,7 +77,7 @@ export async function authenticate(login: Login, send: Send, broker: string): Pr
 export function loginOf(sasl: SaslOptions, random: Random): Login {
   switch (sasl.mechanism) {
     case 'OAUTHBEARER':
-      return bearerLogin(sasl.token)
+      return bearerLogin(sasl)
     case 'PLAIN': {
       const message = `\0${sasl.username}\0${sasl.password}`
       return {
@@ -82,15 +93,46 @@ export function loginOf(sasl: SaslOptions, random: Random): Login {
 }
 
 /**
- * In OAUTHBEARER, a broker that rejects a token first sends the reason, and fails the exchange only after the client
- * has acknowledged it (RFC 7628).
+ * Creates an OAUTHBEARER login (RFC 7628). While the token provider is failing, connections use the last token that it
+ * returned. Once the brokers reject that token, the provider's failure is reported as a retriable error.
  */
-function bearerLogin(token: () => string | Promise<string>): Login {
+function bearerLogin({ token: provider, extensions = {} }: Extract<SaslOptions, { mechanism: 'OAUTHBEARER' }>): Login {
+  const suffix = Object.entries(extensions)
+    .map(([key, value]) => `${key}=${value}\x01`)
+    .join('')
+  const present = async (exchange: Exchange, token: string): Promise<void> => {
+    const refusal = await exchange(`n,,\x01auth=Bearer ${token}\x01${suffix}\x01`)
+    // A broker that rejects a token first sends the reason, and fails the exchange once the client has acknowledged it.
+    if (refusal !== '') await exchange('\x01')
+  }
+  let lastToken: string | undefined
   return {
     mechanism: 'OAUTHBEARER',
-    async authenticate(exchange) {
-      const refusal = await exchange(`n,,\x01auth=Bearer ${await token()}\x01\x01`)
-      if (refusal !== '') await exchange('\x01')
+    async authenticate(exchange, { clock, timeoutMs }) {
+      let token: unknown
+      try {
+        token = await withTimeLimit(clock, timeoutMs, `no result within ${timeoutMs} ms`, Promise.resolve(provider()))
+      } catch (error) {
+        const failure = new KafkaError(
+          'SASL_AUTHENTICATION_FAILED',
+          true,
+          `"sasl.token" failed: ${messageOf(error)}`,
+          error,
+        )
+        if (lastToken === undefined) throw failure
+        return present(exchange, lastToken).catch((rejection: unknown) => {
+          if (rejection instanceof ResponseError) lastToken = undefined
+          throw failure
+        })
+      }
+      if (typeof token !== 'string' || token.trim() === '')
+        throw new KafkaError(
+          'SASL_AUTHENTICATION_FAILED',
+          false,
+          '"sasl.token" must return the token as a non-empty string.',
+        )
+      // A token that was read from a file usually ends with a line break.
+      await present(exchange, (lastToken = token.trim()))
     },
   }
 }
@@ -106,7 +148,7 @@ function scramLogin(mechanism: ScramMechanism, username: string, password: strin
   return {
     mechanism,
     user: username,
-    async authenticate(exchange, broker) {
+    async authenticate(exchange, { broker }) {
       const untrusted = (reason: string): ResponseError =>
         new ResponseError('SASL_AUTHENTICATION_FAILED', broker, `Broker ${broker} ${reason}.`)
       const nonce = random.uuid()

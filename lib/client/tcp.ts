@@ -1,6 +1,7 @@
 /** Channels over TCP, with or without TLS. */
 import { connect as connectSocket, type Socket } from 'node:net'
 import { connect as connectTls, createSecureContext } from 'node:tls'
+import { serverNameOptions } from '../common/address.ts'
 import { socketErrorMessage } from '../common/errors.ts'
 import type { Millis } from '../common/ids.ts'
 import type { TlsOptions } from './api/client-options.ts'
@@ -12,9 +13,17 @@ import type { Channel, ChannelListener, Connect } from './deps.ts'
  */
 const attemptTimeoutMs: Millis = 2000
 
-const options = { noDelay: true, autoSelectFamilyAttemptTimeout: attemptTimeoutMs }
+/** Idle time before TCP keep-alive probes start. Load balancers silently drop connections after a few idle minutes. */
+const keepAliveMs: Millis = 60_000
 
-/** Opens a plaintext connection with TCP_NODELAY. */
+const options = {
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: keepAliveMs,
+  autoSelectFamilyAttemptTimeout: attemptTimeoutMs,
+}
+
+/** Opens a plaintext connection with TCP_NODELAY and keep-alive. */
 export const connectTcp: Connect = (address, listener) =>
   channelOver(connectSocket({ ...address, ...options }), 'connect', listener)
 
@@ -29,7 +38,9 @@ export function connectorWithTls(tls: TlsOptions): Connect {
     ...(checkServerIdentity === undefined ? {} : { checkServerIdentity }),
   }
   return (address, listener) => {
-    const socket = connectTls({ ...address, ...options, ...checks, secureContext })
+    const socket = connectTls({ ...address, ...options, ...serverNameOptions(address.host), ...checks, secureContext })
+    // `tls.connect` ignores these two options in some versions of Node.js.
+    socket.setNoDelay(true).setKeepAlive(true, keepAliveMs)
     return channelOver(socket, 'secureConnect', listener)
   }
 }
@@ -40,7 +51,9 @@ function channelOver(socket: Socket, connected: 'connect' | 'secureConnect', lis
   socket.on('data', (chunk: Buffer) => listener.onData(chunk))
   socket.on('error', (error) => {
     error.message = socketErrorMessage(error)
-    failure = error
+    failure ??= error
+    // Node.js leaves a TLS socket open after it has received a corrupt record.
+    socket.destroy()
   })
   socket.on('end', () => socket.destroy())
   socket.on('close', () => listener.onClose(failure))

@@ -21,3 +21,11 @@ export function parseAddress(text: string): Address | undefined {
 export function formatAddress({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
+
+/**
+ * Returns the TLS options that announce a host's name in the handshake (SNI), which Node.js does not do by itself.
+ * Routers with several brokers behind one address need the name. RFC 6066 excludes IP addresses and a trailing dot.
+ */
+export function serverNameOptions(host: string): { readonly servername?: string } {
+  return /:|^[\d.]*$/.test(host) ? {} : { servername: host.replace(/\.$/, '') }
+}

@@ -5,6 +5,7 @@ import { electLeaders as electLeadersApi } from '../../protocol/schemas/43-elect
 import { updateFeatures as updateFeaturesApi } from '../../protocol/schemas/57-update-features.ts'
 import { unregisterBroker as unregisterBrokerApi } from '../../protocol/schemas/64-unregister-broker.ts'
 import { retryChange, throwIfUndecided, type Outcome, outcome, responseTimeout } from './changes.ts'
+import { softwareName } from '../connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { ResponseError, checkCode } from '../errors.ts'
 import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
@@ -77,9 +78,9 @@ export interface FeatureState {
 export async function describeFeatures(cluster: Cluster, timeoutMs: Millis): Promise<readonly FeatureState[]> {
   return cluster.retry(timeoutMs, async () => {
     const connection = await cluster.anyBroker()
-    const { clientId, clientVersion } = cluster.options
+    const { clientVersion } = cluster.options
     const response = await connection.request(apiVersionsApi, {
-      clientSoftwareName: clientId,
+      clientSoftwareName: softwareName,
       clientSoftwareVersion: clientVersion,
     })
     checkCode(response.errorCode, connection.address, null, { operation: 'alter' })

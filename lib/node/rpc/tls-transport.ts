@@ -5,6 +5,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { connect as connectPlain, type Socket, type TcpNetConnectOpts } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
+import { serverNameOptions } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
 import { LogLimit } from '../../common/log-limit.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
@@ -62,6 +63,7 @@ export class TlsTransport implements PeerTransport {
     if (this.#plain.has(keyOf(options))) return connectPlain(options)
     const socket = connect({
       ...options,
+      ...serverNameOptions(options.host ?? ''),
       ...this.#options.keys(),
       ...(this.#options.checksHost ? {} : { checkServerIdentity: () => undefined }),
     })

@@ -81,6 +81,8 @@ export class TlsAcceptor {
       tlsSocket.allowHalfOpen = allowHalfOpen
       if (this.#options.requiresSasl !== true) this.authenticated(socket)
       writeInSteps(tlsSocket)
+      // Node.js leaves a TLS socket open after it has received a corrupt record.
+      tlsSocket.on('error', () => tlsSocket.destroy())
       secured(tlsSocket, principal)
     })
     // Until the handshake starts, the socket has no other error listener, so an error would crash the process.

@@ -1,12 +1,16 @@
 /** TLS between nodes: a peer without a valid node certificate gets no response. */
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { createServer as createTlsServer } from 'node:tls'
 import t, { type Test } from 'tap'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import type { PeerError } from '../../../lib/node/rpc/types.ts'
-import type { PeerTlsOptions } from '../../../lib/node/rpc/tls-transport.ts'
+import { type PeerTlsOptions, TlsTransport } from '../../../lib/node/rpc/tls-transport.ts'
 import { Authority, withoutOpenssl } from '../../support/certificates.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
-import { until } from '../../support/waiting.ts'
-import { startPeer, type TestPeer, text, textOf } from './peer-nodes.ts'
+import { until, within } from '../../support/waiting.ts'
+import { silentLogger, startPeer, type TestPeer, text, textOf } from './peer-nodes.ts'
 
 /** TLS options with the certificate in `file`, signed by `authority`. */
 function tls(file: string, authority: Authority, options: Partial<PeerTlsOptions> = {}): PeerTlsOptions {
@@ -21,6 +25,14 @@ function tls(file: string, authority: Authority, options: Partial<PeerTlsOptions
     allowsPlaintext: false,
     ...options,
   }
+}
+
+async function newTransport(t: Test) {
+  const folder = await temporaryFolder()
+  t.teardown(() => removeFolder(folder))
+  const authority = await Authority.create(folder)
+  const options = tls(await authority.sign('/CN=node', 'node'), authority)
+  return { options, transport: new TlsTransport(options, { clock: systemClock, logger: silentLogger }) }
 }
 
 const start = (t: Test, nodeId: number, options: PeerTlsOptions | undefined, port = 0): Promise<TestPeer> =>
@@ -61,6 +73,50 @@ t.test('nodes authenticate each other by certificate', { skip: withoutOpenssl },
   const admin = await start(t, 6, tls(forClients, own, { nodes: ['User:O=cluster\nCN=node'] }))
   const trusts = await start(t, 7, tls(certificate, own, { nodes: ['User:O=cluster\nCN=admin'] }))
   t.not(await ask(admin, trusts, 300), 'hello', 'a client certificate is not accepted as a node')
+})
+
+t.test('a node sends the host name in its TLS handshake', { skip: withoutOpenssl }, async (t) => {
+  const { options, transport } = await newTransport(t)
+  const server = createTlsServer(options.keys())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void server.close())
+  const socket = transport.connect({ host: 'localhost', port: (server.address() as AddressInfo).port })
+  const [accepted] = await once(server, 'secureConnection')
+  t.equal(accepted.servername, 'localhost')
+  accepted.destroy()
+  socket.destroy()
+})
+
+t.test('a node closes a connection on which it receives a corrupt TLS record', { skip: withoutOpenssl }, async (t) => {
+  const { transport } = await newTransport(t)
+  const server = createServer()
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void server.close())
+  const { port } = server.address() as AddressInfo
+  // The test keeps the plain socket, so that it can write bytes that bypass the encryption.
+  const relay = createServer(
+    (client) =>
+      void client
+        .on('error', () => undefined)
+        .pipe(plain)
+        .pipe(client),
+  )
+  await once(relay.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void relay.close())
+  const plain = connect(port, '127.0.0.1').on('error', () => undefined)
+  const [incoming] = await once(server, 'connection')
+  const dialled = transport.connect({ host: '127.0.0.1', port: (relay.address() as AddressInfo).port })
+  t.teardown(() => [dialled, plain].forEach((socket) => socket.destroy()))
+  const secured = await new Promise<Socket>((resolve) => transport.accept(incoming, resolve))
+  const closed = new Promise((resolve) =>
+    secured
+      .on('error', () => undefined)
+      .on('close', resolve)
+      .resume(),
+  )
+  plain.unpipe().write(Buffer.concat([Buffer.from([23, 3, 3, 0, 32]), Buffer.alloc(32)]))
+  await within('the connection is closed', closed)
+  t.equal(incoming.destroyed, true)
 })
 
 t.test('a cluster migrates to TLS one node at a time', { skip: withoutOpenssl }, async (t) => {
