@@ -140,12 +140,17 @@ function relationProblems(config: BrokerConfig): string[] {
     ]),
   )
   const clusterId = config['cluster.id']
-  if (clusterId !== null && !/^[A-Za-z0-9_-]{22}$/.test(clusterId))
+  if (clusterId !== null && !isClusterId(clusterId))
     problems.push(`cluster.id "${clusterId}" must be 22 characters of URL-safe base64`)
   const http = httpListener(config)
   if (typeof http === 'string') problems.push(`samsa.http.listener: ${http}`)
   problems.push(...superUserProblems(config['super.users']))
   return [...problems, ...listenerProblems(config), ...quorumProblems(config)]
+}
+
+/** Whether the text is a valid value of `cluster.id`. */
+export function isClusterId(text: string): boolean {
+  return /^[A-Za-z0-9_-]{22}$/.test(text)
 }
 
 /** Checks that, in each pair of configs, the first value does not exceed the second. */

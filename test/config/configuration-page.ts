@@ -15,12 +15,13 @@ import { transactionConfigs } from '../../lib/config/transaction-configs.ts'
 const introduction = `# Configuration
 
 A node uses the same config keys as Kafka's \`server.properties\`.
-You can set them in three ways:
+You can set them in four ways:
 
 | source | example |
 |---|---|
 | a properties or YAML file | \`samsa node start --config server.properties\` |
-| the command line, which overrides the file | \`samsa node start --set num.partitions=6\`, \`samsa up --set num.partitions=6\` |
+| [environment variables](containers.md#environment-variables), which override the file | \`KAFKA_NUM_PARTITIONS=6 samsa node start --kafka-env\` |
+| the command line, which overrides both | \`samsa node start --set num.partitions=6\`, \`samsa up --set num.partitions=6\` |
 | dynamic configs of a running cluster | \`samsa config set topic orders retention.ms=86400000\`; the other targets are \`group ID\`, \`broker ID\` and \`cluster\` |
 
 The \`server.properties\`, \`broker.properties\` and \`controller.properties\` files that ship with Kafka work unchanged, but files for ZooKeeper mode do not.

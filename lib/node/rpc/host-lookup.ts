@@ -1,15 +1,15 @@
 /**
  * Resolves the host names of other nodes. Every connection attempt asks the system's resolver, because addresses change
- * when containers restart. If the resolver is slow or unavailable, the attempt uses the previous answer instead. An
- * outdated answer is harmless, because the handshake verifies which node has been reached.
+ * when containers restart. If the resolver is slow or unavailable, the attempt uses the previous result instead. An
+ * outdated result is harmless, because the handshake verifies which node has been reached.
  */
 import { lookup, type LookupAddress, type LookupOptions } from 'node:dns'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock } from '../../common/deps.ts'
 
-/** How long an attempt waits for a new answer if there is a previous one. */
-const freshAnswerMs: Millis = 200
-/** The maximum number of host names whose previous answer is kept. */
+/** How long an attempt waits for a new result if there is a previous one. */
+const freshResultMs: Millis = 200
+/** The maximum number of host names whose previous result is kept. */
 const maxHosts = 1000
 
 /** A DNS resolver that tolerates slow and failing name servers. */
@@ -29,7 +29,7 @@ export class HostLookup {
     const current = this.#running.get(host) ?? this.#start(host, options)
     if (previous === undefined) return current
     return new Promise((resolve, reject) => {
-      const timer = this.#clock.after(freshAnswerMs, () => resolve(previous))
+      const timer = this.#clock.after(freshResultMs, () => resolve(previous))
       void current
         .then(resolve, (error: NodeJS.ErrnoException) => (isUnknownHost(error) ? reject(error) : resolve(previous)))
         .finally(() => timer.cancel())

@@ -1,4 +1,4 @@
-/** Replica fetches use connections of their own, so that other traffic does not wait behind records. */
+/** Replica fetches use separate connections, so that other traffic does not wait behind records. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import t, { type Test } from 'tap'
 import type { PeerService, PeerTarget } from '../../../lib/node/rpc/types.ts'

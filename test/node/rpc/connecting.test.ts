@@ -42,7 +42,7 @@ t.test('a slow DNS lookup does not count towards the timeout for connecting', as
   t.strictSame(await results, ['ok', own])
 })
 
-t.test('the previous DNS answer is used only while the name server is slow or unavailable', async (t) => {
+t.test('the previous DNS result is used only while the name server is slow or unavailable', async (t) => {
   const clock = new SimulatedClock()
   const lookups = pendingLookups(t)
   const hosts = new HostLookup(clock)
@@ -54,14 +54,14 @@ t.test('the previous DNS answer is used only while the name server is slow or un
   }
   await assertRejects(t, answered('EAI_AGAIN'), { code: 'EAI_AGAIN' })
   t.equal(await answered('10.0.0.1'), '10.0.0.1')
-  t.equal(await answered('10.0.0.2'), '10.0.0.2', 'a changed answer applies at once')
+  t.equal(await answered('10.0.0.2'), '10.0.0.2', 'a changed result applies immediately')
   t.equal(await answered('EAI_AGAIN'), '10.0.0.2')
   const slow = resolve()
   await clock.pass(200)
   t.equal(await slow, '10.0.0.2')
   lookups.shift()?.('10.0.0.3')
   await clock.pass(1)
-  t.equal(await answered('EAI_AGAIN'), '10.0.0.3', 'the late answer is remembered')
+  t.equal(await answered('EAI_AGAIN'), '10.0.0.3', 'the late result is remembered')
   await assertRejects(t, answered('ENOTFOUND'), { code: 'ENOTFOUND' })
   await assertRejects(t, answered('EAI_AGAIN'), { code: 'EAI_AGAIN' }, 'a name that no longer exists is forgotten')
 })

@@ -1,7 +1,9 @@
 /** `samsa node start`: runs a node in this process. */
 import type { NodeStartFlags } from './flags.ts'
+import type { AppliedEnvironment } from './environment.ts'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { hostname } from 'node:os'
 import { basename, resolve } from 'node:path'
 import { messageOf } from '../../../common/errors.ts'
 import { decodeTextFile } from '../../../common/text-file.ts'
@@ -43,9 +45,11 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
   const stop = new AbortController()
   // The node's timers do not keep the process alive, but it must not exit while it waits for a disk.
   const alive = setInterval(() => undefined, 60_000)
+  let environment: AppliedEnvironment | undefined
   try {
-    const { sources, encoding } = await configSources(flags)
-    const config = resolveConfig(...sources)
+    const { entries, encoding } = await readConfigFile(flags.config)
+    environment = await environmentOf(flags, entries)
+    const config = resolveConfig(...configSources(flags, environment?.entries ?? entries))
     const given = config['samsa.log.level']
     const level = given === 'trace' ? 'debug' : (given as 'info')
     const destination = flags.background === true ? backgroundLog(config['node.id']) : process.stdout
@@ -53,6 +57,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       process.stdout.isTTY ? { level, pretty: true } : { level, pretty: false, destination },
     )
     if (encoding !== 'utf-8') logger.info({ file: flags.config, encoding }, 'config file is not in UTF-8')
+    environment?.report(logger)
     const { cause: stopSignal } = await listenForStop(flags)
     // The node can also be stopped while it waits for its cluster.
     void stopSignal.then(() => stop.abort())
@@ -76,8 +81,10 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
     logger.info({ nodeId: node.nodeId }, 'stopped')
     return
   } catch (error) {
-    if (error instanceof ConfigError)
-      throw usageFailure(`invalid configuration:\n${error.problems.map((problem) => `  ${problem}`).join('\n')}`)
+    if (error instanceof ConfigError) {
+      const lines = error.problems.map((problem) => `  ${environment?.explain(problem) ?? problem}`)
+      throw usageFailure(`invalid configuration:\n${lines.join('\n')}`)
+    }
     if (error instanceof StartError) {
       if (stop.signal.aborted) return
       throw failureOfLines(exit.failed, error)
@@ -145,22 +152,33 @@ function exitAfterFailure(error: Error): void {
   process.exit(exit.failed)
 }
 
-/** Returns the config sources in order of increasing precedence, and the encoding of the config file. */
-async function configSources(
-  flags: StartFlags,
-): Promise<{ readonly sources: readonly Entries[]; readonly encoding: string }> {
-  let file: Entries = new Map()
-  let encoding = 'utf-8'
-  if (flags.config !== undefined) {
-    const decoded = decodeTextFile(await readBytes(flags.config))
-    encoding = decoded.encoding
-    const parsed = await parseConfigFile(basename(flags.config), decoded.text)
-    if (parsed.problems.length > 0)
-      throw usageFailure(
-        `invalid config file ${flags.config}:\n${parsed.problems.map((problem) => `  ${problem}`).join('\n')}`,
-      )
-    file = new Map(parsed.entries)
-  }
+/** Returns the entries and the encoding of the config file, if there is one. */
+async function readConfigFile(path: string | undefined): Promise<{ entries: Entries; encoding: string }> {
+  if (path === undefined) return { entries: new Map(), encoding: 'utf-8' }
+  const { text, encoding } = decodeTextFile(await readBytes(path))
+  const { entries, problems } = await parseConfigFile(basename(path), text)
+  if (problems.length > 0)
+    throw usageFailure(`invalid config file ${path}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`)
+  return { entries: new Map(entries), encoding }
+}
+
+/** Handles the variables of Kafka's images. Those in the shell that runs "samsa up" are not meant for its nodes. */
+async function environmentOf(flags: StartFlags, file: Entries): Promise<AppliedEnvironment | undefined> {
+  if (flags.kafkaEnv === true) return (await import('./environment.ts')).applyEnvironment(file)
+  if (flags.background === true || !Object.keys(process.env).some((name) => name.startsWith('KAFKA_'))) return undefined
+  return (await import('./environment.ts')).ignoreEnvironment(file)
+}
+
+/** Returns the number at the end of the host name. The pods of a StatefulSet are named NAME-0, NAME-1 and so on. */
+function hostOrdinal(): number {
+  const ordinal = /^[^.]*?(\d{1,9})(?:\.|$)/.exec(hostname())?.[1]
+  if (ordinal === undefined)
+    throw usageFailure(`--node-id-from-hostname needs a host name that ends in a number, but it is "${hostname()}"`)
+  return Number(ordinal)
+}
+
+/** Returns the config sources in order of increasing precedence. */
+function configSources(flags: StartFlags, file: Entries): readonly Entries[] {
   const options: Entries = new Map()
   // A background node finds its data in its working directory, even after the folder was renamed.
   const backgroundData =
@@ -172,8 +190,12 @@ async function configSources(
     options.set('log.dir', { value: data, where: '--data' })
   }
   if (flags.port !== undefined) for (const [key, entry] of withClientPort(file, flags.port)) options.set(key, entry)
+  if (flags.nodeIdFromHostname !== undefined) {
+    const offset = flags.nodeIdFromHostname === true ? 0 : flags.nodeIdFromHostname
+    options.set('node.id', { value: String(hostOrdinal() + offset), where: '--node-id-from-hostname' })
+  }
   const set: Entries = new Map((flags.set ?? []).map(([key, value]) => [key, { value, where: '--set' }]))
-  return { sources: [file, options, set], encoding }
+  return [file, options, set]
 }
 
 /** Parses .yaml and .yml files as YAML, all others as properties. */
