@@ -1,14 +1,14 @@
 /** Applies the rules to the evidence about a group. It does no I/O and reads no clock. */
 import { count, duration, plural } from '../../common/quantities.ts'
-import type { GroupMember } from '../admin/groups.ts'
 import { partitionKey } from '../topic-partition.ts'
-import { median, type Progress, progressOf } from './commit-rhythm.ts'
+import { median, progressOf } from './commit-rhythm.ts'
 import { type Finding, formatTime, type Health } from './finding.ts'
 import type { GroupEvidence } from './group-evidence.ts'
-import { hasBacklog, lagOf } from './lag-trend.ts'
+import { lagOf } from './lag-trend.ts'
 import { exitsOf } from './membership.ts'
+import { type Assigned, withOwners } from './owners.ts'
 import { rules } from './rules/all.ts'
-import { type Assigned, type Case, hasStandaloneConsumer, isEmpty, partitionsOf, type Verdict } from './rules/rule.ts'
+import { type Case, hasStandaloneConsumer, isEmpty, partitionsOf, type Verdict } from './rules/rule.ts'
 
 /** The findings for a group. */
 export interface Diagnosis {
@@ -32,16 +32,18 @@ export function diagnoseGroup(evidence: GroupEvidence): Diagnosis {
   }
   const verdicts: Verdict[] = []
   let group = caseOf(all)
-  for (const alternatives of rules)
+  for (const alternatives of rules) {
+    const rule = alternatives.find((candidate) => candidate(group) !== undefined)
     for (let repeat = 0; repeat < maxRepeats; repeat++) {
-      const verdict = alternatives.reduce<Verdict | undefined>((found, rule) => found ?? rule(group), undefined)
+      const verdict = rule?.(group)
       const explained = new Set(verdict?.partitions?.map(partitionKey))
       const open = group.open.filter(({ partition }) => !explained.has(partitionKey(partition)))
-      if (verdict === undefined || (repeat > 0 && open.length === group.open.length)) break
+      const isRepetition = open.length === group.open.length || verdict?.sentences[0] === verdicts.at(-1)?.sentences[0]
+      if (verdict === undefined || (repeat > 0 && isRepetition)) break
       verdicts.push(verdict)
-      if (open.length === group.open.length || alternatives.length > 1) repeat = maxRepeats
       group = caseOf(open)
     }
+  }
   verdicts.sort((a, b) => severity[a.health] - severity[b.health])
   const isHealthy = verdicts.every(({ health }) => health === 'healthy')
   const isCertain = verdicts.some(({ health, isProvisional }) => health === 'unhealthy' && isProvisional !== true)
@@ -58,34 +60,6 @@ export function findingOf(verdict: Verdict): Finding {
   const { cause, health, sentences, observations, possibleCauses = [], remedies = [], partitions = [] } = verdict
   const names = partitions.map(({ topic, partition }) => ({ topic, partition }))
   return { cause, health, sentences, observations, possibleCauses, remedies, partitions: names }
-}
-
-function withOwners({ group, history }: GroupEvidence, progress: readonly Progress[]): readonly Assigned[] {
-  const owners = new Map<string, GroupMember>()
-  const lives = new Map(history?.lives.map((life) => [life.memberId, life]))
-  for (const member of group.members) {
-    // A classic group describes no assignments during a rebalance, but its history has the previous ones.
-    const previous = group.type === 'classic' && group.state !== 'Stable' ? lives.get(member.memberId)?.partitions : []
-    const current = member.assignment.flatMap(({ topic, partitions }) =>
-      partitions.map((partition) => partitionKey({ topic, partition })),
-    )
-    for (const key of [...(previous ?? []), ...current]) owners.set(key, member)
-  }
-  const ownerOf = ({ partition }: Progress): GroupMember | undefined => owners.get(partitionKey(partition))
-  // Between the runs of a job, the partitions that advanced in the last run count as being worked on.
-  const lastRunAt = history?.lives.at(-2)?.from
-  const isWorkedOn = (entry: Progress): boolean =>
-    hasBacklog(entry.partition) &&
-    (entry.state === 'onTime' || (group.members.length === 0 && (entry.movedAt ?? 0) > (lastRunAt ?? Infinity)))
-  const busy = new Set(progress.filter(isWorkedOn).map(ownerOf))
-  return progress.map((entry) => ({
-    ...entry,
-    owner: ownerOf(entry),
-    isQueued:
-      entry.state !== 'onTime' &&
-      busy.has(ownerOf(entry)) &&
-      (ownerOf(entry) !== undefined || group.members.length === 0),
-  }))
 }
 
 function healthy(group: Case): Verdict {

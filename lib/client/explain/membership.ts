@@ -56,7 +56,9 @@ function endingOf(
   if (seen !== undefined) return fitsPoll ? 'pollTimeout' : 'left'
   const sessionMs = sessionTimeoutMs ?? defaultSessionMs
   const fitsSession = livedMs >= 0.95 * sessionMs && idleMs > sessionMs - 3000
-  if (fitsPoll && !(fitsSession && idleMs < sessionMs + commitSlackMs)) return 'pollTimeout'
+  // If both timeouts fit, only an exact match tells them apart.
+  const isExact = Math.abs(idleMs - rebalanceTimeoutMs) < 500 && Math.abs(sessionMs - rebalanceTimeoutMs) > 1000
+  if (fitsPoll && (isExact || !fitsSession || idleMs > sessionMs + commitSlackMs)) return 'pollTimeout'
   return fitsSession ? 'silent' : 'unknown'
 }
 

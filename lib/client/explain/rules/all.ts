@@ -6,11 +6,12 @@ import {
   movesBackward,
   noOffsetYet,
   recordsRemoved,
+  retentionTooShort,
   unsubscribedTopic,
 } from './offsets.ts'
 import { flapping, rejoining, restartLoop, scheduledJob } from './restarts.ts'
 import type { Rule } from './rule.ts'
-import { deadMember, noMembers, notCommitting, stuckRebalance, tooEarly, unassigned } from './stuck.ts'
+import { deadMember, neverCommits, noMembers, notCommitting, stuckRebalance, tooEarly, unassigned } from './stuck.ts'
 import { backlog, idleMembers, throttled, withQuota } from './throughput.ts'
 import {
   abortedTransactions,
@@ -32,7 +33,7 @@ export const rules: readonly (readonly Rule[])[] = [
   [notAllowed],
   [unsubscribedTopic],
   [beyondEnd],
-  [recordsRemoved],
+  [recordsRemoved, retentionTooShort],
   [movesBackward],
   [beganAtEnd],
   [openTransaction],
@@ -44,6 +45,7 @@ export const rules: readonly (readonly Rule[])[] = [
   [stuckRebalance],
   [unassigned],
   [noOffsetYet],
+  [neverCommits],
   [withQuota(notCommitting)],
   [withQuota(backlog)],
   [noSuchTopic, nothingToRead, mayHaveBegunAtEnd],

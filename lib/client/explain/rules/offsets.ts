@@ -6,8 +6,8 @@ import { formatPartitions, formatTime, formatTimes, shellWord } from '../finding
 import { subscribedTopics } from '../group-evidence.ts'
 import { lagOf } from '../lag-trend.ts'
 import { expectedBy } from '../membership.ts'
-import { fetchOf } from './fetches.ts'
-import { type Assigned, type Case, isEmpty, partitionsOf, type Rule, topicFlag, where } from './rule.ts'
+import type { Assigned } from '../owners.ts'
+import { type Case, isEmpty, partitionsOf, type Rule, topicFlag, where } from './rule.ts'
 
 /** Detects offsets of topics that no member subscribes to. */
 export const unsubscribedTopic: Rule = (group) => {
@@ -91,6 +91,43 @@ export const recordsRemoved: Rule = ({ name, open }) => {
   }
 }
 
+/**
+ * Detects that records may have been deleted unread, although the group has moved on since: a recent commit passed over
+ * deleted offsets, and over about as many offsets as the partition retains.
+ */
+export const retentionTooShort: Rule = ({ name, at, open }) => {
+  const jumpOf = ({ partition: { commits, start, end } }: Assigned) => {
+    // Applications such as Kafka Streams delete records exactly up to an offset that they have committed.
+    if (start === null || end === null || commits.some(({ offset }) => offset === start)) return undefined
+    return stepsOf(commits).findLast(
+      ({ from, to }) => to.at > at - recentMs && from.offset < start && to.offset - from.offset > 0.8 * (end - start),
+    )
+  }
+  const affected = open.filter((entry) => jumpOf(entry) !== undefined)
+  const [first] = affected
+  const jump = first === undefined ? undefined : jumpOf(first)
+  if (first === undefined || jump === undefined) return undefined
+  const { topic, start, end } = first.partition
+  return {
+    cause: 'records removed',
+    health: 'uncertain',
+    sentences: [
+      `${name} may be losing records in ${where(affected)}: records are deleted about as soon as the group reaches them, or sooner.`,
+    ],
+    observations: [
+      `At ${formatTime(jump.to.at, at)}, the committed offset of ${where([first])} moved from ${jump.from.offset} to ${jump.to.offset} in one step.`,
+      `The partition retains only the offsets from ${start} to ${end}.`,
+    ],
+    possibleCauses: [
+      'The records were deleted first, and the consumer skipped ahead according to auto.offset.reset. Then its log reports an offset that is out of range.',
+      'The group read the records just before they were deleted. Then any further delay would lose records.',
+    ],
+    remedies: [{ purpose: 'To keep records longer', command: `samsa config set topic ${topic} retention.ms=…` }],
+    // If the group is losing records, the start of the partition will soon pass its committed offset again.
+    isProvisional: true,
+  }
+}
+
 /** Detects committed offsets that the partition has not reached. */
 export const beyondEnd: Rule = ({ name, open }) => {
   const affected = partitionsOf(open).filter(
@@ -148,7 +185,7 @@ export const movesBackward: Rule = ({ name, at, open }) => {
 function startOf(group: Case, entry: Assigned): number | undefined {
   const { commits, start } = entry.partition
   const [firstLife] = group.history?.lives ?? []
-  const offset = fetchOf(group, entry)?.position?.offset
+  const offset = entry.fetches?.position?.offset
   const isFirstOwner =
     firstLife !== undefined && group.exits.length === 0 && (commits[0]?.at ?? Infinity) >= firstLife.from
   const isFirstFetch =
@@ -202,10 +239,7 @@ export const noOffsetYet: Rule = (group) => {
   const affected = group.stuck.filter((entry) => {
     const { committed, endAtFirstJoin, end } = entry.partition
     return (
-      committed === null &&
-      endAtFirstJoin === end &&
-      entry.owner !== undefined &&
-      fetchOf(group, entry)?.position === undefined
+      committed === null && endAtFirstJoin === end && entry.owner !== undefined && entry.fetches?.position === undefined
     )
   })
   if (affected.length === 0) return undefined
@@ -230,7 +264,7 @@ export const mayHaveBegunAtEnd: Rule = (group) => {
   const affected = group.open.filter((entry) => {
     const { commits, committed, start, end } = entry.partition
     const hasNeverMoved = (commits[0]?.at ?? 0) >= joinedAt && commits.every(({ offset }) => offset === committed)
-    return hasNeverMoved && committed === end && start !== end && fetchOf(group, entry)?.position === undefined
+    return hasNeverMoved && committed === end && start !== end && entry.fetches?.position === undefined
   })
   const hasOthers = group.all.some(
     (entry) => !affected.includes(entry) && entry.partition.start !== entry.partition.end,

@@ -1,12 +1,12 @@
 /** Rules for members that come and go: crash loops, poison pills, poll timeouts, flapping and scheduled jobs. */
 import type { Millis } from '../../../common/ids.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
-import { median, movesOf, recentMs } from '../commit-rhythm.ts'
+import { median, minLateMs, movesOf, recentMs } from '../commit-rhythm.ts'
 import { formatClient, formatTime, formatTimes, shellWord } from '../finding.ts'
 import { hasBacklog, lagOf, trendOf } from '../lag-trend.ts'
 import { type Exit, expectedBy, type Run, runsOf, successive } from '../membership.ts'
+import type { Assigned } from '../owners.ts'
 import {
-  type Assigned,
   type Case,
   inspectRemedy,
   isEmpty,
@@ -73,7 +73,8 @@ function tooSlow(group: Case, exits: readonly Exit[], entries: readonly Assigned
 function failedOwners(group: Case, entry: Assigned): readonly Exit[] {
   const exits = group.exits.filter((exit) => exit.to > entry.since && owned(exit, entry))
   const last = exits.at(-1)
-  if (last === undefined) return []
+  // When a group shuts down, its partitions pass from member to member within seconds.
+  if (last === undefined || last.to - entry.since < minLateMs) return []
   // An owner that has outlived its predecessors by far is hung rather than restarting.
   const longestMs = Math.max(...exits.map(({ from, to }) => to - from))
   const current = group.history?.lives.findLast(({ memberId, to }) => to === null && memberId === entry.owner?.memberId)
@@ -91,10 +92,7 @@ export const restartLoop: Rule = (group) => {
       ? Number.MAX_SAFE_INTEGER
       : unusual.offset - unread.offset
   const affected = group.open
-    .filter(
-      (entry) =>
-        entry.state === 'stuck' && (!entry.isQueued || suspicion(entry) === 0) && failedOwners(group, entry).length > 0,
-    )
+    .filter((entry) => entry.state === 'stuck' && !entry.isQueued && failedOwners(group, entry).length > 0)
     .sort((a, b) => suspicion(a) - suspicion(b))
   const [first] = affected
   if (first === undefined) return undefined
@@ -134,13 +132,21 @@ export const restartLoop: Rule = (group) => {
     unusual === null || unusual.offset < (unread?.offset ?? 0)
       ? ''
       : `, such as the unusual record at offset ${unusual.offset}`
+  const churn = flappingVerdict(group)
+  const diagnosis = `${summary}: its consumers keep leaving the group before they commit anything there.`
   return {
     ...facts,
-    cause: 'members exit repeatedly',
-    sentences: [`${summary}: its consumers keep leaving the group before they commit anything there.`],
+    ...(churn?.cause === 'rebalances'
+      ? {
+          cause: churn.cause,
+          sentences: [...churn.sentences, diagnosis],
+          partitions: partitionsOf([...new Set([...affected, ...group.open])]),
+        }
+      : { cause: 'members exit repeatedly', sentences: [diagnosis] }),
     possibleCauses: [
       `The application fails on a record at or after offset ${unread?.offset} of ${where([first])}${candidate}. Then its log shows an error about the same record each time.`,
       'The application fails on any record, for example because a database is down, or it exits without committing. Then skipping records would lose them and fix nothing.',
+      'The consumers are stopped from outside, for example by a failing health check or a memory limit. Then their log shows no error.',
       ...(mayBeBlocked ? [blockedHandler] : []),
     ],
     remedies,
@@ -157,14 +163,19 @@ function restartsOf({ at, exits }: Case): readonly Exit[] {
 /** Detects members that keep restarting although the group makes progress. */
 export const flapping: Rule = (group) => {
   const verdict = flappingVerdict(group)
-  if (verdict === undefined) return undefined
-  // If the watch confirms that a partition is stuck, `restartLoop` can say more.
-  const overdue = group.open.filter(({ state, isQueued }) => state !== 'onTime' && !isQueued)
-  const explained = verdict.cause === 'rebalances' ? overdue.filter(({ state }) => state === 'late') : overdue
+  return verdict === undefined ? undefined : withSideEffects(group, verdict)
+}
+
+/** Attributes all lag to frequent rebalances, except for partitions that are stuck although others are advancing. */
+function withSideEffects({ open, stuck }: Case, verdict: Verdict): Verdict {
+  const lagging = open.filter(({ partition }) => partition.unread !== null)
   return {
     ...verdict,
-    partitions: partitionsOf(explained),
-    isProvisional: overdue.some(({ state }) => state === 'late'),
+    partitions: partitionsOf(
+      stuck.length === lagging.length ? lagging : lagging.filter((entry) => !stuck.includes(entry)),
+    ),
+    // If the watch confirms that a partition is stuck, `restartLoop` can say more.
+    isProvisional: open.some(({ state, isQueued }) => state === 'late' && !isQueued),
   }
 }
 
@@ -213,7 +224,7 @@ export const rejoining: Rule = (group) => {
     .filter((time) => time > at - recentMs)
   // With cooperative rebalancing, each change of membership takes two generations.
   if (times.length < 2 * changes.length + 5 || at > expectedBy(times.slice(-5))) return undefined
-  return {
+  return withSideEffects(group, {
     cause: 'rebalances',
     health: 'unhealthy',
     sentences: [`${name} is rebalancing repeatedly, although its members stay the same.`],
@@ -225,7 +236,7 @@ export const rejoining: Rule = (group) => {
       'Topics that match the subscription keep being created, deleted or extended.',
     ],
     remedies: [membersRemedy(group)],
-  }
+  })
 }
 
 /** Returns by how many offsets the group advanced during a run. */

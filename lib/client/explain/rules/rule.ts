@@ -1,6 +1,5 @@
 /** The rule interface, and helpers shared by several rules. */
 import { count, duration } from '../../../common/quantities.ts'
-import type { GroupMember } from '../../admin/groups.ts'
 import { type NamedPartition, partitionKey } from '../../topic-partition.ts'
 import type { Progress } from '../commit-rhythm.ts'
 import {
@@ -15,13 +14,7 @@ import {
 import type { GroupEvidence, PartitionEvidence } from '../group-evidence.ts'
 import { lagOf } from '../lag-trend.ts'
 import type { Ending, Exit } from '../membership.ts'
-
-/** The progress of a partition, and the member that it is assigned to. */
-export interface Assigned extends Progress {
-  readonly owner: GroupMember | undefined
-  /** Whether the commit is overdue only because the same consumer is working on the backlog of other partitions. */
-  readonly isQueued: boolean
-}
+import type { Assigned } from '../owners.ts'
 
 /** The input of a rule: the evidence, and what has been derived from it. */
 export interface Case extends GroupEvidence {

@@ -1,12 +1,13 @@
 /** Rules for partitions whose commits are overdue, although no member keeps restarting. */
+import { enumeration } from '../../../common/enumeration.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { stepsOf } from '../commit-rhythm.ts'
 import { formatClient, formatTime } from '../finding.ts'
+import type { PartitionEvidence } from '../group-evidence.ts'
 import { lagOf } from '../lag-trend.ts'
-import { fetchOf } from './fetches.ts'
+import type { Assigned } from '../owners.ts'
 import {
-  type Assigned,
   type Case,
   hasStandaloneConsumer,
   inspectRemedy,
@@ -154,28 +155,57 @@ export const stuckRebalance: Rule = (group) => {
 
 /** Detects partitions that no consumer is responsible for. */
 export const unassigned: Rule = (group) => {
+  const { name } = group
   const isStandalone = hasStandaloneConsumer(group)
   const affected = group.stuck.filter(
     ({ owner, partition }) => owner === undefined && (!isStandalone || partition.committed === null),
   )
   if (affected.length === 0) return undefined
-  return {
+  const facts = {
     cause: 'partition without a member',
-    health: isStandalone ? 'uncertain' : 'unhealthy',
-    sentences: [
-      isStandalone
-        ? `The consumers of ${group.name} choose their partitions with assign(), and none of them has ever committed ${where(affected)}.`
-        : `No member of ${group.name} is assigned ${where(affected)}, although the group subscribes to that topic.`,
-    ],
     observations: observeWait(group, affected),
-    possibleCauses: [
-      'The partitions were added after the consumers had started. Then a restart or the next metadata refresh (metadata.max.age.ms) picks them up.',
-      isStandalone
-        ? "The application's list of partitions omits them, by mistake or on purpose. Check its call to assign()."
-        : 'The assignor omits them, for example because the members subscribe to different topics. Compare the subscriptions of the members.',
-    ],
-    remedies: isStandalone ? [] : [membersRemedy(group)],
     partitions: partitionsOf(affected),
+  } as const
+  const added =
+    'The partitions were added after the consumers had started, and the consumers have not noticed them yet.'
+  if (isStandalone)
+    return {
+      ...facts,
+      health: 'uncertain',
+      sentences: [
+        `The consumers of ${name} choose their partitions with assign(), and none of them has ever committed ${where(affected)}.`,
+      ],
+      possibleCauses: [
+        `${added} They do so only if they call assign() again.`,
+        "The application's list of partitions omits them, by mistake or on purpose. Check its call to assign().",
+      ],
+    }
+  const subscriptions = new Set(
+    group.group.members.map(({ subscribedTopics }) =>
+      enumeration(subscribedTopics.toSorted().map((topic) => `"${topic}"`)),
+    ),
+  )
+  const summary = `${where(affected)} ${affected.length === 1 ? 'is' : 'are'} not assigned to any member of ${name} that subscribes to the topic.`
+  const unhealthy = { ...facts, health: 'unhealthy', remedies: [membersRemedy(group)] } as const
+  if (subscriptions.size > 1)
+    return {
+      ...unhealthy,
+      sentences: [
+        summary,
+        'The members subscribe to different topics, which some assignors cannot handle. If they are different applications, give each its own group id.',
+      ],
+      observations: [
+        ...facts.observations,
+        ...Array.from(subscriptions, (topics) => `A member subscribes to ${topics || 'no topic by name'}.`).slice(0, 5),
+      ],
+    }
+  return {
+    ...unhealthy,
+    sentences: [summary],
+    possibleCauses: [
+      `${added} They do so at their next metadata refresh (metadata.max.age.ms) or restart.`,
+      "The group's assignor omits them. Then a restart does not help.",
+    ],
   }
 }
 
@@ -187,6 +217,8 @@ const causes = {
   paused: 'The application has paused the partition and has not resumed it. Look for calls to pause().',
   notCommitting:
     'The application processes the records, but does not commit their offsets or commits a wrong offset. Then its output is up to date.',
+  offByOne:
+    'The application commits the offset of the last processed record instead of the next one. Then the lag never drops below 1, and that record is processed again after a restart.',
   dead: 'The consumer has died or is frozen. Check whether its process is running.',
 } as const
 
@@ -211,11 +243,11 @@ function symptomWithoutFetches({ at, history, all }: Case, { owner, since }: Ass
 
 function symptomOf(group: Case, entry: Assigned): Symptom {
   const { at } = group
-  const fetches = fetchOf(group, entry)
+  const { fetches } = entry
   const position = fetches?.position
   if (fetches === undefined || position?.latestOffset === -1) return symptomWithoutFetches(group, entry)
   const name = where([entry])
-  if (position !== undefined && position.rewinds > 2 && position.rewoundAgoMs < 3 * silentMs)
+  if (position !== undefined && fetches.isSeekingBack)
     return {
       cause: 'records are retried',
       summary:
@@ -267,6 +299,29 @@ function symptomOf(group: Case, entry: Assigned): Symptom {
   }
 }
 
+/** Detects a group whose members have never committed, unless their fetches show that they are blocked. */
+export const neverCommits: Rule = (group) => {
+  const [first] = group.stuck
+  if (first === undefined || group.partitions.some(({ committed }) => committed !== null)) return undefined
+  const { summary, observations, possibleCauses } = symptomOf(group, first)
+  if (summary !== generic.summary) return undefined
+  const affected = [first, ...group.open.filter((entry) => entry !== first && entry.partition.unread !== null)]
+  return {
+    cause: 'member does not commit',
+    health: 'uncertain',
+    sentences: [
+      `${group.name} has never committed an offset, so its progress in ${where(affected)} is unknown. After a restart, its consumers start where auto.offset.reset says, unless they seek.`,
+    ],
+    observations: [...observeWait(group, affected), ...observations],
+    possibleCauses: [
+      'The application does not need offsets, stores them elsewhere, or has a very long commit interval. Then its output is up to date, and the lag is harmless.',
+      'The application does not commit by mistake. Check enable.auto.commit and its calls to commit().',
+      ...possibleCauses.filter((cause) => cause !== causes.notCommitting),
+    ],
+    partitions: partitionsOf(affected),
+  }
+}
+
 /** Returns the batch size if a partition is committed every so many records, and the next batch is incomplete. */
 function incompleteBatch({ partition }: Assigned): number | undefined {
   const sizes = stepsOf(partition.commits)
@@ -276,62 +331,57 @@ function incompleteBatch({ partition }: Assigned): number | undefined {
   return sizes.length > 1 && sizes.every((other) => other === size) && lagOf([partition]) < size ? size : undefined
 }
 
+/** Returns whether the last commit of every partition left exactly one record, which had already arrived. */
+function isOffByOne({ partitions }: Case): boolean {
+  const committed = partitions.filter((partition) => partition.committed !== null)
+  const leavesOne = (partition: PartitionEvidence): boolean =>
+    lagOf([partition]) === 1 && (partition.unread?.timestamp ?? 0) < (partition.commits.at(-1)?.at ?? 0)
+  return committed.length > 0 && committed.every(leavesOne)
+}
+
+function hasUnusualNext({ partition: { unusual, unread } }: Assigned): boolean {
+  return unusual !== null && unusual.offset === unread?.offset
+}
+
 /** Detects partitions that have a consumer, but whose committed offset does not advance. */
 export const notCommitting: Rule = (group) => {
-  const [first] = group.stuck
+  const first = group.stuck.find(hasUnusualNext) ?? group.stuck[0]
   if (first === undefined) return undefined
-  const { owner } = first
-  const affected = group.open.filter((entry) => entry.owner === owner && entry.state !== 'onTime' && !entry.isQueued)
-  affected.sort((a, b) => Number(b === first) - Number(a === first))
-  const { summary, ...symptom } = symptomOf(group, first)
+  const { owner, partition } = first
+  const siblings = group.open.filter((entry) => entry !== first && entry.owner === owner)
+  const affected = [first, ...siblings.filter(({ state, isQueued }) => state !== 'onTime' && !isQueued)]
+  const advancing = siblings.filter(({ state, movedAt = 0 }) => state === 'onTime' && movedAt > first.since + silentMs)
+  const { summary, cause, observations, possibleCauses } = symptomOf(group, first)
   const consumer = owner === undefined ? 'its consumer, which uses assign(),' : formatClient(owner)
-  const others = group.all.filter(
-    (entry) => entry.owner === owner && entry.state === 'onTime' && (entry.movedAt ?? 0) > first.since + silentMs,
-  )
   const batch = affected.every((entry) => incompleteBatch(entry) !== undefined) ? incompleteBatch(first) : undefined
-  const isOffByOne =
-    group.all.every(
-      ({ partition }) =>
-        partition.committed === null ||
-        (lagOf([partition]) === 1 && (partition.unread?.timestamp ?? 0) < (partition.commits.at(-1)?.at ?? 0)),
-    ) && first.partition.committed !== null
-  const hasNeverCommitted = group.partitions.every(({ committed }) => committed === null)
-  const specific = [
-    ...(batch === undefined
-      ? []
-      : [
-          `The application commits every ${count(batch)} records, as it did before, and is waiting for more. Then this lag is harmless.`,
-        ]),
-    ...(isOffByOne
-      ? [
-          'The application commits the offset of the last processed record instead of the next one. Then the lag never drops below 1, and that record is processed again after a restart.',
-        ]
-      : []),
-    ...(hasNeverCommitted
-      ? [
-          'The application stores its offsets elsewhere, does not need them, or has a very long commit interval. Check enable.auto.commit and its calls to commit().',
-        ]
-      : []),
-  ]
   return {
-    cause: symptom.cause,
+    cause,
     health: batch === undefined ? 'unhealthy' : 'uncertain',
     sentences: [
-      hasNeverCommitted && summary === generic.summary
-        ? `${group.name} has never committed an offset, although ${where(affected)} ${affected.length === 1 ? 'has' : 'have'} records. After a restart, ${consumer} will start where auto.offset.reset says, unless it seeks.`
-        : `${group.name} ${batch === undefined ? 'is stuck on' : 'has uncommitted records in'} ${where(affected)}: ${consumer} ${summary}.`,
+      `${group.name} ${batch === undefined ? 'is stuck on' : 'has uncommitted records in'} ${where(affected)}: ${consumer} ${summary}.`,
+      ...(hasUnusualNext(first)
+        ? [`The next record in ${where([first])} is unusual, so the handler may be failing on it.`]
+        : []),
     ],
     observations: [
       ...observeWait(group, affected),
-      ...symptom.observations,
-      ...(others.length === 0
+      ...observations,
+      ...(advancing.length === 0
         ? []
         : [
-            `Meanwhile, the group has committed records in ${where(others)}${owner === undefined ? '' : ' through the same consumer'}.`,
+            `Meanwhile, ${owner === undefined ? 'the group' : 'the same consumer'} has committed records in ${where(advancing)}.`,
           ]),
     ],
-    possibleCauses: [...specific, ...symptom.possibleCauses],
-    remedies: [inspectRemedy(first.partition)],
+    possibleCauses: [
+      ...(batch === undefined
+        ? []
+        : [
+            `The application commits every ${count(batch)} records, as it did before, and is waiting for more. Then this lag is harmless.`,
+          ]),
+      ...(isOffByOne(group) ? [causes.offByOne] : []),
+      ...possibleCauses,
+    ],
+    remedies: [inspectRemedy(partition)],
     partitions: partitionsOf(affected),
   }
 }

@@ -4,19 +4,14 @@ import { bytes, count, duration, plural } from '../../../common/quantities.ts'
 import { minWatchMs } from '../commit-rhythm.ts'
 import { formatClient } from '../finding.ts'
 import { growthOf, hasBacklog, lagOf, type Trend, trendOf } from '../lag-trend.ts'
-import {
-  type Assigned,
-  type Case,
-  lagRemedy,
-  observeWait,
-  partitionsOf,
-  type Rule,
-  type Verdict,
-  where,
-} from './rule.ts'
+import type { Assigned } from '../owners.ts'
+import { type Case, lagRemedy, observeWait, partitionsOf, type Rule, type Verdict, where } from './rule.ts'
 
 /** A backlog that takes less than this to consume is normal, unless it keeps growing. */
 const normalBacklogMs: Millis = 12_000
+
+/** A backlog that takes longer than this to consume may be a problem, although it is shrinking. */
+const longCatchUpMs: Millis = 7_200_000
 
 /** The partitions of one consumer. They are judged together, because a consumer may work on one of them at a time. */
 interface Share {
@@ -187,7 +182,7 @@ function diagnose(group: Case, shares: readonly Share[], worst: Share): Diagnosi
     )
     return {
       cause: 'catching up',
-      health: 'healthy',
+      health: remainingMs > longCatchUpMs ? 'uncertain' : 'healthy',
       sentences: [
         `${name} is working through a backlog in ${partitions}. At the current rates, it will catch up in about ${duration(remainingMs)}.`,
       ],

@@ -27,10 +27,11 @@ function transactionName({ transactionalId, producerId }: TransactionInfo): stri
 function aboutTransaction({ at }: Case, transaction: TransactionInfo): Omit<Verdict, 'cause' | 'sentences'> {
   const { since, timeoutMs, partitions, producerId, transactionalId } = transaction
   const lastWrite = Math.max(...partitions.map(({ lastTimestamp }) => lastTimestamp))
-  const isYoung = at - (since ?? 0) < defaultTimeoutMs
+  const mayComplete =
+    at - (since ?? 0) < defaultTimeoutMs || (transactionalId !== null && at - lastWrite < defaultTimeoutMs / 2)
   const facts = {
-    health: isYoung ? 'uncertain' : 'unhealthy',
-    isProvisional: isYoung,
+    health: mayComplete ? 'uncertain' : 'unhealthy',
+    isProvisional: mayComplete,
     observations: [
       `The transaction has been open since ${formatTime(since ?? at, at)}${since === null || timeoutMs === null ? '' : `, and times out at ${formatTime(since + timeoutMs, at)}`}.`,
       ...(lastWrite > 0
