@@ -88,7 +88,11 @@ t.test(
 )
 
 t.test('all causes that fit the evidence are named', (t) => {
-  assertMatch(t, findingsOf('samsa-database-down')[0]?.possibleCauses, [/fails on a record/, /fails on any record/])
+  assertMatch(t, findingsOf('samsa-database-down')[0]?.possibleCauses, [
+    /fails on a record/,
+    /fails on any record/,
+    /stopped from outside/,
+  ])
   assertMatch(t, findingsOf('kafka-paused')[0]?.possibleCauses, [/blocked/, /retrying/, /paused/, /does not commit/])
   t.end()
 })
