@@ -29,6 +29,8 @@ export interface DirectoryHistory {
    * `copied`: the files were copied while a node had them open. `outdated`: another node has seen a later run.
    */
   readonly suspicion: 'copied' | 'outdated' | null
+  /** True if this directory has been in the committed voter set. Earlier releases omit this key. */
+  readonly wasVoter?: boolean
   /** The latest run of each other voter that this node has been connected to. */
   readonly voterRuns: readonly VoterRun[]
 }

@@ -14,8 +14,7 @@ export function normalizePem(text: string): string {
  * finally all others. Throws if the key or a certificate cannot be read, or if no certificate belongs to the key.
  */
 export function orderChain(chain: string, key: string, passphrase: string | undefined): string {
-  const blocks = chain.match(/-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]*-----END \1-----/g) ?? []
-  const remaining = new Set(blocks.map((block) => new X509Certificate(block)))
+  const remaining = new Set(certificatesIn(chain))
   if (remaining.size === 0) throw new Error('the certificate chain contains no certificate')
   if (!key.includes('PRIVATE KEY-----')) throw new Error('the private key is missing')
   // Without a passphrase, OpenSSL would prompt for one on the terminal.
@@ -34,4 +33,10 @@ export function orderChain(chain: string, key: string, passphrase: string | unde
     next = [...remaining].find((issuer) => current.checkIssued(issuer))
   }
   return [...ordered, ...remaining].join('')
+}
+
+/** Parses the certificates in PEM text. Throws if one of them cannot be read. */
+export function certificatesIn(text: string): X509Certificate[] {
+  const blocks = text.match(/-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]*-----END \1-----/g) ?? []
+  return blocks.map((block) => new X509Certificate(block))
 }

@@ -6,6 +6,7 @@
 import { brokerConfigs, isBrokerConfig } from './broker-configs.ts'
 import { type ConfigDefinition, invalidValue, isDefault, parseValue } from './define.ts'
 import { perIpProblem } from './changes.ts'
+import { controllerOnlyConfigs } from './controller-configs.ts'
 import type { ConfigTexts } from './effective.ts'
 import { overriddenConfig, protocolNameOf } from './listener-configs.ts'
 import { isLoopback, type ListenerAddress, parseProtocolMap } from './listeners.ts'
@@ -27,6 +28,7 @@ export function auditConfig(config: BrokerConfig): ConfigAudit {
     refused: [
       ...config[tolerated],
       ...(perIp === undefined ? [] : [perIp]),
+      ...cordonProblems(config),
       ...interBrokerProblems(config),
       ...openPeerProblems(config),
       ...orderProblems(config, [
@@ -40,6 +42,14 @@ export function auditConfig(config: BrokerConfig): ConfigAudit {
     ],
     ignored: [...config[explicit]].flatMap(([name, text]) => (isIgnored(name, text) ? [name] : [])),
   }
+}
+
+/** Returns the configs that a dedicated broker sets to a non-default value, although only controllers read them. */
+export function misplacedConfigs(config: BrokerConfig): readonly string[] {
+  if (config['process.roles'].includes('controller')) return []
+  return [...config[explicit]].flatMap(([name, text]) =>
+    controllerOnlyConfigs.has(name) && isBrokerConfig(name) && !isDefault(brokerConfigs[name], text) ? name : [],
+  )
 }
 
 /** Audits the configs of a topic or broker that are stored in the cluster. */
@@ -88,6 +98,13 @@ function openPeerProblems(config: BrokerConfig): string[] {
       ({ name }) =>
         `listener.security.protocol.map has no entry for ${name}, so anyone on the network could impersonate a node; add ${name}:SSL, or ${name}:PLAINTEXT if you trust the network`,
     )
+}
+
+/** The controller places replicas, and it does not know the config files of the brokers. */
+function cordonProblems(config: BrokerConfig): string[] {
+  const name = 'cordoned.log.dirs'
+  const reason = 'it can only be set dynamically, with "samsa config set broker ID"'
+  return config[name].length === 0 ? [] : [invalidValue(name, config[name].join(), reason)]
 }
 
 function interBrokerProblems(config: BrokerConfig): string[] {

@@ -4,8 +4,18 @@ import { gzipLevels, maxRecordBytesText, minSegmentBytes } from './topic-configs
 
 /** The definitions, which are merged into `brokerConfigs`. */
 export const logConfigs = {
-  'num.partitions': define('int', '1', 'Default number of partitions for new topics.', { min: 1 }),
-  'default.replication.factor': define('int', '1', 'Default replication factor for new topics.', { min: 1 }),
+  'num.partitions': define(
+    'int',
+    '1',
+    'Default number of partitions for new topics. If the broker does not set it, the value of the active controller applies.',
+    { min: 1 },
+  ),
+  'default.replication.factor': define(
+    'int',
+    '1',
+    'Default replication factor for new topics. If the broker does not set it, the value of the active controller applies.',
+    { min: 1 },
+  ),
   'auto.create.topics.enable': define(
     'boolean',
     'true',
@@ -28,10 +38,16 @@ export const logConfigs = {
     'Overrides log.dir. Only one directory is supported, so combine several disks into one file system.',
     { importance: 'high' },
   ),
-  'cordoned.log.dirs': define('list', '', 'Kafka: log directories in which no new partitions are placed.', {
-    scope: 'per-broker',
-    refusal: 'Samsa does not support cordoned directories',
-  }),
+  'cordoned.log.dirs': define(
+    'list',
+    '',
+    'Set this dynamically to `*` so that no new replicas are placed on the broker. Its existing replicas are not affected.',
+    {
+      scope: 'per-broker',
+      oneOf: ['*'],
+      wasLax: true,
+    },
+  ),
   'log.cleanup.policy': define('list', 'delete', 'Default for the topic config cleanup.policy.', {
     oneOf: ['compact', 'delete'],
     scope: 'cluster-wide',

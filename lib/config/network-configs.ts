@@ -52,7 +52,7 @@ export const networkConfigs = {
   'controller.quorum.auto.join.enable': define(
     'boolean',
     'false',
-    'Let a controller that is not a voter add itself to the voters, and replace its old voter entry if its data directory was lost. The default is true if the node is one of several in controller.quorum.voters, unless it was removed from the voters.',
+    'Let a controller that is not a voter add itself to the voters, and replace its old voter entry if its data directory was lost. A voter that was removed does not add itself again. The default is true if the node is one of several in controller.quorum.voters.',
     { importance: 'low' },
   ),
   'controller.quorum.election.timeout.ms': define(

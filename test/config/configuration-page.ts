@@ -1,4 +1,5 @@
 /** Generates docs/configuration.md from the config tables. */
+import { controllerOnlyConfigs } from '../../lib/config/controller-configs.ts'
 import { groupConfigs } from '../../lib/config/group-configs.ts'
 import { groupOverrides } from '../../lib/config/group-overrides.ts'
 import type { ConfigDefinition } from '../../lib/config/define.ts'
@@ -37,6 +38,18 @@ The **takes effect** column shows when a change applies:
 - *After a restart*: the key can be set only in the file or on the command line.
 - *Immediately*: the key can also be changed dynamically, for the whole cluster or for one broker.
 - *Immediately, per broker*: the key can also be changed dynamically, but only for one broker at a time.
+
+## Keys that take effect on controllers
+
+The active controller decides leader elections and fencing, so set these keys on every controller:
+
+${[...controllerOnlyConfigs].map((name) => `- \`${name}\``).join('\n')}
+
+A dedicated broker logs a warning if it sets one of them, and \`samsa config describe\` adds a note.
+Controllers also need \`broker.session.timeout.ms\`, which should have the same value on all nodes.
+
+The first active controller of a new cluster stores its \`min.insync.replicas\` as a dynamic config of the cluster, which overrides all config files.
+A node whose file has another value logs a warning with the command that changes the cluster's value.
 
 ## Unsupported and unknown keys
 

@@ -211,7 +211,7 @@ t.test("invalid config changes are rejected with Kafka's error messages", (t) =>
   }
   t.equal(brokerConfigProblem('', map({ 'log.cleaner.threads': '1' })), undefined)
   assertMatch(t, brokerConfigProblem('', map({ 'cordoned.log.dirs': '/a' })), /default cluster level/)
-  assertMatch(t, brokerConfigProblem('1', map({ 'cordoned.log.dirs': '/a' })), /does not support cordoned directories/)
+  assertMatch(t, brokerConfigProblem('1', map({ 'cordoned.log.dirs': '/a' })), /String must be one of: \*/)
   t.strictSame(readOnlyBrokerConfigs(['listeners', 'max.connections']), ['listeners'])
   t.equal(brokerConfigProblem('1', map({ nonsense: '1' })), undefined, 'unknown names may belong to Kafka plugins')
   assertMatch(t, brokerConfigProblem('1', map({ 'delegation.token.secret.key': 'a' })), /Samsa does not support it/)

@@ -34,11 +34,6 @@ export const missing: readonly Missing[] = [
     without: 'Clients authenticate with passwords, certificates or OAuth tokens.',
   },
   {
-    area: 'Multiple log directories',
-    apis: [[34, 'AlterReplicaLogDirs']],
-    without: 'A node has one log directory; replicas move between nodes, not between directories.',
-  },
-  {
     area: 'Share groups',
     apis: [
       [76, 'ShareGroupHeartbeat'],

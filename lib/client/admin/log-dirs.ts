@@ -13,18 +13,34 @@ export async function isDiskFull(connection: Connection): Promise<boolean> {
 }
 
 /** Returns the ids of the brokers that report a full disk. */
-export async function fullDisks(cluster: Cluster): Promise<readonly NodeId[]> {
+export function fullDisks(cluster: Cluster): Promise<readonly NodeId[]> {
+  return brokersWhere(cluster, isDiskFull)
+}
+
+/** Returns the ids of the brokers that accept no new replicas, because all their directories are cordoned. */
+export function cordonedBrokers(cluster: Cluster): Promise<readonly NodeId[]> {
+  return brokersWhere(cluster, async (connection) => {
+    const { results } = await connection.request(describeLogDirsApi, { topics: [] })
+    return results.length > 0 && results.every(({ isCordoned }) => isCordoned)
+  })
+}
+
+/** Returns the ids of the brokers that respond and pass the test. */
+async function brokersWhere(
+  cluster: Cluster,
+  test: (connection: Connection) => Promise<boolean>,
+): Promise<readonly NodeId[]> {
   const { brokers } = await cluster.metadata([])
-  const isFull = await Promise.all(
+  const passed = await Promise.all(
     brokers.map(({ id }) =>
       cluster
         .broker(id)
-        .then(isDiskFull)
+        .then(test)
         .catch(() => false),
     ),
   )
   return brokers
-    .filter((_, index) => isFull[index] === true)
+    .filter((_, index) => passed[index] === true)
     .map(({ id }) => id)
     .sort((a, b) => a - b)
 }

@@ -4,6 +4,7 @@
  */
 import type { DirectoryId, Epoch, Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { describeQuorum as describeQuorumApi } from '../../protocol/schemas/55-describe-quorum.ts'
+import { describeCluster as describeClusterApi } from '../../protocol/schemas/60-describe-cluster.ts'
 import { addRaftVoter as addRaftVoterApi } from '../../protocol/schemas/80-add-raft-voter.ts'
 import { removeRaftVoter as removeRaftVoterApi } from '../../protocol/schemas/81-remove-raft-voter.ts'
 import { transferLeadership as transferLeadershipApi } from '../../protocol/schemas/10000-transfer-leadership.ts'
@@ -46,6 +47,7 @@ export interface NewVoter {
 }
 
 const metadataTopic = '__cluster_metadata'
+const controllerEndpoints = 2
 
 /** Describes the quorum, with voters and observers sorted by id. */
 export async function describeQuorum(cluster: Cluster, timeoutMs: Millis): Promise<QuorumDescription> {
@@ -81,6 +83,15 @@ export async function describeQuorum(cluster: Cluster, timeoutMs: Millis): Promi
       answeredBy: connection.address,
     }
   })
+}
+
+/** Asks a controller for the address of the active controller (KIP-919). Returns undefined if there is none. */
+export async function activeControllerAddress(controllers: Cluster): Promise<Address | undefined> {
+  const connection = await controllers.anyBroker()
+  const request = { includeClusterAuthorizedOperations: false, endpointType: controllerEndpoints }
+  const { errorCode, errorMessage, controllerId, brokers } = await connection.request(describeClusterApi, request)
+  checkCode(errorCode, connection.address, errorMessage, { operation: 'describe' })
+  return brokers.find(({ brokerId }) => brokerId === controllerId)
 }
 
 function byId(a: QuorumReplica, b: QuorumReplica): number {

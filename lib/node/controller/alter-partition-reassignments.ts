@@ -110,7 +110,7 @@ function decideReassignment(
       : { value: record(change, 'reassignmentCancelled') }
   }
   const problem =
-    replicaListProblem(image, replicas) ??
+    replicaListProblem(image, replicas, partition.replicas) ??
     (allowReplicationFactorChange ? undefined : validateReplicationFactor(partition, replicas))
   if (problem !== undefined) return { failed: problem }
   const begun = startReassignment(partition, replicas, mayLead)

@@ -8,7 +8,7 @@ import { initialIsr } from './leader-isr-updates.ts'
 import type { TopicName } from './partition-change.ts'
 import { placeReplicas } from './placement.ts'
 import type { ItemError } from './item-error.ts'
-import { firstLeaderCandidate, brokerStateOf } from './broker-state.ts'
+import { firstLeaderCandidate, brokerStateOf, isCordoned } from './broker-state.ts'
 
 /** Places the replicas of `partitions` new partitions. */
 export function placePartitions(
@@ -17,12 +17,12 @@ export function placePartitions(
   partitions: number,
   replicationFactor: number,
 ): ItemResult<NodeId[][]> {
-  const brokers = [...image.brokers.values()]
+  const brokers = [...image.brokers.values()].filter(({ brokerId }) => !isCordoned(image, brokerId))
   const best = brokers.some((broker) => brokerStateOf(broker) === 'active') ? 'active' : 'diskFull'
   const candidates = brokers.map((broker) => ({ ...broker, fenced: brokerStateOf(broker) !== best }))
   const unable = `Unable to replicate the partition ${replicationFactor} time(s): `
   if (candidates.length < replicationFactor) {
-    const message = `${unable}The target replication factor of ${replicationFactor} cannot be reached because only ${candidates.length} broker(s) are registered.`
+    const message = `${unable}The target replication factor of ${replicationFactor} cannot be reached because only ${candidates.length} broker(s) are registered${brokers.length < image.brokers.size ? ' and not cordoned' : ''}.`
     return failure('INVALID_REPLICATION_FACTOR', message)
   }
   if (candidates.every(({ fenced }) => fenced))
@@ -33,13 +33,19 @@ export function placePartitions(
 const wrong = (message: string): ItemError =>
   itemError('INVALID_REPLICA_ASSIGNMENT', `The manual partition assignment ${message}`)
 
-/** Validates a replica list from a client, and returns the error if it is invalid. */
-export function replicaListProblem(image: MetadataImage, replicas: readonly NodeId[]): ItemError | undefined {
+/** Validates a replica list from a client, and returns the error if it is invalid. `current` is the list so far. */
+export function replicaListProblem(
+  image: MetadataImage,
+  replicas: readonly NodeId[],
+  current: readonly NodeId[] = [],
+): ItemError | undefined {
   if (replicas.length === 0) return wrong('includes an empty replica list.')
   const seen = new Set<NodeId>()
   for (const replica of replicas) {
     if (!image.brokers.has(replica)) return wrong(`includes broker ${replica}, but no such broker is registered.`)
     if (seen.has(replica)) return wrong(`includes the broker ${replica} more than once.`)
+    if (isCordoned(image, replica) && !current.includes(replica))
+      return wrong(`includes broker ${replica}, but all its log directories are cordoned.`)
     seen.add(replica)
   }
   return undefined

@@ -1,6 +1,6 @@
 /** The broker states that determine whether a broker may lead partitions and be in their ISRs. */
 import type { NodeId } from '../../common/ids.ts'
-import type { BrokerImage, MetadataImage } from '../metadata/image.ts'
+import { type BrokerImage, configKey, type MetadataImage } from '../metadata/image.ts'
 
 /** The state of a broker. */
 export type BrokerState =
@@ -19,6 +19,19 @@ export function brokerStateOf(broker: BrokerImage | undefined): BrokerState {
 /** Whether the broker is registered and not fenced. */
 export function isUnfenced(image: MetadataImage, brokerId: NodeId): boolean {
   return image.brokers.get(brokerId)?.fenced === false
+}
+
+/** The dynamic broker config that keeps new replicas off a broker (KIP-1066). */
+export const cordonConfig = 'cordoned.log.dirs'
+
+/** Whether the broker must not be assigned new replicas. */
+export function isCordoned({ configs }: MetadataImage, brokerId: NodeId): boolean {
+  return (
+    configs
+      .get(configKey('broker', String(brokerId)))
+      ?.get(cordonConfig)
+      ?.trim() === '*'
+  )
 }
 
 /** Whether a broker in this state may be elected leader. */

@@ -8,6 +8,7 @@ import type { BrokerEpoch, NodeId } from '../../common/ids.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage, MetadataImage } from '../metadata/image.ts'
 import type { FencingReason, MetadataRecord } from '../metadata/records.ts'
+import { cordonConfig, isCordoned } from './broker-state.ts'
 import { type Decision, type DecisionInputs, maxAtomicRecords } from './decision.ts'
 import { leaderAndIsrUpdates } from './leader-isr-updates.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
@@ -91,6 +92,15 @@ export function unregisterBroker(
     ...leaderAndIsrUpdates({ image, config, changed, cause: { reason: 'brokerUnregistered', because: brokerId } }),
     { type: 'unregisterBroker', brokerId, brokerEpoch: broker.brokerEpoch },
   ]
+  // A later broker with the same id must not inherit the cordon.
+  if (isCordoned(image, brokerId))
+    records.push({
+      type: 'config',
+      resourceType: 'broker',
+      resourceName: String(brokerId),
+      name: cordonConfig,
+      value: undefined,
+    })
   return { ...group(records), response: {} }
 }
 

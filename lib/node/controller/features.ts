@@ -85,7 +85,9 @@ export function updateFeatures(
   for (const update of updates) {
     const { name, level } = update
     const current = image.features.get(name) ?? 0
-    const problem = updateProblem(update, current, config['node.id'])
+    const problem =
+      updateProblem(update, current, config['node.id']) ??
+      (level < current ? downgradeProblem(image, update, current) : undefined)
     if (problem !== undefined) {
       const all = 'The update failed for all features since the following feature had an error: '
       throw new ApiError(
@@ -96,7 +98,7 @@ export function updateFeatures(
     if (level !== current && !levels.some((record) => record.name === name))
       levels.push({ type: 'featureLevel', name, level })
   }
-  const minIsrRecords = levels.some(({ name }) => name === 'eligible.leader.replicas.version')
+  const minIsrRecords = levels.some(({ name, level }) => name === 'eligible.leader.replicas.version' && level > 0)
     ? minInSyncRecords(image, config['min.insync.replicas'])
     : []
   const records: MetadataRecord[] = [...levels, ...minIsrRecords]
@@ -118,5 +120,22 @@ function updateProblem({ name, level, upgradeType }: Update, current: number, no
   if (level >= current) return undefined
   if (upgradeType === 'upgrade')
     return "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade."
-  return 'Refusing to perform the requested downgrade because it might delete metadata information.'
+  return undefined
+}
+
+/** The levels of `metadata.version` that changed Kafka's metadata format. Kafka does not downgrade past them. */
+const metadataFormatChanges: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
+
+function downgradeProblem(image: MetadataImage, { name, level }: Update, current: number): string | undefined {
+  const changesFormat =
+    name === 'kraft.version' ||
+    (name === 'metadata.version' && metadataFormatChanges.some((change) => level < change && change <= current))
+  if (changesFormat) return 'Refusing to perform the requested downgrade because it might delete metadata information.'
+  if (name !== 'eligible.leader.replicas.version') return undefined
+  // Without the feature, the controller would forget which replicas of such a partition have all acknowledged records.
+  for (const topic of image.topicsById.values())
+    for (const { partition, isr, elr } of topic.partitions)
+      if (isr.length === 0 || elr.length > 0)
+        return `Partition ${topic.name}-${partition} depends on its eligible leader replicas. Retry when its replicas are in sync.`
+  return undefined
 }

@@ -1,12 +1,12 @@
 /** Increases the replication factor of internal topics, by the rule in lib/config/internal-topics.ts. */
 import { isManagedTopic } from '../../config/internal-topics.ts'
-import { configKey, type MetadataImage, type TopicImage } from '../metadata/image.ts'
+import { type BrokerImage, configKey, type MetadataImage, type TopicImage } from '../metadata/image.ts'
 import { decideReassignments } from './alter-partition-reassignments.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
 import { addReplicas } from './placement.ts'
 import { isReassigning, targetReplicas } from './reassignment.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
-import { brokerStateOf } from './broker-state.ts'
+import { brokerStateOf, isCordoned } from './broker-state.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'raiseReplicas' }>
 
@@ -33,8 +33,12 @@ export function partitionsToRaise(
 }
 
 /** Counts the brokers that can be assigned new replicas. */
-export function countActiveBrokers({ brokers }: MetadataImage): number {
-  return [...brokers.values()].filter((broker) => brokerStateOf(broker) === 'active').length
+export function countActiveBrokers(image: MetadataImage): number {
+  return [...image.brokers.values()].filter((broker) => acceptsReplicas(image, broker)).length
+}
+
+function acceptsReplicas(image: MetadataImage, broker: BrokerImage): boolean {
+  return brokerStateOf(broker) === 'active' && !isCordoned(image, broker.brokerId)
 }
 
 /** Starts the next reassignments that add replicas, if there are enough active brokers. */
@@ -48,7 +52,7 @@ export function raiseReplicas(
     return { records: [], atomic: false, response: {} }
   const candidates = [...image.brokers.values()].map((broker) => ({
     ...broker,
-    fenced: brokerStateOf(broker) !== 'active',
+    fenced: !acceptsReplicas(image, broker),
   }))
   const assignments = addReplicas(candidates, topic.partitions.map(targetReplicas), replicationFactor)
   const room = maxReassignments - topic.partitions.filter(isReassigning).length

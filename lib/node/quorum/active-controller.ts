@@ -8,7 +8,13 @@ import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { Clock, Logger, Random, Timer } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { activationRecords } from '../controller/activation.ts'
-import type { ControllerRequest, ControllerResponse, DecidedRequest, QuorumRequest } from '../controller/requests.ts'
+import type {
+  ControllerRequest,
+  ControllerResponse,
+  DecidedRequest,
+  QuorumRequest,
+  QuorumView,
+} from '../controller/requests.ts'
 import type { ExpiredSession } from '../controller/broker-sessions.ts'
 import { entryVersionOf } from '../metadata/entry-version.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -20,7 +26,7 @@ import type { RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
 import { NodeVersions } from './node-versions.ts'
 import { UncommittedState } from './uncommitted-state.ts'
-import { QuorumRequests } from './quorum-requests.ts'
+import { QuorumRequests, type VoterCheck } from './quorum-requests.ts'
 import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
 
 /** Options that are fixed at startup. */
@@ -32,6 +38,7 @@ export interface ControllerOptions {
 /** Dependencies of the controller. */
 export interface ControllerDeps {
   readonly replica: MetadataReplica
+  readonly checkVoter: VoterCheck
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
@@ -78,7 +85,7 @@ export class ActiveController {
       count: config['controller.quota.window.num'],
       sizeMs: config['controller.quota.window.size.seconds'] * 1000,
     })
-    this.#quorumRequests = new QuorumRequests(nodeId, replica, clock, changeQuotas)
+    this.#quorumRequests = new QuorumRequests(nodeId, replica, clock, changeQuotas, deps.checkVoter)
     this.#versions = new NodeVersions(nodeId)
     this.#comparisons = new LogComparisons({
       clock,
@@ -99,6 +106,12 @@ export class ActiveController {
       : await this.#decide(request)
     // TypeScript cannot correlate the kind of the request with the type of the outcome.
     return outcome as RequestOutcome<R['kind']>
+  }
+
+  /** Describes the quorum, or returns undefined if the controller is not active. */
+  describeQuorum(): QuorumView | undefined {
+    const status = this.#deps.replica.status()
+    return status.isActive ? this.#quorumRequests.describe(status) : undefined
   }
 
   /** Called when a node has connected. */

@@ -4,11 +4,14 @@
 import type { Millis } from '../../common/ids.ts'
 import { parseVoters } from '../../config/quorum-addresses.ts'
 import { type BrokerConfig, explicit } from '../../config/resolve.ts'
+import type { Introduction } from '../rpc/introduction.ts'
 import { ActiveController } from './active-controller.ts'
 import { ClusterQuorum, type NodeQuorum } from './quorum.ts'
 import { openReplica } from './replica.ts'
 import type { ReplicaOptions, ReplicaDeps } from './replica-options.ts'
-import { VoterJoin } from './voter-join.ts'
+import type { VoterCheck } from './quorum-requests.ts'
+import { voterAddressProblem } from './voter-address.ts'
+import { VoterJoin, type VotingHistory } from './voter-join.ts'
 
 /** The identity and settings of the node. */
 export interface OpenOptions extends Pick<ReplicaOptions, 'self' | 'clusterId' | 'initialVoters' | 'bootstrap'> {
@@ -17,8 +20,15 @@ export interface OpenOptions extends Pick<ReplicaOptions, 'self' | 'clusterId' |
   readonly config: BrokerConfig
 }
 
+/** Dependencies of the quorum. */
+export interface OpenDeps extends ReplicaDeps {
+  /** Asks the node at an address who it is. Resolves with undefined if there is no response. */
+  readonly askIntroduction: (address: string, timeoutMs: Millis) => Promise<Introduction | undefined>
+  readonly votingHistory: VotingHistory
+}
+
 /** Restores the replica and joins the quorum. Throws StorageError, RestoreError and UnknownFormatError. */
-export async function openQuorum(options: OpenOptions, deps: ReplicaDeps): Promise<NodeQuorum> {
+export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<NodeQuorum> {
   const { self, config, isController, clusterId, initialVoters, bootstrap } = options
   const { clock, random, logger, peers } = deps
   const fetchTimeoutMs: Millis = config['controller.quorum.fetch.timeout.ms']
@@ -40,14 +50,16 @@ export async function openQuorum(options: OpenOptions, deps: ReplicaDeps): Promi
     },
     deps,
   )
-  const controller = new ActiveController({ nodeId: self.id, config }, { replica, clock, random, logger })
+  const checkVoter: VoterCheck = async (voter, timeoutMs) =>
+    voterAddressProblem(voter, clusterId, await deps.askIntroduction(voter.address, timeoutMs))
+  const controller = new ActiveController({ nodeId: self.id, config }, { replica, checkVoter, clock, random, logger })
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']
   const quorum = new ClusterQuorum(
     { nodeId: self.id, requestTimeoutMs },
     { replica, controller, peers, clock, random, logger },
   )
   if (!isController) return quorum
-  const join = new VoterJoin({ self, autoJoin: joinsVoters(options) }, quorum, { clock, logger })
+  const join = new VoterJoin({ self, autoJoin: joinsVoters(options) }, quorum, deps)
   quorum.beforeClose(() => join.close())
   return quorum
 }

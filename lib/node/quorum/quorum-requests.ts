@@ -10,7 +10,7 @@ import type { QuorumReplica, QuorumRequest, QuorumView } from '../controller/req
 import type { ChangeQuotas } from '../quotas/change-quotas.ts'
 import type { VoterChangeResult } from '../../../raft/membership.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'
-import { type ReplicaKey, replicaName, sameReplica } from '../../../raft/replica.ts'
+import { type ReplicaKey, replicaName, sameReplica, type Voter } from '../../../raft/replica.ts'
 import { refused, type RequestOutcome } from './controller-codec.ts'
 import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
 
@@ -20,16 +20,27 @@ const retryMs: Millis = 20
 /** A longer time between two checks means that this process was suspended. */
 const maxGapMs: Millis = 80
 
+/** Connects to the address of a new voter, and resolves with the reason to reject the voter, if there is one. */
+export type VoterCheck = (voter: Voter, timeoutMs: Millis) => Promise<string | undefined>
+
 /** The handler of quorum requests. The controller forwards requests to it only while the controller is active. */
 export class QuorumRequests {
   readonly #nodeId: NodeId
   readonly #replica: MetadataReplica
   readonly #clock: Clock
   readonly #changeQuotas: ChangeQuotas
+  readonly #checkVoter: VoterCheck
   /** The time at which each replica last had all committed entries, keyed by `replicaName`. */
   readonly #caughtUp = new Map<string, Timestamp>()
 
-  constructor(nodeId: NodeId, replica: MetadataReplica, clock: Clock, changeQuotas: ChangeQuotas) {
+  constructor(
+    nodeId: NodeId,
+    replica: MetadataReplica,
+    clock: Clock,
+    changeQuotas: ChangeQuotas,
+    checkVoter: VoterCheck,
+  ) {
+    this.#checkVoter = checkVoter
     this.#nodeId = nodeId
     this.#replica = replica
     this.#clock = clock
@@ -41,9 +52,12 @@ export class QuorumRequests {
     const deadline = this.#clock.monotonic() + timeoutMs
     switch (request.kind) {
       case 'describeQuorum':
-        return answered(this.#describe(this.#replica.status()))
+        return answered(this.describe(this.#replica.status()))
       case 'addVoter':
-        return this.#changeVoters(request, () => this.#replica.addVoter(request.voter), deadline)
+        return (
+          (await this.#checkNewVoter(request.voter, timeoutMs)) ??
+          this.#changeVoters(request, () => this.#replica.addVoter(request.voter), deadline)
+        )
       case 'removeVoter':
         return (
           (await this.#checkRemainingMajority(request, deadline)) ??
@@ -60,7 +74,8 @@ export class QuorumRequests {
     }
   }
 
-  #describe(status: RaftStatus): QuorumView {
+  /** Describes the quorum from the status of its leader. */
+  describe(status: RaftStatus): QuorumView {
     const now = this.#clock.now()
     const progress = new Map(status.replicas.map((replica) => [replicaName(replica.key), replica]))
     for (const name of this.#caughtUp.keys()) if (!progress.has(name)) this.#caughtUp.delete(name)
@@ -91,6 +106,13 @@ export class QuorumRequests {
       voters: status.voters.map((voter) => ({ ...describe(voter), address: voter.address })),
       observers: status.replicas.filter(({ isVoter }) => !isVoter).map(({ key }) => describe(key)),
     }
+  }
+
+  /** Returns the rejection if the voter is not at its address. A duplicate is left for the Raft core to reject. */
+  async #checkNewVoter(voter: Voter, timeoutMs: Millis): Promise<RequestOutcome | undefined> {
+    if (this.#replica.status().voters.some(({ id }) => id === voter.id)) return undefined
+    const problem = await this.#checkVoter(voter, timeoutMs)
+    return problem === undefined ? undefined : refused('INVALID_REQUEST', problem)
   }
 
   /**

@@ -7,7 +7,7 @@ import { backoffMs } from '../../common/backoff.ts'
 import { ApiError } from '../../common/errors.ts'
 import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
-import type { ControllerRequest, ControllerResponse } from '../controller/requests.ts'
+import type { ControllerRequest, ControllerResponse, QuorumView } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { RaftStatus } from '../../../raft/raft.ts'
 import { sameReplica } from '../../../raft/replica.ts'
@@ -50,6 +50,8 @@ export interface NodeQuorum extends Quorum {
   readonly handlers: PeerHandlers
   /** The status of the local replica. */
   raftStatus(): RaftStatus
+  /** Describes the quorum without a request. Returns undefined unless this node is the active controller. */
+  describeIfLeader(): QuorumView | undefined
   /** Whether a write to the metadata log is stalled, which stops this node from receiving metadata changes. */
   readonly isStalled: boolean
   /** See `MetadataReplica.markUnverified`. */
@@ -161,6 +163,10 @@ export class ClusterQuorum implements NodeQuorum {
 
   raftStatus(): RaftStatus {
     return this.#deps.replica.status()
+  }
+
+  describeIfLeader(): QuorumView | undefined {
+    return this.#deps.controller.describeQuorum()
   }
 
   markUnverified(): void {

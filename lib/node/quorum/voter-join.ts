@@ -1,13 +1,13 @@
 /**
  * Keeps a controller in the voter set (KIP-853). If auto-join is enabled, a controller that is not a voter adds itself.
  * If it has lost its data directory, it first removes its previous voter. A voter also updates its address when it
- * changes.
+ * changes. A voter that an operator has removed does not add itself again, as long as it keeps its data directory.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import type { ControllerRequest } from '../controller/requests.ts'
-import type { Voter } from '../../../raft/replica.ts'
+import { isVoter, type Voter } from '../../../raft/replica.ts'
 import type { NodeQuorum } from './quorum.ts'
 
 /** The settings of one controller. */
@@ -15,6 +15,18 @@ export interface JoinOptions {
   readonly self: Voter
   /** Whether to join the voter set automatically (controller.quorum.auto.join.enable). */
   readonly autoJoin: boolean
+}
+
+/** The durable record of whether the node's data directory has been a voter. */
+export interface VotingHistory {
+  readonly wasVoter: boolean
+  setWasVoter(wasVoter: boolean): void
+}
+
+interface JoinDeps {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly votingHistory: VotingHistory
 }
 
 const retryMs: Millis = 500
@@ -26,31 +38,35 @@ export class VoterJoin {
   readonly #quorum: NodeQuorum
   readonly #clock: Clock
   readonly #logger: Logger
-  readonly #unsubscribe: () => void
+  readonly #history: VotingHistory
+  readonly #subscriptions: readonly (() => void)[]
   /**
    * True if this process has been a voter. A later removal must have come from an operator, so the node does not
    * rejoin.
    */
   #wasVoter = false
+  #hasLoggedRemoval = false
   #busy = false
   /** Message of the last rejection, so that it is logged only once. */
   #lastRejection: string | undefined
   #closed = false
   #retry: Timer | undefined
 
-  constructor(options: JoinOptions, quorum: NodeQuorum, deps: { readonly clock: Clock; readonly logger: Logger }) {
+  constructor(options: JoinOptions, quorum: NodeQuorum, deps: JoinDeps) {
     this.#options = options
     this.#quorum = quorum
     this.#clock = deps.clock
     this.#logger = deps.logger
-    this.#unsubscribe = quorum.onStatus(() => this.#check())
+    this.#history = deps.votingHistory
+    this.#subscriptions = [quorum.onStatus(() => this.#check()), quorum.subscribe(() => this.#recordVote())]
+    this.#recordVote()
     this.#check()
   }
 
   /** Stops watching the quorum and cancels any retry. */
   close(): void {
     this.#closed = true
-    this.#unsubscribe()
+    for (const unsubscribe of this.#subscriptions) unsubscribe()
     this.#retry?.cancel()
   }
 
@@ -66,9 +82,28 @@ export class VoterJoin {
       return registered.address === self.address ? undefined : { kind: 'updateVoter', voter: self }
     }
     if (!autoJoin || this.#wasVoter) return undefined
-    return registered === undefined
-      ? { kind: 'addVoter', voter: self }
-      : { kind: 'removeVoter', id: registered.id, directoryId: registered.directoryId }
+    if (registered !== undefined) {
+      // This directory was replaced by another one, and not removed by an operator.
+      this.#history.setWasVoter(false)
+      return { kind: 'removeVoter', id: registered.id, directoryId: registered.directoryId }
+    }
+    if (!this.#history.wasVoter) return { kind: 'addVoter', voter: self }
+    if (!this.#hasLoggedRemoval)
+      this.#logger.info(
+        { voter: `${self.id}@${self.address}:${self.directoryId}` },
+        'this node was removed from the voters, and stays an observer until "samsa quorum add-voter" adds it again',
+      )
+    this.#hasLoggedRemoval = true
+    return undefined
+  }
+
+  /** Records only a committed vote, because an uncommitted one can be truncated without any operator. */
+  #recordVote(): void {
+    if (this.#history.wasVoter) return
+    const { image } = this.#quorum
+    const { self } = this.#options
+    if (isVoter(image.voters.voters, self) && isVoter(this.#quorum.raftStatus().voters, self))
+      this.#history.setWasVoter(true)
   }
 
   #check(): void {

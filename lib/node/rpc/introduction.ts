@@ -8,7 +8,7 @@ import { parseAddress } from '../../common/address.ts'
 import { socketErrorMessage } from '../../common/errors.ts'
 import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { DirectoryId, Millis, NodeId } from '../../common/ids.ts'
-import { bool, list, mapped, message, sint32, text, type Type } from '../../common/message.ts'
+import { bool, list, mapped, message, optional, sint32, text, type Type } from '../../common/message.ts'
 import type { Connector } from './connector.ts'
 import { decodeHello, type Hello } from './handshake.ts'
 import { messageCodec } from './message-codec.ts'
@@ -36,6 +36,8 @@ export interface Introduction {
   readonly isFormatted: boolean
   /** The initial voters. Before the directory is formatted, these are the voters that the node would bootstrap with. */
   readonly voters: readonly IntroducedVoter[]
+  /** True if the node is not a controller, and so cannot be a voter. Earlier releases omit this field. */
+  readonly isBrokerOnly?: boolean | undefined
 }
 
 const maxBytes = 65_536
@@ -50,9 +52,14 @@ const introduction: Type<Introduction> = mapped(
     clusterId: [3, text],
     isFormatted: [4, bool],
     voters: [5, list(firstVoter)],
+    isBrokerOnly: [6, optional(bool)],
   }),
-  (own) => ({ ...own, clusterId: own.clusterId ?? '' }),
-  (received) => ({ ...received, clusterId: received.clusterId === '' ? undefined : received.clusterId }),
+  (own) => ({ ...own, clusterId: own.clusterId ?? '', isBrokerOnly: own.isBrokerOnly }),
+  ({ clusterId, isBrokerOnly, ...received }) => ({
+    ...received,
+    clusterId: clusterId === '' ? undefined : clusterId,
+    ...(isBrokerOnly === true ? { isBrokerOnly } : {}),
+  }),
 )
 
 /** The codec of an introduction. Every release must understand this message, so fields may only be added. */

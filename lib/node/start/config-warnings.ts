@@ -1,7 +1,7 @@
 /** Logs warnings about configs that are ineffective or unsafe, as found by lib/config/audit.ts. */
 import type { NodeId } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
-import { auditConfig, auditStoredConfigs, type ConfigAudit } from '../../config/audit.ts'
+import { auditConfig, auditStoredConfigs, type ConfigAudit, misplacedConfigs } from '../../config/audit.ts'
 import { listenerConfig, plainUsers, protocolOf } from '../../config/listener-configs.ts'
 import { isLoopback } from '../../config/listeners.ts'
 import {
@@ -12,7 +12,7 @@ import {
   httpListener,
   listenersOf,
 } from '../../config/resolve.ts'
-import type { MetadataImage } from '../metadata/image.ts'
+import { configKey, type MetadataImage } from '../metadata/image.ts'
 
 /**
  * Throws ConfigError for rejected configs. Only new nodes are checked, so that an upgrade never stops an existing node.
@@ -25,6 +25,23 @@ export function checkNewNode(config: BrokerConfig): void {
 /** Warns about configs that are rejected or have no effect. */
 export function reportConfig(config: BrokerConfig, logger: Logger): void {
   warn(auditConfig(config), 'some configs do not work as set', logger)
+  const misplaced = misplacedConfigs(config)
+  if (misplaced.length > 0)
+    logger.warn(
+      { configs: misplaced },
+      'some configs have no effect on a dedicated broker: set them on the controllers',
+    )
+}
+
+/** Warns if the cluster-wide `min.insync.replicas` overrides a different value in this node's config. */
+export function reportOverriddenMinIsr(config: BrokerConfig, { configs }: MetadataImage, logger: Logger): void {
+  const name = 'min.insync.replicas'
+  const inForce = configs.get(configKey('broker', ''))?.get(name)
+  if (!config[explicit].has(name) || inForce === undefined || Number(inForce) === config[name]) return
+  logger.warn(
+    { configured: config[name], cluster: Number(inForce) },
+    `"${name}" in this node's config has no effect, because the cluster-wide value overrides it: change that value with "samsa config set cluster ${name}=${config[name]}"`,
+  )
 }
 
 /**

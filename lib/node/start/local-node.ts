@@ -14,6 +14,8 @@ import type { MetricFamily } from '../http/metrics/families.ts'
 import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
 import type { Store } from '../../../storage/types.ts'
+import type { LocalReplica } from './listeners/controller-clients.ts'
+import type { CertificateExpiry } from './security/certificate-expiry.ts'
 import type { BrokerRegistration } from './membership/broker-registration.ts'
 import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
@@ -21,6 +23,9 @@ import type { NodeOptions } from './types.ts'
 /** The components of the node that have started so far. */
 export interface NodeParts {
   readonly quorum?: NodeQuorum
+  /** Unlike `quorum`, this is set while the node is still waiting for the active controller. */
+  readonly replica?: LocalReplica
+  readonly certificates?: CertificateExpiry
   readonly store?: Store
   readonly registration?: BrokerRegistration
   readonly broker?: Broker
@@ -123,8 +128,9 @@ export class LocalNodeView implements LocalNode {
     )
   }
 
-  metrics(): Promise<readonly MetricFamily[]> {
-    return this.counters.families(this.#parts.quorum, this.#parts.broker)
+  async metrics(): Promise<readonly MetricFamily[]> {
+    const { quorum, broker, certificates } = this.#parts
+    return [...(await this.counters.families(quorum, broker)), ...(certificates ? [certificates.metric()] : [])]
   }
 
   #describe(names: readonly string[] | null): readonly TopicDescription[] {

@@ -6,21 +6,30 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
+import type { BrokerConfig } from '../../config/resolve.ts'
 import { openQuorum } from '../quorum/open.ts'
 import type { Quorum } from '../quorum/types.ts'
 import { UnknownFormatError } from '../quorum/record-codec.ts'
+import { peerListenerName } from '../server/apis/shared/configs.ts'
 import { MemoryDisk } from '../../../storage/memory-disk.ts'
 import { openStore } from '../../../storage/open.ts'
 import { StorageError, type Store } from '../../../storage/types.ts'
 import { bindListeners } from './listeners/client-listeners.ts'
-import { checkNewNode, reportConfig, reportOpenListeners, reportStoredConfigs } from './config-warnings.ts'
+import {
+  checkNewNode,
+  reportConfig,
+  reportOpenListeners,
+  reportOverriddenMinIsr,
+  reportStoredConfigs,
+} from './config-warnings.ts'
 import type { BrokerContext, NodeContext, NodeStorage } from './context.ts'
 import { beginRun } from './disk/directory-check.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
 import { originOf } from './membership/cluster-bootstrap.ts'
+import { respondToKafkaClient } from './listeners/controller-clients.ts'
 import { bindHttp } from './listeners/http-listener.ts'
 import { establishIdentity, isFormatted } from './membership/identity.ts'
-import { peerTransport } from './security/listener-security.ts'
+import { peerTransport, tlsListeners } from './security/listener-security.ts'
 import { LocalNodeView } from './local-node.ts'
 import { bindPeers } from './listeners/peer-listener.ts'
 import { PeerRouter } from './listeners/peer-router.ts'
@@ -82,18 +91,20 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger }) : undefined
   shutdown.push(() => listeners?.cut())
+  const view = new LocalNodeView(options, clock)
   const peers = await bindPeers(config, {
     clock,
     random,
     logger,
+    respondToNonPeer: (frame) => view.parts.replica && respondToKafkaClient(frame, view.parts.replica),
     transport: settings.peerListener && peerTransport(config, settings.peerListener.name, clock, logger),
     ...(faults === undefined ? {} : { faults }),
   })
   shutdown.push(() => peers.stop())
-  const view = new LocalNodeView(options, clock)
   view.add({ endpoints: listeners?.endpoints ?? [] })
   const http = await bindHttp(config, view, { clock, random, logger })
   shutdown.push(() => http?.stop())
+  await watchCertificates(config, view, shutdown, { clock, logger })
   let hasFailed = false
   const fail = (error: Error): void => {
     if (hasFailed) return
@@ -117,6 +128,20 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
     shutdown,
     fail,
   }
+}
+
+async function watchCertificates(
+  config: BrokerConfig,
+  view: LocalNodeView,
+  shutdown: ShutdownStack,
+  { clock, logger }: Pick<NodeContext, 'clock' | 'logger'>,
+): Promise<void> {
+  const listeners = tlsListeners(config)
+  if (listeners.length === 0) return
+  const { CertificateExpiry } = await import('./security/certificate-expiry.ts')
+  const certificates = new CertificateExpiry(config, listeners, clock, logger)
+  shutdown.push(() => certificates.stop())
+  view.add({ certificates })
 }
 
 async function openStorage(context: NodeContext): Promise<NodeStorage> {
@@ -145,7 +170,12 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
       isStopped: () => isStopped,
     },
   )
-  peers.introduce(() => ({ ...identity, isFormatted: true, voters: identity.initialVoters }))
+  peers.introduce(() => ({
+    ...identity,
+    isFormatted: true,
+    voters: identity.initialVoters,
+    isBrokerOnly: !settings.isController,
+  }))
   // Directory ids from --initial-voters are the same at every bootstrap, so they do not identify one.
   const origin = isNew && initialVoters.length === 0 ? originOf(identity) : undefined
   const directoryCheck = await beginRun(
@@ -196,9 +226,12 @@ async function joinQuorum(
       logger,
       isDiskFull: () => store.logs.state === 'full',
       onFailure: fail,
+      askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
+      votingHistory: directoryCheck,
     },
   )
   const quorum = await shutdown.opening(opening, (opened) => opened.close())
+  context.view.add({ replica: { clusterId, listener: peerListenerName(config), quorum } })
   const peerRouter = new PeerRouter(quorum.handlers)
   directoryCheck.watch(quorum)
   const local = { nodeId, directoryId, incarnationId, clusterId, release: 'samsa', historyCheck: directoryCheck }
@@ -209,6 +242,7 @@ async function joinQuorum(
   await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger), rejected])
   directoryCheck.joined()
   reportStoredConfigs(quorum.image, nodeId, logger)
+  reportOverriddenMinIsr(config, quorum.image, logger)
   shutdown.pushHandover(() => quorum.resign(resignMs))
   return { quorum, peerRouter }
 }

@@ -2,7 +2,7 @@
 import { describeCluster } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { isTransient } from '../../client/errors.ts'
-import { type ReplicaSize, replicaSizes } from '../../client/admin/log-dirs.ts'
+import { cordonedBrokers, type ReplicaSize, replicaSizes } from '../../client/admin/log-dirs.ts'
 import { existingTopics } from '../common/existing-topics.ts'
 import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
 import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
@@ -151,7 +151,14 @@ async function targetBrokers(
   const both = selected?.find((id) => drain.includes(id))
   if (both !== undefined)
     throw usageFailure(`broker ${both} is in both --brokers and --drain.`, 'Remove it from one of them.')
+  const cordoned = await cluster.retry(timeoutMs, () => cordonedBrokers(cluster))
+  const unavailable = selected?.find((id) => cordoned.includes(id))
+  if (unavailable !== undefined)
+    throw new Failure(exit.conflict, `broker ${unavailable} is cordoned, so it accepts no new replicas.`, {
+      advice: `To use it again, run "samsa config unset broker ${unavailable} cordoned.log.dirs".`,
+    })
+  const excluded = new Set([...drain, ...avoid, ...cordoned])
   return alive
-    .filter(({ id }) => !drain.includes(id) && !avoid.includes(id) && (selected?.includes(id) ?? true))
+    .filter(({ id }) => !excluded.has(id) && (selected?.includes(id) ?? true))
     .map(({ id, rack }) => ({ id, rack }))
 }

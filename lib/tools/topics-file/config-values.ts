@@ -49,7 +49,7 @@ export function configText(name: string, text: string): Read<string> {
 }
 
 /**
- * Whether two strings are the same config value, like `0.50` and `0.5`, `TRUE` and `true`, or `compact,delete` and
+ * Whether two strings are the same config value, like `0.0005` and `5.0E-4`, `TRUE` and `true`, or `compact,delete` and
  * `delete, compact`.
  */
 export function isSameValue(a: string, b: string): boolean {
@@ -60,7 +60,7 @@ function canonical(text: string): string {
   return splitList(text)
     .map((part) => {
       if (/^[+-]?\d+$/.test(part)) return String(BigInt(part.replace('+', '')))
-      if (/^[+-]?\d*\.\d+$/.test(part)) return String(Number(part))
+      if (/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(part)) return String(Number(part))
       return /^(true|false)$/i.test(part) ? part.toLowerCase() : part
     })
     .sort()

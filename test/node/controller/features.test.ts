@@ -1,7 +1,7 @@
 /** Feature level updates, and Kafka's error messages for invalid updates. */
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
-import { initialFeatures } from '../../../lib/node/controller/features.ts'
+import { hasConsumerGroups, initialFeatures } from '../../../lib/node/controller/features.ts'
 import type { FeatureUpgradeType } from '../../../lib/node/controller/requests.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Cluster } from './cluster.ts'
@@ -95,14 +95,28 @@ t.test('enabling ELR sets a cluster-wide min.insync.replicas and removes per-bro
   t.equal(update(cluster, [['eligible.leader.replicas.version', 1]]), 'eligible.leader.replicas.version ok')
   t.equal(cluster.image.configs.get('broker/')?.get('min.insync.replicas'), '2')
   t.notOk(cluster.image.configs.has('broker/1'))
-  assertMatch(
-    t,
-    update(cluster, [['eligible.leader.replicas.version', 0, 'unsafeDowngrade']]),
-    /Refusing to perform the requested downgrade/,
-  )
   const set = new Cluster([{ id: 1 }], {}, [])
   set.replay([{ type: 'config', resourceType: 'broker', resourceName: '', name: 'min.insync.replicas', value: '3' }])
   update(set, [['eligible.leader.replicas.version', 1]])
   t.equal(set.image.configs.get('broker/')?.get('min.insync.replicas'), '3', 'an existing cluster-wide value stays')
   t.end()
+})
+
+t.test('features can be lowered unless that would lose information', async (t) => {
+  const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '2' })
+  const lower = (name: string, level: number): string => update(cluster, [[name, level, 'safeDowngrade']])
+  t.equal(lower('transaction.version', 1), 'transaction.version ok')
+  t.equal(lower('group.version', 0), 'group.version ok')
+  t.strictSame([cluster.image.features.get('transaction.version'), hasConsumerGroups(cluster.image)], [1, false])
+
+  const elr = 'eligible.leader.replicas.version'
+  cluster.create([{ name: 'a', replicationFactor: 2 }])
+  cluster.fence(2)
+  assertMatch(t, lower(elr, 0), /Partition a-0 depends on its eligible leader replicas/)
+  cluster.do({ kind: 'deleteTopics', topicIds: [...cluster.image.topicsById.keys()] })
+  t.equal(lower(elr, 0), `${elr} ok`)
+
+  cluster.replay([{ type: 'featureLevel', name: 'metadata.version', level: 29 }])
+  t.equal(lower('metadata.version', 23), 'metadata.version ok')
+  assertMatch(t, lower('metadata.version', 22), /might delete metadata information/)
 })

@@ -8,6 +8,7 @@ import { configOf } from '../../../lib/config/resolve.ts'
 import type { ControllerRequest } from '../../../lib/node/controller/requests.ts'
 import { openQuorum } from '../../../lib/node/quorum/open.ts'
 import type { NodeQuorum } from '../../../lib/node/quorum/quorum.ts'
+import type { Introduction } from '../../../lib/node/rpc/introduction.ts'
 import { PeerError, type Payload, type PeerIdentity, type Peers, type PeerTarget } from '../../../lib/node/rpc/types.ts'
 import type { Voter } from '../../../raft/replica.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
@@ -33,6 +34,7 @@ interface SimulatedNode {
   disk: SimulatedDisk
   initialVoters: readonly Voter[]
   isController: boolean
+  wasVoter?: boolean
   incarnation: Incarnation | undefined
 }
 
@@ -150,10 +152,31 @@ export class QuorumWorld {
         random,
         logger: silent,
         onFailure: (error) => void this.failures.push(error),
+        askIntroduction: (address) => Promise.resolve(this.#introductionAt(address)),
+        votingHistory: {
+          get wasVoter() {
+            return node.wasVoter === true
+          },
+          setWasVoter: (wasVoter) => void (node.wasVoter = wasVoter),
+        },
       },
     )
     incarnation.quorum = await quorum
     node.incarnation = incarnation as Incarnation
+  }
+
+  #introductionAt(address: string): Introduction | undefined {
+    const node = [...this.nodes.values()].find(({ self }) => self.address === address)
+    if (node?.incarnation === undefined) return undefined
+    const { id: nodeId, directoryId } = node.self
+    return {
+      nodeId,
+      directoryId,
+      clusterId: 'cluster',
+      isFormatted: true,
+      voters: [],
+      isBrokerOnly: !node.isController,
+    }
   }
 
   /** SIGKILL. */

@@ -74,6 +74,18 @@ t.test("invalid voter changes are rejected with Kafka's errors", async (t) => {
   assertMatch(
     t,
     await send({ kind: 'addVoter', voter: { id: 9, directoryId: 'd', address: 'n9:1' } }),
+    /^INVALID_REQUEST: no node responds at n9:1/,
+  )
+  await world.join(4)
+  assertMatch(
+    t,
+    await send({ kind: 'addVoter', voter: { ...world.node(4).self, directoryId: 'd' } }),
+    /^INVALID_REQUEST: node 4 at n4:1 has the directory id/,
+  )
+  world.hang(4)
+  assertMatch(
+    t,
+    await send({ kind: 'addVoter', voter: world.node(4).self }),
     /^REQUEST_TIMED_OUT: .*check that it is running$/,
   )
   assertMatch(t, await send({ kind: 'removeVoter', id: 2, directoryId: 'other' }), /^VOTER_NOT_FOUND/)
@@ -210,7 +222,7 @@ t.test('a second node with the id of a live voter does not replace it', async (t
   assertMatch(t, await send(), { kind: 'answered' }, 'it replaces a dead voter')
 })
 
-t.test('a removed voter auto-joins only after a restart, and a changed voter address is updated', async (t) => {
+t.test('a removed voter stays removed after a restart, and a changed voter address is updated', async (t) => {
   const world = new QuorumWorld(seed, autoJoin)
   await world.form(3)
   const leader = await world.leader()
@@ -221,7 +233,9 @@ t.test('a removed voter auto-joins only after a restart, and a changed voter add
   t.notOk(voterIds(world, leader).includes(out))
   world.kill(out)
   await world.start(out)
-  await world.clock.until('it joins', () => voterIds(world, leader).includes(out))
+  await world.clock.pass(5000)
+  t.notOk(voterIds(world, leader).includes(out))
+  await world.done('added', world.quorum(leader).request({ kind: 'addVoter', voter: world.node(out).self }, 3000))
   world.kill(out)
   world.node(out).self = { ...world.node(out).self, address: `n${out}:2` }
   await world.start(out)

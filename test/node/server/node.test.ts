@@ -16,7 +16,9 @@ import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
 import { produce } from '../../../lib/protocol/schemas/00-produce.ts'
 import { fetch } from '../../../lib/protocol/schemas/01-fetch.ts'
 import { metadata } from '../../../lib/protocol/schemas/03-metadata.ts'
+import { errorCode } from '../../../lib/common/errors.ts'
 import { createTopics } from '../../../lib/protocol/schemas/19-create-topics.ts'
+import { alterReplicaLogDirs } from '../../../lib/protocol/schemas/34-alter-replica-log-dirs.ts'
 import { describeLogDirs } from '../../../lib/protocol/schemas/35-describe-log-dirs.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { within } from '../../support/waiting.ts'
@@ -87,6 +89,13 @@ t.test('a node keeps its data and identity across a restart', async (t) => {
     { logDir: dir, topics: [{ name: 'kept', partitions: [{ partitionSize: 0 }, { partitionSize: Number }] }] },
   ])
   t.ok((logDirs.results[0]?.usableBytes ?? 0) > 0)
+  const dirs = [{ path: dir, topics: [{ name: 'kept', partitions: [1, 2] }] }]
+  assertMatch(
+    t,
+    (await wire.request(alterReplicaLogDirs, 2, { dirs })).results,
+    [{ topicName: 'kept', partitions: [{ errorCode: 0 }, { errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') }] }],
+    'a replica can be assigned to the directory that it is in',
+  )
   await first.stop()
   t.ok(wire.socket.destroyed || (await wire.closed.then(() => true)))
 

@@ -33,6 +33,7 @@ import { createAcls } from '../../../lib/protocol/schemas/30-create-acls.ts'
 import { deleteAcls } from '../../../lib/protocol/schemas/31-delete-acls.ts'
 import { describeConfigs } from '../../../lib/protocol/schemas/32-describe-configs.ts'
 import { alterConfigs } from '../../../lib/protocol/schemas/33-alter-configs.ts'
+import { alterReplicaLogDirs } from '../../../lib/protocol/schemas/34-alter-replica-log-dirs.ts'
 import { describeLogDirs } from '../../../lib/protocol/schemas/35-describe-log-dirs.ts'
 import { saslAuthenticate } from '../../../lib/protocol/schemas/36-sasl-authenticate.ts'
 import { createPartitions } from '../../../lib/protocol/schemas/37-create-partitions.ts'
@@ -307,6 +308,9 @@ export const samples: readonly Sample[] = [
       responses: [{ errorCode: 0, errorMessage: null, resourceType: 2 }],
     },
   ),
+  sample(alterReplicaLogDirs, ({ name }) => ({ dirs: [{ path: '/other', topics: [{ name, partitions: [0] }] }] }), {
+    results: [{ partitions: [{ partitionIndex: 0, errorCode: errorCode('LOG_DIR_NOT_FOUND') }] }],
+  }),
   sample(describeLogDirs, ({ name }) => ({ topics: [{ topic: name, partitions: [0] }] }), {
     results: [{ errorCode: 0, topics: [{ partitions: [{ partitionIndex: 0 }] }] }],
   }),

@@ -195,6 +195,8 @@ t.test('treats different spellings of the same config value as equal', async (t)
     ['TRUE', 'true'],
     ['compact,delete', 'delete, compact'],
     ['+5', '05'],
+    ['0.0005', '5.0E-4'],
+    ['10000000', '1.0E7'],
   ] as const)
     t.ok(isSameValue(a, b), `${a} is ${b}`)
   t.notOk(isSameValue('9223372036854775807', '9223372036854775806'))

@@ -13,7 +13,7 @@ import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { createTopics } from '../../../protocol/schemas/19-create-topics.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { authorize, clusterResource } from '../security/authorization.ts'
-import { configSourceCode, layersOf } from './shared/configs.ts'
+import { configSourceCode, layersOf, topicDefaults } from './shared/configs.ts'
 import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 import { messageOf } from './shared/error-messages.ts'
 
@@ -41,7 +41,7 @@ export function createTopicsApi(services: Services): ApiHandler {
       for (const [index, topic] of allowed.entries()) {
         if (isAccepted?.[index] === false)
           responses.push(failure(topic.name, 'THROTTLING_QUOTA_EXCEEDED', messageOf('THROTTLING_QUOTA_EXCEEDED')))
-        else topicsToCreate.push(toCreate(topic, services.random.uuid()))
+        else topicsToCreate.push(toCreate(withDefaults(topic, services), services.random.uuid()))
       }
       if (topicsToCreate.length > 0) {
         const { topics } = await services.quorum.request(
@@ -81,6 +81,17 @@ function withinQuota(
     return count > 0 ? count : config['num.partitions']
   })
   return usage?.change(partitions, apiVersion >= 6)
+}
+
+/** Applies the defaults of a dedicated broker, whose config file would otherwise have no effect on this request. */
+function withDefaults(topic: RequestedTopic, { config }: Services): RequestedTopic {
+  if (topic.assignments.length > 0 || config['process.roles'].includes('controller')) return topic
+  const { partitions, replicationFactor } = topicDefaults(config)
+  return {
+    ...topic,
+    numPartitions: topic.numPartitions === -1 ? partitions : topic.numPartitions,
+    replicationFactor: topic.replicationFactor === -1 ? replicationFactor : topic.replicationFactor,
+  }
 }
 
 function toCreate(

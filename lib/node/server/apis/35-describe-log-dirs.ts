@@ -2,8 +2,10 @@
  * DescribeLogDirs (35), versions 1–5. A node has one data directory. A null topic list selects all topics.
  *
  * v4: the response includes the total and usable bytes of the volume (KIP-827).
+ * v5: the response says whether the directory is cordoned (KIP-1066).
  */
 import { errorCode } from '../../../common/errors.ts'
+import { isCordoned } from '../../controller/broker-state.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { describeLogDirs } from '../../../protocol/schemas/35-describe-log-dirs.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -11,7 +13,7 @@ import { requireCluster } from '../security/authorization.ts'
 
 type TopicResponse = ResponseInput<typeof describeLogDirs>['results'][number]['topics'][number]
 
-export function describeLogDirsApi({ broker, quorum, dataDir, diskSpace }: Services): ApiHandler {
+export function describeLogDirsApi({ broker, quorum, nodeId, dataDir, diskSpace }: Services): ApiHandler {
   return defineApi({
     schema: describeLogDirs,
     async handle(request, context) {
@@ -36,7 +38,18 @@ export function describeLogDirsApi({ broker, quorum, dataDir, diskSpace }: Servi
         })
       }
       const space = await diskSpace()
-      return { errorCode: 0, results: [{ errorCode: 0, logDir: dataDir, topics: [...topics.values()], ...space }] }
+      return {
+        errorCode: 0,
+        results: [
+          {
+            errorCode: 0,
+            logDir: dataDir,
+            topics: [...topics.values()],
+            ...space,
+            isCordoned: isCordoned(quorum.image, nodeId),
+          },
+        ],
+      }
     },
     errorResponse: (_request, error) => ({ errorCode: errorCode(error), results: [] }),
   })

@@ -8,7 +8,7 @@ import { parseAddress } from '../../../common/address.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { type Millis, zeroUuid } from '../../../common/ids.ts'
 import type { QuorumReplica, QuorumView } from '../../controller/requests.ts'
-import type { ResponseInput } from '../../../protocol/schema.ts'
+import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { describeQuorum } from '../../../protocol/schemas/55-describe-quorum.ts'
 import { noMajority } from '../../quorum/quorum.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -32,15 +32,7 @@ export function describeQuorumApi({ quorum, config }: Services): ApiHandler {
         { kind: 'describeQuorum' },
         noMajority(quorum.status().voters) === undefined ? controllerTimeoutMs : noMajorityTimeoutMs,
       )
-      const topics = request.topics.map(({ topicName, partitions }) => ({
-        topicName,
-        partitions: partitions.map(({ partitionIndex }) =>
-          topicName === '__cluster_metadata' && partitionIndex === 0
-            ? described(view)
-            : failure(partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION'),
-        ),
-      }))
-      return { errorCode: 0, errorMessage: '', topics, nodes: nodesOf(view, peerListenerName(config)) }
+      return quorumResponse(request, view, peerListenerName(config))
     },
     errorResponse: (_request, error, errorMessage) => ({
       errorCode: errorCode(error),
@@ -49,6 +41,23 @@ export function describeQuorumApi({ quorum, config }: Services): ApiHandler {
       nodes: [],
     }),
   })
+}
+
+/** Builds the response from the leader's view. `listener` is the name of the peer listener. */
+export function quorumResponse(
+  request: RequestOf<typeof describeQuorum>,
+  view: QuorumView,
+  listener: string,
+): Response {
+  const topics = request.topics.map(({ topicName, partitions }) => ({
+    topicName,
+    partitions: partitions.map(({ partitionIndex }) =>
+      topicName === '__cluster_metadata' && partitionIndex === 0
+        ? described(view)
+        : failure(partitionIndex, 'UNKNOWN_TOPIC_OR_PARTITION'),
+    ),
+  }))
+  return { errorCode: 0, errorMessage: '', topics, nodes: nodesOf(view, listener) }
 }
 
 function described(view: QuorumView): PartitionResponse {

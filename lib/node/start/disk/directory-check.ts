@@ -8,6 +8,7 @@ import type { Logger } from '../../../common/deps.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
 import { storedImage } from '../../quorum/stored-image.ts'
+import type { VotingHistory } from '../../quorum/voter-join.ts'
 import type { HistoryCheck, PeerHistory } from '../../rpc/peer-history.ts'
 import type { PeerIdentity } from '../../rpc/types.ts'
 import { isVoter } from '../../../../raft/replica.ts'
@@ -56,7 +57,7 @@ async function initialHistory(node: CheckedNode, { store }: DirectoryCheckDeps):
 }
 
 /** The directory check of one node process. */
-export class DirectoryCheck implements HistoryCheck {
+export class DirectoryCheck implements HistoryCheck, VotingHistory {
   readonly #node: CheckedNode
   readonly #deps: DirectoryCheckDeps
   readonly #controllerRuns = new Map<NodeId, VoterRun>()
@@ -98,6 +99,14 @@ export class DirectoryCheck implements HistoryCheck {
   /** Records a registration. */
   registered(brokerEpoch: BrokerEpoch): void {
     void this.#save({ ...this.#history, brokerEpoch })
+  }
+
+  get wasVoter(): boolean {
+    return this.#history.wasVoter === true
+  }
+
+  setWasVoter(wasVoter: boolean): void {
+    if (wasVoter !== this.wasVoter) void this.#save({ ...this.#history, wasVoter })
   }
 
   own(): PeerHistory {

@@ -5,7 +5,6 @@ import type { Introduction } from '../../rpc/introduction.ts'
 import { createPeers } from '../../rpc/peers.ts'
 import { defaultPeerLimits, type LocalPeer, type PeerDeps } from '../../rpc/deps.ts'
 import { PeerError, type PeerHandlers, type Peers } from '../../rpc/types.ts'
-import { respondToKafkaClient } from './kafka-client-rejection.ts'
 import { bindHost, bindProblem, peerEndpoint } from './addresses.ts'
 
 /** This node's connections to the other nodes. */
@@ -38,7 +37,7 @@ export async function bindPeers(config: BrokerConfig, deps: PeerDeps): Promise<N
     maxConnectTimeoutMs: config['socket.connection.setup.timeout.max.ms'],
     handshakeTimeoutMs: Math.max(defaultPeerLimits.handshakeTimeoutMs, connectTimeoutMs),
   }
-  const peers = createPeers(limits, { ...deps, respondToNonPeer: respondToKafkaClient })
+  const peers = createPeers(limits, deps)
   try {
     const { host, port } = peerEndpoint(config, listener, await peers.listen(bindHost(listener.host), listener.port))
     return {

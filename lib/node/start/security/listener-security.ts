@@ -2,7 +2,7 @@
 import type { Clock, Logger, Random } from '../../../common/deps.ts'
 import { LogLimit } from '../../../common/log-limit.ts'
 import { type ListenerConfig, listenerConfig, plainUsers, protocolOf } from '../../../config/listener-configs.ts'
-import { type BrokerConfig, explicit } from '../../../config/resolve.ts'
+import { type BrokerConfig, explicit, httpListener, listenersOf } from '../../../config/resolve.ts'
 import type { SaslMechanism } from '../../../config/sasl-configs.ts'
 import { parseSuperUsers } from '../../../config/security-configs.ts'
 import { TlsTransport } from '../../rpc/tls-transport.ts'
@@ -29,6 +29,15 @@ export interface ListenerSecurityDeps {
 
 /** The maximum number of failed authentications that are logged per reason and minute. */
 const refusalsPerMinute = 10
+
+/** Returns the names of the node's listeners that use TLS. */
+export function tlsListeners(config: BrokerConfig): readonly string[] {
+  const { client, peer } = listenersOf(config)
+  const http = httpListener(config)
+  const bound = [...(config['process.roles'].includes('broker') ? client : []), ...peer.slice(0, 1)]
+  const names = bound.flatMap(({ name }) => (protocolOf(config, name).tls ? name : []))
+  return typeof http === 'object' && http.name === 'HTTPS' ? [...names, http.name] : names
+}
 
 /** Returns the TLS options of a listener, or undefined if it does not use TLS. Throws StartError for unusable keys. */
 export function tlsOptions(

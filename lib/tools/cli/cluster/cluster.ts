@@ -33,6 +33,7 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
       fenced,
       leaders: partitions.filter(({ leader }) => leader === id).length,
       replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
+      outOfSyncReplicas: partitions.filter(({ replicas, isr }) => replicas.includes(id) && !isr.includes(id)).length,
     }))
     const { clusterId } = described
     const controllerId = quorum?.leaderId ?? described.controllerId
@@ -63,7 +64,9 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
           broker.rack ?? '-',
           broker.leaders,
           broker.replicas,
-          broker.fenced ? styled('fenced', 'yellow') : 'alive',
+          broker.fenced || broker.outOfSyncReplicas > 0
+            ? styled(broker.fenced ? 'fenced' : 'catching up', 'yellow')
+            : 'alive',
         ]),
       ),
     )

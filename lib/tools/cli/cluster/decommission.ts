@@ -3,9 +3,11 @@
  * do, so that running the command again resumes it.
  */
 import { unregisterBroker } from '../../../client/admin/brokers.ts'
+import { alterConfigs } from '../../../client/admin/configs.ts'
 import { describeQuorum, removeRaftVoter } from '../../../client/admin/quorum.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { ResponseError } from '../../../client/errors.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { plural } from '../../../common/quantities.ts'
 import { exit, Failure } from '../../common/failure.ts'
@@ -22,7 +24,7 @@ import type { DecommissionFlags } from './flags.ts'
 
 const pollMs = 500
 
-/** Drains the nodes, removes their votes, and unregisters the brokers among them that have stopped. */
+/** Cordons and drains the nodes, removes their votes, and unregisters the brokers among them that have stopped. */
 export async function clusterDecommission(nodes: readonly number[], flags: DecommissionFlags): Promise<void> {
   const ids = [...new Set(nodes)]
   return withCluster(flags, async (cluster, timeoutMs) => {
@@ -30,6 +32,7 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
     const moves = await drainingMoves(cluster, ids, timeoutMs)
     if (flags.dryRun === true) return preview(moves ?? [], voters, brokers, flags)
     const report = flags.json === true ? say : print
+    for (const id of await runningAfterWait(cluster, brokers, 0, timeoutMs)) await cordon(cluster, id, timeoutMs)
     await drain(cluster, ids, flags.throttle, timeoutMs)
     if (brokers.length > 0) report(`No replica is left on ${nodeNames(brokers)}.`)
     for (const id of voters) {
@@ -40,7 +43,7 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
     }
     const running = await runningAfterWait(cluster, brokers, waitLimitMs(flags.wait), timeoutMs)
     const unregistered = brokers.filter((id) => !running.includes(id))
-    // A topic that was created in the meantime may have replicas on the nodes.
+    // A broker that could not be cordoned may have received replicas in the meantime.
     await drain(cluster, ids, flags.throttle, timeoutMs)
     for (const id of unregistered) {
       await unregisterBroker(cluster, id, timeoutMs)
@@ -89,6 +92,22 @@ async function checkedRoles(
   // The leader is removed last, so that the quorum needs only one election.
   const order = (id: number): number => (id === quorum.leaderId ? 2 : Number(liveNodes.has(id)))
   return { voters: leaving.sort((a, b) => order(a) - order(b)), brokers: brokers.filter((id) => ids.includes(id)) }
+}
+
+/** Keeps new replicas off a running broker. Unregistering the broker removes this setting. */
+async function cordon(cluster: Cluster, id: number, timeoutMs: number): Promise<void> {
+  try {
+    await alterConfigs(
+      cluster,
+      { type: 'broker', name: String(id) },
+      [{ name: 'cordoned.log.dirs', value: '*' }],
+      timeoutMs,
+    )
+  } catch (error) {
+    const isUnsupported = error instanceof ResponseError && error.error === 'INVALID_CONFIG'
+    if (!isUnsupported) throw error
+    say(`This cluster cannot cordon broker ${id}, so new topics may get replicas on it until it is unregistered.`)
+  }
 }
 
 async function partitionsOn(cluster: Cluster, ids: readonly number[], timeoutMs: number) {

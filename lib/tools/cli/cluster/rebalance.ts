@@ -1,5 +1,6 @@
 /** `samsa cluster rebalance` */
 import { electLeaders } from '../../../client/admin/brokers.ts'
+import { cordonedBrokers } from '../../../client/admin/log-dirs.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
@@ -8,7 +9,7 @@ import { exit, Failure } from '../../common/failure.ts'
 import { requestedMoves, sizesOnBrokers } from '../../reassign/requested-plan.ts'
 import { planJson } from '../reassign/plan-file.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
-import { print, printJson, table } from '../shared/output.ts'
+import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { moveData, movesText } from './data-movement.ts'
 import type { RebalanceFlags } from './flags.ts'
@@ -17,6 +18,10 @@ import type { RebalanceFlags } from './flags.ts'
 export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     await requireLiveReplicas(cluster, timeoutMs)
+    for (const id of await cordonedBrokers(cluster))
+      say(
+        `Broker ${id} is cordoned and gets no replicas. "samsa config unset broker ${id} cordoned.log.dirs" changes that.`,
+      )
     const moves = await requestedMoves(cluster, { resumes: true }, timeoutMs)
     const { partitions } = planJson(moves)
     if (flags.dryRun === true) {

@@ -8,6 +8,8 @@ import {
   type ConfigResource,
   describeConfigs,
 } from '../../../client/admin/configs.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { controllerOnlyConfigs } from '../../../config/controller-configs.ts'
 import { type DryRunFlags, showPreview } from '../shared/dry-run.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
@@ -54,6 +56,7 @@ export async function configDescribe(words: readonly string[], flags: ConfigDesc
     const isSet = (entry: ConfigEntry): boolean =>
       entry.source !== 'default' && (resource.type === 'broker' || entry.source === resource.type)
     const shown = flags.all === true || names.length > 0 ? configs : configs.filter(isSet)
+    const notes = await controllerNotes(cluster, resource, shown, timeoutMs)
     if (flags.json === true) {
       const entries = shown.map(({ name, value, source, readOnly, sensitive }) => ({
         name,
@@ -61,6 +64,7 @@ export async function configDescribe(words: readonly string[], flags: ConfigDesc
         source,
         readOnly,
         sensitive,
+        ...(notes.has(name) ? { note: notes.get(name) } : {}),
       }))
       printJson({ type: resource.type, name: resource.name, configs: entries })
     } else if (shown.length === 0) {
@@ -74,10 +78,34 @@ export async function configDescribe(words: readonly string[], flags: ConfigDesc
         name,
         sensitive ? styled('(hidden)', 'dim') : (value ?? ''),
         source,
+        notes.get(name) ?? '',
       ])
-      print(table(['CONFIG', 'VALUE', 'SOURCE'], rows))
+      print(table(['CONFIG', 'VALUE', 'SOURCE', ...(notes.size === 0 ? [] : ['NOTE'])], rows))
     }
   })
+}
+
+/** Returns a note for each config whose shown value is that of a broker, although the controller's value applies. */
+async function controllerNotes(
+  cluster: Cluster,
+  resource: ConfigResource,
+  entries: readonly ConfigEntry[],
+  timeoutMs: number,
+): Promise<ReadonlyMap<string, string>> {
+  const affected = entries.filter(
+    ({ name, source }) => controllerOnlyConfigs.has(name) && source !== 'topic' && source !== 'cluster',
+  )
+  if (affected.length === 0) return new Map()
+  const [roles] =
+    resource.type === 'broker' ? await describeConfigs(cluster, resource, timeoutMs, ['process.roles']) : []
+  const isDedicated = roles?.value?.includes('controller') === false
+  return new Map(
+    affected.flatMap(({ name, source }) =>
+      isDedicated || source === 'broker' || (resource.type === 'topic' && source === 'static')
+        ? [[name, "only the active controller's value takes effect"] as const]
+        : [],
+    ),
+  )
 }
 
 /** Sets configs. */

@@ -1,16 +1,11 @@
 /** Registers `samsa quorum` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
-import { declareRecover } from './flags.ts'
+import { declareDescribe, declareRecover } from './flags.ts'
 
 export function addQuorum(program: CliCommand): void {
   const quorum = program.command('quorum').description('show and change the voters of the metadata quorum')
   const load = () => import('./quorum.ts')
-  quorum
-    .command('describe')
-    .description('show leader, voters and observers')
-    .clientOptions()
-    .examples('samsa quorum describe')
-    .handler(async () => (await load()).quorumDescribe)
+  declareDescribe(quorum).handler(async () => (await load()).quorumDescribe)
   quorum
     .command('add-voter')
     .description('promote an observer to a voter')

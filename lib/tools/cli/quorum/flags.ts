@@ -1,6 +1,16 @@
 /** Declares the arguments and flags of `samsa quorum`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 
+export const declareDescribe = (quorum: CliCommand) =>
+  quorum
+    .command('describe')
+    .description('show leader, voters and observers')
+    .option('--bootstrap-controller <addresses>', 'ask these controller listeners, for example if no broker is running')
+    .clientOptions()
+    .examples('samsa quorum describe', 'samsa quorum describe --bootstrap-controller 127.0.0.1:10092')
+
+export type QuorumDescribeFlags = FlagsOf<typeof declareDescribe>
+
 export const declareRecover = (quorum: CliCommand) =>
   quorum
     .command('recover')

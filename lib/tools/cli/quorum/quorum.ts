@@ -13,6 +13,8 @@ import { leaderTime } from '../../../client/admin/quorum-liveness.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { toleratedFailures } from '../../../common/stop-safety.ts'
 import { describeLiveQuorum } from '../shared/cluster-health.ts'
+import type { QuorumDescribeFlags } from './flags.ts'
+import { describeFromController } from './from-controller.ts'
 import { readState, withNodes } from '../../local-cluster/cluster-state.ts'
 import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
 import { bootstrapOf, withCluster } from '../shared/with-cluster.ts'
@@ -25,9 +27,16 @@ import { duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
 
 /** Shows leader, voters and observers, with their positions. */
-export async function quorumDescribe(flags: ClientFlags): Promise<void> {
-  return withCluster(flags, async (cluster, timeoutMs) => {
-    const { quorum, liveNodes } = await describeLiveQuorum(cluster, 'recent', timeoutMs)
+export async function quorumDescribe(flags: QuorumDescribeFlags): Promise<void> {
+  const { bootstrapController: controllers } = flags
+  if (controllers !== undefined && (flags.bootstrap ?? flags.bootstrapServer) !== undefined)
+    throw usageFailure('--bootstrap and --bootstrap-controller cannot be used together.', 'Use one of them.')
+  const target =
+    controllers === undefined ? flags : { ...flags, bootstrap: controllers, addressFlag: '--bootstrap-controller' }
+  return withCluster(target, async (cluster, timeoutMs) => {
+    const { quorum, liveNodes } = await (controllers === undefined
+      ? describeLiveQuorum(cluster, 'recent', timeoutMs)
+      : describeFromController(cluster, timeoutMs))
     const now = leaderTime(quorum)
     const replicas = quorumReplicas(quorum).map((replica) => ({
       id: replica.id,

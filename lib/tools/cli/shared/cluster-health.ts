@@ -15,7 +15,7 @@ export type QuorumHealth =
   | { readonly kind: 'unknown'; readonly error: ClientError | ResponseError }
 
 /** The time allowed for an election that is in progress. */
-const electionMs = 3000
+export const electionMs = 3000
 
 /** Describes the quorum and finds its live nodes. Throws ResponseError and ClientError. */
 export function describeLiveQuorum(

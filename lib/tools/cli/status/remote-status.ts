@@ -50,7 +50,7 @@ export async function remoteStatus(flags: StatusFlags): Promise<number> {
 }
 
 async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<RemoteView> {
-  const health = await quorumHealth(cluster, 'recent', timeoutMs)
+  const health = await quorumHealth(cluster, 'new', timeoutMs)
   // Without permission, nothing shows whether the metadata is current. A cluster with ZooKeeper has no quorum.
   if (health.kind === 'unknown' && health.error instanceof ResponseError) throw health.error
   const { clusterId, brokers } = await describeCluster(cluster, timeoutMs)

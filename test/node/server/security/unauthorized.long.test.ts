@@ -55,6 +55,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   deleteAcls: [cluster],
   describeConfigs: [topic, cluster, ofGroup],
   alterConfigs: [topic, cluster, ofGroup],
+  alterReplicaLogDirs: [cluster],
   // Versions 1 and 2 have no field for this error, and return an empty result.
   describeLogDirs: [cluster],
   saslAuthenticate: ['ILLEGAL_SASL_STATE'],

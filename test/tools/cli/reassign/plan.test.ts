@@ -1,5 +1,6 @@
 /** Tests reassignment plans and plan files. */
 import t from 'tap'
+import { partitionKey } from '../../../../lib/client/topic-partition.ts'
 import { parsePlan, planJson } from '../../../../lib/tools/cli/reassign/plan-file.ts'
 import type { PlanBroker } from '../../../../lib/tools/reassign/placement.ts'
 import { type Assignment, type Move, planMoves, type PlanGoal } from '../../../../lib/tools/reassign/planner.ts'
@@ -138,6 +139,81 @@ t.test(
     )
   },
 )
+
+/** Applies the plan for the goal, and returns the resulting assignments. */
+function planned(partitions: readonly Assignment[], goal: PlanGoal): Assignment[] {
+  const moves = new Map(planMoves(partitions, goal).map((move) => [partitionKey(move), move]))
+  return partitions.map((assignment) => moves.get(partitionKey(assignment)) ?? assignment)
+}
+
+/** Creates a topic whose three replicas rotate over the brokers 1 to 3. */
+const onThreeBrokers = (name: string, sizes: readonly number[]): Assignment[] =>
+  sizes.map((sizeBytes, partition) => {
+    const replicas = [0, 1, 2].map((index) => 1 + ((partition + index) % 3))
+    return { topic: name, partition, replicas, sizeBytes }
+  })
+
+const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values)
+
+t.test('new brokers get an equal share of the replicas, leaders and bytes of every topic', async (t) => {
+  const random = seeded(1)
+  for (let round = 0; round < 50; round++) {
+    const ids = Array.from({ length: 4 + random.below(4) }, (_, index) => index + 1)
+    const sizes = (count: number, maxMb: number) => Array.from({ length: count }, () => random.below(maxMb) * 1e6)
+    const topics = [sizes(50, 1), sizes(20 + random.below(20), 1000), sizes(1 + random.below(9), 300), sizes(1, 300)]
+    const goal = { brokers: brokers(...ids), ...balanced }
+    const after = planned(
+      topics.flatMap((ofTopic, index) => onThreeBrokers(`t${index}`, ofTopic)),
+      goal,
+    )
+    const hosted = ids.map((id) => after.filter(({ replicas }) => replicas.includes(id)))
+    const perTopic = (lists: readonly Assignment[][]): number =>
+      Math.max(...topics.map((_, i) => spreadOf(lists.map((list) => list.filter((p) => p.topic === `t${i}`).length))))
+    const led = ids.map((id) => after.filter(({ replicas }) => replicas[0] === id))
+    const bytes = hosted.map((list) => list.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0))
+    t.strictSame(
+      {
+        replicas: perTopic(hosted) <= 1,
+        leaders: perTopic(led) <= 1 && spreadOf(led.map(({ length }) => length)) <= 1,
+        bytes: spreadOf(bytes) <= 0.11 * Math.max(...bytes),
+        movesOfSecondPlan: shown(planMoves(after, goal)),
+      },
+      { replicas: true, leaders: true, bytes: true, movesOfSecondPlan: [] },
+      `round ${round}`,
+    )
+  }
+})
+
+t.test('balancing by size never puts two replicas of a partition in one rack', async (t) => {
+  const racked = ['a', 'b', 'c', 'a', 'b'].map((rack, index) => ({ id: index + 1, rack }))
+  const sizes = Array.from({ length: 12 }, (_, partition) => (partition + 1) * 1e8)
+  const after = planned(onThreeBrokers('a', sizes), { brokers: racked, ...balanced })
+  t.strictSame(
+    new Set(
+      after.map(({ replicas }) =>
+        replicas
+          .map((id) => racked[id - 1]?.rack)
+          .sort()
+          .join(),
+      ),
+    ),
+    new Set(['a,b,c']),
+  )
+  t.strictSame(
+    racked.map(({ id }) => after.filter(({ replicas }) => replicas.includes(id)).length),
+    [6, 6, 12, 6, 6],
+  )
+})
+
+t.test('draining a broker sends its largest replica to the emptiest broker', async (t) => {
+  const partitions = [
+    [1, 9e9],
+    [2, 1e9],
+    [3, 1e9],
+    [3, 8e9],
+  ].map(([id = 0, sizeBytes = 0], partition) => ({ topic: `t${partition}`, partition, replicas: [id], sizeBytes }))
+  t.strictSame(shown(planMoves(partitions, { brokers: brokers(1, 2), ...keep })), ['2: 3 > 1', '3: 3 > 2'])
+})
 
 t.test('plan files use the format of kafka-reassign-partitions', async (t) => {
   const plan = topic([1, 2], [2, 3])

@@ -13,6 +13,7 @@ import {
 } from '../../../../config/internal-topics.ts'
 import type { TopicToCreate } from '../../../controller/requests.ts'
 import type { Services } from '../../handler.ts'
+import { topicDefaults } from './configs.ts'
 import { controllerTimeoutMs } from './controller-timeout.ts'
 
 /** The topic creation error, or undefined if the topic now exists. */
@@ -107,7 +108,7 @@ export class AutoCreation {
   }
 
   #topic(name: string): Omit<TopicToCreate, 'topicId'> {
-    if (!isManagedTopic(name)) return { name, partitions: -1, replicationFactor: -1, assignments: [], configs: [] }
+    if (!isManagedTopic(name)) return { name, ...topicDefaults(this.#services.config), assignments: [], configs: [] }
     return {
       name,
       replicationFactor: this.#replicasOf(name),

@@ -6,7 +6,7 @@ import {
   type ConfigSource,
   type DescribedConfig,
 } from '../../../../config/effective.ts'
-import type { BrokerConfig } from '../../../../config/resolve.ts'
+import { type BrokerConfig, explicit } from '../../../../config/resolve.ts'
 import type { Services } from '../../handler.ts'
 
 const sources: Readonly<Record<ConfigSource, number>> = {
@@ -43,6 +43,16 @@ export function configTypeCode(type: ConfigType): number {
 /** Returns the name of the peer listener. */
 export function peerListenerName(config: BrokerConfig): string {
   return config['controller.listener.names'][0] ?? 'CONTROLLER'
+}
+
+/** Returns the defaults for new topics that this broker sets. A value of -1 leaves the choice to the controller. */
+export function topicDefaults(config: BrokerConfig): {
+  readonly partitions: number
+  readonly replicationFactor: number
+} {
+  const valueOf = (name: 'num.partitions' | 'default.replication.factor'): number =>
+    config[explicit].has(name) ? config[name] : -1
+  return { partitions: valueOf('num.partitions'), replicationFactor: valueOf('default.replication.factor') }
 }
 
 /** Returns the current layers of this node's config. */
