@@ -4,6 +4,8 @@
 export interface PlanBroker {
   readonly id: number
   readonly rack: string | null
+  /** True if the broker keeps its replicas, but gets no new ones. Balancing does not support such brokers. */
+  readonly isClosed?: boolean
 }
 
 /** A partition whose replicas are being planned. Only `Placement.assign` may change `replicas`. */
@@ -55,7 +57,7 @@ export class Placement {
   readonly #byId: ReadonlyMap<number, Load>
 
   constructor(brokers: readonly PlanBroker[], drafts: readonly Draft[]) {
-    this.loads = brokers.map(({ id, rack }) => ({ id, rack, hosted: new DraftSet(), led: new DraftSet(), size: 0 }))
+    this.loads = brokers.map((broker) => ({ ...broker, hosted: new DraftSet(), led: new DraftSet(), size: 0 }))
     this.#byId = new Map(this.loads.map((load) => [load.id, load]))
     for (const draft of drafts) this.#add(draft)
   }
@@ -99,7 +101,7 @@ export class Placement {
 
   /** Selects the best broker for an additional replica, or for the replacement of `replaced`. */
   bestNewBroker(draft: Draft, replaced: number | undefined): Load {
-    const candidates = this.loads.filter(({ id }) => !draft.replicas.includes(id))
+    const candidates = this.loads.filter(({ id, isClosed }) => isClosed !== true && !draft.replicas.includes(id))
     return lowest(candidates, ({ id, hosted, size }) => [
       this.rackMates(draft, id, replaced),
       draft.before.includes(id) ? 0 : 1,

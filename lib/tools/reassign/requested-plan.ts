@@ -17,8 +17,6 @@ export interface PlanFlags {
   readonly brokers?: readonly number[]
   readonly drain?: readonly number[]
   readonly replicationFactor?: number
-  /** Brokers that must not receive replicas. Unlike the brokers in `drain`, they do not have to exist. */
-  readonly avoid?: readonly number[]
   /** Whether to plan as if the reassignments in progress had completed, so that their copies are not wasted. */
   readonly resumes?: true
 }
@@ -44,21 +42,59 @@ export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeout
         ? `${which.topic}/${which.partition} has ${plural(maxReplicas, 'replica')}`
         : `--replication-factor ${maxReplicas} needs ${maxReplicas} brokers`
     throw new Failure(exit.failed, `${what}, but ${describeBrokers(brokers)}.`, {
-      advice:
-        flags.resumes === true
-          ? `Start more nodes, or first run "samsa reassign execute --topics ${which?.topic} --replication-factor ${Math.max(1, brokers.length)} --wait".`
-          : 'Start more nodes, or use a lower --replication-factor.',
+      advice: 'Start more nodes, or use a lower --replication-factor.',
     })
   }
-  const sizes = new Map<string, number>()
-  for (const size of await sizesOnBrokers(cluster, partitions, timeoutMs))
-    sizes.set(partitionKey(size), Math.max(size.sizeBytes, sizes.get(partitionKey(size)) ?? 0))
-  const sized = partitions.map((assignment) => ({ ...assignment, sizeBytes: sizes.get(partitionKey(assignment)) ?? 0 }))
-  return planMoves(sized, {
+  return planMoves(await withSizes(cluster, partitions, timeoutMs), {
     brokers,
     replicationFactor,
     isBalanced: drain.length === 0 && replicationFactor === undefined,
   })
+}
+
+/**
+ * Returns the moves that take all replicas off the leaving brokers, in addition to the reassignments in progress. Other
+ * replicas stay in place even if their broker is down, because it may only be restarting. Throws Failure.
+ */
+export async function decommissionMoves(
+  cluster: Cluster,
+  leaving: readonly number[],
+  timeoutMs: number,
+): Promise<readonly Move[]> {
+  const partitions = await assignmentsOf(cluster, null, timeoutMs, 'removing')
+  const registered = (await describeCluster(cluster, timeoutMs)).brokers
+  const cordoned = await cluster.retry(timeoutMs, () => cordonedBrokers(cluster))
+  const ids = new Set([...registered.map(({ id }) => id), ...partitions.flatMap(({ replicas }) => replicas)])
+  const brokers = [...ids]
+    .filter((id) => !leaving.includes(id))
+    .map((id): PlanBroker => {
+      const broker = registered.find((candidate) => candidate.id === id)
+      return { id, rack: broker?.rack ?? null, isClosed: broker?.fenced !== false || cordoned.includes(id) }
+    })
+  for (const { topic, partition, replicas } of partitions) {
+    const usable = brokers.filter(({ id, isClosed }) => isClosed !== true || replicas.includes(id))
+    if (usable.length >= replicas.length) continue
+    const lower = `samsa reassign execute --topics ${topic} --replication-factor ${usable.length} --wait`
+    throw new Failure(
+      exit.failed,
+      `${topic}/${partition} has ${plural(replicas.length, 'replica')}, but ${describeBrokers(usable)}.`,
+      { advice: usable.length === 0 ? 'Start more nodes.' : `Start more nodes, or first run "${lower}".` },
+    )
+  }
+  const goal = { brokers, replicationFactor: undefined, isBalanced: false }
+  return planMoves(await withSizes(cluster, partitions, timeoutMs), goal)
+}
+
+/** Adds to each partition the size of its largest replica. */
+async function withSizes(
+  cluster: Cluster,
+  partitions: readonly Assignment[],
+  timeoutMs: number,
+): Promise<readonly Assignment[]> {
+  const sizes = new Map<string, number>()
+  for (const size of await sizesOnBrokers(cluster, partitions, timeoutMs))
+    sizes.set(partitionKey(size), Math.max(size.sizeBytes, sizes.get(partitionKey(size)) ?? 0))
+  return partitions.map((assignment) => ({ ...assignment, sizeBytes: sizes.get(partitionKey(assignment)) ?? 0 }))
 }
 
 /** Returns the sizes of the partitions' replicas on all brokers that respond. */
@@ -122,7 +158,7 @@ export async function assignmentsOf(
 
 async function targetBrokers(
   cluster: Cluster,
-  { brokers: selected, drain = [], avoid = [] }: PlanFlags,
+  { brokers: selected, drain = [] }: PlanFlags,
   partitions: readonly Assignment[],
   timeoutMs: number,
 ): Promise<readonly PlanBroker[]> {
@@ -138,10 +174,7 @@ async function targetBrokers(
   }
   // An unregistered broker can still be listed as a replica.
   const unknown = drain.find(
-    (id) =>
-      !avoid.includes(id) &&
-      !all.some((broker) => broker.id === id) &&
-      !partitions.some(({ replicas }) => replicas.includes(id)),
+    (id) => !all.some((broker) => broker.id === id) && !partitions.some(({ replicas }) => replicas.includes(id)),
   )
   if (unknown !== undefined)
     throw new Failure(
@@ -157,7 +190,7 @@ async function targetBrokers(
     throw new Failure(exit.conflict, `broker ${unavailable} is cordoned, so it accepts no new replicas.`, {
       advice: `To use it again, run "samsa config unset broker ${unavailable} cordoned.log.dirs".`,
     })
-  const excluded = new Set([...drain, ...avoid, ...cordoned])
+  const excluded = new Set([...drain, ...cordoned])
   return alive
     .filter(({ id }) => !excluded.has(id) && (selected?.includes(id) ?? true))
     .map(({ id, rack }) => ({ id, rack }))

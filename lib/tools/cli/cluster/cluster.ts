@@ -64,9 +64,7 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
           broker.rack ?? '-',
           broker.leaders,
           broker.replicas,
-          broker.fenced || broker.outOfSyncReplicas > 0
-            ? styled(broker.fenced ? 'fenced' : 'catching up', 'yellow')
-            : 'alive',
+          brokerState(broker),
         ]),
       ),
     )
@@ -83,6 +81,11 @@ export async function clusterDescribe(flags: ClientFlags): Promise<void> {
       )
     if (features.length > 0) print(`Features: ${features.map(({ name, level }) => `${name} ${level}`).join(', ')}`)
   })
+}
+
+function brokerState({ fenced, outOfSyncReplicas }: { fenced: boolean; outOfSyncReplicas: number }): string {
+  if (fenced) return styled('fenced', 'yellow')
+  return outOfSyncReplicas > 0 ? styled('catching up', 'yellow') : 'alive'
 }
 
 /** Unregisters a broker that has been removed permanently. */

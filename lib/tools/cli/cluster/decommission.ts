@@ -12,7 +12,7 @@ import { nodeNames } from '../../../common/enumeration.ts'
 import { plural } from '../../../common/quantities.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import type { Move } from '../../reassign/planner.ts'
-import { requestedMoves } from '../../reassign/requested-plan.ts'
+import { decommissionMoves } from '../../reassign/requested-plan.ts'
 import { storeVote } from '../quorum/quorum.ts'
 import { describeLiveQuorum } from '../shared/cluster-health.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
@@ -136,8 +136,7 @@ async function drainingMoves(
       advice: `"samsa explain ${name}" shows which node must come back. If the records are lost, delete the topic.`,
     })
   }
-  const drained = ids.filter((id) => partitions.some(({ replicas }) => replicas.includes(id)))
-  return requestedMoves(cluster, { drain: drained, avoid: ids, resumes: true }, timeoutMs)
+  return decommissionMoves(cluster, ids, timeoutMs)
 }
 
 async function drain(

@@ -215,6 +215,11 @@ t.test('draining a broker sends its largest replica to the emptiest broker', asy
   t.strictSame(shown(planMoves(partitions, { brokers: brokers(1, 2), ...keep })), ['2: 3 > 1', '3: 3 > 2'])
 })
 
+t.test('a broker that is down keeps its replicas and gets no new ones while another broker is drained', async (t) => {
+  const remaining = [...brokers(1, 2), { id: 4, rack: null, isClosed: true }]
+  t.strictSame(shown(planMoves(topic([1, 3], [1, 2], [2, 4]), { brokers: remaining, ...keep })), ['0: 1,3 > 1,2'])
+})
+
 t.test('plan files use the format of kafka-reassign-partitions', async (t) => {
   const plan = topic([1, 2], [2, 3])
   t.strictSame(parsePlan(JSON.stringify(planJson(plan)), 'file'), plan)
