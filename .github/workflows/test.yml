@@ -23,3 +23,17 @@ jobs:
       - run: .ci/run
       - if: github.event_name == 'schedule'
         run: npm run test:soak -- --minutes 60
+
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm test

@@ -1,4 +1,4 @@
-/** Replaces node:timers/promises in the modules that applications import, because fake timers also patch that module. */
+/** Replaces node:timers/promises in the modules that applications import, because fake timers patch it too. */
 import type { TimerOptions } from 'node:timers'
 import * as real from './real-timers.ts'
 

@@ -16,7 +16,8 @@ function original<Name extends GlobalName>(name: Name): (typeof globalThis)[Name
 const { now } = globalThis.Date
 const isNative = Function.prototype.toString.call(now).includes('[native code]')
 const wallClock = isNative ? now : (runInNewContext('Date.now') as () => number)
-const monotonicClock = performance.now.bind(performance)
+// Fake timers mark the objects that they replace with their clock.
+const monotonicClock = 'clock' in performance ? () => process.uptime() * 1000 : performance.now.bind(performance)
 
 export const setTimeout = original('setTimeout')
 export const setInterval = original('setInterval')

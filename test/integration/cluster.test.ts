@@ -6,6 +6,7 @@ import t, { type Test } from 'tap'
 import { assertMatch } from '../support/assertions.ts'
 import { type ClusterNode, type Creation, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
+import { withoutSignals } from '../support/children.ts'
 
 const three = await startCluster()
 t.teardown(() => three.end())
@@ -94,6 +95,7 @@ t.test('a topic that is created through any node appears on all nodes with the s
     t.equal(clusterId, three.clusterId)
     t.equal(controllerId, node.id, 'every broker takes administrative requests')
   }
+  if (withoutSignals) return void t.pass('a graceful shutdown', { skip: withoutSignals })
   const ended = performance.now()
   const endings = await Promise.all(three.nodes.map((node) => node.stop()))
   t.comment(`all stopped at once after ${ms(ended)} ms`)
@@ -125,21 +127,25 @@ t.test('topic creation continues while the active controller is killed repeatedl
   await haveAll(t, three.nodes, load.acknowledged)
 })
 
-t.test('a hung active controller is replaced and fenced, and rejoins when it resumes', async (t) => {
-  const { controller } = three
-  const others = three.nodes.filter((node) => node !== controller)
-  const load = new CreationLoad(others, 'h')
-  await load.more(5)
-  load.takeGap()
-  controller.signal('SIGSTOP')
-  await load.more(5)
-  t.comment(`${load.takeGap()} ms without an acknowledgement`)
-  await until('the hung broker is fenced', async () => (await others[0]?.metadata())?.brokers.length === 2)
-  controller.signal('SIGCONT')
-  await until('it is let in again', async () => (await others[0]?.metadata())?.brokers.length === 3)
-  await load.stop()
-  await haveAll(t, three.nodes, load.acknowledged)
-})
+t.test(
+  'a hung active controller is replaced and fenced, and rejoins when it resumes',
+  { skip: withoutSignals },
+  async (t) => {
+    const { controller } = three
+    const others = three.nodes.filter((node) => node !== controller)
+    const load = new CreationLoad(others, 'h')
+    await load.more(5)
+    load.takeGap()
+    controller.signal('SIGSTOP')
+    await load.more(5)
+    t.comment(`${load.takeGap()} ms without an acknowledgement`)
+    await until('the hung broker is fenced', async () => (await others[0]?.metadata())?.brokers.length === 2)
+    controller.signal('SIGCONT')
+    await until('it is let in again', async () => (await others[0]?.metadata())?.brokers.length === 3)
+    await load.stop()
+    await haveAll(t, three.nodes, load.acknowledged)
+  },
+)
 
 t.test('with two of three nodes killed, errors name both, and the cluster recovers when one restarts', async (t) => {
   const [one, two, three_] = three.nodes as [ClusterNode, ClusterNode, ClusterNode]
@@ -205,6 +211,7 @@ t.test('unreplicated partitions on a killed broker have no leader until the brok
   t.equal((await leaders()).filter((id) => id === -1).length, ledBefore)
   await lost.start()
   t.equal((await leaders()).filter((id) => id === lost.id).length, ledBefore, 'a node that is ready leads again')
+  if (withoutSignals) return void t.pass('a graceful shutdown', { skip: withoutSignals })
   const stopping = performance.now()
   t.strictSame(await lost.stop(), { code: 0, signal: null })
   t.comment(`stopped in ${ms(stopping)} ms`)

@@ -1,12 +1,12 @@
 /** Tests that killing a test process also kills its children and their detached processes, but no other process. */
 import { resolve } from 'node:path'
 import t from 'tap'
-import { isRunning, startChild } from './children.ts'
+import { isRunning, startChild, withoutSignals } from './children.ts'
 import { removeFolder, temporaryFolder } from './node-process.ts'
 import { until } from './waiting.ts'
 
 for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-  t.test(`all processes of a test file exit when it is killed with ${signal}`, async (t) => {
+  t.test(`all processes of a test file exit when it is killed with ${signal}`, { skip: withoutSignals }, async (t) => {
     const own = await temporaryFolder()
     t.teardown(() => removeFolder(own))
     const other = await startChild(process.execPath, ['-e', 'setInterval(() => undefined, 1000)', own])

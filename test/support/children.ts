@@ -62,6 +62,8 @@ done
 let watchdog: Writable | undefined
 
 function tellWatchdog(change: '+' | '-' | 'in', what: number | string): void {
+  // Windows has no shell for the script. It kills the direct children of Node.js itself, but not detached processes.
+  if (process.platform === 'win32') return
   if (watchdog === undefined) {
     const dog = spawn('/bin/sh', ['-c', watchdogScript], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
     dog.unref()
@@ -79,6 +81,9 @@ function tellWatchdog(change: '+' | '-' | 'in', what: number | string): void {
 export function endWithTest(folder: string): void {
   tellWatchdog('in', folder)
 }
+
+/** The reason to skip a test that needs SIGTERM or SIGSTOP, or false if it can run. */
+export const withoutSignals = process.platform === 'win32' && 'Windows has no signals'
 
 /** Returns whether the process is running. A zombie process counts as not running. */
 export function isRunning(pid: number): boolean {

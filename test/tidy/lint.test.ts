@@ -10,7 +10,7 @@ const env = { ...process.env, PATH: [resolve('node_modules/.bin'), process.env['
 t.test('every lint command passes', async (t) => {
   await Promise.all(
     scripts.lint.split(' && ').map(async (command) => {
-      const { code, stdout, stderr } = await runChild('/bin/sh', ['-c', command], { env })
+      const { code, stdout, stderr } = await runChild(command, [], { env, shell: true })
       t.equal(code, 0, command, { output: stdout + stderr })
     }),
   )

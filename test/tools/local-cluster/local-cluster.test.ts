@@ -3,7 +3,7 @@
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import t from 'tap'
 import {
   type ClusterState,
@@ -57,12 +57,9 @@ function node(id: number, change: Partial<NodeState> = {}): NodeState {
 }
 
 t.test('--dir is quoted for the shell', async (t) => {
-  t.strictSame(['.samsa', '/tmp/a-1', 'a b', "it's"].map(dirFlag), [
-    '',
-    ' --dir /tmp/a-1',
-    " --dir 'a b'",
-    String.raw` --dir 'it'\''s'`,
-  ])
+  const quoted = process.platform === 'win32' ? ['"a b"', `"it's"`] : ["'a b'", String.raw`'it'\''s'`]
+  const words = [resolve('/tmp/a-1'), ...quoted]
+  t.strictSame(['.samsa', '/tmp/a-1', 'a b', "it's"].map(dirFlag), ['', ...words.map((word) => ` --dir ${word}`)])
 })
 
 function cluster(dir: string, nodes: readonly NodeState[], settings: readonly string[] = []): ClusterState {
