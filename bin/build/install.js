@@ -27,26 +27,27 @@ function isUpToDate() {
   })
 }
 
+/** Runs `npm install` in a folder, and returns whether it succeeded. */
+function npmInstall(folder) {
+  // `npm pack --dry-run` passes its flag on through the environment, and `npm pack --json` needs stdout for itself.
+  const flags = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--no-dry-run', '--no-save']
+  return spawnSync(...npmCommand(['install', ...flags]), { cwd: folder, stdio: ['ignore', 2, 2] }).status === 0
+}
+
 /** Returns whether the installation succeeded. */
 function install() {
+  // Windows cannot replace a folder from which a running node has loaded a binary, so npm updates it in place there.
+  if (process.platform === 'win32' && existsSync('node_modules')) return npmInstall('.')
   const staging = mkdtempSync('.setup-')
   try {
     writeFileSync(join(staging, 'package.json'), JSON.stringify(manifest))
     copyFileSync('package-lock.json', join(staging, 'package-lock.json'))
-    // `npm pack --dry-run` passes its flag on through the environment, and `npm pack --json` needs stdout for itself.
-    const flags = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--no-dry-run']
-    if (spawnSync(...npmCommand(['install', ...flags]), { cwd: staging, stdio: ['ignore', 2, 2] }).status !== 0)
-      return false
+    if (!npmInstall(staging)) return false
     if (existsSync('node_modules')) renameSync('node_modules', join(staging, 'replaced'))
     renameSync(join(staging, 'node_modules'), 'node_modules')
     return true
-  } catch (error) {
-    if (error.syscall !== 'rename') throw error
-    // Windows cannot rename a folder from which a running process has loaded a binary.
-    process.stderr.write(`Cannot replace node_modules (${error.code}). Stop all clusters with "samsa down" first.\n`)
-    return false
   } finally {
-    rmSync(staging, { recursive: true })
+    rmSync(staging, { recursive: true, maxRetries: 5 })
   }
 }
 
