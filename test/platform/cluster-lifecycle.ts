@@ -60,8 +60,10 @@ export async function testClusterLifecycle(t: Test, [program = '', ...before]: r
   assertExcludes(t, await samsa('explain orders/0'), /may (have|be)( been)? lost/i, 'a kill is not a power loss')
 
   await samsa('chaos pause 2')
-  await symlink(join(project, '.samsa'), join(folder, 'alias'), 'junction')
-  const stopped = await json('down --grace 60 --dir ../alias')
+  // Windows ignores the case of letters, and other systems have symbolic links.
+  const alias = process.platform === 'win32' ? '.SAMSA' : 'alias'
+  if (process.platform !== 'win32') await symlink('.samsa', join(project, alias))
+  const stopped = await json(`down --grace 60 --dir ${alias}`)
   const outcomes = ['stopped', 'stopped', 'was not running'].map((outcome) => ({ outcome }))
   assertMatch(t, stopped, { nodes: outcomes }, 'down finds running and paused nodes under another name of their folder')
   assertMatch(t, await readFile(join(project, '.samsa/node-2.log'), 'utf8'), /"msg":"stopped"}\n$/, 'a graceful stop')

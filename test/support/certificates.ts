@@ -1,18 +1,15 @@
 /** A certificate authority and certificates for tests, generated with the openssl command. */
 import { execFile } from 'node:child_process'
-import { existsSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { findProgram } from '../../lib/platform/process-trees.ts'
 
 const run = promisify(execFile)
 
 /** The reason to skip tests that need openssl, or false if it is installed. */
-export const withoutOpenssl = ['/usr/bin', '/usr/local/bin', '/opt/homebrew/bin'].some((folder) =>
-  existsSync(`${folder}/openssl`),
-)
-  ? false
-  : 'openssl is not installed'
+export const withoutOpenssl = findProgram('openssl') === undefined && 'openssl is not installed'
 
 const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes']
 

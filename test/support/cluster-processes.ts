@@ -10,6 +10,7 @@ import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { type Child, type Ending, startChild } from './children.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { escapeProperty } from '../../lib/config/parse.ts'
 import { program, removeFolder, temporaryFolder } from './node-process.ts'
 import { until, within } from './waiting.ts'
 import { Wire } from './wire.ts'
@@ -203,7 +204,7 @@ export class ClusterProcesses {
           'controller.quorum.bootstrap.servers': bootstrap,
           'controller.quorum.auto.join.enable': 'true',
           'cluster.id': this.clusterId,
-          'log.dirs': node.dataDir,
+          'log.dirs': escapeProperty(node.dataDir),
           ...this.#set(node.id),
         },
         controllers.includes(node) ? voters : undefined,

@@ -428,14 +428,10 @@ const platformSpecific: readonly (readonly [kind: ts.SyntaxKind, pattern: RegExp
   ),
 ]
 
-const notYetPortable = ['cli/chaos/application', 'cli/chaos/application-commands', 'testing/verify'].map(
-  (name) => `lib/tools/${name}.ts`,
-)
-
 /** Only lib/platform may depend on the operating system. Types may name any signal. */
 export const portability: Rule = (files) =>
   files.flatMap((file) => {
-    if (within(file.path, ['lib/platform', 'test']) || notYetPortable.includes(file.path)) return []
+    if (within(file.path, ['lib/platform', 'test'])) return []
     const found: string[] = []
     walk(file.syntax, (node) => {
       const isSpecific = platformSpecific.some(([kind, text]) => node.kind === kind && text.test(node.getText()))

@@ -25,6 +25,8 @@ import type { ApplicationProcesses } from '../chaos/deps.ts'
 import { Failure, exit, usageFailure } from '../common/failure.ts'
 import { systemRandom } from '../../common/system-deps.ts'
 import { localClientDeps } from '../local-cluster/node-client.ts'
+import { signalFor } from '../../platform/signals.ts'
+import { canInject } from '../local-cluster/application-signals.ts'
 import { act } from './chaos.ts'
 import type { TestNodes } from './nodes.ts'
 
@@ -45,7 +47,7 @@ interface VerifyOptions {
   readonly ordered?: boolean
 }
 
-type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'
+type Signal = NonNullable<ReturnType<typeof signalFor>>
 
 interface WorkerProcess {
   readonly exitCode: number | null
@@ -81,7 +83,8 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
   await options.reset?.()
   // An in-process worker can only be stopped gracefully, not killed or paused.
   const kinds = possibleKinds(requested, nodes.ids.length).filter(
-    (kind) => kind !== 'kill-all' && (workers.areProcesses || (kind !== 'app-kill' && kind !== 'app-pause')),
+    (kind) =>
+      kind !== 'kill-all' && (workers.areProcesses ? canInject(kind) : kind !== 'app-kill' && kind !== 'app-pause'),
   )
   const { normal } = baseline.learned
   const faulty = await runOnce({ kinds, normal, durationMs: (options.seconds ?? 10) * 1000, pauseMs: 500 })
@@ -212,22 +215,22 @@ class Workers implements ApplicationProcesses {
   }
 
   async stop(): Promise<void> {
-    await this.#end('SIGTERM')
+    await this.#end('stop')
   }
 
   async kill(): Promise<void> {
-    await this.#end('SIGKILL')
+    await this.#end('kill')
   }
 
   pause(): Promise<void> {
-    return this.#signal('SIGSTOP')
+    return this.#signal('pause')
   }
 
   resume(): Promise<void> {
-    return this.#signal('SIGCONT')
+    return this.#signal('resume')
   }
 
-  async #end(signal: Signal): Promise<void> {
+  async #end(action: 'stop' | 'kill'): Promise<void> {
     const worker = this.#worker
     this.#worker = undefined
     if (worker === undefined) return
@@ -236,15 +239,17 @@ class Workers implements ApplicationProcesses {
       worker.exitCode === null && worker.signalCode === null
         ? new Promise<void>((resolve) => worker.once('exit', () => resolve()))
         : undefined
-    worker.kill('SIGCONT')
-    worker.kill(signal)
+    const resume = signalFor('resume')
+    if (resume !== undefined) worker.kill(resume)
+    worker.kill(signalFor(action) ?? 'SIGKILL')
     const timer = setTimeout(() => worker.kill('SIGKILL'), 5000)
     await ended
     clearTimeout(timer)
   }
 
-  #signal(signal: Signal): Promise<void> {
-    if (this.#worker !== undefined && isProcess(this.#worker)) this.#worker.kill(signal)
+  #signal(action: 'pause' | 'resume'): Promise<void> {
+    const signal = signalFor(action)
+    if (signal !== undefined && this.#worker !== undefined && isProcess(this.#worker)) this.#worker.kill(signal)
     return Promise.resolve()
   }
 }

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ApplicationProcesses } from '../../chaos/deps.ts'
-import { requirePassableArguments, startFailure } from '../exec/command-process.ts'
+import { startFailure } from '../exec/command-process.ts'
 import { hasLiveProcesses, signalTree, spawnCommand } from '../../../platform/process-trees.ts'
 import { signalFor } from '../../../platform/signals.ts'
 
@@ -44,7 +44,6 @@ export class CommandProcesses implements ApplicationProcesses {
     logPath: string,
     watch: (groups: readonly number[]) => void,
   ) {
-    requirePassableArguments(command)
     this.count = count
     this.#command = command
     this.#env = env

@@ -33,10 +33,12 @@ import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
 import { plural } from '../../../common/quantities.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
-import { requireProgram } from '../exec/command-process.ts'
+import { requireCommand } from '../exec/command-process.ts'
 import { environment, killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { Watchdog } from '../exec/watchdog.ts'
 import { print, say } from '../shared/output.ts'
+import { terminationSignals } from '../../../platform/signals.ts'
+import { canInject } from '../../local-cluster/application-signals.ts'
 import { runShellCommand } from './application-commands.ts'
 import { CommandProcesses } from './application-processes.ts'
 import { showProgress } from './application-progress.ts'
@@ -91,7 +93,7 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
       '--out or --result is required.',
       'Set --out to the output topic, or --result to a command that prints the results.',
     )
-  await requireProgram(command[0] ?? '')
+  requireCommand(command)
   const workload = { topics: flags.in, match, sample: await readSample(flags, match), keys: flags.keys }
   const lookups = new Map<string, readonly SampleRecord[]>()
   for (const [topic, file] of flags.lookup ?? [])
@@ -138,7 +140,11 @@ async function readSample({ sample: path, keyField }: ChaosAppFlags, match: Matc
 
 function parseKinds({ faults, nodes }: ChaosAppFlags): readonly FaultKind[] {
   const kinds = faults === undefined ? noticedKinds : faultsOf(faults, [...applicationFaultKinds, ...faultKinds])
-  return possibleKinds(kinds, nodes)
+  const missing = kinds.filter((kind) => !canInject(kind))
+  if (faults !== undefined && missing.length > 0)
+    throw usageFailure(`this system has no signal for ${missing.join(' and ')}.`, 'Use app-kill instead.')
+  if (missing.length > 0) say(`This system has no signal for ${missing.join(' and ')}, so these faults are left out.`)
+  return possibleKinds(kinds.filter(canInject), nodes)
 }
 
 /** Returns the name of the application rather than of the interpreter: `billing.js` for `node billing.js`. */
@@ -244,9 +250,8 @@ function stopOnSignal(stop: AbortController): () => void {
     if (stop.signal.aborted) process.exit(exit.interrupted)
     stop.abort()
   }
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-  for (const name of signals) process.on(name, onSignal)
+  for (const name of terminationSignals) process.on(name, onSignal)
   return () => {
-    for (const name of signals) process.off(name, onSignal)
+    for (const name of terminationSignals) process.off(name, onSignal)
   }
 }

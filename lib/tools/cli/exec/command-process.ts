@@ -56,10 +56,11 @@ export async function runCommand(
 }
 
 /** Throws Failure if the command cannot be run, so that no cluster is started for it. */
-export function requireProgram(program: string): Promise<void> {
+export function requireCommand(command: readonly string[]): void {
+  const [program = ''] = command
   if (findProgram(program) === undefined)
     throw startFailure(program, Object.assign(new Error('not found'), { code: 'ENOENT' }))
-  return Promise.resolve()
+  requirePassableArguments(command)
 }
 
 /** Throws Failure if the command would not receive its arguments intact. */

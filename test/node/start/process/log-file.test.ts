@@ -1,6 +1,6 @@
 /** The log file of a background node is bounded, and a full disk does not stop the node. */
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, openSync, readFileSync, statSync } from 'node:fs'
+import { appendFileSync, closeSync, openSync, readFileSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import t from 'tap'
 import { LogFile } from '../../../../lib/node/start/process/log-file.ts'
@@ -13,9 +13,11 @@ t.test('rotates a log file at its size limit, even with other writers, and keeps
   const dir = await temporaryFolder()
   t.teardown(() => removeFolder(dir))
   const [path, olderPath] = [join(dir, 'a.log'), join(dir, 'a.log.1')]
-  const log = new LogFile({ fd: openSync(path, 'a'), path, olderPath, maxBytes: 1000 })
+  const fd = openSync(path, 'a')
+  const log = new LogFile({ fd, path, olderPath, maxBytes: 1000 })
   const lines = Array.from({ length: 250 }, (_, at) => `line ${at}\n`)
   for (const line of lines) log.write(line)
+  closeSync(fd)
   t.ok(statSync(path).size <= 1010 && statSync(olderPath).size <= 1010)
   appendFileSync(path, 'of a crash\n')
   const kept = readFileSync(olderPath, 'utf8') + readFileSync(path, 'utf8')

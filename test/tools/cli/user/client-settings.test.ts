@@ -23,7 +23,9 @@ t.test('Java settings are ASCII, and escaped both as a property and as a JAAS co
   }
 })
 
-t.test('a shell passes the credentials of the curl command unchanged', async (t) => {
+const skip = process.platform === 'win32' && 'Windows has no Unix shell'
+
+t.test('a shell passes the credentials of the curl command unchanged', { skip }, async (t) => {
   for (const text of texts) {
     const command = settingsFor['curl']?.({ ...details, user: text, password: text, authorityPath: '' })
     const output = execFileSync('sh', ['-c', `curl() { printf '%s|' "$@"; }; ${command}`], { encoding: 'utf8' })
