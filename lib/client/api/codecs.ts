@@ -52,10 +52,20 @@ export function json(schema?: StandardSchema): Codec<unknown> {
       // A validator may transform its input. Send the original, because consumers run the validator again.
       const encoded = JSON.stringify(input) as string | undefined
       if (encoded === undefined) throw new TypeError(`A ${typeof input} cannot be sent as JSON.`)
+      if (encoded.includes('{}')) JSON.stringify(input, rejectOpaque)
       return Buffer.from(encoded)
     },
     decode: (encoded) => check(JSON.parse(encoded.toString())),
   }
+}
+
+/** A replacer that throws for objects whose contents JSON.stringify would silently drop by writing `{}`. */
+function rejectOpaque(name: string, value: unknown): unknown {
+  const [, type] = /^\[object (Set|Map|Promise)\]$/.exec(Object.prototype.toString.call(value)) ?? []
+  if (type === undefined) return value
+  const advice = { Set: 'Convert it with [...set].', Map: 'Convert it with Object.fromEntries(map).' }[type]
+  const place = name === '' ? '' : ` in the field "${name}"`
+  throw new TypeError(`A ${type}${place} cannot be sent as JSON. ${advice ?? 'Send its result instead.'}`)
 }
 
 function validate(schema: StandardSchema, value: unknown): unknown {

@@ -6,6 +6,7 @@
 import { topicNameProblem } from '../../common/topic-names.ts'
 import { json } from '../../client/api/codecs.ts'
 import { ProgramError } from './core/failures.ts'
+import { checkCallbacks } from './core/synchronous.ts'
 import type { Graph, Step, StepOf } from './core/graph.ts'
 import type { Input, InternalTopic, Subtopology, Plan, Store } from './core/types.ts'
 
@@ -37,6 +38,7 @@ export function planOf(
   partitionsOf: (topic: string) => number | undefined,
   internalOf: (topic: string) => number | undefined = () => undefined,
 ): Plan {
+  for (const step of graph.steps) checkCallbacks(step)
   const drafts = new Drafts(partitionsOf)
   for (const step of graph.steps) drafts.add(step)
   const parts = [...new Set(drafts.all.values())]

@@ -1,7 +1,7 @@
 /**
  * The public streams API. Each call adds a step to the program's graph; nothing runs until `run` or `trial` is called.
  */
-import { json, type Codec, type Decoder, type Encoder } from '../../client/api/codecs.ts'
+import type { Codec, Decoder, Encoder } from '../../client/api/codecs.ts'
 import type {
   About,
   Aggregation,
@@ -13,6 +13,8 @@ import type {
   WindowKind,
 } from './core/graph.ts'
 import { reminderStepMs } from './core/reminders.ts'
+import { stateCodec } from './core/state-format.ts'
+import { synchronous } from './core/synchronous.ts'
 import { windowFault } from './core/window-grid.ts'
 import { type Duration, milliseconds } from './duration.ts'
 import type { RunOptions } from './worker/run.ts'
@@ -84,7 +86,14 @@ export class Program {
     value: Decoder<V>,
     { time }: { time?: (value: V) => Date | number | string } = {},
   ): Stream<V> {
-    const step: Step = { kind: 'stream', name: topic, from: [], topic, value, time: time as Timing | undefined }
+    const step: Step = {
+      kind: 'stream',
+      name: topic,
+      from: [],
+      topic,
+      value,
+      time: time && synchronous('time', time as Timing),
+    }
     return new Stream(this.graph.steps, step)
   }
 
@@ -105,6 +114,22 @@ export class Program {
 }
 
 type Timing = (value: unknown) => Date | number | string
+
+/** A class that no stream can be combined with, because its private member has the name of a stream's method. */
+declare class AsyncCallbacksAreNotSupported {
+  private readonly to: never
+}
+
+/**
+ * The type `Result`, or a type that cannot be used at all if a callback's result `W` can be a promise. A constraint on
+ * `W` would give a more direct error, but would also reject every generic function that passes a callback on.
+ */
+type UnlessPromise<W, Result> = Result &
+  (0 extends 1 & W
+    ? unknown
+    : [Extract<W, PromiseLike<unknown>>] extends [never]
+      ? unknown
+      : AsyncCallbacksAreNotSupported)
 
 /** The base class of streams and tables. */
 abstract class Flow<V> {
@@ -134,17 +159,19 @@ abstract class Flow<V> {
 export class Stream<V> extends Flow<V> {
   /** Keeps only the records for which `keep` returns true. */
   filter(keep: (value: V, about: About) => boolean): Stream<V> {
-    return new Stream(this.steps, { ...this.after(), kind: 'filter', keep })
+    return new Stream(this.steps, { ...this.after(), kind: 'filter', keep: synchronous('filter', keep) })
   }
 
-  /** Transforms each value. */
+  /** Transforms each value. Like all callbacks, `change` must be synchronous. */
+  map<W>(change: (value: V, about: About) => W): UnlessPromise<W, Stream<W>>
   map<W>(change: (value: V, about: About) => W): Stream<W> {
-    return new Stream(this.steps, { ...this.after(), kind: 'map', change })
+    return new Stream(this.steps, { ...this.after(), kind: 'map', change: synchronous('map', change) })
   }
 
   /** Transforms each value into zero or more values. */
+  flatMap<W>(change: (value: V, about: About) => Iterable<W>): UnlessPromise<W, Stream<W>>
   flatMap<W>(change: (value: V, about: About) => Iterable<W>): Stream<W> {
-    return new Stream(this.steps, { ...this.after(), kind: 'flatMap', change })
+    return new Stream(this.steps, { ...this.after(), kind: 'flatMap', change: synchronous('flatMap', change) })
   }
 
   /** Combines the records of this stream and another stream into one stream. */
@@ -154,31 +181,36 @@ export class Stream<V> extends Flow<V> {
 
   /**
    * Gives each record a new key, and repartitions the stream by that key through the internal topic
-   * `PROGRAM-NAME-repartition`. Values are serialized as JSON unless `value` specifies another codec.
+   * `PROGRAM-NAME-repartition`. Values are serialized like state, unless `value` specifies another codec.
    */
-  keyBy(name: string, key: (value: V, about: About) => string, value: Codec<V> = json<V>()): Stream<V> {
-    return new Stream(this.steps, { ...this.after(), kind: 'keyBy', name, key, value })
+  keyBy(name: string, key: (value: V, about: About) => string, value: Codec<V> = stateCodec as Codec<V>): Stream<V> {
+    return new Stream(this.steps, { ...this.after(), kind: 'keyBy', name, key: synchronous('keyBy', key), value })
   }
 
   /** Joins each record with the table row for its key. Records without a matching row are dropped. */
-  join<T, W>(table: Table<T>, merge: (value: V, row: T) => W): Stream<W>
+  join<T, W>(table: Table<T>, merge: (value: V, row: T) => W): UnlessPromise<W, Stream<W>>
   /**
    * Joins each record with the other stream's records that have the same key and are at most `within` apart in time.
    */
-  join<T, W>(other: Stream<T>, within: Duration, merge: (value: V, other: T) => W, name?: string): Stream<W>
+  join<T, W>(
+    other: Stream<T>,
+    within: Duration,
+    merge: (value: V, other: T) => W,
+    name?: string,
+  ): UnlessPromise<W, Stream<W>>
   join<T, W>(other: Table<T> | Stream<T>, ...rest: readonly unknown[]): Stream<W> {
     return this.#join(other, false, rest)
   }
 
   /** Joins each record with the table row for its key, or with undefined if there is no such row. */
-  leftJoin<T, W>(table: Table<T>, merge: (value: V, row: T | undefined) => W): Stream<W>
+  leftJoin<T, W>(table: Table<T>, merge: (value: V, row: T | undefined) => W): UnlessPromise<W, Stream<W>>
   /** Joins two streams like `join`, and also emits each unmatched record of this stream once no match can arrive. */
   leftJoin<T, W>(
     other: Stream<T>,
     within: Duration,
     merge: (value: V, other: T | undefined) => W,
     name?: string,
-  ): Stream<W>
+  ): UnlessPromise<W, Stream<W>>
   leftJoin<T, W>(other: Table<T> | Stream<T>, ...rest: readonly unknown[]): Stream<W> {
     return this.#join(other, true, rest)
   }
@@ -187,14 +219,22 @@ export class Stream<V> extends Flow<V> {
     const { from, name } = this.after(other)
     if (other instanceof Windows)
       throw new Error(`"${name}" cannot be joined with a windowed table, which has several rows per key. Use final().`)
+    const operator = isLeft ? 'leftJoin' : 'join'
     if (other instanceof Table) {
       const [merge] = rest as [(value: unknown, row: unknown) => W]
-      return new Stream(this.steps, { from, name, kind: 'join', isLeft, merge })
+      return new Stream(this.steps, { from, name, kind: 'join', isLeft, merge: synchronous(operator, merge) })
     }
     const [within, merge, given] = rest as [Duration, (value: unknown, other: unknown) => W, string | undefined]
     const withinMs = milliseconds(within)
     const joined = given ?? `${from.map((input) => input.name).join('-')}-join`
-    return new Stream(this.steps, { from, name: joined, kind: 'joinWithin', isLeft, withinMs, merge })
+    return new Stream(this.steps, {
+      from,
+      name: joined,
+      kind: 'joinWithin',
+      isLeft,
+      withinMs,
+      merge: synchronous(operator, merge),
+    })
   }
 
   /** Groups the records of each key into time windows. */
@@ -211,11 +251,12 @@ export class Stream<V> extends Flow<V> {
   }
 
   /**
-   * Aggregates the records of each key into one value, which is stored as JSON. If `add` returns undefined, the row is
-   * deleted, and the key's next record starts a new aggregate.
+   * Aggregates the records of each key into one value, which may consist of JSON values, sets, maps, dates, bigints and
+   * buffers. If `add` returns undefined, the row is deleted, and the key's next record starts a new aggregate.
    */
+  aggregate<A>(start: () => A, add: (sum: A, value: V) => A | undefined, name?: string): UnlessPromise<A, Table<A>>
   aggregate<A>(start: () => A, add: (sum: A, value: V) => A | undefined, name?: string): Table<A> {
-    return this.#aggregate({ start, add }, name, 'aggregate')
+    return this.#aggregate(synchronousAggregation({ start, add }), name, 'aggregate')
   }
 
   #aggregate<A>(aggregation: Aggregation, given: string | undefined, operator: AggregationKind): Table<A> {
@@ -237,7 +278,7 @@ export class Table<V> extends Flow<V> {
     return new Stream(this.steps, {
       ...this.after(),
       kind: 'updates',
-      isNews: isNews as ((now: unknown, before: unknown) => boolean) | undefined,
+      isNews: isNews && synchronous('updates', isNews as (now: unknown, before: unknown) => boolean),
     })
   }
 
@@ -289,9 +330,14 @@ export class Windowed<V> {
   }
 
   /** Aggregates the records of each key and window into one value. */
-  aggregate<A>(start: () => A, add: (sum: A, value: V) => A, name?: string): Windows<A>
+  aggregate<A>(start: () => A, add: (sum: A, value: V) => A, name?: string): UnlessPromise<A, Windows<A>>
   /** Aggregates session windows. `merge` combines two aggregates when an out-of-order record connects two sessions. */
-  aggregate<A>(start: () => A, add: (sum: A, value: V) => A, merge: (a: A, b: A) => A, name?: string): Windows<A>
+  aggregate<A>(
+    start: () => A,
+    add: (sum: A, value: V) => A,
+    merge: (a: A, b: A) => A,
+    name?: string,
+  ): UnlessPromise<A, Windows<A>>
   aggregate<A>(
     start: () => A,
     add: (sum: A, value: V) => A,
@@ -299,7 +345,7 @@ export class Windowed<V> {
   ): Windows<A> {
     const name = typeof third === 'string' ? third : (fourth as string | undefined)
     const aggregation = typeof third === 'function' ? { start, add, merge: third } : { start, add }
-    return this.#aggregate(aggregation, name, 'aggregate')
+    return this.#aggregate(synchronousAggregation(aggregation), name, 'aggregate')
   }
 
   #aggregate<A>(aggregation: Aggregation, given: string | undefined, operator: AggregationKind): Windows<A> {
@@ -313,6 +359,14 @@ export class Windowed<V> {
       operator,
       aggregation,
     })
+  }
+}
+
+function synchronousAggregation({ start, add, merge }: Aggregation): Aggregation {
+  return {
+    start: synchronous('aggregate', start),
+    add: synchronous('aggregate', add),
+    ...(merge !== undefined && { merge: synchronous('aggregate', merge) }),
   }
 }
 

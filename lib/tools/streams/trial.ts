@@ -9,8 +9,9 @@ import { keyBytes, keyText } from './core/keys.ts'
 import { MemoryState } from './core/memory-state.ts'
 import { ReversibleState } from './core/reversible-state.ts'
 import { RowsAhead } from './core/rows-ahead.ts'
-import { bufferOf } from './core/steps.ts'
+import { bufferOf } from './core/state-format.ts'
 import { SubtopologyTask } from './core/task.ts'
+import { toEventTime } from './core/time.ts'
 import type { InputRecord, OutputRecord, Subtopology, Plan, Task, TaskPosition } from './core/types.ts'
 import { type Duration, milliseconds } from './duration.ts'
 import { planOf } from './plan.ts'
@@ -77,7 +78,7 @@ export class Trial {
     this.#plan = planOf(program.graph, countOf)
     const internal = new Map(this.#plan.topics.map((topic) => [topic.name, topic.partitions]))
     this.#partitions = (topic) => internal.get(topic) ?? countOf(topic)
-    this.#clock = new Date(start).getTime()
+    this.#clock = toEventTime(new Date(start), 'The option "start"')
     this.#tasks = this.#plan.parts.flatMap((part) =>
       Array.from({ length: part.partitions }, (_, partition) => new RunningTask(this.#plan, part, partition)),
     )
@@ -112,8 +113,9 @@ export class Trial {
   }
 
   #timeOf(at: Date | number | string): number {
-    if (typeof at === 'number') return at
-    if (at instanceof Date) return at.getTime()
+    // A record's timestamp can be any number, even one that the program must reject.
+    if (typeof at === 'number' && Number.isFinite(at)) return at
+    if (typeof at !== 'string') return toEventTime(at, 'The option "at"')
     const day = new Date(this.#clock).toISOString().slice(0, 10)
     const time = parseTime(/^\d\d:\d\d/.test(at) ? `${day} ${at}` : at, this.#clock)
     if (time === undefined) throw new Error(`"${at}" is not a time. Use a value such as 12:00 or 2026-01-01 12:00.`)
@@ -139,7 +141,8 @@ export class Trial {
   /** Advances the simulated clock without sending records, so that windows close. */
   advance(duration: Duration): void {
     this.#settle()
-    this.#clock += milliseconds(duration)
+    // An event time that the program has extracted from a value moves the clock, just as a record's timestamp does.
+    this.#clock = Math.max(this.#clock, ...this.#tasks.map(({ task }) => task.time)) + milliseconds(duration)
     const { idleAfterMs } = this.#plan
     if (idleAfterMs !== undefined) for (const { task } of this.#tasks) task.advance(this.#clock - idleAfterMs)
     this.#settle()

@@ -1,6 +1,7 @@
 /** The `count` and `aggregate` operators, which produce a table with one row per key. */
 import type { StepOf } from './graph.ts'
-import { type Operator, parseState, type Receive, requiredKey, serializeState, type OperatorHost } from './steps.ts'
+import { parseState, serializeState } from './state-format.ts'
+import { type Operator, type Receive, requiredKey, type OperatorHost } from './steps.ts'
 
 /** Creates the operator. It stores the row of each key in bucket 0, which never expires. */
 export function aggregateStep(

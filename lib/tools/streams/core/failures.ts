@@ -1,6 +1,6 @@
 /** Errors of stream programs, and dead-letter records. */
 import { messageOf } from '../../../common/errors.ts'
-import type { Context } from './steps.ts'
+import type { About } from './graph.ts'
 import type { OutputRecord, StateValue } from './types.ts'
 
 /** The program cannot start, for example because a topic is missing, a name is used twice, or a join is invalid. */
@@ -16,7 +16,7 @@ export class RecordError extends Error {
   /** The record's offset, or -1 if the failed value is a window result and not an input record. */
   readonly offset: number
 
-  constructor({ topic, partition, offset }: Context, cause: unknown) {
+  constructor({ topic, partition, offset }: About, cause: unknown) {
     const source = offset < 0 ? `A result of "${topic}"` : `Record ${offset} of partition ${partition} of "${topic}"`
     super(`${source}: ${messageOf(cause)}`, { cause })
     this.topic = topic
@@ -26,7 +26,7 @@ export class RecordError extends Error {
 }
 
 /** Builds a dead-letter record: the original record plus the error headers that Kafka Streams uses (KIP-1034). */
-export function deadLetter(errorTopic: string, about: Context, value: StateValue | null, cause: unknown): OutputRecord {
+export function deadLetter(errorTopic: string, about: About, value: StateValue | null, cause: unknown): OutputRecord {
   const { key, time, headers, topic, partition, offset } = about
   const reasons: readonly (readonly [string, string])[] = [
     ['exception', cause instanceof Error ? cause.name : typeof cause],

@@ -1,6 +1,7 @@
 /** Buffers the fetched records of one input partition until the task processes them. */
-import { parseTime } from '../../../common/time-text.ts'
 import { timeHeader } from './steps.ts'
+import { rejectPromise } from './synchronous.ts'
+import { toEventTime } from './time.ts'
 import type { Input, InputBatch, InputRecord } from './types.ts'
 
 /** An input record with its decoded value and event time. */
@@ -75,8 +76,10 @@ function decodeRecord({ kind, step }: Input, record: InputRecord): DecodedRecord
   let value: unknown
   let error: unknown
   try {
-    if (record.value !== null && 'value' in step) value = (step.value as Decoding).decode(record.value)
-    if (step.kind === 'stream' && step.time !== undefined && record.value !== null) time = toEventTime(step.time(value))
+    if (record.value !== null && 'value' in step)
+      value = rejectPromise((step.value as Decoding).decode(record.value), 'The codec')
+    if (step.kind === 'stream' && step.time !== undefined && record.value !== null)
+      time = toEventTime(step.time(value), 'The result of "time"')
   } catch (caught) {
     error = caught ?? new Error('The record was rejected without a reason.')
   }
@@ -85,10 +88,4 @@ function decodeRecord({ kind, step }: Input, record: InputRecord): DecodedRecord
 
 interface Decoding {
   decode(bytes: Buffer): unknown
-}
-
-function toEventTime(given: Date | number | string): number {
-  const time = Math.floor(typeof given === 'string' ? (parseTime(given, 0) ?? NaN) : Number(given))
-  if (!(time >= 0)) throw new TypeError(`"${String(given)}" is not a time.`)
-  return time
 }

@@ -1,14 +1,13 @@
 /** Stream-table joins and windowed stream-stream joins. */
 import type { Step, StepOf } from './graph.ts'
+import { parseState, readableJson, serializeState } from './state-format.ts'
 import {
   closeInBatches,
   type Context,
   contextAt,
   type Operator,
-  parseState,
   type Receive,
   rowReader,
-  serializeState,
   type OperatorHost,
 } from './steps.ts'
 import type { StateStore } from './types.ts'
@@ -154,7 +153,7 @@ export function joinWithinStep(
         if (!key.startsWith('0')) return
         for (const record of (parseState(value) as Chunk).waiting) {
           const about = contextAt(name, key.slice(key.indexOf('.') + 1), record.time)
-          if (!record.isMatched) attempt(serializeState(record.value), about, () => emitUnmatched(record.value, about))
+          if (!record.isMatched) attempt(readableJson(record.value), about, () => emitUnmatched(record.value, about))
         }
       },
     ),

@@ -1,5 +1,6 @@
 /** The `every` operator, which re-emits each row of a table periodically until the row is deleted. */
 import type { Step, StepOf } from './graph.ts'
+import { readableState } from './state-format.ts'
 import {
   closeInBatches,
   contextAt,
@@ -69,7 +70,7 @@ export function everyStep(
         if (row === undefined) return
         schedule(key, bucket + everyMs)
         const about = contextAt(name, key, bucket)
-        attempt(row, about, () => next(read(row), about))
+        attempt(table.kind === 'table' ? row : readableState(row), about, () => next(read(row), about))
       },
     ),
   }

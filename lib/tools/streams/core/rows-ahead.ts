@@ -3,7 +3,7 @@
  * A join falls back to them if a key has no current row, so it does not matter whether the table or the stream was
  * written first.
  */
-import { bufferOf } from './steps.ts'
+import { bufferOf } from './state-format.ts'
 import type { StateStore, StateValue, Store } from './types.ts'
 
 const offsetBytes = 8

@@ -1,5 +1,8 @@
 /** Stateless operators, and the types and helpers that all operators share. */
+import type { Encoder } from '../../../client/api/codecs.ts'
 import type { StepOf, About, Step, WindowBounds } from './graph.ts'
+import { bufferOf, parseState, readableJson } from './state-format.ts'
+import { rejectPromise } from './synchronous.ts'
 import type { OutputRecord, StateEntry, StateStore, StateValue } from './types.ts'
 
 /** The header in which tasks propagate their time through repartition topics. See time.ts. */
@@ -75,28 +78,9 @@ export function closeInBatches(
   }
 }
 
-/** Serializes a value as JSON for a state store or an internal topic. */
-export function serializeState(value: unknown): string {
-  const text = JSON.stringify(value) as string | undefined
-  if (text === undefined)
-    throw new TypeError(`State must be serializable as JSON, but the value has type ${typeof value}.`)
-  return text
-}
-
-/** Parses a value that `serializeState` serialized. */
-export function parseState(value: StateValue): unknown {
-  return JSON.parse(typeof value === 'string' ? value : bufferOf(value).toString())
-}
-
-/** Converts a state value to the Buffer that codecs expect. */
-export function bufferOf(value: StateValue): Buffer {
-  if (Buffer.isBuffer(value)) return value
-  return typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.buffer, value.byteOffset, value.length)
-}
-
 /** Returns the function that decodes a table's stored rows. */
 export function rowReader(table: Step): (row: StateValue) => unknown {
-  return table.kind === 'table' ? (row) => table.value.decode(bufferOf(row)) : parseState
+  return table.kind === 'table' ? (row) => rejectPromise(table.value.decode(bufferOf(row)), 'The codec') : parseState
 }
 
 /** Returns the record's key, and throws if it has none. Stateful operators need a key. */
@@ -124,7 +108,8 @@ export function simpleStep(
       return {
         receive: [
           (value, about) => {
-            for (const result of step.change(value, about)) next(result, about)
+            for (const result of step.change(value, about))
+              next(rejectPromise(result, 'The callback of "flatMap"'), about)
           },
         ],
       }
@@ -156,12 +141,19 @@ export function sinkStep({ topic, value: codec }: StepOf<'to'>, { send }: Operat
           topic,
           partition: undefined,
           key,
-          value: value === undefined ? null : codec.encode(value),
+          value: value === undefined ? null : encode(codec, value),
           timestamp: time,
           headers: window === undefined ? headers : [...headers, ['window', formatInterval(window)]],
         }),
     ],
   }
+}
+
+/** Encodes a value. Codecs that are written in JavaScript can return anything, so the result is checked. */
+function encode(codec: Encoder<unknown>, value: unknown): Uint8Array | null {
+  const bytes = rejectPromise<Uint8Array | null>(codec.encode(value), 'The codec')
+  if (bytes === null || ArrayBuffer.isView(bytes)) return bytes
+  throw new TypeError(`The codec must return a Buffer or a Uint8Array, not a value of type ${typeof bytes}.`)
 }
 
 /** Formats a window as an ISO 8601 interval. */
@@ -181,8 +173,9 @@ export function rekeyStep(step: StepOf<'keyBy'>, topic: string, delayMs: number,
         send({
           topic,
           partition: undefined,
-          key: key === null || typeof key === 'string' ? key : serializeState(key),
-          value: step.value.encode(value),
+          key:
+            key === null || typeof key === 'string' ? key : typeof key === 'bigint' ? String(key) : readableJson(key),
+          value: encode(step.value, value),
           timestamp: time,
           headers: seen > time ? [...headers, [timeHeader, String(seen)]] : headers,
         })

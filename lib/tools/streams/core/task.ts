@@ -14,10 +14,10 @@ import {
   requiredKey,
   simpleStep,
   sinkStep,
-  serializeState,
   type OperatorHost,
   timeHeader,
 } from './steps.ts'
+import { readableJson } from './state-format.ts'
 import { Outbox } from './outbox.ts'
 import { everyStep } from './reminders.ts'
 import { ReversibleState } from './reversible-state.ts'
@@ -273,7 +273,7 @@ export class SubtopologyTask implements Task, OperatorHost {
   readonly late = (value: unknown, { key, time, headers }: Context, topic: string | undefined): void => {
     this.#late++
     if (topic === undefined) return
-    this.send({ topic, partition: undefined, key, value: Buffer.from(serializeState(value)), timestamp: time, headers })
+    this.send({ topic, partition: undefined, key, value: Buffer.from(readableJson(value)), timestamp: time, headers })
   }
 
   readonly unmatched = (): void => void this.#unmatched++

@@ -6,6 +6,7 @@
  * last year's data. Each upstream task therefore writes its own time as a marker to every partition, and the reader
  * uses the minimum. An upstream task that has never seen a record reports that, and does not hold back the readers.
  */
+import { parseTime } from '../../../common/time-text.ts'
 import type { Input } from './types.ts'
 
 /** The time reported by an upstream task that has not seen any record. */
@@ -87,4 +88,23 @@ export function timeText(time: number): string {
 /** Decodes a time that `timeText` encoded. */
 export function timeOf(text: string): number {
   return text === '+' ? noRecordYet : text === '-' ? -Infinity : parseInt(text, 36)
+}
+
+/**
+ * The end of the year 9999. A larger number is usually a time in microseconds, and would make all later records late.
+ */
+const latestTime = Date.UTC(10_000, 0) - 1
+
+/** Converts a value to an event time. Throws TypeError if it is not a time; `subject` names it in the message. */
+export function toEventTime(given: unknown, subject: string): number {
+  const isNumeric =
+    typeof given === 'number' || typeof given === 'bigint' || Object.prototype.toString.call(given) === '[object Date]'
+  // Without a current time, `parseTime` accepts no durations.
+  const time = Math.floor(typeof given === 'string' ? (parseTime(given, NaN) ?? NaN) : isNumeric ? Number(given) : NaN)
+  if (time >= 0 && time <= latestTime) return time
+  const isObject = typeof given === 'object' && given !== null && !isNumeric
+  const shown = typeof given === 'string' ? `"${given}"` : isObject ? 'an object' : String(given)
+  throw new TypeError(
+    `${subject} is not a time: ${shown}. Use a Date, an ISO 8601 string or milliseconds since the Unix epoch, for a year from 1970 to 9999.`,
+  )
 }

@@ -3,16 +3,8 @@
  * final, and its state is deleted.
  */
 import type { FixedWindows, StepOf, WindowBounds, WindowKind } from './graph.ts'
-import {
-  closeInBatches,
-  contextAt,
-  type Operator,
-  parseState,
-  type Receive,
-  requiredKey,
-  serializeState,
-  type OperatorHost,
-} from './steps.ts'
+import { parseState, readableJson, readableState, serializeState } from './state-format.ts'
+import { closeInBatches, contextAt, type Operator, type Receive, requiredKey, type OperatorHost } from './steps.ts'
 import { windowGrid } from './window-grid.ts'
 
 /** Sessions close on whole seconds, so that advancing time by a few milliseconds needs no state lookup. */
@@ -83,7 +75,7 @@ function fixedWindows(
       ({ bucket, key, value }) => {
         state.delete(name, bucket, key)
         const about = contextAt(name, key, bucket - 1, { start: grid.startOf(bucket), end: bucket })
-        attempt(value, about, () => final(parseState(value), about))
+        attempt(readableState(value), about, () => final(parseState(value), about))
       },
     ),
   }
@@ -154,7 +146,7 @@ function sessions(
         for (const session of stored.filter((candidate) => !open.includes(candidate))) {
           const { start, end, sum } = session
           const about = contextAt(name, key, end - 1, { start, end })
-          attempt(serializeState(sum), about, () => final(sum, about))
+          attempt(readableJson(sum), about, () => final(sum, about))
         }
       },
     ),

@@ -5,7 +5,7 @@ import { readRanges, type Range } from '../../../client/consumer/ranges.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { WindowBounds } from '../core/graph.ts'
 import { keyText } from '../core/keys.ts'
-import { parseState, serializeState } from '../core/steps.ts'
+import { bufferOf, parseState, readableJson, readableState } from '../core/state-format.ts'
 import { windowGrid } from '../core/window-grid.ts'
 import type { StateShape } from '../worker/state-shapes.ts'
 import { parseEntryKey } from './state-database.ts'
@@ -57,7 +57,7 @@ function joinKey(key: string): string {
 function decodeRows(shape: StateShape, bytes: Buffer, value: Buffer): readonly StoredRow[] {
   if (shape.by === 'table') return [{ key: keyText(bytes), value }]
   const { bucket, key } = parseEntryKey(noPrefix, bytes)
-  const json = (part: unknown): Buffer => Buffer.from(serializeState(part))
+  const json = (part: unknown): Buffer => Buffer.from(readableJson(part))
   if (shape.by === 'join') {
     const { waiting } = parseState(value) as { readonly waiting: readonly { time: number; value: unknown }[] }
     return waiting.map((record) => ({ key: joinKey(key), value: json(record.value), time: record.time }))
@@ -65,9 +65,15 @@ function decodeRows(shape: StateShape, bytes: Buffer, value: Buffer): readonly S
   // The other buckets only index due times.
   if (shape.by === 'every') return bucket === 0 ? [{ key, value: noPrefix, time: Number(String(value)) }] : []
   const { windows } = shape
-  if (windows === undefined) return [{ key, value }]
+  if (windows === undefined) return [{ key, value: bufferOf(readableState(value)) }]
   if (!('gapMs' in windows))
-    return [{ key, value, window: { start: windowGrid(windows).startOf(bucket), end: bucket } }]
+    return [
+      {
+        key,
+        value: bufferOf(readableState(value)),
+        window: { start: windowGrid(windows).startOf(bucket), end: bucket },
+      },
+    ]
   if (bucket !== 0) return []
   const sessions = parseState(value) as readonly (WindowBounds & { readonly sum: unknown })[]
   return sessions.map(({ sum, start, end }) => ({ key, value: json(sum), window: { start, end } }))

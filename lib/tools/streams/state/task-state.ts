@@ -3,7 +3,7 @@
  * database only after their transaction has committed, so a crash or an abort leaves nothing to roll back.
  */
 import type { Operation } from '../../../../storage/database.ts'
-import { bufferOf } from '../core/steps.ts'
+import { bufferOf } from '../core/state-format.ts'
 import type { StateEntry, StateStore, StateValue, Store } from '../core/types.ts'
 import { bucketRange, entryKey, entryPrefix, parseEntryKey, type StateDatabase } from './state-database.ts'
 

@@ -10,7 +10,7 @@ import { PlainWriter, type PositionWriter, TransactionalWriter } from '../../../
 import type { BatchingProducer, ProducerRecord } from '../../../client/producer/producer.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { bufferOf } from '../core/steps.ts'
+import { bufferOf } from '../core/state-format.ts'
 import type { OutputRecord, Plan, StateValue } from '../core/types.ts'
 import type { StateDatabase, StoredPosition } from '../state/state-database.ts'
 import type { StoreChanges } from '../state/task-state.ts'
