@@ -3,6 +3,7 @@ import { nearest } from '../common/nearest.ts'
 import { aggregates } from './aggregates.ts'
 import { functions, synonyms } from './functions.ts'
 import { type BinaryOperator, type Expression, SqlError } from './syntax.ts'
+import { functionAlternative } from './unsupported.ts'
 import { compare, dateOf, numberOf, textOf, timeOf, type Value } from './values.ts'
 
 /** A record as queries see it. */
@@ -336,7 +337,10 @@ function call(expression: Expression & { readonly kind: 'call' }, scope: Scope):
     if (name in aggregates)
       throw new SqlError(`"${name}" is an aggregate function and cannot be used here.`, expression)
     const names = [...Object.keys(functions), ...Object.keys(aggregates), ...windowNames, 'unnest']
-    const similar = nearest(name, names)
+    const alternative = functionAlternative(name)
+    if (alternative !== undefined) throw new SqlError(`"${name}(…)" is not supported. ${alternative}`, expression)
+    // Two edits can turn almost any short name into another one.
+    const similar = nearest(name, names, name.length <= 4 ? 1 : undefined)
     const hint =
       similar === undefined ? `The available functions are ${names.join(', ')}.` : `Did you mean "${similar}"?`
     throw new SqlError(`There is no function "${name}". ${hint}`, expression)

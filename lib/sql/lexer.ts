@@ -1,16 +1,10 @@
 /** Splits a query into tokens: words, quoted identifiers, strings, numbers, durations and operators. */
 import { shortDurationMs } from '../common/time-text.ts'
-import { type Span, SqlError } from './syntax.ts'
-
-/** A token. A `name` is a quoted identifier, so it is never a keyword. */
-export interface Token extends Span {
-  readonly kind: 'word' | 'name' | 'text' | 'number' | 'duration' | 'sign' | 'end'
-  /** The text without its quotes. */
-  readonly text: string
-}
+import { SqlError, type Token } from './syntax.ts'
+import { unsupportedOperators } from './unsupported.ts'
 
 const patterns: readonly (readonly [Token['kind'] | 'space', RegExp])[] = [
-  ['space', /(?:\s+|--[^\n]*)+/y],
+  ['space', /(?:\s+|--[^\n]*|\/\*[^]*?\*\/)+/y],
   ['text', /'(?:[^']|'')*'/y],
   ['name', /"(?:[^"]|"")*"|`[^`]*`/y],
   ['duration', /\d+(?:\.\d+)?(?:ms|s|m|h|d)\b/y],
@@ -51,7 +45,8 @@ function problemAt(query: string, position: number): string {
   if ('‘’“”'.includes(sign)) return `Use straight quotes: 'text', "name".`
   const name = /^[@#$][\p{L}_][\p{L}\p{N}_]*/u.exec(query.slice(position))?.[0]
   if (name !== undefined) return `Write this name in double quotes: "${name}".`
-  return `Unexpected character "${sign}".`
+  const [, explanation] = unsupportedOperators.find(([pattern]) => pattern.test(query.slice(position))) ?? []
+  return explanation ?? `Unexpected character "${sign}".`
 }
 
 /** Returns the value of a duration token such as `10m` in milliseconds. */

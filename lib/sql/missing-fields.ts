@@ -9,6 +9,8 @@ export function missingFieldsText(fields: ReadonlyMap<string, FieldUse>, last: V
   const quoted = unknown.map((name) => `"${name}"`).join(' or ')
   const own = unknown.find((name) => ownFields.has(`_${name}`))
   if (own !== undefined) return `no record has a value for ${quoted}. Did you mean the built-in column _${own}?`
+  if (unknown.some((name) => /^current_(timestamp|date)$/i.test(name)))
+    return `no record has a value for ${quoted}. For the current time, use now().`
   const names = typeof last === 'object' && last !== null ? Object.keys(last).join(', ') : ''
   const others = names === '' ? 'The last record has no fields' : `The last record has the fields ${names}`
   return `no record has a value for ${quoted}. ${others}. String literals need single quotes.`

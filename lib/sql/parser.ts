@@ -1,5 +1,5 @@
 /** Parses queries; the grammar is in docs/sql.md. */
-import { durationOf, type Token, tokensOf } from './lexer.ts'
+import { durationOf, tokensOf } from './lexer.ts'
 import {
   type BinaryOperator,
   type CastType,
@@ -10,8 +10,10 @@ import {
   type Source,
   type Span,
   SqlError,
+  type Token,
   type Unnest,
 } from './syntax.ts'
+import { explainSyntaxError } from './unsupported.ts'
 
 /** Keywords that end an expression, and cannot be an alias unless they follow `as`. */
 const reserved = new Set(
@@ -51,12 +53,21 @@ const castTypes: Readonly<Record<string, CastType>> = {
 
 /** Parses a query. Throws SqlError. */
 export function parseQuery(text: string): Query {
-  return new Parser(text).query()
+  return parse(text, (parser) => parser.query())
 }
 
 /** Parses the condition of a `where` clause. Throws SqlError. */
 export function parseCondition(text: string): Expression {
-  return new Parser(text).condition()
+  return parse(text, (parser) => parser.condition())
+}
+
+function parse<T>(text: string, read: (parser: Parser) => T): T {
+  const tokens = tokensOf(text)
+  try {
+    return read(new Parser(text, tokens))
+  } catch (error) {
+    throw error instanceof SqlError ? explainSyntaxError(error, tokens) : error
+  }
 }
 
 /** Gives columns such as `a.id` and `b.id` their qualified names, because column names in a row must be unique. */
@@ -73,9 +84,9 @@ class Parser {
   readonly #tokens: readonly Token[]
   #index = 0
 
-  constructor(text: string) {
+  constructor(text: string, tokens: readonly Token[]) {
     this.#text = text
-    this.#tokens = tokensOf(text)
+    this.#tokens = tokens
   }
 
   query(): Query {
@@ -88,6 +99,8 @@ class Parser {
     const unnests = this.#unnests()
     const join = this.#join()
     unnests.push(...this.#unnests())
+    if (join !== undefined && ['join', 'left', 'inner'].some((word) => this.#is(word)))
+      throw new SqlError('Joins of more than two topics are not supported.', this.#next)
     const where = this.#take('where') ? this.#expression() : undefined
     // Also accept `since` here, where users tend to append it to an existing query.
     since ??= this.#take('since') ? this.#since() : undefined
@@ -168,7 +181,8 @@ class Parser {
   #alias(): string | undefined {
     const isNamed = this.#take('as')
     const { kind, text } = this.#next
-    if (!isNamed && this.#isFollowedBy('cross', 'join')) return undefined
+    // As an alias, the word "right" would silently turn a right join into an inner join.
+    if (!isNamed && ['cross', 'right', 'full'].some((word) => this.#isFollowedBy(word, 'join'))) return undefined
     if (kind === 'name' || (kind === 'word' && (isNamed || !reserved.has(text.toLowerCase())))) {
       this.#index++
       return text
@@ -214,7 +228,8 @@ class Parser {
       if (isLeft || isInner) this.#index += 2
       else if (this.#isFollowedBy('join', 'unnest', '(') || this.#is(',')) this.#index++
       else return unnests
-      this.#expect('unnest')
+      if (!this.#take('unnest'))
+        throw new SqlError('A list of topics is not supported. Write "from a join b on a.id = b.id".', this.#next)
       this.#expect('(')
       const of = this.#expression()
       this.#expect(')')
@@ -236,7 +251,7 @@ class Parser {
 
   #join(): Join | undefined {
     const isLeft = this.#take('left')
-    if (!isLeft) this.#take('inner')
+    this.#take(isLeft ? 'outer' : 'inner')
     if (!this.#take('join')) {
       if (isLeft) throw this.#unexpected('"join"')
       return undefined

@@ -6,6 +6,13 @@ export interface Span {
   readonly end: number
 }
 
+/** A token. A `name` is a quoted identifier, so it is never a keyword. */
+export interface Token extends Span {
+  readonly kind: 'word' | 'name' | 'text' | 'number' | 'duration' | 'sign' | 'end'
+  /** The text without its quotes. */
+  readonly text: string
+}
+
 /** An error in a query, with the range of text that caused it. */
 export class SqlError extends Error implements Span {
   override readonly name = 'SqlError'
