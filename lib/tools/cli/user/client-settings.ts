@@ -1,6 +1,7 @@
 /** Generates connection settings for various clients, to be pasted into applications. */
 import { quoteJaas } from '../../../config/jaas.ts'
 import { escapeProperty } from '../../../config/parse.ts'
+import { quoteForShell } from '../../../platform/shell.ts'
 
 /** A user's credentials, and the CA to trust. */
 export interface Login {
@@ -15,10 +16,6 @@ const module = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 /** Formats the value of `sasl.jaas.config`. Java unescapes it twice: as a property, and as a JAAS config. */
 const jaasConfig = (user: string, password: string): string =>
   escapeProperty(`${module} required username=${quoteJaas(user)} password=${quoteJaas(password)};`)
-
-/** Quotes a word for a POSIX shell, if necessary. */
-const shellWord = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 
 /** Formats a properties file for Kafka's Java clients and tools, and for `--command-config`. */
 export function javaSettings({ user, password, authority }: Login): string {
@@ -50,7 +47,8 @@ export function basicLogin({ user, password }: Pick<Login, 'user' | 'password'>)
 export const settingsFor: Readonly<Record<string, (place: ConnectionDetails) => string>> = {
   // The credentials go in the URL fragment, which browsers do not send to the server.
   page: ({ page, ...login }) => `${page}/#login=${encodeURIComponent(basicLogin(login))}`,
-  curl: ({ page, user, password }) => `curl -u ${shellWord(`${user}:${password}`)} ${shellWord(`${page}/topics`)}`,
+  curl: ({ page, user, password }) =>
+    `curl -u ${quoteForShell(`${user}:${password}`)} ${quoteForShell(`${page}/topics`)}`,
   java: ({ bootstrap, user, password, authorityPath }) => `bootstrap.servers=${bootstrap}
 security.protocol=SASL_SSL
 sasl.mechanism=SCRAM-SHA-512
