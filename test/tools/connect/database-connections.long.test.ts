@@ -9,6 +9,7 @@ import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
 import { parseAddress } from '../../../lib/tools/connect/connectors/sql/address.ts'
 import { type Database, openDatabase } from '../../../lib/tools/connect/connectors/sql/database.ts'
+import { maxConnections } from '../../../lib/tools/connect/connectors/sql/task-connection.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import type { Data, Sink, SinkContext } from '../../../lib/tools/connect/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
@@ -106,7 +107,7 @@ t.test('follows the rules of pg_hba.conf, and presents client certificates', wit
   const database = await postgres.connect()
   for (const role of ['secure', 'plain', 'certified']) await database.run(`create role ${role} login superuser`)
   const rules = ['hostssl all secure all trust', 'hostnossl all plain all trust', 'hostssl all certified all cert']
-  writeFileSync(await valueOf(database, 'show hba_file'), [...rules, 'host all postgres all trust'].join('\n'))
+  writeFileSync(await valueOf(database, 'show hba_file'), [...rules, 'host all postgres,modest all trust'].join('\n'))
   await database.run('select pg_reload_conf()')
   const as = (user: string, query: string) => outcomeOf(`${postgres.url}&user=${user}&${query}`)
   await until('the rules are loaded', async () => (await as('secure', 'sslmode=disable')) !== 'plaintext')
@@ -228,6 +229,31 @@ t.test('isolating many invalid records does not fill the lock table', withPostgr
   await database.close()
 })
 
+t.test('more tasks than the server has connections for take turns', withPostgres, async (t) => {
+  if (postgres === undefined) return
+  const database = await postgres.connect()
+  // The limit leaves room for connections that are still closing.
+  await database.run(`create role modest login connection limit ${2 * maxConnections}`)
+  await database.run('create table turns (id int); grant insert on turns to modest')
+  const opening = () => openSink(`${postgres.url}&user=modest`, { 'offsets.table': '' })
+  const sinks = await Promise.all(Array.from({ length: 2 * maxConnections + 2 }, opening))
+  await Promise.all(sinks.map((sink, id) => write(sink, 'turns', [{ id }])))
+  t.equal(await valueOf(database, 'select count(distinct id) from turns'), String(sinks.length))
+  for (const sink of sinks) await sink.close?.()
+  await database.close()
+})
+
+t.test('an upsert into a table without a usable key names the table and the fix', withPostgres, async (t) => {
+  if (postgres === undefined) return
+  const database = await postgres.connect()
+  await database.run('create table keyless (id int); create table deferred (id int primary key deferrable)')
+  const sink = await openSink(postgres.url, { 'insert.mode': 'upsert', 'pk.mode': 'record_value', 'pk.fields': 'id' })
+  for (const table of ['keyless', 'deferred'])
+    await assertRejects(t, write(sink, table, [{ id: 1 }]), new RegExp(`^Table "${table}" needs a primary key or`))
+  await sink.close?.()
+  await database.close()
+})
+
 for (const [name, server, options] of [
   ['PostgreSQL', postgres, withPostgres],
   ['MariaDB', mariadb, withMariadb],
@@ -241,9 +267,12 @@ for (const [name, server, options] of [
         ? "information_schema.processlist where command <> 'Daemon'"
         : "pg_stat_activity where backend_type = 'client backend'"
     const isAlone = async (): Promise<boolean> => (await valueOf(database, `select count(*) from ${sessions}`)) === '1'
-    let expire = (): void => undefined
-    const clock: Clock = { ...systemClock, after: (_, callback) => ((expire = callback), { cancel: () => undefined }) }
+    const timers = new Set<() => void>()
+    const after: Clock['after'] = (_, callback) => (timers.add(callback), { cancel: () => timers.delete(callback) })
+    const expire = (): void => timers.forEach((callback) => callback())
+    const clock: Clock = { ...systemClock, after }
     const sinks = await Promise.all(Array.from({ length: 3 }, () => openSink(server.url, {}, { clock })))
+    expire()
     await until('tasks without records have closed their connections', isAlone)
     // The second time can be read as milliseconds only if the sink remembers the unit of the first.
     for (const at of [1_800_000_000_000, 1_000_000_000]) {

@@ -1,5 +1,4 @@
 /** Writes records to PostgreSQL, MySQL, MariaDB or SQLite tables. Accepts the configs of JDBC sinks. */
-import type { Timer } from '../../../common/deps.ts'
 import {
   ConfigError,
   defineSink,
@@ -13,11 +12,12 @@ import {
 import { type DatabaseAddress, parseAddress } from './sql/address.ts'
 import { applySteps, idOf, type Step } from './sql/apply.ts'
 import { type Change, toChange } from './sql/changes.ts'
-import { type Database, openDatabase } from './sql/database.ts'
+import type { Database } from './sql/database.ts'
 import { classifyError, isDisconnected } from './sql/error-kinds.ts'
 import { OffsetTable } from './sql/offsets.ts'
 import { sqlSettings } from './sql/settings.ts'
 import { type InsertMode, Table } from './sql/table.ts'
+import { TaskConnection } from './sql/task-connection.ts'
 
 /** The SQL sink connector. See docs/connect.md. */
 export const sqlSink = defineSink({
@@ -50,75 +50,61 @@ export const sqlSink = defineSink({
 
 type Context = SinkContext<typeof sqlSettings>
 
-/** An idle task closes its connection after this time, because many sinks together could exhaust the server. */
-const idleMs = 5000
-
-/** The last task that has started to open in this process, keyed by database URL. */
-const opening = new Map<string, Promise<unknown>>()
-
-/** Opens the tasks for one database in turn, so that a high `tasks.max` does not cause a burst of connections. */
 async function openSink(context: Context): Promise<Sink> {
-  const url = context.config['connection.url']
-  const address = addressOf(context.config, context.texts)
-  const prepare = () => prepareSink(context, address)
-  const own = (opening.get(url) ?? Promise.resolve()).then(prepare, prepare)
-  opening.set(url, own)
-  return own.finally(() => {
-    if (opening.get(url) === own) opening.delete(url)
-  })
+  const { config, texts, clock } = context
+  const address = addressOf(config, texts)
+  const connection = new TaskConnection(address, clock)
+  try {
+    return new SqlSink(context, address, connection, await connection.use((database) => offsetTable(context, database)))
+  } catch (error) {
+    await connection.close()
+    throw error
+  }
 }
 
-/** Checks the connection, and creates the offsets table. */
-async function prepareSink(context: Context, address: DatabaseAddress): Promise<Sink> {
-  const { config, logger, name } = context
-  const database = await openDatabase(address)
-  let offsets = config['offsets.table'] === '' ? undefined : new OffsetTable(config['offsets.table'], name)
+/** Creates the offsets table. Returns undefined if offsets are not stored in the database. */
+async function offsetTable({ config, logger, name }: Context, database: Database): Promise<OffsetTable | undefined> {
+  const offsets = config['offsets.table'] === '' ? undefined : new OffsetTable(config['offsets.table'], name)
   try {
     await offsets?.create(database)
+    return offsets
   } catch (error) {
-    if (isDisconnected(error)) {
-      await database.close().catch(() => undefined)
-      throw error
-    }
+    if (isDisconnected(error)) throw error
     logger.warn(
       { reason: String(error) },
       'cannot create the offsets table; records may be written twice after a failure',
     )
-    offsets = undefined
+    return undefined
   }
-  const sink = new SqlSink(context, address, database, offsets)
-  // The task may never be assigned a partition.
-  if (hasServer(address)) await sink.close()
-  return sink
 }
-
-/** A connection to SQLite stays open, because it costs no server anything and may hold an in-memory database. */
-const hasServer = ({ kind }: DatabaseAddress): boolean => kind !== 'sqlite'
 
 class SqlSink implements Sink {
   readonly #context: Context
   readonly #address: DatabaseAddress
   readonly #offsets: OffsetTable | undefined
   readonly progress: Sink['progress']
-  /** The connection, or undefined while the sink is idle and after a failure. */
-  #database: Promise<Database> | undefined
-  /** The number of operations that are using the connection. */
-  #users = 0
-  #idleTimer: Timer | undefined
+  readonly #connection: TaskConnection
+  /** The connection that the cached tables belong to. */
+  #database: Database | undefined
   readonly #tables = new Map<string, Table>()
   /** The time units of each topic's table. */
   readonly #units = new Map<string, Map<string, bigint>>()
   /** Maps each table name to the full name that it had before PostgreSQL truncated it. */
   readonly #names = new Map<string, string>()
 
-  constructor(context: Context, address: DatabaseAddress, database: Database, offsets: OffsetTable | undefined) {
+  constructor(
+    context: Context,
+    address: DatabaseAddress,
+    connection: TaskConnection,
+    offsets: OffsetTable | undefined,
+  ) {
     this.#context = context
     this.#address = address
-    this.#database = Promise.resolve(database)
+    this.#connection = connection
     this.#offsets = offsets
     if (offsets !== undefined)
       this.progress = async (partitions) => {
-        const stored = await this.#use((database) => offsets.read(database, partitions))
+        const stored = await this.#connection.use((database) => offsets.read(database, partitions))
         offsets.learn(stored)
         return stored
       }
@@ -126,7 +112,7 @@ class SqlSink implements Sink {
 
   async write(records: readonly SinkRecord[], progress: readonly Progress[]): Promise<void> {
     try {
-      await this.#use((database) => this.#write(database, records, progress))
+      await this.#connection.use((database) => this.#write(database, records, progress))
       this.#offsets?.learn(progress)
     } catch (error) {
       const fault = error instanceof OrderError ? undefined : classifyError(error)
@@ -141,31 +127,13 @@ class SqlSink implements Sink {
     }
   }
 
-  async close(): Promise<void> {
-    const connecting = this.#database
-    this.#database = undefined
-    this.#idleTimer?.cancel()
-    this.#tables.clear()
-    await connecting?.then((database) => database.close()).catch(() => undefined)
-  }
-
-  /** Runs `work` with the connection, which is opened if necessary. */
-  async #use<T>(work: (database: Database) => Promise<T>): Promise<T> {
-    this.#idleTimer?.cancel()
-    this.#users++
-    try {
-      this.#database ??= openDatabase(this.#address).catch((error: unknown) => {
-        this.#database = undefined
-        throw error
-      })
-      return await work(await this.#database)
-    } finally {
-      if (--this.#users === 0 && this.#database !== undefined && hasServer(this.#address))
-        this.#idleTimer = this.#context.clock.after(idleMs, () => void this.close())
-    }
+  close(): Promise<void> {
+    return this.#connection.close()
   }
 
   async #write(database: Database, records: readonly SinkRecord[], progress: readonly Progress[]): Promise<void> {
+    if (database !== this.#database) this.#tables.clear()
+    this.#database = database
     const steps = await this.#plan(database, records)
     await database.run('begin')
     try {

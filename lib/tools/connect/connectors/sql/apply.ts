@@ -5,7 +5,7 @@
 import { addTo } from '../../../../common/lists.ts'
 import type { SinkRecord } from '../../types.ts'
 import type { Database, SqlValue, Statement } from './database.ts'
-import { type ErrorKind, classifyError, lacksCharacters } from './error-kinds.ts'
+import { type ErrorKind, classifyError, lacksCharacters, lacksUpsertKey } from './error-kinds.ts'
 import { hasSameShape, type InsertMode, mergeRows, type Row, type Table } from './table.ts'
 
 /** The change that one record makes to a table. */
@@ -81,6 +81,8 @@ class StepWriter {
       await this.#database.run(release)
       // A key that the column's character set cannot represent is not in the table, so there is nothing to delete.
       if (second === undefined && first.row === undefined && lacksCharacters(error)) return
+      // This is a problem of the table, so skipping records would skip all of them.
+      if (second === undefined && lacksUpsertKey(error)) throw explainError(error as Error, first.table)
       if (second === undefined)
         return this.#failed({ step: first, error: explainError(error as Error, first.table) }, fault)
       await this.apply(steps.slice(0, steps.length / 2))
@@ -147,8 +149,13 @@ class StepWriter {
   }
 }
 
-/** Rewrites obscure MySQL errors so that they state the cause or the fix. */
+/** Rewrites obscure errors so that they state the cause or the fix. */
 function explainError(error: Error, { name }: Table): Error {
+  if (lacksUpsertKey(error))
+    return new Error(
+      `Table ${name} needs a primary key or a unique index on exactly the key columns for "insert.mode=upsert", and that key must not be deferrable.`,
+      { cause: error },
+    )
   // Error 1242 comes from the guard subquery that `Dialect.replace` uses for MySQL and MariaDB.
   const isSubquery = (error as { readonly errno?: unknown }).errno === 1242
   if (!isSubquery && !lacksCharacters(error)) return error

@@ -53,6 +53,8 @@ export function classifyError(error: unknown): ErrorKind {
   const { code, errno, message, fatal } = error as Readonly<Record<'code' | 'errno' | 'message' | 'fatal', unknown>>
   const find = (list: typeof sqlite, text: string): ErrorKind => list.find(([pattern]) => pattern.test(text))?.[1]
   if (isDisconnected(error)) return 'pause'
+  // For a deferrable key, PostgreSQL uses the same code as for some temporary conditions.
+  if (lacksUpsertKey(error)) return undefined
   if (typeof errno === 'number' && errno >= 1000) return mysql.get(errno) ?? (fatal === true ? 'pause' : undefined)
   if (typeof code === 'string' && /^[\dA-Z]{5}$/.test(code)) return find(postgres, code)
   return find(sqlite, String(message))
@@ -69,4 +71,11 @@ export function isDisconnected(error: unknown): boolean {
 /** Returns whether MySQL or MariaDB rejected a string because the column's character set cannot represent it. */
 export function lacksCharacters(error: unknown): boolean {
   return /^(Incorrect string value|Illegal mix of collations|Conversion from collation)/.test((error as Error).message)
+}
+
+/** Returns whether PostgreSQL or SQLite rejected an upsert because the table has no suitable unique index. */
+export function lacksUpsertKey(error: unknown): boolean {
+  return /matching the ON CONFLICT|ON CONFLICT (clause does not match|does not support deferrable)/.test(
+    (error as Error).message,
+  )
 }
