@@ -3,6 +3,7 @@ import type { Context } from 'hono'
 import * as v from 'valibot'
 import { nearest } from '../../common/nearest.ts'
 import type { AppBindings } from './app-server.ts'
+import { describeJsonError } from '../../common/json-syntax.ts'
 import { HttpFailure } from './failure.ts'
 
 const maxBodyBytes = 16 * 1024 * 1024
@@ -42,7 +43,7 @@ export async function body<S extends v.GenericSchema>(context: Context, schema: 
   try {
     value = text === '' ? {} : JSON.parse(text)
   } catch {
-    throw new HttpFailure(400, 'INVALID_REQUEST', 'The body is not JSON.')
+    throw new HttpFailure(400, 'INVALID_REQUEST', `The body is not JSON: ${describeJsonError(text)}.`)
   }
   return validate(schema, value, 'body')
 }

@@ -1,6 +1,7 @@
 /** Connector configs: parsing config files, resolving variables, and the settings that all connectors share. */
 import { readFileSync } from 'node:fs'
 import { basename, extname } from 'node:path'
+import { describeJsonError } from '../../common/json-syntax.ts'
 import { decodeTextFile } from '../../common/text-file.ts'
 import type { ConfigValues } from '../../config/define.ts'
 import { nearest } from '../../common/nearest.ts'
@@ -107,8 +108,8 @@ export function parseConnectorFile(path: string, text: string): ConnectorFile {
   let json: object
   try {
     json = JSON.parse(text) as object
-  } catch (error) {
-    throw new ConfigError(`${path} is not valid JSON: ${(error as Error).message}`)
+  } catch {
+    throw new ConfigError(`${path} is not valid JSON: ${describeJsonError(text)}.`)
   }
   const { name, config } = json as { readonly name?: unknown; readonly config?: unknown }
   const plain = configOf(typeof config === 'object' && config !== null ? config : json)
@@ -190,6 +191,10 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
     const { topics, 'topics.regex': regex } = values as ConfigValues<typeof sinkSettings>
     if ((topics.length === 0) === (regex === '')) problems.set('topics', 'Must configure one of topics or topics.regex')
   }
+  // Quotes are part of a value in a properties file, and no topic name can contain them.
+  for (const key of ['topic', 'topics', 'topic.prefix', 'errors.deadletterqueue.topic.name'])
+    if (key in settings && /["']/.test(texts.get(key) ?? ''))
+      problems.set(key, `A topic name cannot contain quotes. Remove them from "${key}".`)
   if (problems.size === 0)
     for (const [key, problem] of Object.entries(connector?.check?.(values, texts) ?? {})) problems.set(key, problem)
   const knownKeys = new Set([...settingNames(settings), ...(chain?.names ?? [])])

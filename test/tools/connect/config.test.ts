@@ -24,7 +24,11 @@ t.test('parses properties files, and JSON files with and without the config wrap
     assertMatch(t, config, log)
   }
   t.equal(parsed[2]?.config['tasks.max'], '1')
-  assertThrows(t, () => parseConnectorFile('x.json', '{'), /not valid JSON/)
+  assertThrows(t, () => parseConnectorFile('x.json', '{\n"a": 1,\n}'), {
+    message: 'x.json is not valid JSON: line 2, column 7: remove the comma before "}".',
+  })
+  const quoted = parseConnectorFile('x.properties', 'connector.class=file-source\nfile=a.log\ntopic="access-log"')
+  t.strictSame([...checkConfig(quoted.config, {}).problems.keys()], ['topic'], 'quotes are not part of the syntax')
   assertThrows(t, () => parseConnectorFile('x.json', '{"a":{}}'), /"a" must be a string/)
   t.end()
 })

@@ -15,11 +15,12 @@ type Context = SourceContext<typeof fileSource.settings>
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 
-/** Reads a file until `count` values have arrived. Returns the error message if the source fails. */
+/** Reads a file until `count` values have arrived. Returns the error message if the source fails or has to wait. */
 async function valuesOf(bytes: Buffer | string, settings: Partial<Context['config']>, count = 1) {
   const file = join(folder, 'file')
   await writeFile(file, bytes)
-  const reports: string[] = []
+  let waiting: string | undefined
+  const ended = new AbortController()
   const config = { file, topic: 't', format: 'lines', encoding: 'utf-8', 'csv.delimiter': ',', ...settings }
   const source = await fileSource.open({
     name: 'file',
@@ -28,21 +29,27 @@ async function valuesOf(bytes: Buffer | string, settings: Partial<Context['confi
     texts: new Map(),
     logger: silentLogger,
     clock: systemClock,
-    report: (detail) => void reports.push(detail.replaceAll(file, 'FILE')),
+    report: (detail) => {
+      if (!/ yet\b/.test(detail)) return
+      waiting = detail.replaceAll(file, 'FILE')
+      ended.abort()
+    },
     offset: () => undefined,
     reject: (error) => Promise.reject(error),
   })
-  const ended = new AbortController()
   const values: Data[] = []
+  // The timers of the system clock do not keep the process alive.
+  const keepAlive = setInterval(() => undefined, 1000)
   try {
     for await (const records of source.read(ended.signal)) {
       values.push(...records.flatMap((record) => ('value' in record ? record.value.data : [])))
       if (values.length >= count) break
     }
-    return values
+    return waiting ?? values
   } catch (error) {
     return (error as Error).message.replaceAll(file, 'FILE')
   } finally {
+    clearInterval(keepAlive)
     ended.abort()
     await source.close?.()
   }
@@ -97,10 +104,20 @@ t.test('handles CSV with a sep= line, duplicate columns, an unclosed quote or UT
   t.strictSame(twice, [{ id: '1', name: 'Ann', name_2: 'Lee' }], 'duplicate column names are numbered')
   t.equal(
     await valuesOf('id,size\n1,"5 inches\n2,"6"\n3,"7"\n', csv, 3),
-    'FILE has an unclosed quote: 1,"5 inches',
+    'FILE has an unclosed quote: close it, and write a quote inside a quoted field as "": 1,"5 inches',
     'an unclosed quote does not swallow the following rows',
   )
   t.equal(await valuesOf(Buffer.from('\uFEFFid\n1\n', 'utf16le'), csv), 'FILE is UTF-16: convert it to UTF-8.')
+})
+
+t.test('the status tells an open quote from a missing newline', async (t) => {
+  const csv = { format: 'csv' }
+  t.equal(
+    await valuesOf('id,size\n1,"10 inches\n2,11\n', csv),
+    'a row of FILE has a quote that is not closed yet: 1,"10 inches',
+  )
+  t.equal(await valuesOf('id,size\n1,"10"', csv), 'the last line of FILE does not end with a newline yet')
+  t.equal(await valuesOf('id,"size\n1,10\n', csv), 'the header line of FILE has a quote that is not closed yet')
 })
 
 t.test('reads lines and NDJSON with Windows line breaks and a byte-order mark', async (t) => {

@@ -1,6 +1,7 @@
 /** The embedded data formats of the Kafka REST Proxy API (v2), which determine how keys and values appear in JSON. */
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import type { ProducerRecord } from '../../../client/producer/producer.ts'
+import { describeJsonError } from '../../../common/json-syntax.ts'
 import { inPairs, partsOf } from '../../../common/json-text.ts'
 import { RestFailure } from './failure.ts'
 
@@ -59,7 +60,7 @@ export function recordsOf(body: string, format: Format | 'unnamed'): readonly Pr
   try {
     parsed = JSON.parse(body)
   } catch {
-    throw new RestFailure(400, 400, 'The body is not JSON.')
+    throw new RestFailure(400, 400, `The body is not JSON: ${describeJsonError(body)}.`)
   }
   const records = typeof parsed === 'object' && parsed !== null && 'records' in parsed ? parsed.records : undefined
   if (!Array.isArray(records) || records.length === 0)

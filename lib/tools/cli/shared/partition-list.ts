@@ -1,5 +1,5 @@
 /** Parses the partition lists in the input files of `samsa reassign` and `samsa group reset`. */
-import { messageOf } from '../../../common/errors.ts'
+import { describeJsonError } from '../../../common/json-syntax.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Failure } from '../../common/failure.ts'
 
@@ -9,8 +9,8 @@ const maxEntries = 100_000
 export function parseJson(text: string, fail: (problem: string) => Failure): unknown {
   try {
     return JSON.parse(text)
-  } catch (error) {
-    throw fail(`invalid JSON: ${messageOf(error)}`)
+  } catch {
+    throw fail(`invalid JSON: ${describeJsonError(text)}.`)
   }
 }
 

@@ -22,6 +22,8 @@ export interface Lines {
   readonly length: number
   /** The parsed values, with an Error in place of each malformed line. */
   readonly values: readonly (Data | Error)[]
+  /** If no line is complete because of an open quote, the start of the row that contains the quote. */
+  readonly openRow?: string
 }
 
 /** Reads values from the start of these bytes. */
@@ -31,6 +33,7 @@ const firstBytes = 256 * 1024
 /** The character that decoders substitute for invalid bytes. */
 const replacement = '\uFFFD'
 const notUtf8 = 'that is not UTF-8: set encoding=windows-1252, or convert the file'
+const closeQuote = 'close it, and write a quote inside a quoted field as ""'
 /** The windows-1252 characters 0x80 to 0x9F. Node.js 20 wrongly decodes these bytes as Latin-1. */
 const windowsCharacters = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8DŽ\x8F\x90‘’“”•–—˜™š›œ\x9DžŸ'
 
@@ -92,14 +95,17 @@ function readRows(bytes: Buffer, fileState: FileState, { names, delimiter }: Csv
     length = end
     const row = fields.map((field) => fieldText(field, settings))
     if (row.every((field) => field.trim() === '')) continue
-    if (isUnclosed === true) values.push(new Error(`has an unclosed quote: ${row.join()}`))
+    if (isUnclosed === true) values.push(new Error(`has an unclosed quote: ${closeQuote}: ${row.join()}`))
     else if (settings.encoding === 'utf-8' && row.some((field) => field.includes(replacement)))
       values.push(new Error(`has a line ${notUtf8}: ${row.join()}`))
     else if (row.length > names.length)
       values.push(new Error(`has a line with ${row.length} fields, but the header has ${names.length}: ${row.join()}`))
     else values.push(Object.fromEntries(names.map((name, index) => [name, row[index] ?? null])))
   }
-  return { length, values }
+  if (length > 0) return { length, values }
+  const first = csvRecords(bytes.toString('latin1'), delimiter).next().value
+  if (first?.isUnclosed !== true) return { length, values }
+  return { length, values, openRow: fieldText(first.fields.join(), settings).slice(0, 80) }
 }
 
 function fieldText(field: string, { encoding }: LineSettings): string {
@@ -117,6 +123,7 @@ function parseHeader(start: Buffer, settings: LineSettings): CsvHeader | undefin
   const ends = { isLast: start.length === firstBytes, mayStayOpen: false }
   const first = csvRecords(text.slice(separatorLine.length), delimiter, ends).next().value
   if (first === undefined) return undefined
+  if (first.isUnclosed === true) throw new ConfigError(`has an unclosed quote in its header line: ${closeQuote}.`)
   const names = first.fields.map((name) => fieldText(name, settings).trim())
   if (names.some((name) => name.includes(replacement))) throw new ConfigError(`has a header line ${notUtf8}.`)
   const [detected] = names.length === 1 ? (/[;,\t|]/.exec(names[0] ?? '') ?? []) : []

@@ -93,14 +93,24 @@ class FileSource {
         await this.#files.restart(file)
         return [] // The unread lines in the copy of the file must be read first.
       }
-      if (reader === undefined || bytes.length === 0) return undefined
+      if (bytes.length === 0) return undefined
       const quietMs = clock.monotonic() - file.activeAt
+      if (reader === undefined) {
+        const problem = bytes.includes('\n') ? 'has a quote that is not closed' : 'does not end with a newline'
+        if (quietMs > unterminatedLineMs) this.#report(`the header line of ${path} ${problem} yet`)
+        return undefined
+      }
       const isQuiet = quietMs > quoteMs || bytes.length >= quoteBytes
       const fileState: FileState = isDone ? 'ended' : isQuiet ? 'quiet' : 'growing'
-      const { length, values } = reader(bytes, fileState)
+      const { length, values, openRow } = reader(bytes, fileState)
       if (length === 0) {
         if (bytes.length === this.#buffer.length) this.#enlarge()
-        else if (quietMs > unterminatedLineMs) this.#report(`the last line of ${path} does not end with a newline yet`)
+        else if (quietMs > unterminatedLineMs)
+          this.#report(
+            openRow === undefined
+              ? `the last line of ${path} does not end with a newline yet`
+              : `a row of ${path} has a quote that is not closed yet: ${openRow}`,
+          )
         return undefined
       }
       file.advance(bytes.subarray(0, length))
