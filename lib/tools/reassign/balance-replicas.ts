@@ -4,13 +4,15 @@
  * numbers of replicas. Each step improves one goal and worsens no goal with a higher priority, so balancing terminates,
  * and balancing its result again changes nothing.
  */
-import { type Draft, type Load, lowest, type Placement } from './placement.ts'
+import { compareRanks, type Draft, type Load, type Placement } from './placement.ts'
 
 /** Two brokers are balanced by size if they differ by at most this fraction, or by at most `negligibleSize` units. */
 const sizeTolerance = 0.1
 const negligibleSize = 16
 /** An exchange must narrow the size difference by at least this fraction of the data that it copies. */
 const minGainPerCopy = 0.1
+/** One step moves an eighth of a broker's surplus. Single moves would take quadratic time. */
+const stepDivisor = 8
 
 /** Moves replicas until no goal can be improved. */
 export function balanceReplicas(placement: Placement, drafts: readonly Draft[]): void {
@@ -69,16 +71,31 @@ function surplus(topic: string, from: Load, to: Load): number {
   return from.hosted.of(topic).size - to.hosted.of(topic).size
 }
 
+/** Returns the distance of a replica count from the average, rounded down, but at least one. */
+function deviation(count: number, placement: Placement, topic: string | undefined): number {
+  const total = placement.loads.reduce((sum, { hosted }) => sum + hosted.of(topic).size, 0)
+  return Math.max(1, Math.floor(Math.abs(count - total / placement.loads.length)))
+}
+
+/** Returns how many replicas to move between two brokers in one step, so that neither of them passes the average. */
+function stepSize(placement: Placement, from: Load, to: Load, topic?: string): number {
+  const [more, fewer] = [from.hosted.of(topic).size, to.hosted.of(topic).size]
+  // Small steps let the brokers take turns, so that each of them gets partitions from all the others.
+  const step = Math.ceil(Math.min(deviation(more, placement, topic), deviation(fewer, placement, topic)) / stepDivisor)
+  return Math.min(step, Math.floor((more - fewer) / 2))
+}
+
 function evenOutTopic(placement: Placement, topic: string): boolean {
   return somePair(
     placement,
     ({ hosted }) => hosted.of(topic).size,
     (_, from, to) => {
-      const candidates = surplus(topic, from, to) < 2 ? [] : movable(placement, from, to, topic)
-      if (candidates.length === 0) return false
-      const draft = lowest(candidates, (candidate) => moveCost(candidate, from))
-      placement.move(draft, from.id, to.id)
-      return true
+      if (surplus(topic, from, to) < 2) return false
+      const drafts = movable(placement, from, to, topic)
+        .sort((a, b) => compareRanks(moveCost(a, from), moveCost(b, from)))
+        .slice(0, stepSize(placement, from, to, topic))
+      for (const draft of drafts) placement.move(draft, from.id, to.id)
+      return drafts.length > 0
     },
   )
 }
@@ -113,6 +130,8 @@ function bestExchange(
 ): { readonly returned: Draft | undefined } | undefined {
   const gap = from.size - to.size
   const mayLeaveTopic = surplus(draft.topic, from, to) > 0
+  // If the replica fits into half of the gap, nothing needs to come back.
+  if (mayLeaveTopic && 2 * draft.size <= gap) return { returned: undefined }
   let best: { readonly returned: Draft | undefined; readonly gain: number } | undefined
   for (const returned of mayLeaveTopic ? [undefined, ...returnable] : to.hosted.of(draft.topic)) {
     const returnedSize = returned?.size ?? 0
@@ -127,12 +146,19 @@ function bestExchange(
 }
 
 function evenOutCounts(placement: Placement, from: Load, to: Load): boolean {
-  if (from.hosted.all.size - to.hosted.all.size < 2) return false
-  const candidates = movable(placement, from, to).filter(
-    ({ topic, size }) => surplus(topic, from, to) > 0 && (size === 0 || size <= from.size - to.size),
-  )
-  if (candidates.length === 0) return false
-  const draft = lowest(candidates, (candidate) => [candidate.size, ...moveCost(candidate, from)])
-  placement.move(draft, from.id, to.id)
-  return true
+  const wanted = stepSize(placement, from, to)
+  if (wanted === 0) return false
+  const isAllowed = ({ topic, size }: Draft): boolean =>
+    surplus(topic, from, to) > 0 && (size === 0 || size <= from.size - to.size)
+  const candidates = movable(placement, from, to)
+    .filter(isAllowed)
+    .sort((a, b) => a.size - b.size || compareRanks(moveCost(a, from), moveCost(b, from)))
+  let moved = 0
+  for (const draft of candidates) {
+    if (moved === wanted) break
+    if (!isAllowed(draft)) continue
+    placement.move(draft, from.id, to.id)
+    moved++
+  }
+  return moved > 0
 }

@@ -125,11 +125,12 @@ export class Placement {
 /** Returns the value with the lowest rank, comparing ranks lexicographically. `values` must not be empty. */
 export function lowest<T>(values: readonly T[], rankOf: (value: T) => readonly number[]): T {
   const ranked = values.map((value) => ({ value, rank: rankOf(value) }))
-  const best = ranked.reduce((a, b) => (isLess(b.rank, a.rank) ? b : a))
+  const best = ranked.reduce((a, b) => (compareRanks(b.rank, a.rank) < 0 ? b : a))
   return best.value
 }
 
-function isLess(a: readonly number[], b: readonly number[]): boolean {
+/** Compares two ranks of equal length lexicographically. */
+export function compareRanks(a: readonly number[], b: readonly number[]): number {
   const index = a.findIndex((value, i) => value !== b[i])
-  return index >= 0 && (a[index] ?? 0) < (b[index] ?? 0)
+  return index < 0 ? 0 : (a[index] ?? 0) - (b[index] ?? 0)
 }

@@ -8,6 +8,7 @@ import type { Move } from '../../reassign/planner.ts'
 import { rejectionFailure } from '../reassign/execution.ts'
 import { overallProgress, type ReassignmentView, viewReassignments } from '../reassign/progress.ts'
 import { removeThrottle, setThrottle } from '../reassign/throttle.ts'
+import { quorumHealth } from '../shared/cluster-health.ts'
 import { Progress, say } from '../shared/output.ts'
 
 /** The reassignments to start, and the reassignments to wait for. */
@@ -46,6 +47,8 @@ export async function moveData(
     ([, { error }]) => error !== 'UNKNOWN_TOPIC_OR_PARTITION',
   )
   if (rejections[0] !== undefined) throw rejectionFailure(rejections[0], rejections.length)
+  // Each request may go to another broker, and not all of them know about the new reassignments yet.
+  if (moves.length > 0) await awaitMetadata(cluster, timeoutMs)
   const progress = new Progress()
   let loggedAt = performance.now()
   let hasMoved = moves.length > 0 || throttle !== undefined
@@ -54,6 +57,7 @@ export async function moveData(
     const awaited = all.filter(isAwaited)
     if (awaited.length === 0) {
       progress.clear()
+      if (hasMoved) await awaitMetadata(cluster, timeoutMs)
       if (all.length === 0 && hasMoved) await removeThrottle(cluster, timeoutMs)
       return
     }
@@ -66,6 +70,11 @@ export async function moveData(
     }
     await cluster.delay(pollMs)
   }
+}
+
+/** Waits until all live brokers have fetched the committed metadata. */
+export async function awaitMetadata(cluster: Cluster, timeoutMs: number): Promise<void> {
+  await quorumHealth(cluster, 'new', timeoutMs)
 }
 
 /** Explains why reassignments cannot make progress, or returns an empty string. */

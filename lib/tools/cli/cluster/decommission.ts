@@ -8,12 +8,14 @@ import { describeQuorum, removeRaftVoter } from '../../../client/admin/quorum.ts
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
+import { partitionKey } from '../../../client/topic-partition.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { plural } from '../../../common/quantities.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import type { Move } from '../../reassign/planner.ts'
 import { decommissionMoves } from '../../reassign/requested-plan.ts'
 import { storeVote } from '../quorum/quorum.ts'
+import type { ReassignmentView } from '../reassign/progress.ts'
 import { describeLiveQuorum } from '../shared/cluster-health.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say } from '../shared/output.ts'
@@ -30,7 +32,7 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { voters, brokers } = await checkedRoles(cluster, ids, timeoutMs)
     const moves = await drainingMoves(cluster, ids, timeoutMs)
-    if (flags.dryRun === true) return preview(moves ?? [], voters, brokers, flags)
+    if (flags.dryRun === true) return preview(moves, voters, brokers, flags)
     const report = flags.json === true ? say : print
     for (const id of await runningAfterWait(cluster, brokers, 0, timeoutMs)) await cordon(cluster, id, timeoutMs)
     await drain(cluster, ids, flags.throttle, timeoutMs)
@@ -117,41 +119,34 @@ async function partitionsOn(cluster: Cluster, ids: readonly number[], timeoutMs:
   )
 }
 
-/**
- * Returns the moves that are not in progress yet, or undefined if the nodes have no replicas. Throws Failure if a
- * replica cannot be moved.
- */
-async function drainingMoves(
-  cluster: Cluster,
-  ids: readonly number[],
-  timeoutMs: number,
-): Promise<readonly Move[] | undefined> {
+/** Returns the moves that are not in progress yet. A partition without a leader has no replica to copy from. */
+async function drainingMoves(cluster: Cluster, ids: readonly number[], timeoutMs: number): Promise<readonly Move[]> {
   const partitions = await partitionsOn(cluster, ids, timeoutMs)
-  if (partitions.length === 0) return undefined
-  const offline = partitions.filter(({ leader }) => leader < 0)
-  if (offline[0] !== undefined) {
-    const name = `${offline[0].topic}/${offline[0].partition}`
-    const others = offline.length === 1 ? '' : ` and ${plural(offline.length - 1, 'other partition')}`
-    throw new Failure(exit.conflict, `cannot move ${name}${others}: there is no leader to copy the records from.`, {
-      advice: `"samsa explain ${name}" shows which node must come back. If the records are lost, delete the topic.`,
-    })
-  }
-  return decommissionMoves(cluster, ids, timeoutMs)
+  const online = new Set(partitions.flatMap((partition) => (partition.leader < 0 ? [] : partitionKey(partition))))
+  if (online.size === 0) return []
+  return (await decommissionMoves(cluster, ids, timeoutMs)).filter((move) => online.has(partitionKey(move)))
 }
 
+/** Moves all replicas off the nodes. Throws Failure for offline partitions, after all others have been moved. */
 async function drain(
   cluster: Cluster,
   ids: readonly number[],
   throttle: number | undefined,
   timeoutMs: number,
 ): Promise<void> {
-  const isAwaited = ({ replicas }: { readonly replicas: readonly number[] }): boolean =>
-    replicas.some((id) => ids.includes(id))
+  const isAwaited = ({ leader, replicas }: ReassignmentView): boolean =>
+    leader !== null && replicas.some((id) => ids.includes(id))
   for (;;) {
-    const moves = await drainingMoves(cluster, ids, timeoutMs)
-    if (moves === undefined) return
-    await moveData(cluster, { moves, throttle, isAwaited }, timeoutMs)
-    // Let every broker learn of the completed reassignments, because any of them may answer the next request.
+    const left = await partitionsOn(cluster, ids, timeoutMs)
+    if (left[0] === undefined) return
+    if (left.every(({ leader }) => leader < 0)) {
+      const name = `${left[0].topic}/${left[0].partition}`
+      const others = left.length === 1 ? '' : ` and ${plural(left.length - 1, 'other partition')}`
+      throw new Failure(exit.conflict, `cannot move ${name}${others}: there is no leader to copy the records from.`, {
+        advice: `All other replicas have been moved. "samsa explain ${name}" shows which node must come back.\nIf it cannot, delete the topic. Then run this command again.`,
+      })
+    }
+    await moveData(cluster, { moves: await drainingMoves(cluster, ids, timeoutMs), throttle, isAwaited }, timeoutMs)
     await cluster.delay(pollMs)
   }
 }

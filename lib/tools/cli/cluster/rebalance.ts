@@ -11,7 +11,7 @@ import { planJson } from '../reassign/plan-file.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
-import { moveData, movesText } from './data-movement.ts'
+import { awaitMetadata, moveData, movesText } from './data-movement.ts'
 import type { RebalanceFlags } from './flags.ts'
 
 /** Balances all topics over the brokers, waits for the reassignments, and elects the preferred leaders. */
@@ -31,6 +31,7 @@ export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
     await moveData(cluster, { moves, throttle: flags.throttle, isAwaited: () => true }, timeoutMs)
     // A preferred replica that is not in sync is elected later, by the controller's periodic leader balancing.
     await electLeaders(cluster, 'preferred', null, timeoutMs)
+    await awaitMetadata(cluster, timeoutMs)
     const brokers = await brokerLoads(cluster, timeoutMs)
     if (flags.json === true) return printJson({ partitions, brokers })
     print(moves.length === 0 ? 'No further replica needs to move.' : 'The rebalance is complete.')

@@ -82,7 +82,9 @@ export async function reassignExecute(file: string | undefined, flags: ReassignE
     const rejections = await requestMoves(cluster, moves, timeoutMs)
     const accepted = moves.filter((move) => !rejections.has(partitionKey(move)))
     const states = await waitForMoves(cluster, accepted, waitLimitMs(flags.wait), timeoutMs)
-    if (flags.throttle !== undefined && (await listReassignments(cluster, timeoutMs)).length === 0)
+    // The list may come from a broker that does not know about the new reassignments yet.
+    const isDone = keysIn(states, 'underWay').length === 0
+    if (flags.throttle !== undefined && isDone && (await listReassignments(cluster, timeoutMs)).length === 0)
       await removeThrottle(cluster, timeoutMs)
     showExecuted(moves, rejections, states, flags)
     return exitCodeOf(rejections, states, flags)
