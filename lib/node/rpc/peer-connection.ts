@@ -8,7 +8,6 @@ import type { Socket } from 'node:net'
 import { messageOf, socketErrorMessage } from '../../common/errors.ts'
 import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
-import type { Timer } from '../../common/deps.ts'
 import { FaultLine } from './fault-line.ts'
 import {
   decodeHello,
@@ -36,6 +35,7 @@ import {
   type PeerFrame,
   serviceOf,
 } from './peer-frames.ts'
+import { PendingRequests } from './pending-requests.ts'
 import type { LocalPeer, PeerLimits, PeerDeps } from './deps.ts'
 import { readyEvent } from './transport.ts'
 import {
@@ -85,13 +85,6 @@ export interface ConnectionOwner {
   ended(connection: PeerConnection, ending: Ending): void
 }
 
-/** A request that waits for its response. */
-interface PendingRequest {
-  resolve(response: Payload): void
-  reject(error: PeerError): void
-  readonly timer: Timer
-}
-
 /** A connection with another node. */
 export class PeerConnection {
   readonly side: Side
@@ -101,12 +94,11 @@ export class PeerConnection {
   readonly #in: FaultLine
   readonly #out: FaultLine
   readonly #keepAlive: KeepAlive
-  readonly #pending = new Map<number, PendingRequest>()
+  readonly #pending: PendingRequests
   /** The peer's hello. It is set on receipt, which is before the hello is handled if a delay is injected. */
   #hello: Hello | undefined
   #peer: PeerIdentity | undefined
   #readyAt: Millis | undefined
-  #nextId = 0
   #handling = 0
   #handlingBytes = 0
   #corked = false
@@ -120,6 +112,7 @@ export class PeerConnection {
     this.#socket = socket
     this.#owner = owner
     this.#keepAlive = new KeepAlive(owner.limits, clock)
+    this.#pending = new PendingRequests(clock)
     this.#in = new FaultLine(faults === undefined ? undefined : (nodeId) => faults.incoming(nodeId), clock)
     this.#out = new FaultLine(faults === undefined ? undefined : (nodeId) => faults.outgoing(nodeId), clock)
     socket.setNoDelay(true)
@@ -177,13 +170,13 @@ export class PeerConnection {
     if (this.#isFull() || this.#pending.size >= this.#owner.limits.maxRequests) {
       return Promise.reject(new PeerError('busy', `too many requests to node ${this.#name()} are in flight`))
     }
+    // A fetch that timed out while records were arriving would request them again, and a slow link would never deliver.
+    const timedOut = (): PeerError | undefined =>
+      service === 'replica' && this.#splitter.pendingBytes > 0
+        ? undefined
+        : new PeerError('timeout', `no response from node ${this.#name()} within ${Math.round(timeoutMs)} ms`)
     return new Promise((resolve, reject) => {
-      const id = this.#freeId()
-      const timer = this.#owner.deps.clock.after(timeoutMs, () => {
-        this.#pending.delete(id)
-        reject(new PeerError('timeout', `no response from node ${this.#name()} within ${Math.round(timeoutMs)} ms`))
-      })
-      this.#pending.set(id, { resolve, reject, timer })
+      const id = this.#pending.add({ resolve, reject, timedOut }, timeoutMs)
       this.#write(frameKinds.request, service, id, payload)
     })
   }
@@ -361,11 +354,11 @@ export class PeerConnection {
         this.#serve(peer, frame)
         return
       case frameKinds.response:
-        this.#takePending(correlationId)?.resolve(payload)
+        this.#pending.take(correlationId)?.resolve(payload)
         return
       case frameKinds.error: {
         const { kind: why, reason } = decodeRefusal(payload.header)
-        this.#takePending(correlationId)?.reject(new PeerError(why, reason))
+        this.#pending.take(correlationId)?.reject(new PeerError(why, reason))
         return
       }
       case frameKinds.ping:
@@ -376,14 +369,6 @@ export class PeerConnection {
       default:
         this.close(`unknown frame kind ${kind}`)
     }
-  }
-
-  /** Removes and returns a pending request. Returns undefined if the request has already timed out. */
-  #takePending(id: number): PendingRequest | undefined {
-    const request = this.#pending.get(id)
-    request?.timer.cancel()
-    this.#pending.delete(id)
-    return request
   }
 
   #serve(peer: PeerIdentity, { service, correlationId, payload, bytes }: PeerFrame): void {
@@ -446,12 +431,6 @@ export class PeerConnection {
     return this.#socket.writableLength >= this.#owner.limits.maxUnsentBytes
   }
 
-  #freeId(): number {
-    do this.#nextId = (this.#nextId + 1) >>> 0
-    while (this.#pending.has(this.#nextId))
-    return this.#nextId
-  }
-
   #write(kind: number, service: PeerService | undefined, correlationId: number, payload: Payload): void {
     if (this.#ended) return
     const pieces = encodeFrame(kind, service, correlationId, payload)
@@ -482,11 +461,8 @@ export class PeerConnection {
     if (this.#ended) return
     this.#ended = true
     const reason = sanitize(ending.reason)
-    for (const { reject, timer } of this.#pending.values()) {
-      timer.cancel()
-      reject(new PeerError('closed', `connection with node ${this.#name()} closed: ${reason}`))
-    }
-    this.#pending.clear()
+    for (const request of this.#pending.takeAll())
+      request.reject(new PeerError('closed', `connection with node ${this.#name()} closed: ${reason}`))
     this.#owner.ended(this, { ...ending, reason })
   }
 

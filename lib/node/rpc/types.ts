@@ -75,7 +75,10 @@ export interface PeerHandlers {
 export interface Peers {
   /** Sends a message, or drops it silently. Without a connection, a limited number is queued. */
   send(to: PeerTarget, service: PeerService, payload: Payload): void
-  /** Sends a request and resolves with the response. Rejects with a PeerError. */
+  /**
+   * Sends a request and resolves with the response. Rejects with a PeerError. A replica fetch does not time out while a
+   * response is arriving; if that response stalls, the connection is closed instead.
+   */
   request(to: PeerTarget, service: PeerService, payload: Payload, timeoutMs: Millis): Promise<Payload>
   /** Whether the node is connected. Negative ids work too, once the node behind the address is known. */
   isConnected(nodeId: NodeId): boolean

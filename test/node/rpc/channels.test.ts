@@ -1,8 +1,10 @@
 /** Replica fetches use separate connections, so that other traffic does not wait behind records. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import t, { type Test } from 'tap'
+import { encodeFrame, frameKinds } from '../../../lib/node/rpc/peer-frames.ts'
 import type { PeerService, PeerTarget } from '../../../lib/node/rpc/types.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
+import { assertRejects } from '../../support/assertions.ts'
 import { until, within } from '../../support/waiting.ts'
 import { SimulatedClock } from '../quorum/simulated-time.ts'
 import { type PeerNodeOptions, startPeer, type TestPeer, text, textOf } from './peer-nodes.ts'
@@ -51,6 +53,27 @@ t.test('controller requests and Raft messages overtake a replica fetch response 
   await until('the Raft message arrives', () => follower.events.length === 2)
   t.strictSame(follower.events, ['connected 1', 'raft from 1: metadata'])
   t.strictSame(leader.events, ['connected 2'], 'the second connection is not reported as another node')
+})
+
+t.test('a replica fetch does not time out while its response, or an earlier one, is arriving', async (t) => {
+  const clock = new SimulatedClock()
+  const follower = await start(t, 1, { clock })
+  const leader = await RawPeer.open((close) => t.teardown(close), follower.port)
+  await leader.greet(9)
+  const fetch = () => follower.peers.request({ nodeId: 9, address: undefined }, 'replica', text('fetch'), 1000)
+  const [first, second] = [fetch(), fetch()]
+  const secondTimesOut = assertRejects(t, second, { kind: 'timeout' }, 'the timeout applies again afterwards')
+  const { correlationId } = await leader.next('request')
+  const response = Buffer.concat(encodeFrame(frameKinds.response, undefined, correlationId, text('records')))
+  // The message is in the same write, so its arrival shows that the first part of the response has been read.
+  const message = encodeFrame(frameKinds.message, 'raft', 0, text('marker'))
+  leader.socket.write(Buffer.concat([...message, response.subarray(0, 10)]))
+  await until('the first part arrives', () => follower.events.length === 2)
+  await clock.pass(10_000)
+  leader.socket.write(response.subarray(10))
+  t.equal(textOf(await first), 'records')
+  await clock.pass(1000)
+  await secondTimesOut
 })
 
 t.test('a channel that cannot connect borrows the connection of the other channel', async (t) => {
