@@ -146,7 +146,8 @@ class SinkTask {
       const own = written.get(partitionKey(commit))
       const isAhead = own !== undefined && own.from <= commit.offset && commit.offset < own.to
       const start = isAhead ? own.to : commit.offset
-      if (isAhead) consumer.seek(commit, start)
+      // The consumer chose its position before this callback, and the group may have committed since then.
+      consumer.seek(commit, start)
       const held = this.#held.get(partitionKey(commit))
       if (held !== undefined) Object.assign(held, { from: start, committed: commit.offset })
     }

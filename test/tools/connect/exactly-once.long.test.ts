@@ -21,7 +21,7 @@ import { startWorker, valuesOf, type WorkerProcess } from './workers.ts'
 t.setTimeout(240_000)
 
 const cluster = await createCluster({
-  topics: { numbers: {}, events: {}, large: {}, refused: {}, ahead: {}, expired: {} },
+  topics: { numbers: {}, events: {}, large: {}, refused: {}, ahead: {}, expired: {}, overtaken: {} },
 })
 const { bootstrap } = cluster
 const folder = await temporaryFolder()
@@ -198,6 +198,43 @@ t.test('prefetches the next records while a sink is writing', async (t) => {
   await runSink(definition, { ...task, name: 'ahead', texts, logger }, stop.signal)
   t.strictSame(written, [{}, []])
   await producer.close()
+})
+
+t.test('a sink that is paused during its assignment does not repeat the writes of other tasks', async (t) => {
+  const place = { topic: 'overtaken', partition: 0 }
+  await using other = new Producer({ bootstrapServers: bootstrap, transactionalId: 'overtaking' })
+  const group = { groupId: 'connect-overtaken', memberId: '', groupInstanceId: null, generationId: -1 }
+  await other.transaction(async (transaction) => {
+    for (const value of ['0', '1', '2', '3']) await transaction.send(place.topic, { value, partition: 0 })
+    await transaction.sendOffsets({ ...place, nextOffset: 1 }, group)
+  })
+  const written: unknown[] = []
+  const stop = new AbortController()
+  const definition = defineSink({
+    name: 'overtaken',
+    classes: [],
+    settings: {},
+    open: () =>
+      Promise.resolve({
+        // While this task is paused, another task writes the records 1 and 2 one at a time, and commits.
+        async progress() {
+          await other.transaction((transaction) => transaction.sendOffsets({ ...place, nextOffset: 3 }, group))
+          return [{ ...place, from: 2, to: 3 }]
+        },
+        async write(records) {
+          written.push(...records.map(({ value }) => value.data))
+          stop.abort()
+        },
+        close: nothing,
+      }),
+  })
+  const texts = new Map([
+    ['connector.class', 'overtaken'],
+    ['topics', place.topic],
+    ['value.converter', 'StringConverter'],
+  ])
+  await runSink(definition, { ...task, name: 'overtaken', texts }, stop.signal)
+  t.strictSame(written, ['3'])
 })
 
 t.test(
