@@ -94,8 +94,9 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
 /** Replaces the flags of `samsa chaos app` in a message with the options of `verify()`. */
 function asOptions(text: string): string {
   return text
+    .replaceAll('--key-field', 'the option "keyField"')
     .replaceAll(/--(match|expect|out) ([\w:.=,-]*\w)(?<! (?:to|so|or))/g, "$1: '$2'")
-    .replaceAll(/--(match|expect|out|sample|lookup)(?: (?:TOPIC=)?FILE)?/g, 'the option "$1"')
+    .replaceAll(/--(match|expect|out|sample|lookup|reset)(?: (?:TOPIC=)?FILE)?/g, 'the option "$1"')
 }
 
 function kindOf(word: string): FaultKind {
@@ -141,10 +142,8 @@ function sampleOf({ sample: documents = [], keyField }: VerifyOptions, match: Ma
     value: bytesOf(input.in === 'field' && typeof document !== 'string' ? withIdField(document, input.path) : document),
   }))
   const sample = given.length === 0 ? defaultSample(match) : given
-  const missing =
-    (input.in === 'field' ? findMissingField(sample, input.path, '"match"') : undefined) ??
-    (keyField === undefined ? undefined : findMissingField(sample, keyField.split('.'), '"keyField"'))
-  if (missing !== undefined) throw usageFailure(`sample: ${missing.problem}.`, missing.advice)
+  const missing = findMissingField(sample, match, keyField)
+  if (missing !== undefined) throw usageFailure(`sample: ${missing.problem}.`, asOptions(missing.advice))
   return keyField === undefined ? sample : keyedBy(sample, keyField.split('.'))
 }
 

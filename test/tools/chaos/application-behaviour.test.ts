@@ -2,6 +2,7 @@
 import t from 'tap'
 import { learn } from '../../../lib/tools/chaos/core/application/behaviour.ts'
 import type { ApplicationEvent } from '../../../lib/tools/chaos/core/application/events.ts'
+import { killTiming } from '../../../lib/tools/chaos/core/application/kill-timing.ts'
 import { totalsText } from '../../../lib/tools/chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../../../lib/tools/chaos/core/application/verdict.ts'
 import { History } from './application-history.ts'
@@ -84,6 +85,15 @@ t.test('key order is checked if the application preserves it without faults, or 
   t.strictSame(kinds(new History({ normal: { outputs: [[[1]]], isOrdered: true } })), ['reordered'])
   const replayed = new History({ expect: 'at-least-once' }).send(0, 0).write([1]).restart().write([0, 1])
   t.strictSame(problems(replayed.end()), [], 'a replay restores the order')
+})
+
+t.test('a batching application is killed late between two batches, and then just after one', async (t) => {
+  // The outputs are read at 500 ms and 2500 ms.
+  const run = new History().send(0, 0).write([0]).wait(1900).write([1])
+  t.strictSame(killTiming(run.seen, 'exactly-once', 2510), { at: 4000, onOutput: false })
+  run.restart().wait(9000).write([1])
+  t.strictSame(killTiming(run.seen, 'exactly-once', 12_000), { at: 14_100, onOutput: true })
+  t.strictSame(killTiming(run.seen, 'at-least-once', 12_000), { at: 13_700, onOutput: false })
 })
 
 t.test('the pause between the results of a command is measured', async (t) => {

@@ -26,6 +26,10 @@ const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | read
     begun().process('killed').send(0).start().send(0).write([4]).commit(5).end(),
     'skipped-backlog',
   ],
+  'a table in memory is empty after a restart, so that every record is dropped': [
+    begun().write([1, 2]).commit(3).process('killed').send(0).start().send(0).commit(5).end(),
+    ['skipped-backlog', 'lost-state'],
+  ],
   'an early commit and a later stage both fit': [
     begun().write([2]).commit(3).restart().end('idle', ['billing-repartition']),
     ['committed-before-stored', 'later-stage'],

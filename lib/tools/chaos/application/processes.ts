@@ -26,6 +26,8 @@ export class WatchedProcesses implements ApplicationProcesses {
   #hasStopped = false
   /** The unexpected exits of processes. */
   ended: ProcessEvent[] = []
+  /** Delays a kill until a suitable moment. */
+  beforeKill: () => Promise<void> = () => Promise.resolve()
 
   constructor(processes: ApplicationProcesses, groups: GroupWatch, recorder: ApplicationRecorder, clock: Clock) {
     this.count = processes.count
@@ -47,6 +49,7 @@ export class WatchedProcesses implements ApplicationProcesses {
   }
 
   async kill(instance: number): Promise<void> {
+    await this.beforeKill()
     this.#down.add(instance)
     const isDead = this.#deadMemberFilter()
     this.#record(instance, 'killed')

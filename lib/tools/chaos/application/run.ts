@@ -13,6 +13,7 @@ import type { Baseline } from '../core/application/baseline.ts'
 import { learn } from '../core/application/behaviour.ts'
 import { completeness, endingOf } from '../core/application/ending.ts'
 import type { Behaviour, Ending, Expectation } from '../core/application/events.ts'
+import { killTiming } from '../core/application/kill-timing.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
 import { kindCount, recordMaker, type SampleRecord, type Workload } from '../core/application/sample.ts'
 import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
@@ -314,11 +315,11 @@ export class ApplicationRun {
   }
 
   async #feedWithFaults({ processes, watch }: Watchers, { kinds, durationMs, pauseMs }: FaultPlan): Promise<void> {
-    const { nodes, brokers, seed, startMs, workload } = this.#options
+    const { nodes, brokers, seed, startMs, patienceMs, workload } = this.#options
     let isOver = false
     const feeding = this.#feed(workload, Infinity, 0, () => isOver)
     // Faults start after the first result, because an application that has not started cannot lose anything.
-    await this.#until(() => this.#results.lastAt > 0, startMs)
+    await this.#until(() => this.#results.lastAt > 0, patienceMs)
     const cluster = {
       nodes,
       brokers: brokers.map(({ id }) => id),
@@ -328,6 +329,7 @@ export class ApplicationRun {
       // The application must also have produced a result since `sinceMs`.
       isHealthy: (sinceMs: Millis) => watch.isWholeSince(sinceMs) && this.#results.lastAt > sinceMs,
     }
+    processes.beforeKill = () => this.#untilVulnerable()
     const deps = { ...this.#deps, application: processes }
     const injector = (this.#injector = new FaultInjector(deps, cluster, this.#recorder, this.#signal))
     const plan = {
@@ -346,6 +348,12 @@ export class ApplicationRun {
     }
     await feeding
     await processes.startAll()
+  }
+
+  async #untilVulnerable(): Promise<void> {
+    const now = this.#recorder.now()
+    const { at, onOutput } = killTiming(this.seen, this.#options.expect, now)
+    await this.#until(() => onOutput && this.#results.lastAt > now, at - now, 2)
   }
 
   /** Waits until the application is idle or stuck. */
@@ -424,10 +432,10 @@ export class ApplicationRun {
     })
   }
 
-  async #until(condition: () => boolean, limitMs: Millis): Promise<void> {
+  async #until(condition: () => boolean, limitMs: Millis, intervalMs: Millis = 20): Promise<void> {
     const deadline = this.#recorder.now() + limitMs
     while (!this.#signal.aborted && !condition() && this.#recorder.now() < deadline)
-      await delay(this.#deps.client.clock, 20)
+      await delay(this.#deps.client.clock, intervalMs)
   }
 
   #client(): Cluster {

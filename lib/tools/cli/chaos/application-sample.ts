@@ -2,33 +2,41 @@
 import { extname } from 'node:path'
 import { fieldText, parseDocument } from '../../chaos/core/application/json-fields.ts'
 import type { Match } from '../../chaos/core/application/match.ts'
-import { findMissingField, keyedBy, type SampleRecord } from '../../chaos/core/application/sample.ts'
+import { findMissingField, idPlaceholder, keyedBy, type SampleRecord } from '../../chaos/core/application/sample.ts'
 import { partsOf } from '../../../common/json-text.ts'
 import { Failure, usageFailure } from '../../common/failure.ts'
 import { readText } from '../../common/input.ts'
 import { objectsIn } from '../produce/json-document.ts'
 import { isRecordField, jsonRecord } from '../produce/json-record.ts'
+import { unescaped } from '../produce/produce.ts'
+import { say } from '../shared/output.ts'
 import { tableObjects } from './application-table.ts'
+
+/** The flags that say where the sample has its keys. */
+interface SampleKeys {
+  readonly keyField?: string
+  readonly keySeparator?: string
+}
 
 /** Reads a sample. Throws Failure if the file cannot be read, or lacks the field of `--match` or `--key-field`. */
 export async function readSampleFile(
   path: string,
-  { input }: Match,
-  keyField?: string,
+  match: Match,
+  { keyField, keySeparator }: SampleKeys,
 ): Promise<readonly SampleRecord[]> {
-  const needsFields = input.in === 'field' || keyField !== undefined
-  const sample = await readRecords(path, needsFields)
+  const needsFields = match.input.in === 'field' || keyField !== undefined
+  const sample = await readRecords(path, (text) =>
+    keySeparator === undefined ? parseRecords(text, path, needsFields) : keyedLines(text, unescaped(keySeparator)),
+  )
   if (sample.length === 0) throw usageFailure(`${path} contains no records.`)
-  const missing =
-    (input.in === 'field' ? findMissingField(sample, input.path, '--match') : undefined) ??
-    (keyField === undefined ? undefined : findMissingField(sample, keyField.split('.'), '--key-field'))
+  const missing = findMissingField(sample, match, keyField)
   if (missing !== undefined) throw usageFailure(`${path}: ${missing.problem}.`, missing.advice)
   return keyField === undefined ? sample : keyedBy(sample, keyField.split('.'))
 }
 
 /** Reads the records of a lookup topic. A record without a key gets its field "id", or else its first field, as key. */
 export async function readLookupFile(path: string): Promise<readonly SampleRecord[]> {
-  return (await readRecords(path, false)).map((record) => {
+  return (await readRecords(path, (text) => parseRecords(text, path, false))).map((record) => {
     const json = Buffer.from(record.value ?? []).toString()
     if (record.key !== undefined || !json.startsWith('{') || parseDocument(json) === undefined) return record
     const [first = '""'] = partsOf(json)
@@ -37,24 +45,40 @@ export async function readLookupFile(path: string): Promise<readonly SampleRecor
   })
 }
 
-async function readRecords(path: string, needsFields: boolean): Promise<readonly SampleRecord[]> {
+async function readRecords(
+  path: string,
+  parse: (text: string) => readonly SampleRecord[],
+): Promise<readonly SampleRecord[]> {
   const text = await readText(path)
   try {
-    return parseRecords(text, path, needsFields)
+    // Text that was copied from a document may still have its code fence.
+    return parse(text.replaceAll(/^```\w*(?=\r?$)/gm, ''))
   } catch (error) {
     throw error instanceof Failure ? error.with({ message: `${path}: ${error.message}` }) : error
   }
+}
+
+function keyedLines(text: string, separator: string): readonly SampleRecord[] {
+  return text.split(/\r\n?|\n/).flatMap((line, index) => {
+    if (line.trim() === '') return []
+    const end = line.indexOf(separator)
+    if (end < 0) throw usageFailure(`line ${index + 1} does not contain the key separator.`)
+    return [{ key: Buffer.from(line.slice(0, end)), value: Buffer.from(line.slice(end + separator.length)) }]
+  })
 }
 
 function parseRecords(text: string, path: string, needsFields: boolean): readonly SampleRecord[] {
   const lines = text.split(/\r\n?|\n/)
   const isComment = (line: string): boolean => /^\s*(#|\/\/)/.test(line)
   const first = lines.find((line) => line.trim() !== '' && !isComment(line)) ?? ''
+  // A placeholder in the first line rules out a table header, and without quotes it is not valid JSON.
+  const isText = first.includes(idPlaceholder) && parseDocument(first) === undefined
   // A line of a log file may also start with a bracket.
-  if (/^\s*(\{|\[\s*(\{|\]?\s*$))/.test(first))
+  if (!isText && /^\s*(\{|\[\s*(\{|\]?\s*$))/.test(first))
     return jsonRecords(lines.map((line) => (isComment(line) ? '' : line)).join('\n'))
   const isTable = /^\.(csv|tsv|tab)$/i.test(extname(path)) || (needsFields && /[,;\t|]/.test(text))
-  const values = isTable ? tableObjects(text) : lines.filter((line) => line.trim() !== '')
+  const warn = (note: string): void => say(`${path}: ${note}`)
+  const values = isTable && !isText ? tableObjects(text, warn) : lines.filter((line) => line.trim() !== '')
   return values.map((value) => ({ value: Buffer.from(value) }))
 }
 

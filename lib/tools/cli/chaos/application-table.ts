@@ -12,7 +12,7 @@ interface Row {
 const delimiters = ['\t', ';', ',', '|'] as const
 
 /** Returns one JSON object for each row below the header. Throws Failure. */
-export function tableObjects(content: string): readonly string[] {
+export function tableObjects(content: string, warn: (note: string) => void): readonly string[] {
   const text = content.includes('\n') ? content : content.replaceAll('\r', '\n')
   // Excel names the delimiter in an optional first line.
   const declared = /^"?sep=(.)/i.exec(text)?.[1]
@@ -30,6 +30,8 @@ export function tableObjects(content: string): readonly string[] {
     (count, index) => count > Math.max(...filled) / 2 && !isComment(rows[index], rows[index + 1], width),
   )
   const [header, ...body] = rows.slice(Math.max(0, start))
+  if (body.length > 1 && /^(grand )?(totals?|sum):?$/i.test(body.at(-1)?.cells[0] ?? ''))
+    warn(`line ${body.pop()?.line} is a row of totals, and is not sent.`)
   const names = header?.cells ?? []
   const [repeated] = repeatedIn(names.filter((name) => name !== ''))
   if (repeated !== undefined) throw usageFailure(`the header has more than one column "${repeated}".`)
@@ -43,7 +45,12 @@ export function tableObjects(content: string): readonly string[] {
   }
   const columns = names.flatMap((name, index) => {
     const cells = body.map((row) => row.cells[index] ?? '')
-    return name === '' ? [] : [{ name: JSON.stringify(name), values: jsonValues(cells, delimiter) }]
+    if (name === '') return []
+    const values = jsonValues(cells, delimiter)
+    const odd = cells.findIndex((cell) => !/^-?\d*([.,]\d\d?)?$/.test(cell))
+    if (values[odd]?.startsWith('"') === true && cells.some((cell) => /^-?\d+([.,]\d+)?$/.test(cell)))
+      warn(`column "${name}" is sent as text, because ${values[odd]} in line ${body[odd]?.line} is not a plain number.`)
+    return [{ name: JSON.stringify(name), values }]
   })
   return body.map((_, index) => `{${columns.map(({ name, values }) => `${name}:${values[index]}`).join(',')}}`)
 }

@@ -129,10 +129,12 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
   }
 }
 
-async function readSample({ sample: path, keyField }: ChaosAppFlags, match: Match): Promise<readonly SampleRecord[]> {
-  if (path === undefined && keyField !== undefined) throw usageFailure('--key-field requires --sample.')
+async function readSample(flags: ChaosAppFlags, match: Match): Promise<readonly SampleRecord[]> {
+  const { sample: path, keyField, keySeparator } = flags
+  if (path === undefined && (keyField ?? keySeparator) !== undefined)
+    throw usageFailure('--key-field and --key-separator require --sample.')
   if (path === undefined) return defaultSample(match)
-  const sample = await readSampleFile(path, match, keyField)
+  const sample = await readSampleFile(path, match, flags)
   if (sample.length > maxSampleRecords)
     say(`${path} has ${plural(sample.length, 'record')}, of which the first ${maxSampleRecords} are used.`)
   return sample.slice(0, maxSampleRecords)

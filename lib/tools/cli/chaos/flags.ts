@@ -158,6 +158,7 @@ const declareApplication = (chaos: CliCommand) =>
     )
     .option('--sample <file>', 'records to send: JSON, CSV, TSV or plain text (default: small JSON objects)')
     .option('--key-field <field>', 'field of the sample to use as the record key')
+    .option('--key-separator <text>', 'text between the key and the value in each line of the sample (\\t is a tab)')
     .option(
       '--lookup <topic=file>',
       'records to write to another topic before the application starts; can be repeated',

@@ -176,7 +176,7 @@ async function* openFile(file: string): AsyncGenerator<Buffer> {
 }
 
 /** Expands the escapes `\t` and `\0`, which shells pass through literally. */
-function unescaped(text: string): string {
+export function unescaped(text: string): string {
   return text.replaceAll('\\t', '\t').replaceAll('\\0', '\0')
 }
 

@@ -22,10 +22,10 @@ const text = (bytes: Uint8Array | null | undefined) =>
   bytes === null || bytes === undefined ? null : Buffer.from(bytes).toString()
 
 /** Returns the key, the value and the header values of the first record that is sent for each record of a sample. */
-async function sent(name: string, content: string | Buffer, place = 'id', keyField?: string) {
+async function sent(name: string, content: string | Buffer, place = 'id', keys = {}) {
   await writeFile(join(folder, name), content)
   const match = parseMatch(place) as Match
-  const sample = await readSampleFile(join(folder, name), match, keyField)
+  const sample = await readSampleFile(join(folder, name), match, keys)
   const make = recordMaker({ topics: ['orders'], match, sample, keys: 0 }, serial)
   return sample
     .map((_, index) => make(index))
@@ -64,6 +64,7 @@ t.test('JSON documents, CSV and TSV give the same records', async (t) => {
     'table.tsv': 'id\titem\tprice\n1\ttea\t10.50\n2\tcake\t3\n',
     'excel.csv': '\uFEFFsep=;\r\nid;item;price\r\n1;tea;10,50\r\n2;cake;3\r\n;;\r\n',
     'titled.csv': '# exported today, by the shop\nOrders,,\nid, item, price\n1, "tea", 10.50\n2, cake, 3\n',
+    'fenced.csv': '```csv\nid,item,price\n1,tea,10.50\n2,cake,3\nTotal,,13.50\n```\n',
     'unicode.txt': Buffer.from('\uFEFFid\titem\tprice\r\n1\ttea\t10.50\r\n2\tcake\t3\r\n', 'utf16le'),
   }
   const expected = [`{"id":${serial},"item":"tea","price":10.50}`, `{"id":${serial + 1},"item":"cake","price":3}`]
@@ -84,10 +85,22 @@ t.test('keys and headers of the sample are sent, and a key that repeats the id f
     ['c1', `{"id":${serial}}`, 'new'],
     [`${serial + 1}`, `{"id":${serial + 1}}`],
   ])
-  t.strictSame(await sent('keyed.csv', 'id,customer\n1,c7\n', 'id', 'customer'), [
+  t.strictSame(await sent('keyed.csv', 'id,customer\n1,c7\n', 'id', { keyField: 'customer' }), [
     ['c7', `{"id":${serial},"customer":"c7"}`],
   ])
   t.strictSame(await sent('log.txt', '[INFO] a, b\n', 'header:trace'), [[null, '[INFO] a, b', `${serial}`]])
+})
+
+t.test('lines of any text format are sent as they are, with a placeholder or a key for the id', async (t) => {
+  t.strictSame(await values('scans.xml', '<scan id="sc-{{id}}"/>\n'), [`<scan id="sc-${serial}"/>`])
+  t.strictSame(await values('rows.csv', '{{id}},boiler,91.50\n'), [`${serial},boiler,91.50`])
+  t.strictSame(await values('twice.jsonl', '{"a": {{id}}, "b": "{{id}}"}\n'), [`{"a": ${serial}, "b": "${serial}"}`])
+  t.strictSame(await sent('keyed.tsv', 'tk-1\t{"a":1}\n', 'key', { keySeparator: '\\t' }), [
+    [`tk-${serial}`, '{"a":1}'],
+  ])
+  await assertRejects(t, sent('bare.csv', 'r-1,boiler\nr-2,cellar\n'), {
+    advice: /write \{\{id\}\} in place of each id/,
+  })
 })
 
 t.test('the key of a lookup record is its id or its first field', async (t) => {

@@ -61,6 +61,11 @@ const descriptions = {
     check: 'Look for results that are held in memory, or overwritten at startup.',
     fix: 'Store a result durably before you commit its offset, and keep it at startup.',
   },
+  'lost-state': {
+    cause: 'The application has written no output since a restart, so it may depend on state that it does not rebuild.',
+    check: 'Look for a table in memory that is filled from a topic with committed offsets, and for errors at startup.',
+    fix: 'Load all state at every start, before processing. If data from the run without faults is in the way, use --reset.',
+  },
   'later-stage': {
     cause: 'The record passes through an intermediate topic, and a later stage lost or repeated it.',
     check: 'Add the intermediate topic to --out to see whether the record is there exactly once.',

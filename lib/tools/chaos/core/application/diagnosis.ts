@@ -28,6 +28,8 @@ export interface Habits {
   readonly commitsFirst: boolean
   /** Whether the final commit of every partition is one record short. */
   readonly commitsOneShort: boolean
+  /** The time of the last output, or 0 if there was none. */
+  readonly lastOutputAt: Millis
 }
 
 /** A record and its surroundings. */
@@ -59,6 +61,7 @@ export function habitsOf(seen: Observation, partitions: readonly PartitionHistor
     isIdempotent: results.every(({ idempotent }) => idempotent),
     hasStages: seen.judged?.elsewhere.some((topic) => !topic.endsWith('-changelog')) ?? false,
     commitsFirst: sentLate.filter(Boolean).length > 0.8 * sentLate.length,
+    lastOutputAt: seen.outputTimes().at(-1) ?? 0,
     commitsOneShort: partitions.every(({ inputs, commits }) => commits.at(-1)?.offset === inputs.at(-1)?.offset),
   }
 }
@@ -128,6 +131,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     'send-failed': wasDisturbed && writesTopics && !habits.isTransactional,
     'weak-acks': wasDisturbed && nodeFaults.length > 0 && !habits.isIdempotent,
     'aborted-not-rewound': habits.isTransactional && !hasSkipped,
+    'lost-state': habits.lastOutputAt < tenure.from,
     'later-stage': habits.hasStages && !hasSkipped,
     dropped: !hasSkipped && !wasInProgress,
   }
@@ -136,7 +140,8 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
       ? []
       : [{ t: nextAt, text: `a later record (${recordName(next)}) got its output` }]
   const to = Math.max(dueTo, commit?.t ?? 0, wasInProgress ? down.t : 0)
-  const start = hasSkipped ? Math.min(from, previous?.down?.t ?? from) : from
+  const isSinceStart = hasSkipped || habits.lastOutputAt < tenure.from
+  const start = isSinceStart ? Math.min(from, previous?.down?.t ?? 0) : from
   return conclude(fits, 'dropped', { from: Math.min(start, nodeFaults.at(-1)?.healedAt ?? start), to, moments })
 }
 
@@ -243,12 +248,11 @@ function slownessOf(seen: Observation, tenure: Tenure | undefined): boolean | 's
 }
 
 /** Diagnoses a record that the application has neither committed nor passed. */
-export function diagnoseUnfinished({ seen, partition, input }: Case): Diagnosis {
+export function diagnoseUnfinished({ seen, habits, partition, input }: Case): Diagnosis {
   const to = seen.judged?.t ?? Infinity
   const tenure = partition.tenures.at(-1)
   const commit = partition.commits.findLast(({ t }) => t >= 0)
-  const lastOutputAt = seen.outputTimes().at(-1) ?? 0
-  const exits = seen.processes.filter(({ what, t }) => what === 'ended' && t > lastOutputAt)
+  const exits = seen.processes.filter(({ what, t }) => what === 'ended' && t > habits.lastOutputAt)
   const open = seen.judged?.openTransactions ?? []
   const keepsExiting = exits.length > 1
   const hasNoOwner = tenure?.owner !== undefined && (tenure.removedAt !== undefined || tenure.down !== undefined)

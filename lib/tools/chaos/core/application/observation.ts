@@ -137,7 +137,7 @@ export class Observation {
     const length = this.#printed === undefined ? rows.length : (this.#printed.get(input.id) ?? 0)
     const lines = Array.from({ length }, (_, index) => ({
       destination: out.length,
-      from: rows[index]?.since ?? sentAt(input),
+      from: Math.max(rows[index]?.since ?? 0, sentAt(input)),
       to: rows[index]?.t ?? this.judged?.t ?? 0,
       record: undefined,
     }))

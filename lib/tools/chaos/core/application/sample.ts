@@ -39,6 +39,9 @@ export interface SampleProblem {
 /** The number of sample records that are used. The run without faults must send each of them several times. */
 export const maxSampleRecords = 200
 
+/** Marks the place of the id in a sample record of any text format. */
+export const idPlaceholder = '{{id}}'
+
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder('utf-8', { ignoreBOM: true })]
 
 const textOf = (bytes: Uint8Array | null | undefined): string => decoder.decode(bytes ?? new Uint8Array())
@@ -57,24 +60,28 @@ export function withIdField(document: object, [name = '', ...rest]: readonly str
   return { ...document, [name]: rest.length === 0 ? (value ?? 0) : withIdField(parent, rest) }
 }
 
-/** Checks that every record has a string or a number in a field. `option` is the option that names the field. */
+/** Checks that every record has a place for its id, and the field for its key if one is given. */
 export function findMissingField(
   sample: readonly SampleRecord[],
-  path: readonly string[],
-  option: string,
+  { input }: Match,
+  keyField: string | undefined,
 ): SampleProblem | undefined {
-  const name = path.join('.')
+  const asText = `To send lines of text as they are, write ${idPlaceholder} in place of each id, or use --match key or --match header:NAME.`
   for (const [index, { value }] of sample.entries()) {
-    if (parseDocument(textOf(value)) === undefined)
-      return {
-        problem: `record ${index + 1} is not a JSON object, so it has no field "${name}"`,
-        advice: 'Records in other formats need their id in the key (--match key) or in a header (--match header:NAME).',
-      }
-    if (fieldText(textOf(value), path) !== undefined) continue
-    const fields = [...stringsOf({ key: null, value, headers: [] }).keys()]
-    return {
-      problem: `record ${index + 1} has no field "${name}"`,
-      advice: `Its fields are ${fields.slice(0, 30).join(', ') || 'none'}: choose one with ${option}.`,
+    const text = textOf(value)
+    const required = [
+      ...(input.in === 'field' && !text.includes(idPlaceholder) ? [{ path: input.path, option: '--match' }] : []),
+      ...(keyField === undefined ? [] : [{ path: keyField.split('.'), option: '--key-field' }]),
+    ]
+    for (const { path, option } of required) {
+      const isJson = parseDocument(text) !== undefined
+      if (isJson && fieldText(text, path) !== undefined) continue
+      const fields = [...stringsOf({ key: null, value, headers: [] }).keys()].slice(0, 30).join(', ') || 'none'
+      const advice = [
+        isJson ? `Its fields are ${fields}: choose one with ${option}.` : 'It is not a JSON object.',
+        ...(option === '--match' ? [asText] : []),
+      ]
+      return { problem: `record ${index + 1} has no field "${path.join('.')}"`, advice: advice.join('\n') }
     }
   }
   return undefined
@@ -110,13 +117,17 @@ type Variant = Pick<MadeRecord, 'id' | 'value' | 'headers'> & Pick<SampleRecord,
 function variantMaker(record: SampleRecord, { input }: Match): (serial: number) => Variant {
   const { key, value, headers = [] } = record
   const header = input.in === 'header' ? headers.find((candidate) => candidate.key === input.name) : undefined
-  const example =
-    input.in === 'field'
-      ? (fieldText(textOf(value), input.path) ?? '')
-      : textOf(input.in === 'key' ? key : header?.value)
-  const replace = input.in === 'field' ? fieldReplacer(textOf(value), input.path) : undefined
+  const text = textOf(value)
+  const hasPlaceholder = text.includes(idPlaceholder)
+  const path = input.in === 'field' && !hasPlaceholder ? input.path : undefined
+  const example = (
+    path === undefined ? textOf(input.in === 'key' ? key : header?.value) : (fieldText(text, path) ?? '')
+  ).replace(idPlaceholder, '0')
+  const replace = hasPlaceholder
+    ? (id: string) => text.replaceAll(idPlaceholder, id)
+    : path && fieldReplacer(text, path)
   const repeatsId = (bytes: Uint8Array | null | undefined): boolean => example !== '' && textOf(bytes) === example
-  const isKeyId = input.in === 'key' || repeatsId(key)
+  const isKeyId = input.in === 'key' || repeatsId(key) || textOf(key) === idPlaceholder
   const added = input.in === 'header' && header === undefined ? [input.name] : []
   return (serial) => {
     const id = /^-?[\d.]+(e[-+]?\d+)?$/i.test(example) ? String(serial) : idLike(example, serial)

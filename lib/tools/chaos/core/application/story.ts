@@ -32,7 +32,9 @@ export function storyOf(
   const passing = partition.commits.find(({ offset }) => offset > input.offset)
   const commit = passing === undefined ? [] : [{ t: passing.t, text: commitText(passing.offset, partition) }]
   const events = [
-    ...seen.processes.map((event) => ({ t: event.t, text: processText(seen, event) })),
+    ...seen.processes
+      .filter(({ what }) => what !== 'stopped')
+      .map((event) => ({ t: event.t, text: processText(seen, event) })),
     ...partition.tenures.flatMap((tenure) => tenureMoments(seen, partition, tenure)),
   ]
     .filter(isWithin)
