@@ -4,8 +4,8 @@
  * steps synchronously.
  */
 import { topicNameProblem } from '../../common/topic-names.ts'
-import { json } from '../../client/api/codecs.ts'
 import { ProgramError } from './core/failures.ts'
+import { stateCodec } from './core/state-format.ts'
 import { checkCallbacks } from './core/synchronous.ts'
 import type { Graph, Step, StepOf } from './core/graph.ts'
 import type { Input, InternalTopic, Subtopology, Plan, Store } from './core/types.ts'
@@ -158,7 +158,7 @@ class Drafts {
       name: `${moved.name}-to-${movesLeft ? right.name : left.name}`,
       from: [moved],
       key: (_, { key }) => key,
-      value: json<unknown>(),
+      value: stateCodec,
     }
     this.add(rekey)
     this.#join(this.#downstreamPart(rekey), movesLeft ? b : a)

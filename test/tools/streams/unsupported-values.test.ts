@@ -147,6 +147,20 @@ t.test('sets, infinity and dates survive aggregates, sessions, joins and reparti
   t.strictSame(values(started, 'joined'), [7, 7])
 })
 
+t.test('dates survive the repartitioning that a join adds by itself', async (t) => {
+  const started = run((input) => {
+    const dates = input.map(() => new Date(7))
+    dates
+      .join(
+        input.keyBy('key', () => 'k'),
+        '1m',
+        (date) => date.getTime(),
+      )
+      .to('out', json())
+  })
+  t.strictSame(values(started), [7])
+})
+
 t.test('a value that would be changed fails its record, and the error names the field', async (t) => {
   class Money {
     readonly cents = 1
