@@ -3,7 +3,7 @@
  * they quote the surrounding text, which may contain a password.
  */
 
-/** What the grammar allows next. A state with "first" also allows the end of an empty object or array. */
+/** The token that must come next. A state with "first" also allows the end of an empty object or array. */
 type Expected = 'value' | 'first value' | 'name' | 'first name' | 'colon' | 'comma'
 
 interface Problem {

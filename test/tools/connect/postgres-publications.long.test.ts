@@ -33,7 +33,7 @@ async function scene(t: Test, schema: string, filled: readonly string[]) {
   return {
     run: (sql: string) => database.run(sql),
     column,
-    /** Returns the members of the publications. Those of the insert-only publication are marked with a plus sign. */
+    /** Returns the members of the publications. A plus sign marks a member of the insert-only publication. */
     members: () =>
       column(`select prrelid::regclass::text || case when pubupdate then '' else '+' end collate "C" from pg_publication_rel
         join pg_publication p on p.oid = prpubid order by 1`),

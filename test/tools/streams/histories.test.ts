@@ -28,7 +28,9 @@ t.test(
       const run = trial(streams)
       const table = new Map<string, number>()
       const expected: [number, number][] = []
-      /** Records whose key had no row when they were sent. Their result is determined when the program processes them. */
+      /**
+       * Records whose key had no row when they were sent. Their result is determined when the program processes them.
+       */
       let without: { readonly key: string; readonly result: [number, number] }[] = []
       const read = (): readonly [number, number][] => {
         for (const { key, result } of without) result[1] = table.get(key) ?? 0

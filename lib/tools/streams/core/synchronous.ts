@@ -7,7 +7,7 @@ const advice = 'Stream operators are synchronous. Join a table to look up data, 
 /** Returns `result`, and throws TypeError if it is a promise. `source` names the function that returned it. */
 export function rejectPromise<T>(result: T, source: string): T {
   if (typeof result !== 'object' || typeof (result as PromiseLike<unknown> | null)?.then !== 'function') return result
-  // Nothing awaits the promise, and an unhandled rejection would end the process.
+  // Nothing awaits the promise, and an unhandled rejection would crash the process.
   void (result as PromiseLike<unknown>).then(undefined, () => undefined)
   throw new TypeError(`${source} returned a promise. ${advice}`)
 }

@@ -12,7 +12,7 @@ import type { Context } from './recorder.ts'
 export interface PublicationPlan {
   /** The publications that exist once the statements have run. */
   readonly names: readonly string[]
-  /** SQL texts, each of which must run as one transaction. */
+  /** The SQL to run. An entry with several statements must run as one transaction. */
   readonly statements: readonly string[]
   /** The captured tables that are not published yet. */
   readonly missing: readonly Table[]
