@@ -94,6 +94,8 @@ t.test('a chaos run with wipe and rollback faults passes, and deletes its backup
 })
 
 t.test('rollback on a stopped cluster requires --force, and does not start the node', async (t) => {
+  // The previous test may have wiped a node. Until that node is a voter again, the quorum cannot lose another disk.
+  await until('all nodes are voters', async () => (await run('cluster safe-to-stop 3')).code === 0, 60_000)
   await must('down')
   t.equal((await run('chaos rollback 3')).code, 6)
   assertMatch(t, await run('chaos rollback 3 --force'), { code: 0, stdout: /stays down/, stderr: /^Warning: / })
