@@ -2,7 +2,13 @@
 import { spawnSync } from 'node:child_process'
 
 const pages = ['config/tables', 'protocol/support', 'client/reference']
-const scripts = ['raft/scripts', 'replication/scripts', 'coordinator/classic', 'coordinator/transactions']
+const scripts = [
+  'raft/scripts',
+  'replication/scripts',
+  'coordinator/classic',
+  'coordinator/transactions',
+  'coordinator/share/scripts',
+]
 const { status } = spawnSync(process.execPath, ['bin/build/tests.js', '--run', ...pages, ...scripts], {
   stdio: 'inherit',
   env: { ...process.env, UPDATE: '1' },

@@ -31,5 +31,7 @@ export type {
   TopicPartition,
   Truncation,
 } from './api/records.ts'
+export { ShareConsumer } from './api/share-consumer.ts'
+export type { ShareConsumerOptions, ShareRecord } from './api/share-consumer-options.ts'
 export { Transaction } from './api/transaction.ts'
 export { InvalidRecordError, KafkaError, TransactionError, type TransactionRemedy } from './errors.ts'

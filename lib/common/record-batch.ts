@@ -175,6 +175,15 @@ export function withoutRecords(batch: Buffer): Buffer {
   return header
 }
 
+/** Copies an uncompressed batch with only some of its records. The offsets in the header stay, as after compaction. */
+export function withRecords(batch: Buffer, records: Buffer, count: number): Buffer {
+  const copy = Buffer.concat([batch.subarray(0, batchHeaderBytes), records])
+  copy.writeInt32BE(copy.length - batchOverheadBytes, 8)
+  copy.writeInt32BE(count, 57)
+  rewriteCrc(copy)
+  return copy
+}
+
 /** A batch without records, producer or timestamps. */
 export function emptyBatch(offset: Offset, leaderEpoch: LeaderEpoch): Buffer {
   const header = Buffer.alloc(batchHeaderBytes)

@@ -7,6 +7,7 @@ import { replicationConfigs } from './replication-configs.ts'
 import { samsaConfigs } from './samsa-configs.ts'
 import { saslConfigs } from './sasl-configs.ts'
 import { securityConfigs } from './security-configs.ts'
+import { shareConfigs } from './share-configs.ts'
 import { tlsConfigs } from './tls-configs.ts'
 import { isTopicConfig } from './topic-configs.ts'
 import { transactionConfigs } from './transaction-configs.ts'
@@ -17,6 +18,7 @@ export const brokerConfigs = {
   ...logConfigs,
   ...replicationConfigs,
   ...groupConfigs,
+  ...shareConfigs,
   ...transactionConfigs,
   ...securityConfigs,
   ...tlsConfigs,

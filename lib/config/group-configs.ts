@@ -1,4 +1,4 @@
-/** Broker configs for consumer, share and streams groups. */
+/** Broker configs for classic, consumer and streams groups. */
 import { type ConfigDefinition, define, maxIntText } from './define.ts'
 
 /** The definitions, which are merged into `brokerConfigs`. */
@@ -150,84 +150,6 @@ export const groupConfigs = {
     },
   ),
   'group.consumer.max.size': define('int', maxIntText, 'Maximum number of members in a consumer group.', { min: 1 }),
-  'group.share.session.timeout.ms': define(
-    'int',
-    '45000',
-    'Time without a heartbeat after which a member of a share group is removed.',
-    { min: 1, effect: 'planned' },
-  ),
-  'group.share.min.session.timeout.ms': define(
-    'int',
-    '45000',
-    'Minimum share.session.timeout.ms that a group can set.',
-    {
-      min: 1,
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.session.timeout.ms': define(
-    'int',
-    '60000',
-    'Maximum share.session.timeout.ms that a group can set.',
-    {
-      min: 1,
-      effect: 'planned',
-    },
-  ),
-  'group.share.heartbeat.interval.ms': define('int', '5000', 'Heartbeat interval for share group members.', {
-    min: 1,
-    effect: 'planned',
-  }),
-  'group.share.min.heartbeat.interval.ms': define(
-    'int',
-    '5000',
-    'Minimum share.heartbeat.interval.ms that a group can set.',
-    {
-      min: 1,
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.heartbeat.interval.ms': define(
-    'int',
-    '15000',
-    'Maximum share.heartbeat.interval.ms that a group can set.',
-    {
-      min: 1,
-      effect: 'planned',
-    },
-  ),
-  'group.share.assignment.interval.ms': define(
-    'int',
-    '1000',
-    'Minimum time between assignment updates for a share group.',
-    { min: 0, scope: 'cluster-wide', effect: 'planned' },
-  ),
-  'group.share.min.assignment.interval.ms': define(
-    'int',
-    '0',
-    'Minimum share.assignment.interval.ms that a group can set.',
-    {
-      min: 0,
-      scope: 'cluster-wide',
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.assignment.interval.ms': define(
-    'int',
-    '15000',
-    'Maximum share.assignment.interval.ms that a group can set.',
-    {
-      min: 0,
-      scope: 'cluster-wide',
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.size': define('int', '200', 'Maximum number of members in a share group.', {
-    min: 1,
-    max: 1000,
-    wasLax: true,
-    effect: 'planned',
-  }),
   'group.streams.session.timeout.ms': define(
     'int',
     '45000',
@@ -315,94 +237,6 @@ export const groupConfigs = {
     'Allowed directions for migrating a group between the classic and consumer protocols.',
     { oneOf: ['disabled', 'upgrade', 'downgrade', 'bidirectional'] },
   ),
-  'group.share.assignors': define('list', 'simple', 'Assignors of share groups.', { effect: 'planned' }),
-  'group.share.delivery.count.limit': define('int', '5', 'Maximum number of delivery attempts for a record.', {
-    min: 2,
-    max: 10,
-    effect: 'planned',
-  }),
-  'group.share.min.delivery.count.limit': define(
-    'int',
-    '2',
-    'Minimum share.delivery.count.limit that a group can set.',
-    {
-      min: 2,
-      max: 5,
-      wasLax: true,
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.delivery.count.limit': define(
-    'int',
-    '10',
-    'Maximum share.delivery.count.limit that a group can set.',
-    {
-      min: 5,
-      max: 25,
-      wasLax: true,
-      effect: 'planned',
-    },
-  ),
-  'group.share.record.lock.duration.ms': define(
-    'int',
-    '30000',
-    'How long a delivered record stays locked for its consumer.',
-    { min: 1000, max: 3600000, wasLax: true, effect: 'planned' },
-  ),
-  'group.share.min.record.lock.duration.ms': define(
-    'int',
-    '15000',
-    'Minimum share.record.lock.duration.ms that a group can set.',
-    {
-      min: 1000,
-      max: 30000,
-      wasLax: true,
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.record.lock.duration.ms': define(
-    'int',
-    '60000',
-    'Maximum share.record.lock.duration.ms that a group can set.',
-    {
-      min: 30000,
-      max: 3600000,
-      wasLax: true,
-      effect: 'planned',
-    },
-  ),
-  'group.share.partition.max.record.locks': define(
-    'int',
-    '2000',
-    'Maximum number of delivered but unacknowledged records per partition.',
-    { min: 100, max: 10000, wasLax: true, effect: 'planned' },
-  ),
-  'group.share.min.partition.max.record.locks': define(
-    'int',
-    '100',
-    'Minimum share.partition.max.record.locks that a group can set.',
-    {
-      min: 100,
-      max: 2000,
-      wasLax: true,
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.partition.max.record.locks': define(
-    'int',
-    '4000',
-    'Maximum share.partition.max.record.locks that a group can set.',
-    {
-      min: 2000,
-      max: 10000,
-      wasLax: true,
-      effect: 'planned',
-    },
-  ),
-  'group.share.max.share.sessions': define('int', '2000', 'Maximum number of share sessions per node.', {
-    min: 1,
-    effect: 'planned',
-  }),
   'group.streams.num.standby.replicas': define('int', '0', 'Number of standby replicas for each stream task.', {
     min: 0,
     effect: 'planned',

@@ -24,6 +24,11 @@ const settings = {
     partitions: 'transaction.state.log.num.partitions',
     segmentBytes: 'transaction.state.log.segment.bytes',
   },
+  __share_group_state: {
+    replicas: 'share.coordinator.state.topic.replication.factor',
+    partitions: 'share.coordinator.state.topic.num.partitions',
+    segmentBytes: 'share.coordinator.state.topic.segment.bytes',
+  },
 } as const
 
 /** A topic that the cluster creates itself. */
@@ -39,7 +44,7 @@ export function isManagedTopic(name: string): name is ManagedTopic {
 
 /** Whether the topic is internal: clients may neither write to it nor delete its records. */
 export function isInternalTopic(name: string): boolean {
-  return isManagedTopic(name) || name === '__share_group_state'
+  return isManagedTopic(name)
 }
 
 /** The broker config that sets the number of replicas. */
@@ -86,11 +91,16 @@ function ownConfigs(name: ManagedTopic, config: BrokerConfig): Readonly<Record<s
     case '__consumer_offsets':
       return { 'compression.type': 'producer' }
     case '__transaction_state':
+    case '__share_group_state':
       return {
         'compression.type': 'uncompressed',
         'unclean.leader.election.enable': 'false',
         // If there are fewer replicas than the configured minimum, all replicas must be in sync.
-        'min.insync.replicas': String(config['transaction.state.log.min.isr']),
+        'min.insync.replicas': String(
+          config[
+            name === '__transaction_state' ? 'transaction.state.log.min.isr' : 'share.coordinator.state.topic.min.isr'
+          ],
+        ),
       }
   }
 }

@@ -54,8 +54,7 @@ export const topicConfigs = {
   'errors.deadletterqueue.group.enable': define(
     'boolean',
     'false',
-    'Kafka: allow share groups to use this topic as a dead-letter topic. Samsa does not support share groups.',
-    { effect: 'none' },
+    'Whether share groups may write their dead letters to this topic.',
   ),
   'file.delete.delay.ms': define(
     'long',

@@ -68,7 +68,7 @@ t.test('ApiVersions is retried with an older version if the broker requires it',
     side.send(Buffer.concat(answer))
   })
   const connection = await open()
-  t.strictSame(versions, [4, 2])
+  t.strictSame(versions, [5, 2])
   t.equal(connection.versionOf(metadata), 13)
   t.equal(connection.versionOf(metadata, 9), 9)
   assertThrows(t, () => connection.versionOf(describeCluster), {
@@ -92,7 +92,7 @@ t.test('connection errors include the address and the pending request', async (t
   })
   await assertRejects(t, setup((_, side) => side.close()).open(), {
     kind: 'closed',
-    message: /Broker h:1 closed the connection before it responded to ApiVersions v4/,
+    message: /Broker h:1 closed the connection before it responded to ApiVersions v5/,
   })
   const http = setup((_, side) => side.send(Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n')))
   await assertRejects(t, http.open(), { kind: 'corrupt', message: "The server at h:1 does not use Kafka's protocol." })

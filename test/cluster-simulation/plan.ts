@@ -8,7 +8,7 @@ import { replicationConfigs, type ShapeName, shapes } from './shape.ts'
 /** The jobs that can run alongside the chaos workload. */
 export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics', 'ledger', 'sequences'] as const
 
-export type JobName = (typeof jobNames)[number] | 'exactly once'
+export type JobName = (typeof jobNames)[number] | 'exactly once' | 'share group'
 
 /** Duration of the fault phase of a history. */
 export const durationMs: Millis = 60_000
@@ -38,6 +38,19 @@ const smallConfigs = {
   'group.consumer.min.heartbeat.interval.ms': '2000',
   'offsets.topic.num.partitions': '2',
   'transaction.state.log.num.partitions': '2',
+}
+
+/** The lock duration of share groups. */
+export const shareLockMs: Millis = 3000
+
+const shareConfigs = {
+  'share.coordinator.state.topic.num.partitions': '2',
+  'group.share.min.record.lock.duration.ms': String(shareLockMs),
+  'group.share.record.lock.duration.ms': String(shareLockMs),
+  'group.share.min.session.timeout.ms': '6000',
+  'group.share.session.timeout.ms': '6000',
+  'group.share.min.heartbeat.interval.ms': '2000',
+  'group.share.heartbeat.interval.ms': '2000',
 }
 
 /** Each of these makes a short history reach a code path that would otherwise need megabytes of data or minutes. */
@@ -71,6 +84,7 @@ export function drawPlan(choice: Seeded, upgrades = false) {
   const tailCacheBytes = choice.pick([0, 1500, 16 << 20])
   const configs = [
     smallConfigs,
+    ...(upgrades ? [] : [shareConfigs]),
     replicationConfigs(shapes[shape]),
     ...tightConfigs.filter(() => isOneIn(2)),
     ...(isOneIn(2) && !upgrades ? [tinySegments] : []),
@@ -112,7 +126,8 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     steadyMoments: load === 'steady' ? drawSteadyMoments(choice, durationMs) : [],
   }
   const jobs: readonly JobName[] = isOneIn(4) ? [...plan.jobs, 'exactly once'] : plan.jobs
-  return { ...plan, jobs }
+  // An upgraded cluster has no share groups until an operator enables them.
+  return { ...plan, jobs: isOneIn(5) && !upgrades ? [...jobs, 'share group' as const] : jobs }
 }
 
 /** Returns a plan for three nodes without faults or jobs. The seed still draws the delays, sizes and configs. */

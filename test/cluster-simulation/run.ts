@@ -27,6 +27,7 @@ import type { Finish, Job, JobDeps } from './jobs/job.ts'
 import { ledger } from './jobs/ledger.ts'
 import { compareReplicas } from './jobs/replicas.ts'
 import { sequences } from './jobs/sequences.ts'
+import { shareGroup } from './jobs/share-group.ts'
 import { briefTopics } from './jobs/topics.ts'
 import { trimmedLog } from './jobs/trimmed-log.ts'
 import { committedOffset, compactedKeys, topicConfig } from './jobs/values.ts'
@@ -92,6 +93,7 @@ const jobs: Readonly<Record<JobName, Job>> = {
   ledger,
   sequences,
   'exactly once': exactlyOnce,
+  'share group': shareGroup,
 }
 
 /** The globals that edits.ts and switches.ts use or define. */

@@ -274,14 +274,7 @@ advertised.listeners=CONTROLLER://localhost:9093`,
   }
   for (const [name, text] of Object.entries(files)) {
     const config = fromProperties(`${text}\n${common}`)
-    t.strictSame(
-      auditConfig(config),
-      {
-        refused: [],
-        ignored: ['share.coordinator.state.topic.replication.factor', 'share.coordinator.state.topic.min.isr'],
-      },
-      name,
-    )
+    t.strictSame(auditConfig(config), { refused: [], ignored: [] }, name)
   }
   const broker = listenersOf(fromProperties(`${files['broker, 4.x']}\n${common}`))
   t.strictSame(broker.peer, [{ name: 'CONTROLLER', host: 'localhost', port: 0 }], 'brokers have a peer listener')

@@ -9,6 +9,8 @@ import { errorTable, errorName, isRetriable } from '../../lib/common/errors.ts'
 import { advertised, apiByKey, apis } from '../../lib/protocol/apis.ts'
 import * as coordinatorRecords from '../../lib/protocol/coordinator-records.ts'
 import * as transactionRecords from '../../lib/protocol/transaction-records.ts'
+import * as shareRecords from '../../lib/protocol/share-records.ts'
+import { firstOwnTag } from '../../lib/protocol/schemas/share-fields.ts'
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
@@ -152,7 +154,9 @@ function differences(
   version: number,
 ): string[] {
   const flexible = inRange(versionRange(message.flexibleVersions), version)
-  const here = Object.entries(ours).filter(([, field]) => inRange(field.versions, version))
+  const here = Object.entries(ours).filter(
+    ([, field]) => inRange(field.versions, version) && (field.tag ?? 0) < firstOwnTag,
+  )
   const there = theirs.filter((field) => inRange(versionRange(field.versions ?? field.taggedVersions ?? ''), version))
   const ourOrder = here.map(([name]) => name).join(' ')
   const theirOrder = there.map((field) => ourName(field.name)).join(' ')
@@ -177,7 +181,8 @@ function numbers(range: VersionRange): number[] {
 }
 
 t.test("every field of every version matches Kafka's definition", { skip }, async (t) => {
-  const theirs = read<{ apis: readonly TheirApi[] }>('messages.json').apis
+  const tables = read<Record<'apis' | 'apisNewOrChangedIn44', readonly TheirApi[]>>('messages.json')
+  const theirs = [...tables.apisNewOrChangedIn44, ...tables.apis]
   for (const api of apis) {
     const their = theirs.find((candidate) => candidate.apiKey === api.key)
     if (their === undefined) {
@@ -209,7 +214,7 @@ t.test("the coordinator records and the consumer protocol match Kafka's definiti
   const { data, internal } = read<{
     data: readonly (TheirMessage & { name: string; validVersions: string })[]
     internal: Record<
-      'groupCoordinator' | 'transactionCoordinator',
+      'groupCoordinator' | 'transactionCoordinator' | 'shareCoordinator',
       readonly (TheirMessage & { name: string; validVersions: string })[]
     >
   }>('messages.json')
@@ -223,13 +228,17 @@ t.test("the coordinator records and the consumer protocol match Kafka's definiti
   const named = [
     ...Object.values(coordinatorRecords),
     ...Object.values(transactionRecords),
+    ...Object.values(shareRecords),
     consumerProtocolAssignment,
     consumerProtocolSubscription,
   ].map((schema) => [schema.name, schema] as const)
   for (const [name, ours] of [...named, ...others]) {
-    const their = [...data, ...internal.groupCoordinator, ...internal.transactionCoordinator].find(
-      (candidate) => candidate.name === name,
-    )
+    const their = [
+      ...data,
+      ...internal.groupCoordinator,
+      ...internal.transactionCoordinator,
+      ...internal.shareCoordinator,
+    ].find((candidate) => candidate.name === name)
     if (!their) {
       t.fail(`Kafka has no ${name}`)
       continue
@@ -270,7 +279,7 @@ t.test('the API registry is sorted by key and advertises the right versions', as
     Produce: { min: 0, max: 13 },
     Fetch: { min: 4, max: 18 },
     InitProducerId: { min: 0, max: 5 },
-    ApiVersions: { min: 0, max: 4 },
+    ApiVersions: { min: 0, max: 5 },
   })
   t.equal(errorName(9999), 'UNKNOWN_SERVER_ERROR')
 })

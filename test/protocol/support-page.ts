@@ -9,7 +9,8 @@ const limits: Readonly<Record<number, string>> = {
   2: 'Tiered storage is not supported: the earliest local offset is the log start offset, and the latest tiered offset is -1.',
   22: 'Version 6 (two-phase commit) is not advertised, as in Kafka.',
   35: 'A node has only one log directory.',
-  57: 'The features for share groups and streams groups are reported as unsupported, so that clients do not use them.',
+  57: 'The feature for streams groups is reported as unsupported, so that clients do not use it.',
+  78: '`BatchSize` is ignored. A large uncompressed batch is sent without the records that the member has not acquired.',
   80: 'The response is sent only after the change is committed, even if a version 1 request does not ask for that.',
 }
 
@@ -32,24 +33,6 @@ export const missing: readonly Missing[] = [
       [41, 'DescribeDelegationToken'],
     ],
     without: 'Clients authenticate with passwords, certificates or OAuth tokens.',
-  },
-  {
-    area: 'Share groups',
-    apis: [
-      [76, 'ShareGroupHeartbeat'],
-      [77, 'ShareGroupDescribe'],
-      [78, 'ShareFetch'],
-      [79, 'ShareAcknowledge'],
-      [83, 'InitializeShareGroupState'],
-      [84, 'ReadShareGroupState'],
-      [85, 'WriteShareGroupState'],
-      [86, 'DeleteShareGroupState'],
-      [87, 'ReadShareGroupStateSummary'],
-      [90, 'DescribeShareGroupOffsets'],
-      [91, 'AlterShareGroupOffsets'],
-      [92, 'DeleteShareGroupOffsets'],
-    ],
-    without: 'Share consumers fail immediately with an unsupported version error.',
   },
   {
     area: 'Streams groups',

@@ -27,6 +27,32 @@ const transactions = [
   'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
 ] as const
 
+const shareGroups = [
+  ...loading,
+  'INVALID_REQUEST',
+  'UNSUPPORTED_VERSION',
+  'INVALID_GROUP_ID',
+  'GROUP_ID_NOT_FOUND',
+] as const
+const shareState = [
+  ...loading,
+  'INVALID_REQUEST',
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'FENCED_LEADER_EPOCH',
+  'FENCED_STATE_EPOCH',
+  'UNSUPPORTED_VERSION',
+] as const
+const shareSessions = [
+  ...leader,
+  'UNKNOWN_TOPIC_ID',
+  'INVALID_REQUEST',
+  'UNSUPPORTED_VERSION',
+  'COORDINATOR_NOT_AVAILABLE',
+  'INVALID_RECORD_STATE',
+  'SHARE_SESSION_NOT_FOUND',
+  'INVALID_SHARE_SESSION_EPOCH',
+] as const
+
 /**
  * `X@5` allows X in version 5 and later, and `X<5` before version 5. NONE and UNKNOWN_SERVER_ERROR are always allowed.
  */
@@ -177,6 +203,7 @@ const known: Readonly<Record<number, readonly (ErrorName | Since | Before)[]>> =
     'UNKNOWN_TOPIC_OR_PARTITION',
     'ILLEGAL_GENERATION',
     'FENCED_INSTANCE_ID@3',
+    'UNKNOWN_TOPIC_ID@6',
     'OFFSET_METADATA_TOO_LARGE',
     'INVALID_PRODUCER_ID_MAPPING',
     'INVALID_PRODUCER_EPOCH',
@@ -260,8 +287,16 @@ const known: Readonly<Record<number, readonly (ErrorName | Since | Before)[]>> =
   69: [...loading, 'INVALID_GROUP_ID', 'GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'],
   74: ['UNSUPPORTED_VERSION'],
   75: ['INVALID_REQUEST', 'INVALID_TOPIC_EXCEPTION', 'UNKNOWN_TOPIC_OR_PARTITION'],
+  76: [...shareGroups, 'UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH', 'GROUP_MAX_SIZE_REACHED'],
+  77: [...shareGroups],
+  78: [...shareSessions, 'SHARE_SESSION_LIMIT_REACHED'],
+  79: [...shareSessions],
   80: [...controller, 'INCONSISTENT_CLUSTER_ID', 'DUPLICATE_VOTER', 'UNSUPPORTED_VERSION'],
   81: [...controller, 'INCONSISTENT_CLUSTER_ID', 'VOTER_NOT_FOUND', 'UNSUPPORTED_VERSION'],
+  ...Object.fromEntries([83, 84, 85, 86, 87].map((key) => [key, shareState])),
+  90: [...shareGroups, ...shareState],
+  91: [...shareGroups, ...shareState, 'NON_EMPTY_GROUP'],
+  92: [...shareGroups, ...shareState, 'NON_EMPTY_GROUP'],
 }
 
 /** API keys at or above this value are specific to Samsa. */

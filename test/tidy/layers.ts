@@ -63,6 +63,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/coordinator/transactions/requests.ts',
     'lib/node/coordinator/transactions/transaction.ts',
     'lib/node/coordinator/groups/requests.ts', // group request and response types; the coordinator is behind lib/node/broker
+    'lib/node/coordinator/groups/records.ts',
+    'lib/node/coordinator/groups/share/requests.ts',
+    'lib/node/coordinator/share/state/requests.ts',
+    'lib/node/coordinator/share/state/share-state.ts',
+    'lib/node/coordinator/share/delivery/delivery-state.ts',
   ],
   'lib/client': ['lib/common', 'lib/protocol'],
   'lib/sql': ['lib/common'],
@@ -80,6 +85,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/chaos': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
+  'lib/tools/redrive': ['lib/common', 'lib/client', 'lib/tools/common'],
   'lib/node/http': ['lib/common', 'lib/config', 'lib/client', 'lib/sql'],
   'lib/tools/connect': [
     'lib/common',
@@ -150,6 +156,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/topics-file',
     'lib/tools/local-cluster',
     'lib/tools/mirror',
+    'lib/tools/redrive',
     'lib/tools/connect',
     'lib/tools/chaos',
     'lib/sql',

@@ -5,6 +5,7 @@ import { describeGroups as describeGroupsApi } from '../../protocol/schemas/15-d
 import { listGroups as listGroupsApi } from '../../protocol/schemas/16-list-groups.ts'
 import { deleteGroups as deleteGroupsApi } from '../../protocol/schemas/42-delete-groups.ts'
 import { consumerGroupDescribe } from '../../protocol/schemas/69-consumer-group-describe.ts'
+import { shareGroupDescribe } from '../../protocol/schemas/77-share-group-describe.ts'
 import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
 import { type NamedPartitions, readAssignment, readSubscription } from '../consumer/consumer-protocol.ts'
@@ -21,7 +22,7 @@ export interface ListedGroup {
   readonly protocolType: string
   /** The group state, such as Stable, Empty or Reconciling. Brokers older than Kafka 2.6 return an empty string. */
   readonly state: string
-  /** The group type: `classic`, `consumer`, or another type that the cluster supports. */
+  /** The group type: `classic`, `consumer`, `share`, or another type that the cluster supports. */
   readonly type: string
   readonly coordinator: NodeId
 }
@@ -60,18 +61,18 @@ export interface GroupMember {
   readonly clientHost: string
   /** The member epoch, or null in a classic group. */
   readonly memberEpoch: number | null
-  readonly protocol: 'classic' | 'consumer'
+  readonly protocol: GroupDescription['type']
   readonly subscribedTopics: readonly string[]
   readonly subscribedRegex: string | null
   readonly assignment: readonly NamedPartitions[]
-  /** The target assignment, or null in a classic group. */
+  /** The target assignment, or null in a classic or share group. */
   readonly target: readonly NamedPartitions[] | null
 }
 
 /** A group and its members. */
 export interface GroupDescription {
   readonly groupId: string
-  readonly type: 'classic' | 'consumer'
+  readonly type: 'classic' | 'consumer' | 'share'
   readonly state: string
   readonly protocolType: string
   /** The partition assignor, or an empty string if the group has not selected one yet. */
@@ -83,7 +84,7 @@ export interface GroupDescription {
   readonly members: readonly GroupMember[]
 }
 
-/** Describes classic and consumer groups. The outcome of an unknown group is GROUP_ID_NOT_FOUND. */
+/** Describes classic, consumer and share groups. The outcome of an unknown group is GROUP_ID_NOT_FOUND. */
 export async function describeGroups(
   cluster: Cluster,
   groupIds: readonly string[],
@@ -99,7 +100,55 @@ export async function describeGroup(cluster: Cluster, groupId: string, timeoutMs
   return cluster.retry(timeoutMs, () => describeOnce(new GroupCoordinator(cluster, groupId)), shouldRetry)
 }
 
+/** Each type of group has its own API, which reports groups of other types as not found. */
 async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescription> {
+  try {
+    return await describeConsumerOrClassic(coordinator)
+  } catch (error) {
+    if (!isOtherType(error) || !(await coordinator.connection()).supports(shareGroupDescribe)) throw error
+    return describeShare(coordinator).catch((shareError: unknown) => {
+      throw isOtherType(shareError) ? error : shareError
+    })
+  }
+}
+
+/** UNSUPPORTED_VERSION means that the cluster has not enabled the feature for this type of group. */
+function isOtherType(error: unknown): boolean {
+  return (
+    error instanceof ResponseError && (error.error === 'GROUP_ID_NOT_FOUND' || error.error === 'UNSUPPORTED_VERSION')
+  )
+}
+
+async function describeShare(coordinator: GroupCoordinator): Promise<GroupDescription> {
+  const nodeId = await coordinator.nodeId()
+  const { groups } = await coordinator.request({
+    api: shareGroupDescribe,
+    input: { groupIds: [coordinator.groupId], includeAuthorizedOperations: false },
+    errorOf: (response) => failureOf(response.groups[0]),
+  })
+  const { groupId, groupState, assignorName, groupEpoch, assignmentEpoch, members } = groups[0] as ShareGroup
+  return {
+    groupId,
+    type: 'share',
+    state: groupState,
+    protocolType: 'share',
+    assignor: assignorName,
+    groupEpoch,
+    assignmentEpoch,
+    coordinator: nodeId,
+    members: members.map(({ subscribedTopicNames, assignment, ...member }) => ({
+      ...member,
+      instanceId: null,
+      protocol: 'share',
+      subscribedTopics: subscribedTopicNames,
+      subscribedRegex: null,
+      assignment: assignment.topicPartitions.map(({ topicName, partitions }) => ({ topic: topicName, partitions })),
+      target: null,
+    })),
+  }
+}
+
+async function describeConsumerOrClassic(coordinator: GroupCoordinator): Promise<GroupDescription> {
   const { groupId } = coordinator
   const connection = await coordinator.connection()
   const nodeId = await coordinator.nodeId()
@@ -112,12 +161,7 @@ async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescrip
       })
       return consumerDescription(groups[0] as ConsumerGroup, nodeId)
     } catch (error) {
-      // Fall back to DescribeGroups, since this may be a classic group. UNSUPPORTED_VERSION means that group.version is
-      // 0, in which case all groups are classic.
-      const isOther =
-        error instanceof ResponseError &&
-        (error.error === 'GROUP_ID_NOT_FOUND' || error.error === 'UNSUPPORTED_VERSION')
-      if (!isOther) throw error
+      if (!isOtherType(error)) throw error
     }
   }
   const { groups } = await coordinator.request({
@@ -137,6 +181,7 @@ function failureOf(group: { readonly errorCode: number; readonly errorMessage: s
 }
 
 type ConsumerGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number]
+type ShareGroup = ResponseOf<typeof shareGroupDescribe>['groups'][number]
 type ClassicGroup = ResponseOf<typeof describeGroupsApi>['groups'][number]
 
 /** Converts a group from a ConsumerGroupDescribe response. */

@@ -19,8 +19,6 @@ const maxWaitMs: Millis = 2000
 /** Transactions that have been open for less than this are normal and are not reported. */
 const minReportedAgeMs: Millis = 10_000
 
-const uncommitted = 'nothing is committed yet'
-
 /** Returns the explanations keyed by group id, omitting groups that need none. Does not throw. */
 export async function lagReasons(
   cluster: Cluster,
@@ -33,12 +31,16 @@ export async function lagReasons(
   const reasonsByGroup = new Map<string, readonly LagReason[]>()
   for (const { group, partitions } of lagging) {
     const unread = partitions.filter(({ lag }) => lag !== 0)
-    const held = await heldOffsets(cluster, open, group.groupId, unread, maxWaitMs).catch(() => undefined)
+    const isShare = group.type === 'share'
+    const notStarted = isShare ? 'no member has fetched records yet' : 'nothing is committed yet'
+    const held = isShare
+      ? undefined
+      : await heldOffsets(cluster, open, group.groupId, unread, maxWaitMs).catch(() => undefined)
     const reasons = [
       ...transactionReasons(held, unread, cluster.deps.clock.now()),
-      ...otherReasons(held, unread, missing),
+      ...otherReasons(held, unread, missing, notStarted),
     ]
-    if (partitions.length === 0 && reasons.length === 0) reasons.push({ partitions: [], text: uncommitted })
+    if (partitions.length === 0 && reasons.length === 0) reasons.push({ partitions: [], text: notStarted })
     if (reasons.length > 0) reasonsByGroup.set(group.groupId, reasons)
   }
   return reasonsByGroup
@@ -76,6 +78,7 @@ function otherReasons(
   held: HeldOffsets | undefined,
   unread: readonly PartitionLag[],
   missing: ReadonlySet<string>,
+  notStarted: string,
 ): readonly LagReason[] {
   const keys = new Set(held?.partitions.map(partitionKey))
   const unknown = unread.filter((entry) => entry.lag === null && !keys.has(partitionKey(entry)))
@@ -90,7 +93,7 @@ function otherReasons(
       text: 'the leader is not responding',
       advice: `"samsa explain ${withoutEnd[0]?.topic ?? ''}" shows why`,
     },
-    { partitions: unknown.filter(({ end }) => end !== null), text: uncommitted },
+    { partitions: unknown.filter(({ end }) => end !== null), text: notStarted },
   ]
   return reasons.filter(({ partitions }) => partitions.length > 0)
 }

@@ -1,9 +1,10 @@
 /**
  * Computes consumer lag: the number of offsets between the committed offset and the last record that a consumer will
  * receive. The lag is therefore 0 if only transaction markers, aborted records, or gaps left by compaction and
- * retention remain.
+ * retention remain. The lag of a share group comes from the broker, and is the number of offsets that are not finished.
  */
 import type { Millis, Offset } from '../../common/ids.ts'
+import type { UnacceptedCounts } from '../../common/share-groups.ts'
 import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
@@ -12,15 +13,18 @@ import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { describeGroup, eachGroup, type GroupDescription, type GroupMember } from './groups.ts'
 import { type GroupState, readManyGroups } from './many-groups.ts'
 import { ReadableEnds, type UnreadRange } from './readable-ends.ts'
+import { describeShareOffsets, type ShareOffsets } from './share-groups.ts'
 
 /** The lag of a group in one partition. */
 export interface PartitionLag extends PartitionBounds {
-  /** The committed offset, or null if there is none. */
+  /** The committed offset, or the start offset of a share group. It is null if there is none. */
   readonly committed: Offset | null
   /** The lag, or null if the committed offset or the end offset is unknown. */
   readonly lag: number | null
-  /** The member that reads this partition. */
+  /** The member that reads this partition. In a share group, it is one of the members that do. */
   readonly member: GroupMember | undefined
+  /** Set only for share groups, and null if the cluster does not count these records. */
+  readonly unaccepted?: UnacceptedCounts | null
 }
 
 /** A group with all partitions that it reads or has offsets for. */
@@ -46,7 +50,8 @@ export async function groupLags(
   const many = await readManyGroups(cluster, groupIds)
   const states = await eachGroup(groupIds, async (groupId) => {
     const { group, committed } = many.get(groupId) ?? (await readGroup(cluster, groupId, timeoutMs))
-    return { group, committed, partitions: partitionsOf(group, committed) }
+    const shared = group.type === 'share' ? await describeShareOffsets(cluster, groupId, timeoutMs) : []
+    return { group, committed, shared, partitions: partitionsOf(group, [...committed, ...shared]) }
   })
   const all = new Map(
     states.flatMap(({ result }) => result?.partitions ?? []).map((partition) => [partitionKey(partition), partition]),
@@ -66,11 +71,9 @@ export async function groupLags(
 }
 
 async function readGroup(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<GroupState> {
-  const [group, committed] = await Promise.all([
-    describeGroup(cluster, groupId, timeoutMs),
-    committedOffsets(new GroupCoordinator(cluster, groupId), timeoutMs),
-  ])
-  return { group, committed }
+  const group = await describeGroup(cluster, groupId, timeoutMs)
+  if (group.type === 'share') return { group, committed: [] }
+  return { group, committed: await committedOffsets(new GroupCoordinator(cluster, groupId), timeoutMs) }
 }
 
 /** Returns the sum of all known lags, or null if none is known. */
@@ -98,11 +101,12 @@ function unreadRanges(
 interface GroupPartitions {
   readonly group: GroupDescription
   readonly committed: readonly CommittedOffset[]
+  readonly shared: readonly ShareOffsets[]
   readonly partitions: readonly NamedPartition[]
 }
 
-function partitionsOf(group: GroupDescription, committed: readonly CommittedOffset[]): readonly NamedPartition[] {
-  const partitions = [...committed, ...group.members.flatMap(assignedTo)].map(({ topic, partition }) => ({
+function partitionsOf(group: GroupDescription, withOffsets: readonly NamedPartition[]): readonly NamedPartition[] {
+  const partitions = [...withOffsets, ...group.members.flatMap(assignedTo)].map(({ topic, partition }) => ({
     topic,
     partition,
   }))
@@ -118,7 +122,7 @@ function assignedTo({ assignment }: GroupMember): readonly NamedPartition[] {
 }
 
 function lagOf(
-  { group, committed, partitions }: GroupPartitions,
+  { group, committed, shared, partitions }: GroupPartitions,
   bounds: ReadonlyMap<string, PartitionBounds>,
   readable: ReadonlyMap<string, Offset>,
 ): GroupLag {
@@ -128,11 +132,16 @@ function lagOf(
     ),
   )
   const offsets = new Map(committed.map((commit) => [partitionKey(commit), commit.offset]))
+  const shareOffsets = new Map(shared.map((entry) => [partitionKey(entry), entry]))
   return {
     group,
     partitions: partitions.map((partition) => {
       const key = partitionKey(partition)
       const { start = null, end = null } = bounds.get(key) ?? {}
+      if (group.type === 'share') {
+        const { startOffset = null, lag = null, unaccepted = null } = shareOffsets.get(key) ?? {}
+        return { ...partition, start, end, committed: startOffset, lag, member: readers.get(key), unaccepted }
+      }
       const offset = offsets.get(key) ?? null
       return {
         ...partition,

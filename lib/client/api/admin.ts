@@ -96,14 +96,14 @@ export interface GroupListing {
   readonly protocolType: string
   /** The group state, such as Stable or Empty. Brokers older than Kafka 2.6 return an empty string. */
   readonly state: string
-  /** The group type: `classic`, `consumer`, or another type that the cluster supports. */
+  /** The group type: `classic`, `consumer`, `share`, or another type that the cluster supports. */
   readonly type: string
 }
 
 /** A group and its members. */
 export interface GroupDescription {
   readonly groupId: string
-  readonly type: 'classic' | 'consumer'
+  readonly type: 'classic' | 'consumer' | 'share'
   /** The group state, such as Stable or Empty. */
   readonly state: string
   /** The partition assignor, or an empty string if the group has not selected one yet. */

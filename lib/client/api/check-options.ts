@@ -8,11 +8,15 @@ import { checkSasl, checkSsl } from './check-security.ts'
 import type { AdminOptions } from './client-options.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
 import type { ProducerOptions } from './producer-options.ts'
+import type { ShareConsumerOptions } from './share-consumer-options.ts'
 
 /** The expected `typeof` result of an option, or the list of its allowed values. */
 type Kind = 'string' | 'number' | 'boolean' | 'function' | 'any' | readonly (string | number)[]
 
-type AnyOptions = AdminOptions & ProducerOptions<unknown, unknown, unknown> & ConsumerOptions<unknown, unknown, unknown>
+type AnyOptions = AdminOptions &
+  ProducerOptions<unknown, unknown, unknown> &
+  ConsumerOptions<unknown, unknown, unknown> &
+  Pick<ShareConsumerOptions<unknown, unknown, unknown>, 'maxProcessingMs' | 'onError'>
 
 /** Each client accepts the options of all clients, so that they can share one options object. */
 const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
@@ -68,6 +72,8 @@ const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
   onTruncation: 'function',
   onInvalid: 'function',
   onRetry: 'function',
+  maxProcessingMs: 'number',
+  onError: 'function',
 }
 
 /** Option names from other Kafka clients, mapped to their equivalents in this client. */

@@ -7,7 +7,7 @@ import type { GroupConsumer } from '../consumer/group-consumer.ts'
 import { withTimeLimit } from '../time-limit.ts'
 
 /** How long `close` waits for in-flight handlers. The wait is bounded because a handler may itself await `close`. */
-const closeWaitMs: Millis = 1000
+export const closeWaitMs: Millis = 1000
 
 /** Processes one record. If it throws, no further records are started. */
 export type RecordWork = (chunk: RecordChunk, record: ConsumedRecord) => Promise<void>

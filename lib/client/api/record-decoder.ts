@@ -1,8 +1,8 @@
 /** Decodes fetched records with the application's codecs. */
-import type { ConsumedRecord, RecordChunk } from '../consumer/fetched-batches.ts'
+import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { InvalidRecordError } from '../errors.ts'
 import { bytes, type Decoder, text } from './codecs.ts'
-import type { ConsumerRecord } from './records.ts'
+import type { ConsumerRecord, TopicPartition } from './records.ts'
 
 /** The codecs of a consumer. */
 export interface Decoders<Key, Value, Header> {
@@ -26,7 +26,7 @@ export class RecordDecoder<Key, Value, Header> {
   }
 
   /** Throws InvalidRecordError if a codec fails. */
-  decode({ topic, partition }: RecordChunk, record: ConsumedRecord): ConsumerRecord<Key, Value, Header> {
+  decode({ topic, partition }: TopicPartition, record: ConsumedRecord): ConsumerRecord<Key, Value, Header> {
     const { offset, timestamp, key, value, headers } = record
     try {
       return {

@@ -1,5 +1,6 @@
 /** Diagnoses why a consumer group is stuck, on any Kafka cluster, by watching it until the evidence is conclusive. */
 import type { Millis } from '../../common/ids.ts'
+import { describeGroup } from '../admin/groups.ts'
 import type { Cluster } from '../cluster.ts'
 import { ResponseError } from '../errors.ts'
 import { clientActivity } from './client-activity.ts'
@@ -8,6 +9,7 @@ import type { Finding } from './finding.ts'
 import type { GroupEvidence } from './group-evidence.ts'
 import { GroupObserver } from './group-observer.ts'
 import { refusalVerdict } from './rules/waiting.ts'
+import { explainShareGroup } from './share-group.ts'
 
 /** The longest time for which a group is watched. It exceeds the commit interval of Kafka Streams, 30 seconds. */
 export const maxWatchMs: Millis = 40_000
@@ -24,6 +26,8 @@ export async function explainGroup(
   onWatch: () => void = () => undefined,
 ): Promise<readonly Finding[]> {
   try {
+    const group = await describeGroup(cluster, groupId, timeoutMs)
+    if (group.type === 'share') return await explainShareGroup(cluster, group, timeoutMs)
     return diagnoseGroup(await watchGroup(cluster, groupId, timeoutMs, onWatch)).findings
   } catch (error) {
     return [await explainMissingGroup(cluster, groupId, error)]

@@ -33,6 +33,7 @@ export type Cause =
   | 'more members than partitions'
   | 'began at the end'
   | 'scheduled job'
+  | 'records not accepted'
   | 'undetermined'
   | 'none'
 

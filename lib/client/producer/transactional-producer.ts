@@ -142,7 +142,7 @@ export class TransactionalProducer {
       await this.#group(groupId).requestWithRetry(
         {
           api: txnOffsetCommit,
-          input: { ...producer, groupId, memberId, groupInstanceId, generationId, topics },
+          input: { ...producer, groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generationId, topics },
           maxVersion: this.#hasOwnEpochs ? ownEpochs.offsetCommit : sharedEpochs.offsetCommit,
           errorOf: (response) => {
             const errors = response.topics.flatMap(({ name: topic, partitions }) =>

@@ -34,6 +34,7 @@ import { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint
 import { IsrChanges } from './replication/isr-changes.ts'
 import type { FindReplica, Replicator } from './replication/replicator.ts'
 import { ReplicaTicks } from './replication/replica-ticks.ts'
+import { type ShareNodeDeps, type ShareOptions, ShareService } from './share/share-service.ts'
 import { TransactionJoins } from './transactions/joins.ts'
 import type { Participation, WriteMarkers } from './transactions/types.ts'
 import type { AskNode, TransactionCoordinatorOptions } from './transactions/transaction-coordinator-service.ts'
@@ -65,6 +66,7 @@ export interface BrokerOptions {
   readonly configOf: (topicName: string, image: MetadataImage) => LogConfig
   readonly groups: GroupCoordinatorOptions
   readonly transactions: TransactionCoordinatorOptions
+  readonly share: ShareOptions
   /** The options for retention and compaction. If undefined, neither runs. */
   readonly cleanup?: CleanupOptions | undefined
   /**
@@ -87,6 +89,7 @@ export interface BrokerDeps {
   readonly onFailure: (error: Error) => void
   /** Sends requests about transactions to other brokers; undefined for a single broker. */
   readonly askNode?: AskNode | undefined
+  readonly share: ShareNodeDeps
   /** Creates the service that replicates with other brokers. It is undefined for a single broker. */
   readonly createReplicator?: ((findReplica: FindReplica) => Replicator) | undefined
   /**
@@ -111,10 +114,14 @@ const noReplicator: Replicator = { scheduleFetch: nothing, wakeFollowers: nothin
 export interface NodeBroker extends Broker {
   /** See `ControllerContact`. */
   controllerContactChanged(isLost: boolean): void
-  /** Stops coordinating groups and transactions. Waiting clients are redirected to the new coordinator. */
+  /**
+   * Stops coordinating groups and transactions, and serving share sessions. Waiting clients are redirected to the new
+   * coordinator.
+   */
   stopCoordinating(): void
   /** Handles a transaction request from another broker. Rejects if the request is invalid. */
   handlePeerRequest(payload: Payload): Promise<Payload>
+  readonly share: ShareService
 }
 
 /** Opens the logs of this node's replicas, deletes the logs of removed replicas, and follows metadata changes. */
@@ -138,16 +145,18 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   const requests = clientRequests(options, deps, replicas, joins)
   const write: WriteMarkers = (markers) => writeMarkers({ replicas, logs, groups }, markers)
   const transactions = transactionCoordinator(options, deps, replicas, requests.nextProducerId, write)
+  const shareDeps = { ...options, ...deps, ...deps.share, replicas, groups, produce: requests.produce }
+  const share = new ShareService(options.share, shareDeps, quorum.image)
+  const coordinators = [groups, transactions, share]
+  const stopCoordinating = (): void => coordinators.forEach((coordinator) => coordinator.close())
   const unsubscribe = quorum.subscribe((delta, image) => {
     replicas.apply(delta, image)
     if (delta.topics.size > 0) reporter.schedule()
-    groups.apply(delta, image)
-    transactions.apply(delta, image)
+    for (const coordinator of coordinators) coordinator.apply(delta, image)
   })
   await replicas.start()
   reporter.schedule()
-  groups.start()
-  transactions.start()
+  for (const coordinator of coordinators) coordinator.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
   const cleanup = options.cleanup && startCleanup(options.cleanup, { partitions: replicas, clock: agingClock, logger })
   return {
@@ -155,23 +164,19 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     writeMarkers: write,
     groups,
     transactions,
+    share,
     inspection: inspectLogs(replicas, logs),
     controllerContactChanged: (isLost) => {
       contact.isReportedLost = isLost
       if (isLost) for (const partition of replicas.all()) partition.contactLost()
-      groups.leadershipMayHaveChanged()
-      transactions.leadershipMayHaveChanged()
+      for (const coordinator of coordinators) coordinator.leadershipMayHaveChanged()
     },
-    stopCoordinating: () => {
-      groups.close()
-      transactions.close()
-    },
+    stopCoordinating,
     handlePeerRequest: (payload) => transactions.handlePeerRequest(payload),
     close: async () => {
       closed = true
       unsubscribe()
-      groups.close()
-      transactions.close()
+      stopCoordinating()
       expiry.stop()
       reporter.close()
       shared.isrChanges.close()
@@ -253,7 +258,7 @@ function recoveryDeps(
   return { brokerId: nodeId, brokerEpoch, quorum: recovery, logs, clock, logger }
 }
 
-type ClientRequests = Omit<Broker, 'writeMarkers' | 'groups' | 'transactions' | 'inspection' | 'close'>
+type ClientRequests = Omit<Broker, 'writeMarkers' | 'groups' | 'transactions' | 'share' | 'inspection' | 'close'>
 
 function clientRequests(
   options: BrokerOptions,

@@ -6,6 +6,7 @@ import type { ErrorName } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, Offset, ProducerId, Timestamp, TopicPartition } from '../../common/ids.ts'
 import type { LocalGroupCoordinator } from './groups/group-coordinator.ts'
 import type { LogInspection } from './log-inspection.ts'
+import type { LocalShareGroups } from './share/types.ts'
 import type { JoinMode } from './transactions/joins.ts'
 import type { WriteMarkers } from './transactions/types.ts'
 import type { LocalTransactionCoordinator } from './transactions/transaction-coordinator.ts'
@@ -171,6 +172,7 @@ export interface Broker {
   replicaSizes(): readonly ReplicaSize[]
   readonly groups: LocalGroupCoordinator
   readonly transactions: LocalTransactionCoordinator
+  readonly share: LocalShareGroups
   readonly inspection: LogInspection
   close(): Promise<void>
 }

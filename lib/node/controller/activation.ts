@@ -2,6 +2,7 @@
  * The records that a newly active controller writes first, to bootstrap a new cluster or to complete the unfinished
  * work of the previous controller.
  */
+import { shareFeature } from '../../common/share-groups.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
@@ -31,5 +32,9 @@ function initialSecurity(config: BrokerConfig): SecurityRecord[] {
 export function activationRecords(image: MetadataImage, config: BrokerConfig): MetadataRecord[] {
   if (image.features.size > 0) return [...unfinishedUpdates(image, config)]
   const hasMinIsr = image.configs.get(configKey('broker', ''))?.has('min.insync.replicas') === true
-  return hasMinIsr ? initialFeatures() : bootstrapRecords(config)
+  const records = hasMinIsr ? initialFeatures() : bootstrapRecords(config)
+  // A cluster that already has brokers is being upgraded, and some of them may not support share groups yet.
+  return image.brokers.size === 0
+    ? records
+    : records.filter((record) => record.type !== 'featureLevel' || record.name !== shareFeature.name)
 }

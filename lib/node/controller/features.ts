@@ -3,6 +3,7 @@
  * Clients adapt their requests to these levels, so only implemented features are listed.
  */
 import { ApiError } from '../../common/errors.ts'
+import { shareFeature } from '../../common/share-groups.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 import type { ConfigRecord, FeatureLevelRecord, MetadataRecord } from '../metadata/records.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
@@ -20,13 +21,15 @@ export interface SupportedFeature {
 }
 
 /**
- * The supported features, with the same ranges as in Kafka 4.3.
+ * The supported features, with the same ranges as in Kafka.
  * - `metadata.version` only indicates the cluster's version to clients, because Samsa has its own metadata format.
  * - `kraft.version` 1: voters have directory ids (KIP-853).
  * - `eligible.leader.replicas.version` 1: the last members of an ISR may lead after it has become empty (KIP-966).
  * - `group.version` 1: the new consumer group protocol is enabled (KIP-848).
  * - `transaction.version` 2: producers get a new epoch for each transaction, and a partition is added to the
  *   transaction by its first batch (KIP-890).
+ * - `share.version` 1: share groups are enabled (KIP-932). Kafka adds dead letters at level 2, and Samsa has them at
+ *   both.
  */
 export const supportedFeatures: readonly SupportedFeature[] = [
   { name: 'metadata.version', minLevel: 7, maxLevel: 30, newClusterLevel: 30 },
@@ -34,6 +37,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
   { name: 'eligible.leader.replicas.version', minLevel: 0, maxLevel: 1, newClusterLevel: 1 },
   { name: 'group.version', minLevel: 0, maxLevel: 1, newClusterLevel: 1 },
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, newClusterLevel: 2 },
+  { name: shareFeature.name, minLevel: 0, maxLevel: shareFeature.level, newClusterLevel: shareFeature.level },
 ]
 
 /** Whether eligible leader replicas are enabled. */
@@ -44,6 +48,11 @@ export function isElrEnabled(image: MetadataImage): boolean {
 /** Whether the consumer group protocol of KIP-848 is enabled. */
 export function hasConsumerGroups(image: MetadataImage): boolean {
   return (image.features.get('group.version') ?? 0) >= 1
+}
+
+/** Whether share groups are enabled. */
+export function hasShareGroups({ features }: Pick<MetadataImage, 'features'>): boolean {
+  return (features.get(shareFeature.name) ?? 0) >= 1
 }
 
 /** The name of the config that sets the minimum ISR size for acks=all. */

@@ -16,7 +16,6 @@ import type {
   QuorumView,
 } from '../controller/requests.ts'
 import type { ExpiredSession } from '../controller/broker-sessions.ts'
-import { entryVersionOf } from '../metadata/entry-version.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
@@ -180,7 +179,7 @@ export class ActiveController {
       reportsOf: this.#comparisons.reportsOf,
     })
     if (entries.length > 0) {
-      this.#versions.require(entryVersionOf(records), state.image)
+      this.#versions.require(records, state.image)
       const proposed = replica.propose(entries)
       if (proposed.kind === 'notLeader') return { outcome: notActive, records: [] }
       state.advance(image, proposed.baseOffset)

@@ -4,9 +4,12 @@
  */
 import { ApiError } from '../../common/errors.ts'
 import type { NodeId } from '../../common/ids.ts'
+import { shareFeature } from '../../common/share-groups.ts'
 import type { ManagedTopic } from '../../config/internal-topics.ts'
-import { baseVersion, versionInUse } from '../metadata/entry-version.ts'
+import { hasShareGroups } from '../controller/features.ts'
+import { baseVersion, entryVersionOf, versionInUse } from '../metadata/entry-version.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 
 /** Releases that read entries of this version also support transactions. */
@@ -16,54 +19,77 @@ const firstWithTransactions = 3
 export class NodeVersions {
   readonly #self: NodeId
   readonly #versions = new Map<NodeId, number>()
+  /** The connected nodes whose release does not support share groups. */
+  readonly #withoutShareGroups = new Set<NodeId>()
 
   constructor(self: NodeId) {
     this.#self = self
   }
 
-  connected({ nodeId, metadataVersion = baseVersion }: PeerIdentity): void {
+  connected({ nodeId, metadataVersion = baseVersion, ...peer }: PeerIdentity): void {
+    if (peer.hasShareGroups === false) this.#withoutShareGroups.add(nodeId)
+    else this.#withoutShareGroups.delete(nodeId)
     this.#versions.set(nodeId, metadataVersion)
   }
 
   disconnected(nodeId: NodeId): void {
     this.#versions.delete(nodeId)
+    this.#withoutShareGroups.delete(nodeId)
   }
 
   /**
-   * Throws ApiError UNSUPPORTED_VERSION if the cluster uses transactions and a new or fenced broker runs a release that
-   * does not support them. Such a broker would serve the records of open and aborted transactions to consumers.
+   * Throws ApiError UNSUPPORTED_VERSION if the cluster uses transactions or share groups and a new or fenced broker
+   * runs a release that does not support them. Such a broker would serve the records of open and aborted transactions
+   * to consumers, or turn a share group into a consumer group.
    */
   admit(brokerId: NodeId, { brokers, features, topicsByName }: MetadataImage): void {
     const transactions: ManagedTopic = '__transaction_state'
     const hasTransactions = topicsByName.has(transactions) || (features.get('transaction.version') ?? 0) > 0
-    if (!hasTransactions || brokers.get(brokerId)?.fenced === false) return
-    if ((this.#versions.get(brokerId) ?? firstWithTransactions) < firstWithTransactions)
-      throw new ApiError(
-        'UNSUPPORTED_VERSION',
-        `Node ${brokerId} runs a release that does not support transactions, which this cluster uses: upgrade it.`,
-      )
+    if (brokers.get(brokerId)?.fenced === false) return
+    const reject = (feature: string): never => {
+      const message = `Node ${brokerId} runs a release that does not support ${feature}, which this cluster uses: upgrade it.`
+      throw new ApiError('UNSUPPORTED_VERSION', message)
+    }
+    if (hasTransactions && (this.#versions.get(brokerId) ?? firstWithTransactions) < firstWithTransactions)
+      reject('transactions')
+    if (hasShareGroups({ features }) && this.#withoutShareGroups.has(brokerId)) reject('share groups')
   }
 
   /**
-   * Throws ApiError UNSUPPORTED_VERSION unless all nodes can read entries of `version`. A registered node that is not
-   * connected fails the check, because its release is unknown. The check is skipped once the metadata has records of
-   * that version, because older nodes cannot follow the log in any case.
+   * Throws ApiError UNSUPPORTED_VERSION unless all nodes can read the records and support the features that they
+   * enable. The check is skipped once the metadata has such records, because older nodes cannot take part in any case.
    */
-  require(version: number, image: MetadataImage): void {
-    if (version <= versionInUse(image)) return
+  require(records: readonly MetadataRecord[], image: MetadataImage): void {
+    const version = entryVersionOf(records)
+    if (version > versionInUse(image))
+      this.#requireOfAll(
+        'ACLs, users and quotas',
+        'the first one is stored',
+        image,
+        (id) => (this.#versions.get(id) ?? version) < version,
+      )
+    const enablesShareGroups = records.some(
+      (record) => record.type === 'featureLevel' && record.name === shareFeature.name && record.level > 0,
+    )
+    if (enablesShareGroups && !hasShareGroups(image))
+      this.#requireOfAll('share groups', 'they are enabled', image, (id) => this.#withoutShareGroups.has(id))
+  }
+
+  /** A registered node that is not connected fails the check, because its release is unknown. */
+  #requireOfAll(feature: string, firstUse: string, image: MetadataImage, isOld: (nodeId: NodeId) => boolean): void {
     const registered = [...image.brokers.keys(), ...image.voters.voters.map(({ id }) => id)]
     const nodes = [...new Set([...registered, ...this.#versions.keys()])].filter((id) => id !== this.#self)
-    const old = nodes.filter((id) => (this.#versions.get(id) ?? version) < version)
+    const old = nodes.filter(isOld)
     if (old.length > 0)
       throw new ApiError(
         'UNSUPPORTED_VERSION',
-        `The release of ${named(old)} does not support ACLs, users and quotas: upgrade all nodes first.`,
+        `The release of ${named(old)} does not support ${feature}: upgrade all nodes first.`,
       )
     const absent = nodes.filter((id) => !this.#versions.has(id))
     if (absent.length > 0)
       throw new ApiError(
         'UNSUPPORTED_VERSION',
-        `All nodes must support ACLs, users and quotas before the first one is stored, but ${named(absent)} is not connected: start it, or unregister it.`,
+        `All nodes must support ${feature} before ${firstUse}, but ${named(absent)} is not connected: start it, or unregister it.`,
       )
   }
 }

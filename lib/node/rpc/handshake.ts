@@ -3,7 +3,7 @@
  * accepting node validates it and replies with a rejection or with its own hello, which is validated in turn.
  */
 import type { NodeId } from '../../common/ids.ts'
-import { codeOf, message, optional, sint32, text, uint32, type ValueOf } from '../../common/message.ts'
+import { bool, codeOf, message, optional, sint32, text, uint32, type ValueOf } from '../../common/message.ts'
 import { messageCodec } from './message-codec.ts'
 import { metadataEntryVersion } from './metadata-entry.ts'
 import { type PeerHistory, peerHistory } from './peer-history.ts'
@@ -39,6 +39,8 @@ const hello = message({
   history: [10, optional(peerHistory)],
   /** The channel that the connecting side has chosen. Earlier releases omit it, and use any connection for anything. */
   channel: [11, optional(codeOf({ control: 1, data: 2 }))],
+  /** Whether the sender supports share groups. Earlier releases omit it. */
+  hasShareGroups: [12, bool],
 })
 const helloCodec = messageCodec(hello)
 
@@ -114,6 +116,7 @@ export function encodeHello(
     metadataVersion: metadataEntryVersion,
     history: local.historyCheck?.own(),
     channel,
+    hasShareGroups: true,
   })
 }
 
@@ -137,7 +140,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     oldestVersion >= 1 &&
     newestVersion >= oldestVersion
   if (!isValid) return undefined
-  const peer = { nodeId, directoryId, incarnationId, metadataVersion }
+  const peer = { nodeId, directoryId, incarnationId, metadataVersion, hasShareGroups: fields.hasShareGroups }
   return {
     oldestVersion,
     newestVersion,

@@ -30,6 +30,7 @@ const serviceNumbers: Readonly<Record<PeerService, number>> = {
   controller: 2,
   replica: 3,
   transaction: 4,
+  share: 5,
 }
 const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),

@@ -5,7 +5,7 @@
 import type { DirectoryId, Millis, NodeId, Uuid } from '../../common/ids.ts'
 
 /** The service that handles a payload. */
-export type PeerService = 'raft' | 'controller' | 'replica' | 'transaction'
+export type PeerService = 'raft' | 'controller' | 'replica' | 'transaction' | 'share'
 
 /** The kind of traffic on a connection. `data` is replica fetches, and `control` is everything else. */
 export type Channel = 'control' | 'data'
@@ -24,6 +24,8 @@ export interface PeerIdentity {
   readonly incarnationId: Uuid
   /** The newest metadata entry version that the peer can read, or undefined for early releases. */
   readonly metadataVersion?: number | undefined
+  /** True if the node's release supports share groups. */
+  readonly hasShareGroups?: boolean | undefined
 }
 
 /** The recipient. Negative ids stand for addresses of unknown nodes, such as bootstrap servers. */

@@ -217,6 +217,9 @@ export function groupSettings(
       consumerSessionTimeoutMs: groupValue('consumer.session.timeout.ms', own, broker),
       consumerHeartbeatIntervalMs: groupValue('consumer.heartbeat.interval.ms', own, broker),
       consumerAssignmentIntervalMs: groupValue('consumer.assignment.interval.ms', own, broker),
+      shareSessionTimeoutMs: groupValue('share.session.timeout.ms', own, broker),
+      shareHeartbeatIntervalMs: groupValue('share.heartbeat.interval.ms', own, broker),
+      shareAssignmentIntervalMs: groupValue('share.assignment.interval.ms', own, broker),
     }
   }
 }
@@ -233,6 +236,10 @@ function settingsOf(config: BrokerConfig): GroupSettings {
     consumerMaxSize: config['group.consumer.max.size'],
     consumerAssignors: config['group.consumer.assignors'],
     consumerMigrationPolicy: migrationPolicy(config['group.consumer.migration.policy']),
+    shareSessionTimeoutMs: config['group.share.session.timeout.ms'],
+    shareHeartbeatIntervalMs: config['group.share.heartbeat.interval.ms'],
+    shareAssignmentIntervalMs: config['group.share.assignment.interval.ms'],
+    shareMaxSize: config['group.share.max.size'],
     offsetMetadataMaxBytes: config['offset.metadata.max.bytes'],
     offsetsRetentionMs: config['offsets.retention.minutes'] * msPerMinute,
     offsetsRetentionCheckIntervalMs: config['offsets.retention.check.interval.ms'],

@@ -7,6 +7,9 @@ import type { Broker } from '../broker/types.ts'
 import { peerAddressOf } from '../broker/peer-address.ts'
 import type { FindReplica } from '../broker/replication/replicator.ts'
 import { ReplicationService } from '../broker/replication/replication-service.ts'
+import type { AskNode } from '../broker/transactions/transaction-coordinator-service.ts'
+import type { PeerService } from '../rpc/types.ts'
+import { AutoCreation } from '../server/apis/shared/auto-creation.ts'
 import { aclsIgnored } from '../../common/acls.ts'
 import { ApiError } from '../../common/errors.ts'
 import type { BrokerEpoch, Millis } from '../../common/ids.ts'
@@ -31,6 +34,7 @@ import {
   replicaSettings,
   transactionSettings,
 } from './settings.ts'
+import { shareOptions } from './share-settings.ts'
 import { reportMissingUsers } from './config-warnings.ts'
 import type { BrokerContext } from './context.ts'
 import { InternalTopicReplicas } from './membership/internal-topic-replicas.ts'
@@ -73,6 +77,13 @@ export async function registerBroker(context: BrokerContext): Promise<BrokerRegi
 export async function openPartitions(context: BrokerContext, registration: BrokerRegistration): Promise<NodeBroker> {
   const { quorum, store, clock, logger, shutdown, settings, peers, peerRouter, fail } = context
   const { brokerEpoch } = registration
+  const creation = new AutoCreation(context)
+  const askService =
+    (service: PeerService): AskNode =>
+    (nodeId, payload, timeoutMs) => {
+      const address = peerAddressOf(nodeId, settings.peerListener?.name ?? '', quorum.image)
+      return peers.request({ nodeId, address }, service, payload, timeoutMs)
+    }
   await loadCodecs()
   const opening = createBroker(brokerOptions(context, brokerEpoch), {
     quorum,
@@ -83,15 +94,20 @@ export async function openPartitions(context: BrokerContext, registration: Broke
     logger,
     onFailure: fail,
     createReplicator: replicatorFactory(context, brokerEpoch),
-    askNode: (nodeId, payload, timeoutMs) => {
-      const address = peerAddressOf(nodeId, settings.peerListener?.name ?? '', quorum.image)
-      return peers.request({ nodeId, address }, 'transaction', payload, timeoutMs)
+    askNode: askService('transaction'),
+    share: {
+      random: context.random,
+      askNode: askService('share'),
+      createTopic: async (name, configs) => (await creation.create([name], configs)).get(name),
     },
     isSessionExpired: () => registration.isSessionExpired,
   })
   const broker = await shutdown.opening(opening, (opened) => opened.close())
-  peerRouter.serveTransactions((payload) => broker.handlePeerRequest(payload))
-  shutdown.push(() => peerRouter.serveTransactions(undefined))
+  peerRouter.serveCoordinators({
+    transaction: (payload) => broker.handlePeerRequest(payload),
+    share: (payload) => broker.share.handlePeerRequest(payload),
+  })
+  shutdown.push(() => peerRouter.serveCoordinators(undefined))
   registration.onControllerContact((isLost) => broker.controllerContactChanged(isLost))
   return broker
 }
@@ -260,6 +276,7 @@ function brokerOptions({ config, settings, quorum, random }: BrokerContext, brok
       appendLingerMs: config['group.coordinator.append.linger.ms'],
     },
     transactions: { settingsOf: transactionSettings(nodeId, config) },
+    share: shareOptions(nodeId, config),
     cleanup: cleanupSettings(nodeId, config, quorum, random),
   }
 }

@@ -1,10 +1,12 @@
-/** ApiVersions (18), versions 0–4. */
+/** ApiVersions (18), versions 0–5. */
 import { api, array, bool, int16, int32, int64, string } from '../schema.ts'
 
-export const apiVersions = api(18, 'ApiVersions', '0-4', '3+', {
+export const apiVersions = api(18, 'ApiVersions', '0-5', '3+', {
   request: {
     clientSoftwareName: string('3+'),
     clientSoftwareVersion: string('3+'),
+    clusterId: string('5+', { nullable: '5+', default: null }),
+    nodeId: int32('5+', { default: -1 }),
   },
   response: {
     errorCode: int16('0+'),

@@ -1,7 +1,7 @@
-/** DeleteGroups (42), versions 0–2. */
+/** DeleteGroups (42), versions 0–3. */
 import { api, array, int16, int32, listOf, string } from '../schema.ts'
 
-export const deleteGroups = api(42, 'DeleteGroups', '0-2', '2+', {
+export const deleteGroups = api(42, 'DeleteGroups', '0-3', '2+', {
   request: {
     groupsNames: listOf('0+', string),
   },
@@ -10,6 +10,7 @@ export const deleteGroups = api(42, 'DeleteGroups', '0-2', '2+', {
     results: array('0+', {
       groupId: string('0+'),
       errorCode: int16('0+'),
+      errorMessage: string('3+', { nullable: '3+', default: null }),
     }),
   },
 })

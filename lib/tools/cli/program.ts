@@ -20,6 +20,7 @@ import { addHttp } from './http/command.ts'
 import { addLag } from './lag/command.ts'
 import { addLeader } from './leader/command.ts'
 import { addLogs } from './logs/command.ts'
+import { addRedrive } from './redrive/command.ts'
 import { addMirror } from './mirror/command.ts'
 import { addNode } from './node/command.ts'
 import { addPage } from './page/command.ts'
@@ -55,7 +56,10 @@ const sections: readonly Section[] = [
   { heading: 'Use it', commands: [addTopic, addProduce, addConsume, addGroup, addSql], isOnFrontPage: true },
   { heading: 'See what happens', commands: [addExplain, addChaos], isOnFrontPage: true },
   { heading: 'Look inside', commands: [addPs, addPage, addHttp, addTop, addTransaction, addStorage] },
-  { heading: 'Move and process data', commands: [addStream, addConnect, addDump, addRestore, addMirror, addSave] },
+  {
+    heading: 'Move and process data',
+    commands: [addStream, addConnect, addDump, addRestore, addMirror, addRedrive, addSave],
+  },
   { heading: 'Settings and security', commands: [addConfig, addUser, addAcl, addQuota, addCert] },
   { heading: 'Nodes and replicas', commands: [addNode, addCluster, addQuorum, addLeader, addReassign] },
   { heading: aliasesHeading, commands: [addLag, addFormerLog] },

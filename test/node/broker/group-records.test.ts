@@ -305,9 +305,9 @@ t.test('decoded records do not share memory with their input', async (t) => {
 
 t.test('an unknown record type is distinguished from a corrupt record', async (t) => {
   t.strictSame(
-    decodeRecord(bytes('000b000167'), bytes('000000000003000000000000000000')),
-    { kind: 'other', type: 11 },
-    'a share group',
+    decodeRecord(bytes('000c000167'), bytes('00000000000300')),
+    { kind: 'other', type: 12 },
+    'the target assignment of a share group',
   )
   t.strictSame(
     decodeRecord(bytes('0004000167'), null),

@@ -350,11 +350,19 @@ t.test(
       value: '2',
     }
     const fresh = new Cluster([], {}, [])
-    t.strictSame(activationRecords(fresh.image, config), [...features, floor])
+    t.strictSame(activationRecords(fresh.image, config), [
+      ...features,
+      { type: 'featureLevel', name: 'share.version', level: 2 },
+      floor,
+    ])
     fresh.replay(activationRecords(fresh.image, config))
     t.strictSame(activationRecords(fresh.image, config), [])
     const older = new Cluster([{ id: 1 }], {}, [])
-    t.strictSame(activationRecords(older.image, config), [...features, floor])
+    t.strictSame(
+      activationRecords(older.image, config),
+      [...features, floor],
+      'share groups stay disabled during an upgrade',
+    )
     older.replay([{ ...floor, value: '1' }])
     t.strictSame(activationRecords(older.image, config), features, 'its own min.insync.replicas stays')
     t.end()

@@ -40,7 +40,13 @@ t.test("the peer handshake's hello message carries the node's identity", (t) => 
     wantedNodeId: 1,
     history: undefined,
     channel: undefined,
-    peer: { nodeId: 7, directoryId: uuid('e'), incarnationId: uuid('j'), metadataVersion: metadataEntryVersion },
+    peer: {
+      nodeId: 7,
+      directoryId: uuid('e'),
+      incarnationId: uuid('j'),
+      metadataVersion: metadataEntryVersion,
+      hasShareGroups: true,
+    },
   })
   t.equal(hello({}, 0).wantedNodeId, 0, 'the expected node id may be 0')
   t.equal(hello().wantedNodeId, undefined)

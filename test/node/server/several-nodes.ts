@@ -5,6 +5,7 @@
 import { ApiError, type ErrorName } from '../../../lib/common/errors.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { LocalGroupCoordinator } from '../../../lib/node/broker/groups/group-coordinator.ts'
+import type { LocalShareGroups, SessionRequest } from '../../../lib/node/broker/share/types.ts'
 import type { LocalTransactionCoordinator } from '../../../lib/node/broker/transactions/transaction-coordinator.ts'
 import type { TransactionResponse } from '../../../lib/node/coordinator/transactions/requests.ts'
 import type { Broker, FetchRequest, FetchResult, OffsetResult } from '../../../lib/node/broker/types.ts'
@@ -184,14 +185,35 @@ class NoTransactions implements LocalTransactionCoordinator {
   }
 }
 
+/** Share groups that fail with the scripted errors of the partitions and of the group coordinator. */
+function shareGroupsElsewhere(replicas: ScriptedReplicas, groups: ScriptedGroups): LocalShareGroups {
+  const fail = () => Promise.reject(new ApiError(groups.failure))
+  const respond = async ({ acknowledgements }: SessionRequest, added: readonly TopicPartition[] = []) => ({
+    lockDurationMs: 30_000,
+    fetched: added.map((topicPartition) => ({ topicPartition, error: replicas.error, records: [], acquired: [] })),
+    acknowledged: acknowledgements.map(({ topicPartition }) => ({
+      topicPartition,
+      refusal: { error: replicas.error, message: 'The test has injected this error.' },
+    })),
+  })
+  return {
+    groups: { heartbeat: fail, statePartitions: fail, describeOffsets: fail, alterOffsets: fail, deleteOffsets: fail },
+    fetch: (request) => respond(request, request.added),
+    acknowledge: (request) => respond(request),
+    handleState: fail,
+    coordinatorOf: (key) => groups.coordinatorOf(key),
+  }
+}
+
 /** The results for a node that leads no partition. */
 const elsewhere = (
   replicas: ScriptedReplicas,
-  groups: LocalGroupCoordinator,
+  groups: ScriptedGroups,
   transactions: LocalTransactionCoordinator,
 ): Broker => ({
   nodeId: 1,
   groups,
+  share: shareGroupsElsewhere(replicas, groups),
   transactions,
   produce: async ({ partitions }) =>
     partitions.map(({ topicPartition }) => ({

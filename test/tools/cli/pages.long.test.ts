@@ -99,6 +99,13 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa transaction abort ID': 'there is no transaction; test/tools/cli/transaction/transaction.long.test.ts',
     },
   },
+  'docs/share-groups.md': {
+    files: { 'worker.mjs': firstProgram('docs/share-groups.md', '## Run a worker and redrive its dead letters') },
+    instead: {
+      'node worker.mjs': `KAFKA_BROKERS=${addresses} node worker.mjs`,
+      'node worker.mjs fixed': `KAFKA_BROKERS=${addresses} node worker.mjs fixed`,
+    },
+  },
   'docs/topics-file.md': {
     before: ['samsa up', 'samsa topic create orders --partitions 6 --replication-factor 2', 'samsa topic create test'],
     instead: {

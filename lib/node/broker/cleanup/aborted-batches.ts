@@ -7,15 +7,15 @@ import type { PartitionLog } from '../../../../storage/types.ts'
 type Aborted = ReturnType<PartitionLog['transactions']['abortedBetween']>[number]
 
 /**
- * A snapshot of the aborted transactions at the start of a compaction round, which removes some of them from the log's
- * own index.
+ * A snapshot of the aborted transactions in a range of offsets. It stays valid while compaction removes some of them
+ * from the log's own index.
  */
 export class AbortedBatches {
   /** The aborted transactions of each producer, ordered by marker offset. */
   readonly #byProducer = new Map<ProducerId, Aborted[]>()
 
-  constructor({ transactions, logStartOffset }: PartitionLog, to: Offset) {
-    for (const transaction of transactions.abortedBetween(logStartOffset, to))
+  constructor({ transactions, logStartOffset }: PartitionLog, to: Offset, from: Offset = logStartOffset) {
+    for (const transaction of transactions.abortedBetween(from, to))
       addTo(this.#byProducer, transaction.producerId, transaction)
   }
 

@@ -10,6 +10,8 @@ const readRequests: ReadonlySet<RequestKind> = new Set<RequestKind>([
   'offsetFetch',
   'describeGroup',
   'describeConsumerGroup',
+  'describeShareGroup',
+  'shareStateCreated',
 ])
 
 /** Records of the offsets topic. */

@@ -8,6 +8,7 @@ import type {
   CoordinatorRecord,
   CurrentAssignment,
   GroupMetadata,
+  ShareGroupRecord,
   StoredClassicMember,
   TopicPartitions,
 } from '../../coordinator/groups/records.ts'
@@ -29,6 +30,12 @@ import {
 } from '../../../protocol/coordinator-records.ts'
 import { DecodeError, Reader } from '../../../protocol/reader.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
+import {
+  shareAssignmentValue,
+  shareGroupValue,
+  shareMemberValue,
+  sharePartitionsValue,
+} from '../../../protocol/share-records.ts'
 import { encodePrefixed, readVersioned } from '../../../protocol/prefixed-message.ts'
 import type { ReadRecord, RecordBytes } from '../shards/record-format.ts'
 
@@ -44,6 +51,10 @@ const types = {
   targetAssignment: 6,
   targetAssignmentMember: 7,
   currentAssignment: 8,
+  shareMember: 10,
+  shareGroup: 11,
+  shareAssignment: 14,
+  sharePartitions: 15,
   consumerRegex: 16,
 } as const
 
@@ -69,10 +80,14 @@ function encodeKey(record: CoordinatorRecord): Buffer {
       return encodePrefixed(type, groupMetadataKey, 0, { group: record.groupId })
     case 'consumerGroup':
     case 'targetAssignment':
+    case 'shareGroup':
+    case 'sharePartitions':
       return encodePrefixed(type, consumerGroupKey, 0, { groupId: record.groupId })
     case 'consumerMember':
     case 'targetAssignmentMember':
     case 'currentAssignment':
+    case 'shareMember':
+    case 'shareAssignment':
       return encodePrefixed(type, consumerMemberKey, 0, { groupId: record.groupId, memberId: record.memberId })
     case 'consumerRegex':
       return encodePrefixed(type, consumerRegexKey, 0, { groupId: record.groupId, regularExpression: record.regex })
@@ -111,6 +126,18 @@ function encodeValue(record: CoordinatorRecord): Buffer | null {
       })
     case 'consumerRegex':
       return encodePrefixed(0, consumerRegexValue, 0, record.value)
+    case 'shareGroup':
+      return encodePrefixed(0, shareGroupValue, 0, record.value)
+    case 'shareMember':
+      return encodePrefixed(0, shareMemberValue, 0, record.value)
+    case 'shareAssignment':
+      return encodePrefixed(0, shareAssignmentValue, 0, { ...record.value, assignedPartitions: record.value.assigned })
+    case 'sharePartitions':
+      return encodePrefixed(0, sharePartitionsValue, 0, {
+        initializingTopics: [],
+        initializedTopics: record.value.topics,
+        deletingTopics: [],
+      })
     default:
       return unreachable(record)
   }
@@ -194,6 +221,45 @@ function decode(type: number, key: Reader, value: Buffer | null): CoordinatorRec
         value: readVersioned(consumerRegexValue, value, same),
       }
     }
+    default:
+      return decodeShareRecord(type, key, value)
+  }
+}
+
+function decodeShareRecord(type: number, key: Reader, value: Buffer | null): ShareGroupRecord | undefined {
+  switch (type) {
+    case types.shareGroup:
+      return {
+        kind: 'shareGroup',
+        ...codec(consumerGroupKey, 0).decode(key),
+        value: readVersioned(shareGroupValue, value, same),
+      }
+    case types.shareMember:
+      return {
+        kind: 'shareMember',
+        ...codec(consumerMemberKey, 0).decode(key),
+        value: readVersioned(shareMemberValue, value, same),
+      }
+    case types.shareAssignment:
+      return {
+        kind: 'shareAssignment',
+        ...codec(consumerMemberKey, 0).decode(key),
+        value: readVersioned(
+          shareAssignmentValue,
+          value,
+          ({ memberEpoch, previousMemberEpoch, assignedPartitions }) => ({
+            memberEpoch,
+            previousMemberEpoch,
+            assigned: assignedPartitions,
+          }),
+        ),
+      }
+    case types.sharePartitions:
+      return {
+        kind: 'sharePartitions',
+        ...codec(consumerGroupKey, 0).decode(key),
+        value: readVersioned(sharePartitionsValue, value, ({ initializedTopics }) => ({ topics: initializedTopics })),
+      }
     default:
       return undefined
   }

@@ -27,6 +27,12 @@ export function minStoredBytes(request: GroupRequest): number {
         (request.rackId?.length ?? 0) +
         sum(request.subscribedTopicNames ?? [], (name) => name.length)
       )
+    case 'shareHeartbeat':
+      return (request.rackId?.length ?? 0) + sum(request.subscribedTopicNames ?? [], (name) => name.length)
+    case 'shareStateCreated':
+    case 'describeShareGroup':
+    case 'addSharePartitions':
+    case 'removeSharePartitions':
     case 'heartbeat':
     case 'leaveGroup':
     case 'offsetFetch':

@@ -41,7 +41,7 @@ export interface TransactionCoordinatorOptions {
   readonly settingsOf: (image: MetadataImage) => TransactionSettings
 }
 
-/** Sends a transaction request to another node. Rejects with a PeerError. */
+/** Sends a request to another node. Rejects with a PeerError. */
 export type AskNode = (nodeId: NodeId, payload: Payload, timeoutMs: Millis) => Promise<Payload>
 
 /** Dependencies of the service. */

@@ -49,7 +49,8 @@ function cleanUp(op: Operation, ids: readonly string[], from: number): void {
       return
     }
     const group = op.groups.get(ids[index] ?? '')
-    if (!group) continue
+    // As in Kafka, share groups never expire.
+    if (!group || group.kind === 'share') continue
     budget.spend(group.groupId, expireOffsets(op, group, budget.maxRecords(group.groupId)))
     if (budget.isSpent) index-- // the next step continues with this group, which may have more expired offsets
     else if (group.isEmpty && op.offsets.isEmpty(group.groupId)) {

@@ -1,4 +1,4 @@
-/** The interface that classic and consumer groups share, for offset commits, deletion and ListGroups. */
+/** The interface that all group types implement, for offset commits, deletion and ListGroups. */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Timestamp, TopicId } from '../../../common/ids.ts'
 import type { CoordinatorRecord } from './records.ts'

@@ -146,13 +146,24 @@ export type ConsumerGroupRecord =
   | CurrentAssignmentRecord
   | ConsumerRegexRecord
 
-/** All supported records. The loader skips the records of share groups and streams groups. */
-export type CoordinatorRecord =
-  | OffsetCommitRecord
-  | GroupMetadataRecord
-  | ConsumerGroupMetadataRecord
-  | ConsumerMemberRecord
-  | TargetAssignmentRecord
-  | TargetAssignmentMemberRecord
-  | CurrentAssignmentRecord
-  | ConsumerRegexRecord
+/** A member of a share group, with its subscription. */
+export type ShareMember = Pick<ConsumerMember, 'rackId' | 'clientId' | 'clientHost' | 'subscribedTopicNames'>
+
+/** The partitions from which a member of a share group fetches. */
+export type ShareAssignment = Pick<CurrentAssignment, 'memberEpoch' | 'previousMemberEpoch' | 'assigned'>
+
+interface ShareRecord<Kind extends string, Value> {
+  readonly kind: Kind
+  readonly groupId: string
+  readonly value: Value | null
+}
+
+/** Records of share groups (KIP-932), with the key versions 11, 10, 14 and 15. */
+export type ShareGroupRecord =
+  | ShareRecord<'shareGroup', { readonly epoch: number; readonly metadataHash: bigint }>
+  | (ShareRecord<'shareMember', ShareMember> & { readonly memberId: string })
+  | (ShareRecord<'shareAssignment', ShareAssignment> & { readonly memberId: string })
+  | ShareRecord<'sharePartitions', { readonly topics: readonly (TopicPartitions & { readonly topicName: string })[] }>
+
+/** All supported records. The loader skips other records, such as the records of streams groups. */
+export type CoordinatorRecord = OffsetCommitRecord | GroupMetadataRecord | ConsumerGroupRecord | ShareGroupRecord

@@ -1,7 +1,7 @@
 /**
  * The groups of a shard. group.ts defines the common interface, and type-specific code switches on `kind`:
  *
- *   switch (group.kind) { case 'classic': …; case 'consumer': … }
+ *   switch (group.kind) { case 'classic': …; case 'consumer': …; case 'share': … }
  *
  * Offsets are stored by group id, separately from the groups (offsets/store.ts). A simple group, which has only
  * offsets, is a classic group without a protocol type. A group is registered from its first member or offset until its
@@ -9,9 +9,10 @@
  */
 import { ClassicGroup } from './classic/group.ts'
 import type { ConsumerGroup } from './consumer/group.ts'
+import type { ShareGroup } from './share/group.ts'
 
 /** A group of any type. */
-export type Group = ClassicGroup | ConsumerGroup
+export type Group = ClassicGroup | ConsumerGroup | ShareGroup
 
 /** The groups of one shard, keyed by group id. */
 export class GroupRegistry {

@@ -16,6 +16,7 @@ import type { txnOffsetCommit } from '../../../protocol/schemas/28-txn-offset-co
 import type { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import type { consumerGroupDescribe } from '../../../protocol/schemas/69-consumer-group-describe.ts'
 import type { TopicPartitions } from './records.ts'
+import type { ShareGroupApis } from './share/requests.ts'
 
 /** The client connection that sent a request. */
 export interface Caller {
@@ -124,9 +125,7 @@ export interface OffsetCommitRequest extends Omit<Request<typeof offsetCommit>, 
 }
 
 /** TxnOffsetCommit: offsets in the producer's transaction. */
-export interface TxnOffsetCommitRequest extends Readonly<
-  Omit<Request<typeof txnOffsetCommit>, 'generationId' | 'topics'>
-> {
+export interface TxnOffsetCommitRequest extends Omit<Request<typeof txnOffsetCommit>, 'topics'> {
   readonly kind: 'txnOffsetCommit'
   /** -1, with an empty member id, before version 3 or if the producer is not a group member. */
   readonly generationIdOrMemberEpoch: number
@@ -211,7 +210,7 @@ export interface ConsumerGroupDescribeResponse extends Omit<Described<ConsumerGr
 }
 
 /** Maps each request kind to its request and response types. */
-export interface GroupApis {
+export interface GroupApis extends ShareGroupApis {
   readonly joinGroup: readonly [JoinGroupRequest, JoinGroupResponse]
   readonly syncGroup: readonly [SyncGroupRequest, SyncGroupResponse]
   readonly heartbeat: readonly [HeartbeatRequest, ErrorResponse]
@@ -239,5 +238,5 @@ export interface ListedGroup {
   readonly protocolType: string
   /** Wire value: Stable, Empty, PreparingRebalance, CompletingRebalance, Assigning, Reconciling, Dead. */
   readonly state: string
-  readonly type: 'classic' | 'consumer'
+  readonly type: 'classic' | 'consumer' | 'share'
 }

@@ -72,6 +72,10 @@ export interface GroupSettings {
   /** The enabled assignors. The first one is the default. */
   readonly consumerAssignors: readonly string[]
   readonly consumerMigrationPolicy: 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional'
+  readonly shareSessionTimeoutMs: Millis
+  readonly shareHeartbeatIntervalMs: Millis
+  readonly shareAssignmentIntervalMs: Millis
+  readonly shareMaxSize: number
   readonly offsetMetadataMaxBytes: number
   readonly offsetsRetentionMs: Millis
   readonly offsetsRetentionCheckIntervalMs: Millis

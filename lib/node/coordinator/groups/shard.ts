@@ -1,4 +1,4 @@
-/** Implements `Shard` by routing requests and records to classic/, consumer/ and offsets/. */
+/** Implements `Shard` by routing requests and records to classic/, consumer/, share/ and offsets/. */
 import { maxRecordsOfTimers } from '../step-budget.ts'
 import { unreachable } from '../../../common/assert.ts'
 import type { Millis, ProducerId } from '../../../common/ids.ts'
@@ -14,6 +14,8 @@ import { handleClassicMemberRequest } from './consumer/classic-member.ts'
 import { describeConsumerGroup } from './consumer/describe.ts'
 import { heartbeatConsumerGroup } from './consumer/heartbeat.ts'
 import { consumerGroupLoaded, replayConsumerRecord } from './consumer/load.ts'
+import { handleShareRequest } from './share/handle.ts'
+import { replayShareRecord, restartSession as restartShareSession } from './share/membership.ts'
 import { GroupRegistry } from './registry.ts'
 import { commitOffsets, commitPendingOffsets } from './offsets/commit.ts'
 import { fetchOffsets } from './offsets/fetch.ts'
@@ -65,6 +67,9 @@ export function createShard(deps: ShardDeps): Shard {
             case 'consumer':
               consumerGroupLoaded(op, group)
               break
+            case 'share':
+              for (const memberId of group.members.keys()) restartShareSession(op, group, memberId)
+              break
             default:
               unreachable(group)
           }
@@ -84,7 +89,7 @@ export function createShard(deps: ShardDeps): Shard {
     metadataChanged: (deletedTopics, context) =>
       run(context, (op) => {
         if (deletedTopics.length > 0) deleteOffsetsOfTopics(op, deletedTopics)
-        // Consumer groups check for changed topics at each heartbeat.
+        // Consumer groups and share groups check for changed topics at each heartbeat.
       }),
     list: () =>
       Array.from(state.groups.values(), (group): ListedGroup => ({
@@ -172,6 +177,11 @@ function replay(state: ShardState, record: CoordinatorRecord, producerId?: Produ
     case 'currentAssignment':
     case 'consumerRegex':
       return replayConsumerRecord(state, record)
+    case 'shareGroup':
+    case 'shareMember':
+    case 'shareAssignment':
+    case 'sharePartitions':
+      return replayShareRecord(state, record)
     default:
       return unreachable(record)
   }
@@ -203,6 +213,12 @@ function handle(op: Operation, request: GroupRequest, caller: Caller, token: Tok
       return op.reply(token, deleteOffsets(op, request), 'committed')
     case 'deleteGroup':
       return deleteGroupAndOffsets(op, request, token)
+    case 'shareHeartbeat':
+    case 'shareStateCreated':
+    case 'describeShareGroup':
+    case 'addSharePartitions':
+    case 'removeSharePartitions':
+      return op.reply(token, handleShareRequest(op, request, caller), 'committed')
     default:
       return unreachable(request)
   }

@@ -2,7 +2,7 @@
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import { throwError } from '../../../client/admin/changes.ts'
-import { commitOffsets, fetchOffsets } from '../../../client/admin/group-offsets.ts'
+import { type GroupOfKind, groupPositions, setGroupPositions } from '../../../client/admin/group-positions.ts'
 import { deleteGroups, describeGroup, listGroups } from '../../../client/admin/groups.ts'
 import {
   currentOffsets,
@@ -12,7 +12,6 @@ import {
 } from '../../../client/admin/offset-reset.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { explainGroup } from '../../../client/explain/explain-group.ts'
-import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { HttpFailure } from '../failure.ts'
 import { body, whole } from '../input.ts'
@@ -58,11 +57,8 @@ export function groupRoutes(kafka: Kafka): Hono {
   routes.post('/groups/:group/reset', async (context) => {
     const groupId = context.req.param('group')
     const request = await body(context, reset)
-    const coordinator = new GroupCoordinator(kafka.cluster, groupId)
-    const [members, offsets] = await Promise.all([
-      memberCount(kafka, groupId),
-      planReset(kafka, coordinator, request.to, request),
-    ])
+    const { members, ...group } = await findGroup(kafka, groupId)
+    const offsets = await planReset(kafka, group, request.to, request)
     if (request.execute) {
       if (members > 0)
         throw new HttpFailure(
@@ -71,36 +67,37 @@ export function groupRoutes(kafka: Kafka): Hono {
           `Group "${groupId}" has ${members} active members: stop them first.`,
         )
       const changed = offsets.map(({ topic, partition, after }) => ({ topic, partition, offset: after }))
-      throwError(await commitOffsets(coordinator, changed, timeoutMs))
+      await setGroupPositions(kafka.cluster, group, changed, timeoutMs)
     }
     return context.json({ group: groupId, executed: request.execute, members, offsets })
   })
   return routes
 }
 
-async function memberCount({ cluster }: Kafka, groupId: string): Promise<number> {
+async function findGroup({ cluster }: Kafka, groupId: string): Promise<GroupOfKind & { readonly members: number }> {
   try {
-    return (await describeGroup(cluster, groupId, timeoutMs)).members.length
+    const { type, members } = await describeGroup(cluster, groupId, timeoutMs)
+    return { groupId, isShare: type === 'share', members: members.length }
   } catch (error) {
-    if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND') return 0
+    if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND')
+      return { groupId, isShare: false, members: 0 }
     throw error
   }
 }
 
 async function planReset(
   { cluster }: Kafka,
-  coordinator: GroupCoordinator,
+  group: GroupOfKind,
   to: UniformTarget,
   { topic, partitions }: { readonly topic?: string | undefined; readonly partitions?: readonly number[] | undefined },
 ): Promise<readonly PlannedOffset[]> {
-  const committed = await fetchOffsets(coordinator, null, timeoutMs)
+  const committed = await groupPositions(cluster, group, timeoutMs)
   let named: readonly NamedPartition[] = committed
   if (topic !== undefined) {
     const all = partitions ?? (await cluster.topic(topic)).partitions.map(({ partition }) => partition)
     named = all.map((partition) => ({ topic, partition }))
   }
-  if (named.length === 0)
-    throw new HttpFailure(404, 'GROUP_ID_NOT_FOUND', `Group "${coordinator.groupId}" has no offsets.`)
+  if (named.length === 0) throw new HttpFailure(404, 'GROUP_ID_NOT_FOUND', `Group "${group.groupId}" has no offsets.`)
   const plan = (await currentOffsets(cluster, named, committed, to, timeoutMs)).map((current) =>
     planOffset(to, current),
   )

@@ -49,6 +49,7 @@ export class GroupProgress {
     const now = clock.now()
     const rates = this.#rates.add(partitions, clock.monotonic())
     const lag = totalLag(partitions)
+    const byKey = new Map(partitions.map((entry) => [partitionKey(entry), entry]))
     const { groupId, type, state, assignor, coordinator, members } = group
     return {
       at: now,
@@ -62,14 +63,12 @@ export class GroupProgress {
       lagMs: first.size === 0 ? (lag === 0 ? 0 : null) : Math.max(0, now - Math.min(...first.values())),
       ...rates,
       catchUpMs: catchUpMs(lag, rates),
-      members: members.map(({ memberId, instanceId, clientId, clientHost }) => ({
-        memberId,
-        instanceId,
-        clientId,
-        clientHost,
-        partitions: partitions.filter(({ member }) => member?.memberId === memberId).length,
-        lag: totalLag(partitions.filter(({ member }) => member?.memberId === memberId)) ?? 0,
-      })),
+      members: members.map(({ memberId, instanceId, clientId, clientHost, assignment }) => {
+        const own = assignment.flatMap(({ topic, partitions: numbers }) =>
+          numbers.flatMap((partition) => byKey.get(partitionKey({ topic, partition })) ?? []),
+        )
+        return { memberId, instanceId, clientId, clientHost, partitions: own.length, lag: totalLag(own) ?? 0 }
+      }),
       partitions: partitions.map((entry) => {
         const { topic, partition, start, end, committed, member } = entry
         const timestamp = first.get(partitionKey(entry))
@@ -84,6 +83,7 @@ export class GroupProgress {
           memberId: member?.memberId ?? null,
           /** The reason why the lag is unknown or the member is blocked. */
           reason: reasonOf(reasons, entry),
+          ...entry.unaccepted,
         }
       }),
     }

@@ -100,7 +100,27 @@ function groupFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
       help: 'Number of members in the group.',
       samples: groups(({ group }) => group.members.length),
     },
+    ...(lags.some(({ group }) => group.type === 'share') ? [unacceptedFamily(lags)] : []),
   ]
+}
+
+function unacceptedFamily(lags: readonly GroupLag[]): MetricFamily {
+  const outcomes = { deadLettered: 'dead_lettered', discarded: 'discarded', expired: 'expired' } as const
+  return {
+    name: 'samsa_share_group_unaccepted_records_total',
+    type: 'counter',
+    help: 'Number of records that a share group has passed without accepting them.',
+    samples: lags.flatMap(({ group, partitions }) =>
+      partitions.flatMap((entry) =>
+        Object.entries(outcomes).flatMap(([name, outcome]) =>
+          sampleOf(
+            { consumergroup: group.groupId, ...labelsOf(entry), outcome },
+            entry.unaccepted?.[name as keyof typeof outcomes] ?? null,
+          ),
+        ),
+      ),
+    ),
+  }
 }
 
 function labelsOf({ topic, partition }: NamedPartition) {

@@ -1,10 +1,7 @@
 /** Filters records by a search string or by a `samsa sql` condition. */
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import type { Timestamp } from '../../../common/ids.ts'
-import { compile, type FieldUse, truth } from '../../../sql/compile.ts'
-import { FetchedRecord } from '../../../sql/fetched-record.ts'
-import { missingFieldsText } from '../../../sql/missing-fields.ts'
-import { parseCondition } from '../../../sql/parser.ts'
+import { recordCondition, type RecordCondition } from '../../../sql/record-condition.ts'
 import { SqlError } from '../../../sql/syntax.ts'
 import { HttpFailure } from '../failure.ts'
 
@@ -47,22 +44,10 @@ function unescaped(json: string): string {
   )
 }
 
-/** A compiled condition, with a hint for when it refers to fields that no record has. */
-export interface Condition {
-  readonly isMet: RecordFilter
-  hint(): string | undefined
-}
-
 /** Compiles a condition in the syntax of a `samsa sql` WHERE clause. Throws HttpFailure. */
-export function conditionOf(text: string, topic: string, nowMs: Timestamp): Condition {
-  const fields = new Map<string, FieldUse>()
-  let last: FetchedRecord | undefined
+export function conditionOf(text: string, topic: string, nowMs: Timestamp): RecordCondition {
   try {
-    const holds = truth(compile(parseCondition(text), { sources: [topic], nowMs, fields }))
-    return {
-      isMet: (record, chunk) => holds({ records: [(last = new FetchedRecord(chunk, record))] }) === true,
-      hint: () => missingFieldsText(fields, last?.value ?? null),
-    }
+    return recordCondition(text, topic, nowMs)
   } catch (error) {
     if (!(error instanceof SqlError)) throw error
     throw new HttpFailure(400, 'INVALID_REQUEST', error.message)

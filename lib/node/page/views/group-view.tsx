@@ -46,7 +46,7 @@ export function GroupView({ name }: { readonly name: string }) {
                 cell: ({ topic, partition }) => <a href={linkTo('live', topic)}>{`${topic}/${partition}`}</a>,
               },
               {
-                title: 'Committed',
+                title: group.type === 'share' ? 'Start' : 'Committed',
                 isNumber: true,
                 cell: ({ topic, partition, committed, lag }) =>
                   committed === null || lag === 0 ? (
@@ -67,11 +67,7 @@ export function GroupView({ name }: { readonly name: string }) {
                 cell: ({ lag, reason }) => <span title={reason ?? undefined}>{count(lag)}</span>,
               },
               { title: 'Oldest unread', cell: ({ lag, lagMs }) => (lag === 0 ? '' : `${duration(lagMs)} old`) },
-              {
-                title: 'Consumer',
-                cell: ({ memberId }) =>
-                  group.members.find((member) => member.memberId === memberId)?.clientId ?? 'none',
-              },
+              ...(group.type === 'share' ? shareColumns : [consumerColumn(group)]),
             ]}
           />
           <Reset name={name} />
@@ -79,6 +75,22 @@ export function GroupView({ name }: { readonly name: string }) {
       )}
     </main>
   )
+}
+
+type Partition = Group['partitions'][number]
+
+/**
+ * The partitions of a share group have no single consumer. These columns count the records that it has not accepted.
+ */
+const shareColumns = [
+  { title: 'Dead letters', isNumber: true, cell: ({ deadLettered }: Partition) => count(deadLettered ?? null) },
+  { title: 'Discarded', isNumber: true, cell: ({ discarded }: Partition) => count(discarded ?? null) },
+  { title: 'Expired', isNumber: true, cell: ({ expired }: Partition) => count(expired ?? null) },
+] as const
+
+function consumerColumn({ members }: Group) {
+  const cell = ({ memberId }: Partition) => members.find((member) => member.memberId === memberId)?.clientId ?? 'none'
+  return { title: 'Consumer', cell }
 }
 
 /** States the group's lag. Only the diagnosis interprets it, so that the page agrees with `samsa explain group`. */

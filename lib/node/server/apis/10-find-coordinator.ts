@@ -1,21 +1,25 @@
 /**
  * FindCoordinator (10), versions 0–6.
  *
- * Finds the coordinator of a group or transactional id. The first request of each kind creates the internal topic.
- * After a broker is lost, the response waits for new leaders, because clients that receive the dead coordinator would
- * not retry for a long time.
+ * Finds the coordinator of a group, a transactional id or a share partition. The first request of each kind creates the
+ * internal topic. After a broker is lost, the response waits for new leaders, because clients that receive the dead
+ * coordinator would not retry for a long time.
  *
  * v4: a request can include several keys.
+ * v6: share partitions, whose keys have the form `group:topicId:partition` (KIP-932).
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
+import type { ManagedTopic } from '../../../config/internal-topics.ts'
+import { shareStateTopic } from '../../broker/share/types.ts'
 import { offsetsTopic } from '../../broker/groups/group-coordinator.ts'
 import { transactionsTopic } from '../../broker/transactions/transaction-coordinator.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { findCoordinator } from '../../../protocol/schemas/10-find-coordinator.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { authorize } from '../security/authorization.ts'
+import { authorize, requireCluster } from '../security/authorization.ts'
 import { authorizeGroup, catchApiError } from './shared/groups.ts'
 import { AutoCreation } from './shared/auto-creation.ts'
+import { requireShareGroups } from './shared/share-groups.ts'
 import { endpointOf } from './shared/topics.ts'
 import { authorizeTransaction, mayUseTransaction } from './shared/transactions.ts'
 
@@ -26,9 +30,11 @@ type Coordinator = NonNullable<Response['coordinators']>[number]
 /** Kafka's key types. */
 const keyType = { group: 0, transaction: 1, share: 2 } as const
 const firstVersionWithSeveralKeys = 4
+const firstVersionWithShareKeys = 6
+const shareKey = /.:[\w-]{22}:\d{1,10}$/s
 
 export function findCoordinatorApi(services: Services): ApiHandler {
-  const { broker, quorum } = services
+  const { broker } = services
   const creation = new AutoCreation(services)
   return defineApi({
     schema: findCoordinator,
@@ -38,10 +44,7 @@ export function findCoordinatorApi(services: Services): ApiHandler {
         case keyType.transaction:
           break
         case keyType.share:
-          throw new ApiError(
-            'INVALID_REQUEST',
-            context.apiVersion < firstVersionWithSeveralKeys ? 'Share groups are not supported.' : '',
-          )
+          return findShareCoordinators(keysOf(request, context), context, creation, services)
         default:
           throw new ApiError('INVALID_REQUEST', `Unknown key type ${request.keyType}.`)
       }
@@ -70,41 +73,59 @@ export function findCoordinatorApi(services: Services): ApiHandler {
 
   function findGroup(key: string, context: RequestContext): Coordinator {
     authorizeGroup(context, 'describe', key)
-    return coordinatorResponse(key, broker.groups.coordinatorOf(key), context)
+    return coordinatorResponse(key, broker.groups.coordinatorOf(key), context, services)
   }
 
   function findTransaction(key: string, context: RequestContext): Coordinator {
     authorizeTransaction(context, 'describe', key)
-    return coordinatorResponse(key, broker.transactions.coordinatorOf(key), context)
-  }
-
-  function coordinatorResponse(
-    key: string,
-    { error, nodeId }: ReturnType<typeof broker.groups.coordinatorOf>,
-    context: RequestContext,
-  ): Coordinator {
-    const coordinator = quorum.image.brokers.get(nodeId)
-    const endpoint =
-      coordinator === undefined || coordinator.fenced ? undefined : endpointOf(coordinator, context.listener)
-    if (error !== 'NONE' || endpoint === undefined) {
-      return notFound(key, error === 'NONE' ? 'COORDINATOR_NOT_AVAILABLE' : error, 'The coordinator is not available.')
-    }
-    // As in Kafka, the message is the error name in single-key versions, and empty otherwise.
-    const errorMessage = context.apiVersion < firstVersionWithSeveralKeys ? 'NONE' : ''
-    return { key, nodeId, host: endpoint.host, port: endpoint.port, errorCode: 0, errorMessage }
+    return coordinatorResponse(key, broker.transactions.coordinatorOf(key), context, services)
   }
 }
 
-/** Resolves when the topic exists, or cannot be created yet. */
-async function createTopic(
-  name: typeof offsetsTopic | typeof transactionsTopic,
+async function findShareCoordinators(
+  keys: readonly string[],
+  context: RequestContext,
   creation: AutoCreation,
-  { broker, quorum }: Services,
-): Promise<void> {
+  services: Services,
+): Promise<Response> {
+  if (context.apiVersion < firstVersionWithShareKeys)
+    throw new ApiError(
+      'INVALID_REQUEST',
+      context.apiVersion < firstVersionWithSeveralKeys ? 'Share coordinators require version 6.' : '',
+    )
+  requireCluster(context, 'clusterAction')
+  requireShareGroups(services)
+  if (keys.some((key) => shareKey.test(key))) await createTopic(shareStateTopic, creation, services)
+  const find = (key: string): Coordinator =>
+    shareKey.test(key)
+      ? coordinatorResponse(key, services.broker.share.coordinatorOf(key), context, services)
+      : notFound(key, 'INVALID_REQUEST', '')
+  return buildResponse(keys.map(find), context)
+}
+
+function coordinatorResponse(
+  key: string,
+  { error, nodeId }: ReturnType<Services['broker']['groups']['coordinatorOf']>,
+  context: RequestContext,
+  { quorum }: Services,
+): Coordinator {
+  const coordinator = quorum.image.brokers.get(nodeId)
+  const endpoint =
+    coordinator === undefined || coordinator.fenced ? undefined : endpointOf(coordinator, context.listener)
+  if (error !== 'NONE' || endpoint === undefined) {
+    return notFound(key, error === 'NONE' ? 'COORDINATOR_NOT_AVAILABLE' : error, 'The coordinator is not available.')
+  }
+  // As in Kafka, the message is the error name in single-key versions, and empty otherwise.
+  const errorMessage = context.apiVersion < firstVersionWithSeveralKeys ? 'NONE' : ''
+  return { key, nodeId, host: endpoint.host, port: endpoint.port, errorCode: 0, errorMessage }
+}
+
+/** Resolves when the topic exists, or cannot be created yet. */
+async function createTopic(name: ManagedTopic, creation: AutoCreation, { broker, quorum }: Services): Promise<void> {
   if (quorum.image.topicsByName.has(name)) return
   // If the feature is enabled, all nodes support transactions. Otherwise, some may still run an older release.
   const hasFeature = (quorum.image.features.get('transaction.version') ?? 0) > 0
-  if (name === offsetsTopic || hasFeature || (await broker.transactions.isKnownEverywhere()))
+  if (name !== transactionsTopic || hasFeature || (await broker.transactions.isKnownEverywhere()))
     await creation.create([name])
 }
 

@@ -1,8 +1,10 @@
 /**
- * ApiVersions (18), versions 0–4. The dispatcher responds to unsupported versions.
+ * ApiVersions (18), versions 0–5. The dispatcher responds to unsupported versions.
  *
  * v3: the client's software name and version must match Kafka's pattern, or the response is INVALID_REQUEST.
  * v4: features with a minimum level of 0 are included.
+ * v5: the client may name the cluster and the node that it expects. A mismatch means that its connection was misrouted,
+ * and the response is REBOOTSTRAP_REQUIRED (KIP-1242).
  */
 import { errorCode } from '../../../common/errors.ts'
 import { supportedFeatures } from '../../controller/features.ts'
@@ -15,7 +17,7 @@ const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 /** Older clients fail on a minimum level of 0. */
 const firstVersionWithLevelZero = 4
 
-export function apiVersionsApi({ quorum }: Services): ApiHandler {
+export function apiVersionsApi({ quorum, clusterId, nodeId }: Services): ApiHandler {
   const apiKeys = apis.map((schema) => {
     const { min, max } = advertised(schema)
     return { apiKey: schema.key, minVersion: min, maxVersion: max }
@@ -24,7 +26,11 @@ export function apiVersionsApi({ quorum }: Services): ApiHandler {
     schema: apiVersions,
     handle(request, context) {
       const named = softwareName.test(request.clientSoftwareName) && softwareName.test(request.clientSoftwareVersion)
-      if (context.apiVersion >= 3 && !named) return { errorCode: errorCode('INVALID_REQUEST'), apiKeys: [] }
+      const expectsNode = request.clusterId !== null
+      if ((context.apiVersion >= 3 && !named) || expectsNode !== (request.nodeId !== -1))
+        return { errorCode: errorCode('INVALID_REQUEST'), apiKeys: [] }
+      if (expectsNode && (request.clusterId !== clusterId || request.nodeId !== nodeId))
+        return { errorCode: errorCode('REBOOTSTRAP_REQUIRED'), apiKeys: [] }
       const { image } = quorum
       const supported = supportedFeatures.filter(
         ({ minLevel }) => minLevel > 0 || context.apiVersion >= firstVersionWithLevelZero,

@@ -1,32 +1,47 @@
-/** DeleteGroups (42), versions 0–2: deletes groups without members, and their offsets. */
-import { errorCode } from '../../../common/errors.ts'
+/**
+ * DeleteGroups (42), versions 0–3: deletes groups without members, and their offsets.
+ *
+ * v3: each result has an error message.
+ */
+import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { deleteGroups } from '../../../protocol/schemas/42-delete-groups.ts'
-import { type ApiHandler, defineApi, type Services } from '../handler.ts'
+import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
 
-export function deleteGroupsApi({ broker, random }: Services): ApiHandler {
+export function deleteGroupsApi(services: Services): ApiHandler {
   return defineApi({
     schema: deleteGroups,
     async handle(request, context) {
-      const results = [...new Set(request.groupsNames)].map(async (groupId) => {
-        const { error } = await catchApiError(
-          async () => {
-            authorizeGroup(context, 'delete', groupId)
-            return broker.groups.handle(
-              'deleteGroup',
-              { kind: 'deleteGroup', groupId },
-              callerOf(context, random),
-              context.signal,
-            )
-          },
-          (apiError) => apiError,
-        )
-        return { groupId, errorCode: errorCode(error) }
-      })
+      const results = [...new Set(request.groupsNames)].map(async (groupId) =>
+        result(
+          groupId,
+          await catchApiError(
+            () => deleteGroup(services, groupId, context),
+            ({ error }) => error,
+          ),
+        ),
+      )
       return { results: await Promise.all(results) }
     },
-    errorResponse: (request, error) => ({
-      results: request.groupsNames.map((groupId) => ({ groupId, errorCode: errorCode(error) })),
-    }),
+    errorResponse: (request, error) => ({ results: request.groupsNames.map((groupId) => result(groupId, error)) }),
   })
+}
+
+async function deleteGroup({ broker, random }: Services, groupId: string, context: RequestContext): Promise<ErrorName> {
+  authorizeGroup(context, 'delete', groupId)
+  const attempt = () =>
+    broker.groups.handle('deleteGroup', { kind: 'deleteGroup', groupId }, callerOf(context, random), context.signal)
+  const { error } = await attempt()
+  // A share group also counts as not empty while the share coordinators have state for it.
+  if (error !== 'NON_EMPTY_GROUP' || (await broker.share.groups.statePartitions(groupId)).length === 0) return error
+  const errors = await broker.share.groups.deleteOffsets(groupId, 'all')
+  return [...errors.values()].find((topicError) => topicError !== 'NONE') ?? (await attempt()).error
+}
+
+function result(groupId: string, error: ErrorName) {
+  return {
+    groupId,
+    errorCode: errorCode(error),
+    errorMessage: error === 'NON_EMPTY_GROUP' ? 'The group is not empty.' : null,
+  }
 }

@@ -6,12 +6,12 @@
  *
  * v1: clients generate their own member ids, and can subscribe with a regular expression.
  */
-import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
+import { ApiError } from '../../../common/errors.ts'
 import { hasConsumerGroups } from '../../controller/features.ts'
 import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { authorize } from '../security/authorization.ts'
-import { authorizeGroup, callerOf } from './shared/groups.ts'
+import { authorizeGroup, callerOf, heartbeatFailure } from './shared/groups.ts'
 import { messageOf } from './shared/error-messages.ts'
 
 const firstVersionWithOwnMemberId = 1
@@ -39,31 +39,13 @@ export function consumerGroupHeartbeatApi({ broker, quorum, config, random }: Se
         callerOf(context, random),
         context.signal,
       )
-      if (error !== 'NONE') return failure(error, member.errorMessage)
+      if (error !== 'NONE') return heartbeatFailure(error, member.errorMessage)
       return {
         errorCode: 0,
         ...member,
         assignment: assignment === undefined ? null : { topicPartitions: assignment },
       }
     },
-    errorResponse: (_request, error, message) => failure(error, message),
+    errorResponse: (_request, error, message) => heartbeatFailure(error, message),
   })
-}
-
-/** Kafka has no message for these errors. */
-const errorsWithoutMessage: readonly ErrorName[] = [
-  'NOT_COORDINATOR',
-  'COORDINATOR_NOT_AVAILABLE',
-  'COORDINATOR_LOAD_IN_PROGRESS',
-]
-
-function failure(error: ErrorName, message: string | null) {
-  return {
-    errorCode: errorCode(error),
-    errorMessage: errorsWithoutMessage.includes(error) ? null : message,
-    memberId: null,
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-    assignment: null,
-  }
 }

@@ -3,13 +3,18 @@
  * the member type.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
-import type { ConsumerGroupDescribeResponse } from '../../coordinator/groups/requests.ts'
-import type { MetadataImage } from '../../metadata/image.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { consumerGroupDescribe } from '../../../protocol/schemas/69-consumer-group-describe.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { authorize, authorizedOperations, operationsOmitted } from '../security/authorization.ts'
-import { catchApiError, authorizeGroup, callerOf, requireGroupId } from './shared/groups.ts'
+import {
+  catchApiError,
+  authorizeGroup,
+  callerOf,
+  hiddenTopicsMessage,
+  requireGroupId,
+  withNames,
+} from './shared/groups.ts'
 
 type GroupResponse = ResponseInput<typeof consumerGroupDescribe>['groups'][number]
 
@@ -52,12 +57,7 @@ async function describe(
         const name = image.topicsById.get(topicId)?.name
         return name !== undefined && !authorize(context, 'describe', { type: 'topic', name })
       }
-      if ([...topicIds].some(isHidden))
-        return failure(
-          groupId,
-          'TOPIC_AUTHORIZATION_FAILED',
-          'The group has described topic(s) that the client is not authorized to describe.',
-        )
+      if ([...topicIds].some(isHidden)) return failure(groupId, 'TOPIC_AUTHORIZATION_FAILED', hiddenTopicsMessage)
       return {
         errorCode: 0,
         groupId,
@@ -75,16 +75,6 @@ async function describe(
     },
     ({ error }) => failure(groupId, error, null),
   )
-}
-
-function withNames(
-  assignment: ConsumerGroupDescribeResponse['members'][number]['assignment'],
-  { topicsById }: MetadataImage,
-) {
-  return assignment.flatMap(({ topicId, partitions }) => {
-    const topicName = topicsById.get(topicId)?.name
-    return topicName === undefined ? [] : [{ topicId, topicName, partitions }]
-  })
 }
 
 function failure(groupId: string, error: ErrorName, errorMessage: string | null): GroupResponse {

@@ -56,8 +56,20 @@ import { consumerGroupHeartbeatApi } from './68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribeApi } from './69-consumer-group-describe.ts'
 import { listConfigResourcesApi } from './74-list-config-resources.ts'
 import { describeTopicPartitionsApi } from './75-describe-topic-partitions.ts'
+import { shareGroupHeartbeatApi } from './76-share-group-heartbeat.ts'
+import { shareGroupDescribeApi } from './77-share-group-describe.ts'
+import { shareFetchApi } from './78-share-fetch.ts'
+import { shareAcknowledgeApi } from './79-share-acknowledge.ts'
 import { addRaftVoterApi } from './80-add-raft-voter.ts'
 import { removeRaftVoterApi } from './81-remove-raft-voter.ts'
+import { initializeShareGroupStateApi } from './83-initialize-share-group-state.ts'
+import { readShareGroupStateApi } from './84-read-share-group-state.ts'
+import { writeShareGroupStateApi } from './85-write-share-group-state.ts'
+import { deleteShareGroupStateApi } from './86-delete-share-group-state.ts'
+import { readShareGroupStateSummaryApi } from './87-read-share-group-state-summary.ts'
+import { describeShareGroupOffsetsApi } from './90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsetsApi } from './91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsetsApi } from './92-delete-share-group-offsets.ts'
 import { transferLeadershipApi } from './10000-transfer-leadership.ts'
 import { injectFaultsApi } from './10001-inject-faults.ts'
 import { describePartitionHistoryApi } from './10002-describe-partition-history.ts'
@@ -126,8 +138,20 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   consumerGroupDescribeApi,
   listConfigResourcesApi,
   describeTopicPartitionsApi,
+  shareGroupHeartbeatApi,
+  shareGroupDescribeApi,
+  shareFetchApi,
+  shareAcknowledgeApi,
   addRaftVoterApi,
   removeRaftVoterApi,
+  initializeShareGroupStateApi,
+  readShareGroupStateApi,
+  writeShareGroupStateApi,
+  deleteShareGroupStateApi,
+  readShareGroupStateSummaryApi,
+  describeShareGroupOffsetsApi,
+  alterShareGroupOffsetsApi,
+  deleteShareGroupOffsetsApi,
   transferLeadershipApi,
   injectFaultsApi,
   describePartitionHistoryApi,

@@ -12,6 +12,7 @@ import { inRange, type ResponseInput, type ApiSchema } from '../../../protocol/s
 import { fetch } from '../../../protocol/schemas/01-fetch.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
 import { apiVersions } from '../../../protocol/schemas/18-api-versions.ts'
+import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import type { ApiResponse, ApiHandler, RequestContext } from '../handler.ts'
 import { messageOf } from '../apis/shared/error-messages.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
@@ -123,7 +124,8 @@ export class Dispatcher {
     const reply = this.#encodeResponse(exchange, response)
     const { schema } = exchange.handler
     if (schema === produce) usage.produced(exchange.bytes)
-    if (schema === fetch && typeof reply !== 'string') usage.fetched(reply.reduce((sum, { length }) => sum + length, 0))
+    if ((schema === fetch || schema === shareFetch) && typeof reply !== 'string')
+      usage.fetched(reply.reduce((sum, { length }) => sum + length, 0))
     const pauseMs = usage.finish()
     if (pauseMs === 0) return reply
     exchange.connection.pause(pauseMs)

@@ -14,8 +14,8 @@ export interface ReplicaHandlers extends ConnectionListener {
   request(from: PeerIdentity, payload: Payload): Promise<Payload>
 }
 
-/** Handles transaction requests from other brokers. */
-export type TransactionHandler = (payload: Payload) => Promise<Payload>
+/** Handles the requests about transactions and share groups from other brokers. */
+export type CoordinatorHandlers = Readonly<Record<'transaction' | 'share', (payload: Payload) => Promise<Payload>>>
 
 /** Passes requests from other nodes to the quorum, or to the broker once it has started. */
 export class PeerRouter implements PeerHandlers {
@@ -23,7 +23,7 @@ export class PeerRouter implements PeerHandlers {
   readonly #listeners: ConnectionListener[] = []
   readonly #connected = new Set<NodeId>()
   #replicas: ReplicaHandlers | undefined
-  #transactions: TransactionHandler | undefined
+  #coordinators: CoordinatorHandlers | undefined
 
   constructor(quorum: PeerHandlers) {
     this.#quorum = quorum
@@ -34,9 +34,9 @@ export class PeerRouter implements PeerHandlers {
     this.#replicas = replicas
   }
 
-  /** Sets the handler for transaction requests. While it is undefined, they are rejected. */
-  serveTransactions(transactions: TransactionHandler | undefined): void {
-    this.#transactions = transactions
+  /** Sets the handlers for transactions and share groups. While they are undefined, such requests are rejected. */
+  serveCoordinators(coordinators: CoordinatorHandlers | undefined): void {
+    this.#coordinators = coordinators
   }
 
   /** Adds a listener, and immediately calls it for each existing connection. */
@@ -58,7 +58,8 @@ export class PeerRouter implements PeerHandlers {
       case 'replica':
         return this.#replicas?.request(from, payload) ?? Promise.reject(new Error('no broker is running on this node'))
       case 'transaction':
-        return this.#transactions?.(payload) ?? Promise.reject(new Error('no broker is running on this node'))
+      case 'share':
+        return this.#coordinators?.[service](payload) ?? Promise.reject(new Error('no broker is running on this node'))
       default:
         return unreachable(service)
     }

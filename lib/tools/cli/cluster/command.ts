@@ -16,6 +16,13 @@ export function addCluster(program: CliCommand): void {
   declareRebalance(cluster).handler(async () => (await import('./rebalance.ts')).clusterRebalance)
   declareDecommission(cluster).handler(async () => (await import('./decommission.ts')).clusterDecommission)
   cluster
+    .command('enable-share-groups')
+    .description('enable share groups in a cluster that an earlier release has created, once all nodes are upgraded')
+    .dryRunOption()
+    .clientOptions()
+    .examples('samsa cluster enable-share-groups')
+    .handler(async () => (await import('./enable-share-groups.ts')).enableShareGroups)
+  cluster
     .command('unregister')
     .description('unregister a broker that has been removed permanently')
     .argument('<broker>', 'id of the broker', integer(0))

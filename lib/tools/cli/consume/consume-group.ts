@@ -29,7 +29,7 @@ export async function consumeGroup(
   write: RecordWriter,
   flags: ConsumeFlags,
 ): Promise<number> {
-  const offsetReset = offsetResetOf(flags)
+  const offsetReset = offsetResetOf(flags, '--group')
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isolation = isolationOf(flags)
     const ends = await endsOf(cluster, topics, isolation, timeoutMs)
@@ -84,13 +84,13 @@ export async function consumeGroup(
 }
 
 /** Returns the position at which to start partitions that have no committed offset. */
-function offsetResetOf({ from, partition }: ConsumeFlags): 'earliest' | 'latest' {
+export function offsetResetOf({ from, partition }: ConsumeFlags, option: string): 'earliest' | 'latest' {
   if (partition !== undefined)
-    throw usageFailure('--partition and --group cannot be used together.', 'The group assigns the partitions.')
+    throw usageFailure(`--partition and ${option} cannot be used together.`, 'The group assigns the partitions.')
   if (from === 'beginning' || from === 'start' || from === 'earliest') return 'earliest'
   if (from === 'end' || from === 'latest') return 'latest'
   throw usageFailure(
-    `--from "${from}" does not work with --group.`,
+    `--from "${from}" does not work with ${option}.`,
     'Use beginning or end, for partitions without a committed offset. "samsa group reset" sets offsets.',
   )
 }

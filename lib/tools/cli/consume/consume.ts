@@ -1,4 +1,4 @@
-/** `samsa consume`. With `--group`, it delegates to consume-group.ts. */
+/** `samsa consume`. With a group, it delegates to consume-group.ts or consume-share-group.ts. */
 import type { ConsumeFlags } from './flags.ts'
 import type { Isolation } from '../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -14,6 +14,7 @@ import { onInterrupt } from '../shared/interruption.ts'
 import { ByteOutput, say } from '../shared/output.ts'
 import { formatWriter, jsonLines, type RecordWriter, valueLines } from '../shared/record-format.ts'
 import { consumeGroup } from './consume-group.ts'
+import { consumeShareGroup } from './consume-share-group.ts'
 
 /** Parses the position given with `--from` or `--until`. Throws Failure. */
 export function parsePosition(option: '--from' | '--until', text: string): Start {
@@ -28,6 +29,7 @@ export function parsePosition(option: '--from' | '--until', text: string): Start
 /** Prints records until it is interrupted, or until `--max` or `--exit-at-end` ends it. */
 export async function consume(topics: readonly string[], flags: ConsumeFlags): Promise<number> {
   const write = writerOf(flags)
+  if (flags.shareGroup !== undefined) return consumeShareGroup(topics, flags.shareGroup, write, flags)
   if (flags.group === '') throw usageFailure('--group is empty.', 'Specify a group name.')
   if (flags.group !== undefined) return consumeGroup(topics, flags.group, write, flags)
   const [topic = '', another] = topics

@@ -11,8 +11,12 @@ export const declareConsume = (program: CliCommand) =>
   program
     .command('consume')
     .description('print the records of a topic')
-    .argument('<topics...>', 'name of the topic; several only with --group', distinct)
+    .argument('<topics...>', 'name of the topic; several only with a group', distinct)
     .option('-g, --group <group>', 'consume as a member of this group, and commit the offsets of printed records')
+    .option(
+      '--share-group <group>',
+      'consume as a member of this share group (a work queue), and accept printed records',
+    )
     .addOption(
       new Option(
         '--group-protocol <name>',
@@ -25,7 +29,7 @@ export const declareConsume = (program: CliCommand) =>
     )
     .option(
       '--from <place>',
-      'beginning, end, an offset, -N for the last N records of each partition, or a time; with --group, only for partitions without a committed offset',
+      'beginning, end, an offset, -N for the last N records of each partition, or a time; with a group, only for partitions that it has no offset for',
       'beginning',
     )
     .option('-p, --partition <numbers>', 'only these partitions', integers(0))
@@ -46,6 +50,7 @@ export const declareConsume = (program: CliCommand) =>
       "samsa consume orders --from 2026-01-31T12:00:00Z --format '%p:%o %k=%v\\n'",
       'samsa consume orders --from -10 --json',
       'samsa consume orders payments --group billing',
+      'samsa consume orders --share-group workers --max 10',
     )
 
 export type ConsumeFlags = FlagsOf<typeof declareConsume>

@@ -14,8 +14,8 @@ const load = () => import('./group.ts')
 export function addGroup(program: CliCommand): void {
   const group = program
     .command('group')
-    .summary('consumer groups: lag, members, offsets')
-    .description('show, reset and delete consumer groups')
+    .summary('consumer and share groups: lag, members, offsets')
+    .description('show, reset and delete consumer groups and share groups')
   declareGroupList(group).handler(async () => (await load()).groupList)
   group
     .command('describe')

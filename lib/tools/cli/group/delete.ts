@@ -2,13 +2,16 @@
 import type { GroupDeleteFlags } from './flags.ts'
 import type { GroupDeleteOffsetsFlags } from './flags.ts'
 import type { Outcome } from '../../../client/admin/changes.ts'
-import { deleteOffsets, fetchOffsets } from '../../../client/admin/group-offsets.ts'
+import { deleteOffsets } from '../../../client/admin/group-offsets.ts'
+import { groupPositions } from '../../../client/admin/group-positions.ts'
 import { deleteGroups, describeGroups } from '../../../client/admin/groups.ts'
+import { deleteShareOffsets } from '../../../client/admin/share-groups.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import { groupByTopic } from '../../../client/topic-partition.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
-import { exit, Failure } from '../../common/failure.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { print, printJson } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { groupFailure } from '../shared/group-failure.ts'
@@ -66,7 +69,11 @@ export async function groupDeleteOffsets(groupId: string, flags: GroupDeleteOffs
   return withCluster(flags, async (cluster, timeoutMs) => {
     const coordinator = new GroupCoordinator(cluster, groupId)
     try {
-      const committed = await fetchOffsets(coordinator, null, timeoutMs)
+      const [group] = await describeGroups(cluster, [groupId], timeoutMs)
+      const isShare = group?.result?.type === 'share'
+      if (isShare && flags.topic.some(({ partitions }) => partitions !== undefined))
+        throw usageFailure('the offsets of a share group can be deleted only for whole topics.')
+      const committed = await groupPositions(cluster, { groupId, isShare }, timeoutMs)
       const partitions = flags.topic.flatMap(({ topic, partitions: named }) => {
         const own = committed.filter((offset) => offset.topic === topic && (named?.includes(offset.partition) ?? true))
         const what = named === undefined ? `topic "${topic}"` : `these partitions of topic "${topic}"`
@@ -76,9 +83,10 @@ export async function groupDeleteOffsets(groupId: string, flags: GroupDeleteOffs
         return own.map(({ partition }) => ({ topic, partition }))
       })
       if (flags.dryRun === true) {
-        const [group] = await describeGroups(cluster, [groupId], timeoutMs)
         if (group?.error !== undefined) throw group.error
         const read = new Set(group?.result.members.flatMap(({ subscribedTopics }) => subscribedTopics))
+        if (isShare && read.size > 0)
+          throw new ResponseError('NON_EMPTY_GROUP', (await coordinator.connection()).address)
         if (partitions.some(({ topic }) => read.has(topic)))
           throw new ResponseError('GROUP_SUBSCRIBED_TO_TOPIC', (await coordinator.connection()).address)
         const would = partitions.map(
@@ -87,7 +95,10 @@ export async function groupDeleteOffsets(groupId: string, flags: GroupDeleteOffs
         showPreview({ json: { group: groupId, deleted: partitions }, would, notChecked: [permission] }, flags)
         return exit.ok
       }
-      const outcomes = await deleteOffsets(coordinator, partitions, timeoutMs)
+      if (isShare) await deleteShareOffsets(cluster, groupId, [...groupByTopic(partitions).keys()], timeoutMs)
+      const outcomes = isShare
+        ? partitions.map((partition) => ({ ...partition, error: undefined }))
+        : await deleteOffsets(coordinator, partitions, timeoutMs)
       const deleted = outcomes
         .filter(({ error }) => error === undefined)
         .map(({ topic, partition }) => ({ topic, partition }))

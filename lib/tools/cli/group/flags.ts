@@ -67,6 +67,7 @@ export const declareGroupReset = (group: CliCommand) =>
       '--from-file <file>',
       'to the offsets in this file: lines of TOPIC,PARTITION,OFFSET, or the JSON that this command prints ("-" is standard input)',
     )
+    .option('--share', 'if the group does not exist, create it as a share group')
     .option('--execute', 'apply the change; the group must have no members')
     .dryRunOption('only show the change (the default)')
     .clientOptions()
@@ -75,6 +76,7 @@ export const declareGroupReset = (group: CliCommand) =>
       'samsa group reset billing --all-topics --to-earliest',
       'samsa group reset billing --topic orders:0,3 --to-time 2026-01-31T12:00:00Z --execute',
       'samsa group reset billing --topic orders --shift-by -100 --json > offsets.json',
+      'samsa group reset workers --share --topic orders --to-earliest --execute',
       'samsa group reset billing --from-file offsets.json --execute',
     )
 

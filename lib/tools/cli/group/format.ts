@@ -2,6 +2,7 @@
 import type { GroupDescription, GroupMember } from '../../../client/admin/groups.ts'
 import { type GroupLag, type PartitionLag, totalLag } from '../../../client/admin/lag.ts'
 import { type LagReason, reasonOf } from '../../../client/admin/lag-reasons.ts'
+import { totalUnaccepted } from '../../../client/admin/share-groups.ts'
 import { groupByTopic } from '../../../client/topic-partition.ts'
 import { count, plural, ranges } from '../../../common/quantities.ts'
 import { styled } from '../shared/output.ts'
@@ -20,13 +21,23 @@ export function memberJson({ clientHost, ...others }: GroupMember) {
 
 /** A partition of a group, as `--json` prints it. */
 export function lagJson(partitionLag: PartitionLag, reasons: readonly LagReason[] | undefined) {
-  const { topic, partition, committed, start, end, lag, member } = partitionLag
+  const { topic, partition, committed, start, end, lag, member, unaccepted } = partitionLag
   const reader = {
     memberId: member?.memberId ?? null,
     clientId: member?.clientId ?? null,
     host: member?.clientHost ?? null,
   }
-  return { topic, partition, committed, start, end, lag, reason: reasonOf(reasons, partitionLag), ...reader }
+  return {
+    topic,
+    partition,
+    committed,
+    start,
+    end,
+    lag,
+    reason: reasonOf(reasons, partitionLag),
+    ...reader,
+    ...unaccepted,
+  }
 }
 
 /** Formats a one-line summary of a group. */
@@ -43,6 +54,15 @@ export function groupLine({ group, partitions }: GroupLag): string {
     ...(partitions.length === 0 ? [] : [`lag ${lag === null ? 'unknown' : count(lag)}`]),
   ]
   return `${styled(groupId, 'bold')}  ${parts.join(', ')}`
+}
+
+/** The headings of `unacceptedCells`. */
+export const unacceptedHeadings = ['DEAD LETTERS', 'DISCARDED', 'EXPIRED']
+
+/** Formats the numbers of records that a share group has not accepted. */
+export function unacceptedCells(partitions: readonly PartitionLag[]): readonly (string | number)[] {
+  const { deadLettered = '?', discarded = '?', expired = '?' } = totalUnaccepted(partitions) ?? {}
+  return [deadLettered, discarded, expired]
 }
 
 /** Formats the notes below a lag table, which explain why a lag is unknown or why members are blocked. */

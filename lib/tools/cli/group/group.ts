@@ -3,9 +3,20 @@ import type { GroupListFlags } from './flags.ts'
 import { describeGroups, type GroupMember, listGroups } from '../../../client/admin/groups.ts'
 import { type GroupLag, groupLags, totalLag } from '../../../client/admin/lag.ts'
 import { type LagReason, lagReasons } from '../../../client/admin/lag-reasons.ts'
+import { totalUnaccepted } from '../../../client/admin/share-groups.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { groupFailure } from '../shared/group-failure.ts'
-import { groupJson, groupLine, lagJson, memberJson, partitionsText, reasonLines, stateText } from './format.ts'
+import {
+  groupJson,
+  groupLine,
+  lagJson,
+  memberJson,
+  partitionsText,
+  reasonLines,
+  stateText,
+  unacceptedCells,
+  unacceptedHeadings,
+} from './format.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { lagRows } from './lag-table.ts'
@@ -82,19 +93,39 @@ export async function groupDescribe(groupIds: readonly string[], flags: ClientFl
 function describedText(entry: GroupLag): string {
   const topics = byTopic(entry)
   if (topics.length === 0) return groupLine(entry)
+  const isShare = entry.group.type === 'share'
   return [
     groupLine(entry),
     table(
-      ['TOPIC', 'PARTITIONS', 'ASSIGNED', 'LAG'],
-      topics.map(({ topic, partitions, assigned, lag }) => [topic, partitions, assigned, lag ?? '?']),
+      ['TOPIC', 'PARTITIONS', 'ASSIGNED', 'LAG', ...(isShare ? unacceptedHeadings : [])],
+      topics.map(({ topic, partitions, assigned, lag }) => [
+        topic,
+        partitions,
+        assigned,
+        lag ?? '?',
+        ...(isShare ? unacceptedCells(inTopic(entry, topic)) : []),
+      ]),
     ),
   ].join('\n')
 }
 
 function byTopic(group: GroupLag) {
   return lagRows(group).flatMap(({ topic, partitions, read, lag }) =>
-    topic === null ? [] : [{ topic, partitions, assigned: read, lag }],
+    topic === null ? [] : [{ topic, partitions, assigned: read, lag, ...totalUnaccepted(inTopic(group, topic)) }],
   )
+}
+
+function inTopic({ partitions }: GroupLag, topic: string): GroupLag['partitions'] {
+  return partitions.filter((partitionLag) => partitionLag.topic === topic)
+}
+
+/** Lists the partitions of a share group. They have no single owner. */
+function shareLagTable({ partitions }: GroupLag): string {
+  const rows = partitions.map((entry) => {
+    const { topic, partition, committed, end, lag } = entry
+    return [topic, partition, committed ?? '-', end ?? '?', lag ?? '-', ...unacceptedCells([entry])]
+  })
+  return table(['TOPIC', 'PARTITION', 'START', 'END', 'LAG', ...unacceptedHeadings], rows)
 }
 
 /** Shows every partition of groups, with its offsets and member. */
@@ -114,6 +145,7 @@ export async function groupLag(groupIds: readonly string[], flags: ClientFlags):
     }
     const text = results.map((entry) => {
       if (entry.partitions.length === 0) return groupLine(entry)
+      if (entry.group.type === 'share') return `${groupLine(entry)}\n${shareLagTable(entry)}`
       const rows = entry.partitions.map(({ topic, partition, committed, end, lag, member }) => [
         topic,
         partition,

@@ -55,7 +55,12 @@ export function lagRows({ group, partitions }: GroupLag, reasons: readonly LagRe
       topic,
       partitions: own.length,
       read: own.filter(({ member }) => member !== undefined).length,
-      committed: sum(own.map(({ committed }) => committed)),
+      // A share group finishes records out of order, so its start offset does not show its rate.
+      committed: sum(
+        own.map(({ committed, end, lag }) =>
+          group.type === 'share' && end !== null && lag !== null ? end - lag : committed,
+        ),
+      ),
       end: sum(own.map(({ end }) => end)),
       lag: totalLag(own),
       reason: own.map((partitionLag) => reasonOf(reasons, partitionLag)).find((reason) => reason !== null) ?? null,

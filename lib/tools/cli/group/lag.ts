@@ -75,10 +75,10 @@ async function takeSnapshot(
   return { rows: lags.flatMap((groupLag) => lagRows(groupLag, reasons.get(groupLag.group.groupId))), failures, reasons }
 }
 
-/** All groups that commit offsets. */
+/** All groups that have a lag. */
 async function readableGroups(cluster: Cluster, timeoutMs: number): Promise<readonly string[]> {
   const groups = await listGroups(cluster, timeoutMs)
-  return groups.filter(({ type }) => type === 'classic' || type === 'consumer').map(({ groupId }) => groupId)
+  return groups.filter(({ type }) => ['classic', 'consumer', 'share'].includes(type)).map(({ groupId }) => groupId)
 }
 
 /** Returns the snapshot to display while the cluster is not responding. */

@@ -1,10 +1,8 @@
 /** `samsa group reset`: shows new offsets for a group, and commits them with `--execute`. */
 import type { GroupResetFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import { ResponseError } from '../../../client/errors.ts'
-import { throwError } from '../../../client/admin/changes.ts'
-import { commitOffsets, fetchOffsets } from '../../../client/admin/group-offsets.ts'
+import { type GroupOfKind, groupPositions, setGroupPositions } from '../../../client/admin/group-positions.ts'
 import {
   currentOffsets,
   type PlannedOffset,
@@ -51,15 +49,14 @@ async function reset(
   flags: GroupResetFlags,
   timeoutMs: number,
 ): Promise<void> {
-  const coordinator = new GroupCoordinator(cluster, groupId)
-  const members = await memberCount(cluster, groupId, flags, timeoutMs)
-  const plan = await makePlan(cluster, coordinator, target, flags, timeoutMs)
+  const { members, ...group } = await findGroup(cluster, groupId, flags, timeoutMs)
+  const plan = await makePlan(cluster, group, target, flags, timeoutMs)
   const rejection = members === 0 ? undefined : activeGroupFailure(groupId, members)
   const isExecuted = flags.execute === true
   if (isExecuted) {
     if (rejection !== undefined) throw rejection
     const offsets = plan.map(({ topic, partition, after }) => ({ topic, partition, offset: after }))
-    throwError(await commitOffsets(coordinator, offsets, timeoutMs))
+    await setGroupPositions(cluster, group, offsets, timeoutMs)
   }
   if (flags.json === true) return printJson({ group: groupId, executed: isExecuted, offsets: plan })
   print(
@@ -91,29 +88,35 @@ function activeGroupFailure(groupId: string, members: number): Failure {
   })
 }
 
-/** Counts the members. A group that does not exist has none, and its offsets can be set for explicitly named topics. */
-async function memberCount(
+/** A group that does not exist has no members, and its offsets can be set for explicitly named topics. */
+async function findGroup(
   cluster: Cluster,
   groupId: string,
   flags: GroupResetFlags,
   timeoutMs: number,
-): Promise<number> {
+): Promise<GroupOfKind & { readonly members: number }> {
   try {
-    return (await describeGroup(cluster, groupId, timeoutMs)).members.length
+    const { type, members } = await describeGroup(cluster, groupId, timeoutMs)
+    if (flags.share === true && type !== 'share')
+      throw new Failure(exit.conflict, `group "${groupId}" is a ${type} group, not a share group.`, {
+        advice: 'Choose another name, or omit --share.',
+      })
+    return { groupId, isShare: type === 'share', members: members.length }
   } catch (error) {
-    if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND' && flags.allTopics !== true) return 0
+    if (error instanceof ResponseError && error.error === 'GROUP_ID_NOT_FOUND' && flags.allTopics !== true)
+      return { groupId, isShare: flags.share === true, members: 0 }
     throw error
   }
 }
 
 async function makePlan(
   cluster: Cluster,
-  coordinator: GroupCoordinator,
+  group: GroupOfKind,
   target: ResetTarget,
   flags: GroupResetFlags,
   timeoutMs: number,
 ): Promise<readonly PlannedOffset[]> {
-  const committed = await fetchOffsets(coordinator, null, timeoutMs)
+  const committed = await groupPositions(cluster, group, timeoutMs)
   const fromFile =
     target.kind === 'file'
       ? new Map(parseOffsets(await readText(target.path), target.path).map((entry) => [partitionKey(entry), entry]))
@@ -124,7 +127,7 @@ async function makePlan(
       ? [...(fromFile?.values() ?? committed)]
       : named.filter((entry) => fromFile?.has(partitionKey(entry)) ?? true)
   if (partitions.length === 0)
-    throw new Failure(exit.notFound, `group "${coordinator.groupId}" has no offsets to reset.`, {
+    throw new Failure(exit.notFound, `group "${group.groupId}" has no offsets to reset.`, {
       advice: 'Specify topics with --topic.',
     })
   await checkPartitions(cluster, partitions, timeoutMs)

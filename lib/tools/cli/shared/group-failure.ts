@@ -85,6 +85,14 @@ export function groupFailure(error: unknown, group: string): Failure {
   const explanation = error instanceof ResponseError ? explanations[error.error] : undefined
   if (!(error instanceof ResponseError) || explanation === undefined) return failureOf(withResource(error, { group }))
   const detail = `${protocolError(error)}${error.detail === null ? '' : `\n${error.detail}`}`
+  // Kafka's protocol reports a group of another type as not found, and only its message shows the difference.
+  const wantedType = /is not a (consumer|share) group/.exec(error.detail ?? '')?.[1]
+  if (wantedType !== undefined)
+    return new Failure(exit.conflict, `group "${group}" exists, but it is not a ${wantedType} group.`, {
+      advice: 'Consumer groups and share groups cannot have the same name. "samsa group list" shows the types.',
+      detail,
+      cause: error,
+    })
   const missing = error.error === 'GROUP_ID_NOT_FOUND' ? ({ kind: 'group', name: group } as const) : undefined
   return new Failure(explanation.exitCode, explanation.message(group), {
     advice: explanation.advice(group),

@@ -75,9 +75,12 @@ const codecs: Readonly<Record<string, (bytes: Buffer, sample: Sample) => Result>
   hello(bytes, { value }) {
     const { local, wanted } = value as { readonly local: LocalPeer; readonly wanted?: number }
     const hello = handshake.decodeHello(bytes)
-    const { metadataVersion: _, ...peer } = hello?.peer ?? {}
+    const { metadataVersion: _, hasShareGroups, ...peer } = hello?.peer ?? {}
+    const encoded = Buffer.from(handshake.encodeHello(local, wanted))
+    t.equal(hasShareGroups, false, 'the release does not support share groups')
+    t.equal(encoded.subarray(-2).toString('hex'), '6001', 'field 12 is appended, which the release ignores')
     return {
-      encoded: handshake.encodeHello(local, wanted),
+      encoded: encoded.subarray(0, -2),
       decoded: {
         local: { clusterId: hello?.clusterId, ...peer, release: hello?.release },
         wanted: hello?.wantedNodeId,

@@ -77,6 +77,7 @@ t.test(
         { name: 'eligible.leader.replicas.version', maxVersionLevel: 1 },
         { name: 'group.version', maxVersionLevel: 1 },
         { name: 'transaction.version', maxVersionLevel: 2 },
+        { name: 'share.version', maxVersionLevel: 2 },
       ],
     })
     t.ok(response.finalizedFeaturesEpoch > 0)

@@ -24,6 +24,7 @@ t.test('clients receive only error codes that Kafka returns for their request ve
     node.register([1, 2, 3])
     node.topic(topic.name, topic.topicId, '2 2,1/3,2,1')
     node.replay({ type: 'featureLevel', name: 'group.version', level: 1 })
+    node.replay({ type: 'featureLevel', name: 'share.version', level: 2 })
     node.replicas.error = replicas
     node.groups.failure = groups
     node.quorum.failure = controller

@@ -159,7 +159,7 @@ t.test('an ApiVersions request with an unsupported version gets a version 0 resp
   assert(frame !== undefined, 'a frame')
   t.strictSame(client.correlations, [7])
   const { errorCode, apiKeys } = decodeResponse(apiVersions, 0, frame)
-  t.strictSame({ errorCode, apiKeys }, { errorCode: 35, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 4 }] })
+  t.strictSame({ errorCode, apiKeys }, { errorCode: 35, apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }] })
 })
 
 t.test('an unsupported request is logged only once per client, however often it retries', async (t) => {

@@ -37,6 +37,7 @@ export function joinClassicGroup(
   const settings = op.settingsOf(groupId)
   if (sessionTimeoutMs < settings.minSessionTimeoutMs || sessionTimeoutMs > settings.maxSessionTimeoutMs)
     return fail('INVALID_SESSION_TIMEOUT', '')
+  if (existing?.kind === 'share') return fail('INCONSISTENT_GROUP_PROTOCOL', memberId)
   if (existing?.kind !== 'classic' && memberId !== '') return fail('UNKNOWN_MEMBER_ID', memberId)
   const group = existing?.kind === 'classic' ? existing : new ClassicGroup(groupId)
   if (!acceptsMember(group, memberId, settings.maxSize)) {

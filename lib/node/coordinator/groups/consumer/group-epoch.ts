@@ -32,7 +32,7 @@ export function reportFinishedRebalance(op: Operation, group: ConsumerGroup): vo
  * Computes a signed 64-bit hash of the names, ids and partition counts of the existing topics, independent of their
  * order. It is 0 without topics, and is compared only with earlier results of this function.
  */
-function metadataHash(names: Iterable<string>, topics: TopicsView): bigint {
+export function metadataHash(names: Iterable<string>, topics: TopicsView): bigint {
   const lines: string[] = []
   for (const name of names) {
     const count = topics.partitionCount(name)

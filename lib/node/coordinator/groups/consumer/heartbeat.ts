@@ -3,7 +3,7 @@ import { isSameProtocols } from '../classic/protocols.ts'
 import { isSameList } from '../../../../common/lists.ts'
 import { assert } from '../../../../common/assert.ts'
 import { ApiError } from '../../../../common/errors.ts'
-import type { Group } from '../registry.ts'
+import type { ClassicGroup } from '../classic/group.ts'
 import type { Caller, ConsumerGroupHeartbeatResponse, ConsumerGroupHeartbeatRequest } from '../requests.ts'
 import type { ConsumerMember } from '../records.ts'
 import type { Token } from '../../shard.ts'
@@ -17,6 +17,9 @@ import { restartSession } from './remove-members.ts'
 import { supportedAssignors } from './target.ts'
 import { endClassicGroup, mayUpgrade, upgrade } from './upgrade.ts'
 import { validateHeartbeat } from './validate-heartbeat.ts'
+
+/** A consumer group, or a classic group that a heartbeat may convert. */
+type Group = ClassicGroup | ConsumerGroup
 
 /** Handles a heartbeat. A joining member creates the group if necessary, or converts a classic group. */
 export function heartbeatConsumerGroup(
@@ -91,7 +94,7 @@ function findGroup(op: Operation, request: ConsumerGroupHeartbeatRequest): Group
     if (!isJoin) throw new ApiError('GROUP_ID_NOT_FOUND', `Consumer group ${groupId} not found.`)
     return undefined
   }
-  if (isJoin && (group.state === 'Empty' || mayUpgrade(op, group))) return group
+  if (isJoin && group.kind === 'classic' && (group.state === 'Empty' || mayUpgrade(op, group))) return group
   throw new ApiError('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`)
 }
 

@@ -73,7 +73,8 @@ function membersForAssignor(op: Operation, group: ConsumerGroup): readonly Assig
   }))
 }
 
-function partitionCounts(op: Operation): (topicId: TopicId) => number {
+/** Returns a function that looks up the partition count of a topic id, which is 0 for a deleted topic. */
+export function partitionCounts(op: Operation): (topicId: TopicId) => number {
   return (topicId) => {
     const name = op.topics.topicName(topicId)
     return name === undefined ? 0 : (op.topics.partitionCount(name) ?? 0)

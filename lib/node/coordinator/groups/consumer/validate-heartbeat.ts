@@ -35,7 +35,12 @@ function checkJoin(request: ConsumerGroupHeartbeatRequest): void {
   }
 }
 
-function checkLengths({ groupId, memberId, subscribedTopicNames }: ConsumerGroupHeartbeatRequest): void {
+/** Throws INVALID_REQUEST if the ids or the subscription of a heartbeat are too long to be stored. */
+export function checkLengths({
+  groupId,
+  memberId,
+  subscribedTopicNames,
+}: Pick<ConsumerGroupHeartbeatRequest, 'groupId' | 'memberId' | 'subscribedTopicNames'>): void {
   if (groupId.length > longestId || memberId.length > longestId)
     throw invalid(`GroupId and MemberId can't be longer than ${longestId}.`)
   let length = 0

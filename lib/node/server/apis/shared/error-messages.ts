@@ -6,6 +6,7 @@ const messages: Readonly<Partial<Record<ErrorName, string>>> = {
   UNKNOWN_TOPIC_ID: 'This server does not host this topic ID.',
   TOPIC_AUTHORIZATION_FAILED: 'Topic authorization failed.',
   GROUP_AUTHORIZATION_FAILED: 'Group authorization failed.',
+  NOT_COORDINATOR: 'This is not the correct coordinator.',
   INVALID_GROUP_ID: 'The group id is invalid.',
   CLUSTER_AUTHORIZATION_FAILED: 'Cluster authorization failed.',
   TOPIC_DELETION_DISABLED: 'Topic deletion is disabled: delete.topic.enable is false.',

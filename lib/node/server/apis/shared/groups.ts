@@ -1,8 +1,10 @@
 /** Functions shared by the group APIs: caller identity, authorization and per-group errors. */
 import type { AclOperation } from '../../../../common/acls.ts'
-import { ApiError } from '../../../../common/errors.ts'
+import { ApiError, errorCode, type ErrorName } from '../../../../common/errors.ts'
 import type { Random } from '../../../../common/deps.ts'
 import type { Caller } from '../../../coordinator/groups/requests.ts'
+import type { TopicPartitions } from '../../../coordinator/groups/records.ts'
+import type { MetadataImage } from '../../../metadata/image.ts'
 import type { RequestContext } from '../../handler.ts'
 import { authorize } from '../../security/authorization.ts'
 import { messageOf } from './error-messages.ts'
@@ -47,4 +49,34 @@ export function copyOf(bytes: Buffer): Buffer {
   const copy = Buffer.allocUnsafeSlow(bytes.length)
   bytes.copy(copy)
   return copy
+}
+
+/** Kafka has no message for these errors. */
+const errorsWithoutMessage: readonly ErrorName[] = [
+  'NOT_COORDINATOR',
+  'COORDINATOR_NOT_AVAILABLE',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+]
+
+/** Builds the response to a failed heartbeat of a consumer group or a share group. */
+export function heartbeatFailure(error: ErrorName, message: string | null) {
+  return {
+    errorCode: errorCode(error),
+    errorMessage: errorsWithoutMessage.includes(error) ? null : message,
+    memberId: null,
+    memberEpoch: 0,
+    heartbeatIntervalMs: 0,
+    assignment: null,
+  }
+}
+
+/** Kafka's message for a group whose assignments include a topic that the client may not see. */
+export const hiddenTopicsMessage = 'The group has described topic(s) that the client is not authorized to describe.'
+
+/** Adds the topic names to a set of partitions, and omits deleted topics. */
+export function withNames(assignment: readonly TopicPartitions[], { topicsById }: MetadataImage) {
+  return assignment.flatMap(({ topicId, partitions }) => {
+    const topicName = topicsById.get(topicId)?.name
+    return topicName === undefined ? [] : [{ topicId, topicName, partitions }]
+  })
 }

@@ -1,0 +1,105 @@
+/** Reads, resets and deletes the offsets of share groups. All functions throw ResponseError and ClientError. */
+import type { Millis, Offset } from '../../common/ids.ts'
+import type { UnacceptedCounts } from '../../common/share-groups.ts'
+import { describeShareGroupOffsets } from '../../protocol/schemas/90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsets } from '../../protocol/schemas/91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsets } from '../../protocol/schemas/92-delete-share-group-offsets.ts'
+import type { Cluster } from '../cluster.ts'
+import { GroupCoordinator } from '../group-coordinator.ts'
+import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
+import type { NewOffset } from './group-offsets.ts'
+
+/** The progress of a share group in one partition. */
+export interface ShareOffsets extends NamedPartition {
+  /** The first offset that the group has not finished, or null before its first fetch. */
+  readonly startOffset: Offset | null
+  /** The number of offsets that the group has not finished, or null if it is unknown. */
+  readonly lag: number | null
+  /** Null if the cluster does not count these records, as Kafka does not. */
+  readonly unaccepted: UnacceptedCounts | null
+}
+
+interface ErrorFields {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+}
+
+/** Returns the progress in every partition in which the group has state. An unknown group has none. */
+export async function describeShareOffsets(
+  cluster: Cluster,
+  groupId: string,
+  timeoutMs: Millis,
+): Promise<readonly ShareOffsets[]> {
+  const { groups } = await new GroupCoordinator(cluster, groupId).requestWithRetry(
+    {
+      api: describeShareGroupOffsets,
+      input: { groups: [{ groupId, topics: null }], includeCounts: true },
+      errorOf: ({ groups: all }) =>
+        firstError(all.flatMap((group) => [group, ...group.topics.flatMap(({ partitions }) => partitions)])),
+    },
+    timeoutMs,
+  )
+  return (groups[0]?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
+    partitions.map(({ partitionIndex: partition, startOffset, lag, deadLettered, discarded, expired }) => ({
+      topic,
+      partition,
+      startOffset: startOffset < 0 ? null : startOffset,
+      lag: lag < 0 ? null : lag,
+      unaccepted: deadLettered < 0 ? null : { deadLettered, discarded, expired },
+    })),
+  )
+}
+
+/** Sets the start offsets of a group without members, which it creates if necessary. Delivery counts are reset too. */
+export async function alterShareOffsets(
+  cluster: Cluster,
+  groupId: string,
+  offsets: readonly NewOffset[],
+  timeoutMs: Millis,
+): Promise<void> {
+  const topics = Array.from(groupByTopic(offsets), ([topicName, ofTopic]) => ({
+    topicName,
+    partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
+  }))
+  await new GroupCoordinator(cluster, groupId).requestWithRetry(
+    {
+      api: alterShareGroupOffsets,
+      input: { groupId, topics },
+      errorOf: (response) => firstError([response, ...response.responses.flatMap(({ partitions }) => partitions)]),
+    },
+    timeoutMs,
+  )
+}
+
+/** Deletes the progress of a group without members in whole topics. */
+export async function deleteShareOffsets(
+  cluster: Cluster,
+  groupId: string,
+  topics: readonly string[],
+  timeoutMs: Millis,
+): Promise<void> {
+  await new GroupCoordinator(cluster, groupId).requestWithRetry(
+    {
+      api: deleteShareGroupOffsets,
+      input: { groupId, topics: topics.map((topicName) => ({ topicName })) },
+      errorOf: (response) => firstError([response, ...response.responses]),
+    },
+    timeoutMs,
+  )
+}
+
+/** Adds up the counts of several partitions. Returns null if none has counts. */
+export function totalUnaccepted(
+  partitions: readonly { readonly unaccepted?: UnacceptedCounts | null }[],
+): UnacceptedCounts | null {
+  const counts = partitions.flatMap(({ unaccepted }) => unaccepted ?? [])
+  const sum = (name: keyof UnacceptedCounts): number => counts.reduce((total, entry) => total + entry[name], 0)
+  return counts.length === 0
+    ? null
+    : { deadLettered: sum('deadLettered'), discarded: sum('discarded'), expired: sum('expired') }
+}
+
+function firstError(results: readonly ErrorFields[]): { readonly code: number; readonly message: string | null } {
+  const failed = results.find(({ errorCode }) => errorCode !== 0)
+  return { code: failed?.errorCode ?? 0, message: failed?.errorMessage ?? null }
+}

@@ -1,0 +1,225 @@
+/** Fetches records from a share group for a bounded number of concurrent handlers, and sends their verdicts. */
+import type { Timer } from '../../common/deps.ts'
+import type { ErrorName } from '../../common/errors.ts'
+import type { Millis, NodeId } from '../../common/ids.ts'
+import type { Cluster } from '../cluster.ts'
+import { isTransient, ResponseError } from '../errors.ts'
+import { BrokerSource } from './broker-source.ts'
+import type { Delivery, Verdict } from './delivery.ts'
+import { planFetches, probeIntervalMs } from './fetch-plan.ts'
+import { type PartitionsByLeader, ShareMember } from './share-member.ts'
+import type { FetchLimits, SessionDeps } from './share-session.ts'
+
+/** The settings of a worker. */
+export interface ShareWorkerOptions {
+  readonly groupId: string
+  readonly topics: readonly string[]
+  readonly rackId?: string | undefined
+  readonly concurrency: number
+  /** The worker stops after this number of records, and never acquires more. */
+  readonly limit?: number | undefined
+  readonly maxWaitMs: Millis
+  readonly maxBytes: number
+  /** Locks are renewed for at most this time. */
+  readonly maxProcessingMs: Millis
+  /** Processes one record, and calls `decide` at some point. Only the first verdict counts. It must not reject. */
+  readonly handle: (delivery: Delivery, decide: (verdict: Verdict) => void) => Promise<void>
+  /** Receives the errors that the worker recovers from. */
+  readonly onRetry: (error: Error) => void
+}
+
+/** Kafka reports a share partition whose state is not initialized yet as UNKNOWN_SERVER_ERROR. */
+const alsoRetried: ReadonlySet<ErrorName> = new Set(['UNKNOWN_SERVER_ERROR'])
+
+/** One member of a share group, from joining until leaving. */
+export class ShareWorker {
+  readonly #cluster: Cluster
+  readonly #options: ShareWorkerOptions
+  readonly #sessionDeps: SessionDeps
+  readonly #member: ShareMember
+  readonly #sources = new Map<NodeId, BrokerSource>()
+  /** Records without a free handler. Only brokers that lack the record-limit mode send more than was requested. */
+  readonly #waiting: (readonly [Delivery, BrokerSource])[] = []
+  #running = 0
+  /** The number of handlers that are reserved for fetches in flight. */
+  #reserved = 0
+  #remaining: number
+  #receivedAt: Millis
+  #timer: { readonly at: Millis; readonly timer: Timer } | undefined
+  #isScheduled = false
+  #phase: 'running' | 'draining' | 'abandoning' = 'running'
+  #failure: { readonly error: unknown } | undefined
+  #onDrained = (): void => undefined
+
+  constructor(cluster: Cluster, options: ShareWorkerOptions) {
+    const { groupId, topics, rackId, maxBytes } = options
+    const report = (error: unknown): void => options.onRetry(error instanceof Error ? error : new Error(String(error)))
+    const identity = { cluster, groupId, memberId: cluster.deps.random.uuid(), report }
+    this.#cluster = cluster
+    this.#options = options
+    this.#remaining = options.limit ?? Infinity
+    this.#receivedAt = cluster.deps.clock.monotonic()
+    this.#sessionDeps = { ...identity, maxBytes }
+    this.#member = new ShareMember({
+      ...identity,
+      topics,
+      rackId,
+      onPartitions: (partitions) => this.#assign(partitions),
+      fail: (error) => this.fail(error),
+    })
+  }
+
+  /** Joins the group, and resolves after the worker has stopped and left. Throws the error that stopped it. */
+  async run(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      this.#onDrained = resolve
+      if (this.#phase === 'running') this.#member.start()
+      this.#schedule()
+    })
+    this.#timer?.timer.cancel()
+    const sessions = Array.from(this.#sources.values(), ({ session }) => session.close())
+    this.#sources.clear()
+    // The broker also ends a session when its connection closes.
+    await Promise.allSettled([...sessions, this.#member.leave()])
+    if (this.#failure !== undefined) throw this.#failure.error
+  }
+
+  /** Stops fetching. Records that are already acquired are processed, because a release would use up an attempt. */
+  drain(): void {
+    if (this.#phase === 'running') this.#phase = 'draining'
+    this.#schedule()
+  }
+
+  /** Stops waiting for handlers. Their records are released. */
+  abandon(): void {
+    this.#phase = 'abandoning'
+    this.#waiting.length = 0
+    this.#schedule()
+  }
+
+  /** Drains the worker, and makes `run` throw. */
+  fail(error: unknown): void {
+    this.#failure ??= { error }
+    this.drain()
+  }
+
+  #assign(partitions: PartitionsByLeader): void {
+    if (this.#phase !== 'running') return
+    for (const nodeId of partitions.keys())
+      if (!this.#sources.has(nodeId)) this.#sources.set(nodeId, new BrokerSource(this.#sessionDeps, nodeId))
+    for (const [nodeId, { session }] of this.#sources) session.wanted = partitions.get(nodeId) ?? new Map()
+    this.#schedule()
+  }
+
+  /** Defers the next step, so that handlers that finish together are acknowledged in one request. */
+  #schedule(): void {
+    if (this.#isScheduled) return
+    this.#isScheduled = true
+    queueMicrotask(() => {
+      this.#isScheduled = false
+      this.#step()
+    })
+  }
+
+  #step(): void {
+    const { concurrency, maxWaitMs } = this.#options
+    const now = this.#cluster.deps.clock.monotonic()
+    for (const [delivery, source] of this.#waiting.splice(0, Math.min(concurrency - this.#running, this.#remaining)))
+      this.#start(delivery, source, now)
+    if (this.#remaining === 0) this.#waiting.length = 0
+    if (this.#remaining === 0 && this.#phase === 'running') this.#phase = 'draining'
+    const sources = [...this.#sources.values()]
+    for (const source of sources) source.renewLocksIfDue(now)
+    const wanted = this.#phase === 'running' ? sources.filter(({ session }) => session.wanted.size > 0) : []
+    const freeHandlers = Math.min(concurrency - this.#running, this.#remaining) - this.#reserved
+    const plan = planFetches(wanted, { now, freeHandlers, receivedAt: this.#receivedAt, maxWaitMs })
+    for (const source of sources) {
+      if (source.isInFlight) continue
+      if (plan.has(source) || source.hasPendingAcks) void this.#exchange(source, plan.get(source))
+      else if (wanted.includes(source) && !source.session.isConnected && now >= source.retryAt)
+        void this.#connect(source)
+    }
+    const isBusy = this.#phase !== 'abandoning' && this.#running > 0
+    if (this.#phase !== 'running' && !isBusy && !sources.some(({ isInFlight }) => isInFlight)) return this.#onDrained()
+    const deadlines = wanted.flatMap(({ isInFlight, retryAt, fetchedAt }) =>
+      isInFlight ? [] : [retryAt, fetchedAt + probeIntervalMs],
+    )
+    this.#wakeAt(Math.min(...[...deadlines, ...sources.map(({ renewAt }) => renewAt)].filter((at) => at > now)), now)
+  }
+
+  #wakeAt(at: Millis, now: Millis): void {
+    if (at >= (this.#timer?.at ?? Infinity)) return
+    this.#timer?.timer.cancel()
+    const timer = this.#cluster.deps.clock.after(at - now, () => {
+      this.#timer = undefined
+      this.#schedule()
+    })
+    this.#timer = { at, timer }
+  }
+
+  #start(delivery: Delivery, source: BrokerSource, now: Millis): void {
+    if (delivery.isSettled) return this.#schedule()
+    this.#running++
+    this.#remaining--
+    delivery.renewUntil = now + this.#options.maxProcessingMs
+    const decide = (verdict: Verdict): void => {
+      if (delivery.verdict !== undefined) return
+      delivery.verdict = verdict
+      source.session.queue.decided(delivery)
+      this.#schedule()
+    }
+    void this.#options.handle(delivery, decide).then(() => {
+      this.#running--
+      this.#schedule()
+    })
+  }
+
+  /** No handler is reserved while connecting, because an unreachable broker can take a long time to fail. */
+  async #connect(source: BrokerSource): Promise<void> {
+    source.retryAt = Infinity
+    source.isProductive = false
+    try {
+      await source.session.connect()
+      source.retryAt = 0
+    } catch (error) {
+      this.#recover(source, error)
+    }
+    this.#schedule()
+  }
+
+  async #exchange(source: BrokerSource, limits: FetchLimits | undefined): Promise<void> {
+    const { clock } = this.#cluster.deps
+    source.isInFlight = true
+    this.#reserved += limits?.maxRecords ?? 0
+    try {
+      const fetched = await source.session.exchange(limits)
+      if (fetched !== undefined) {
+        source.fetchedAt = clock.monotonic()
+        source.isProductive = fetched.deliveries.length > 0
+        if (source.isProductive) this.#receivedAt = source.fetchedAt
+        if (this.#phase !== 'abandoning')
+          for (const delivery of fetched.deliveries) this.#waiting.push([delivery, source])
+        const [error] = fetched.errors
+        if (error === undefined) source.succeeded()
+        else this.#recover(source, error)
+      }
+    } catch (error) {
+      source.session.reset()
+      source.isProductive = false
+      this.#recover(source, error)
+    }
+    source.isInFlight = false
+    this.#reserved -= limits?.maxRecords ?? 0
+    this.#schedule()
+  }
+
+  #recover(source: BrokerSource, error: unknown): void {
+    source.backOff()
+    if (!isTransient(error) && !(error instanceof ResponseError && alsoRetried.has(error.error))) {
+      if (this.#phase === 'running') this.fail(error)
+      return
+    }
+    this.#sessionDeps.report(error)
+    this.#member.refreshLeaders()
+  }
+}

@@ -1,0 +1,69 @@
+/** Routes the requests for share groups. */
+import { unreachable } from '../../../../common/assert.ts'
+import { ApiError } from '../../../../common/errors.ts'
+import { difference, partitionSet, union } from '../consumer/partition-set.ts'
+import type { Operation } from '../operation.ts'
+import type { Caller, GroupResponse } from '../requests.ts'
+import type { ShareGroup } from './group.ts'
+import { emptyHeartbeat, heartbeatShareGroup } from './heartbeat.ts'
+import { getOrCreateShareGroup, requireShareGroup, storeStatePartitions } from './membership.ts'
+import type {
+  DescribeShareGroupResponse,
+  ShareGroupRequest,
+  ShareResponse,
+  StatePartitionsRequest,
+} from './requests.ts'
+
+const success: ShareResponse = { error: 'NONE', errorMessage: null }
+const noGroup = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, members: [], statePartitions: [] } as const
+
+/** Returns the response to a request. An error is part of the response. */
+export function handleShareRequest(op: Operation, request: ShareGroupRequest, caller: Caller): GroupResponse {
+  try {
+    return handle(op, request, caller)
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error
+    const failure = { error: error.error, errorMessage: error.message }
+    if (request.kind === 'shareHeartbeat') return { ...emptyHeartbeat, ...failure }
+    return request.kind === 'describeShareGroup' ? { ...noGroup, ...failure } : failure
+  }
+}
+
+function handle(op: Operation, request: ShareGroupRequest, caller: Caller): GroupResponse {
+  switch (request.kind) {
+    case 'shareHeartbeat':
+      return heartbeatShareGroup(op, request, caller)
+    case 'shareStateCreated': {
+      const group = requireShareGroup(op, request.groupId)
+      if (group.stateCreation === request.creation) group.stateCreation = 'complete'
+      return success
+    }
+    case 'describeShareGroup':
+      return describe(requireShareGroup(op, request.groupId))
+    case 'addSharePartitions':
+    case 'removeSharePartitions':
+      return changeStatePartitions(op, request)
+    default:
+      return unreachable(request)
+  }
+}
+
+function describe(group: ShareGroup): DescribeShareGroupResponse {
+  const members = Array.from(group.members, ([memberId, member]) => {
+    const { memberEpoch, assigned } = group.assignmentOf(memberId)
+    return { ...member, memberId, memberEpoch, assignment: assigned }
+  })
+  const { stateName: groupState, epoch: groupEpoch, statePartitions } = group
+  const assignmentEpoch = group.target?.epoch ?? groupEpoch
+  return { ...success, groupState, groupEpoch, assignmentEpoch, members, statePartitions }
+}
+
+function changeStatePartitions(op: Operation, { kind, groupId, partitions }: StatePartitionsRequest): ShareResponse {
+  const isAdded = kind === 'addSharePartitions'
+  const group = isAdded ? getOrCreateShareGroup(op, groupId) : requireShareGroup(op, groupId)
+  // A member may have joined while the state was being deleted. Its next heartbeat then creates the state again.
+  if (!isAdded) group.stateCreation = 'unknown'
+  if (!group.isEmpty) throw new ApiError('NON_EMPTY_GROUP', 'The group is not empty.')
+  storeStatePartitions(op, group, (isAdded ? union : difference)(group.statePartitions, partitionSet(partitions)))
+  return success
+}

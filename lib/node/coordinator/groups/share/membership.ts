@@ -1,0 +1,92 @@
+/** Keeps the epoch, the sessions and the partitions of a share group in line with its members and their topics. */
+import { ApiError } from '../../../../common/errors.ts'
+import { metadataHash } from '../consumer/group-epoch.ts'
+import { isSameSet, type PartitionSet, partitionSet, union } from '../consumer/partition-set.ts'
+import type { Operation, ShardState } from '../operation.ts'
+import type { ShareGroupRecord, TopicPartitions } from '../records.ts'
+import { ShareGroup } from './group.ts'
+import type { StateCreation } from './requests.ts'
+
+/** Applies a record. After compaction, any record of a group may come first, so each of them can create the group. */
+export function replayShareRecord({ groups }: ShardState, record: ShareGroupRecord): void {
+  const existing = groups.get(record.groupId)
+  if (existing?.kind !== 'share' && record.value === null) return
+  const group = existing?.kind === 'share' ? existing : new ShareGroup(record.groupId)
+  group.replay(record)
+  if (record.kind === 'shareGroup' && record.value === null) groups.delete(record.groupId)
+  else groups.put(group)
+}
+
+/** Returns a share group. Throws ApiError GROUP_ID_NOT_FOUND if it does not exist or has another type. */
+export function requireShareGroup(op: Operation, groupId: string): ShareGroup {
+  const group = op.groups.get(groupId)
+  if (group?.kind === 'share') return group
+  const message = group === undefined ? `Group ${groupId} not found.` : `Group ${groupId} is not a share group.`
+  throw new ApiError('GROUP_ID_NOT_FOUND', message)
+}
+
+/** Returns a share group, and creates it if the id is unused. Throws ApiError GROUP_ID_NOT_FOUND for another type. */
+export function getOrCreateShareGroup(op: Operation, groupId: string): ShareGroup {
+  if (op.groups.get(groupId) === undefined)
+    op.apply({ kind: 'shareGroup', groupId, value: { epoch: 1, metadataHash: 0n } })
+  return requireShareGroup(op, groupId)
+}
+
+/** Bumps the group epoch if the members have changed, or if the subscribed topics or their partitions have changed. */
+export function refreshEpoch(op: Operation, group: ShareGroup, change: 'members' | 'unknown'): void {
+  if (change === 'unknown' && group.hashedVersion === op.topics.version) return
+  const hash = metadataHash(group.subscribedTopics, op.topics)
+  group.hashedVersion = op.topics.version
+  if (hash !== group.metadataHash) group.stateCreation = 'unknown'
+  else if (change === 'unknown') return
+  op.apply({ kind: 'shareGroup', groupId: group.groupId, value: { epoch: group.epoch + 1, metadataHash: hash } })
+}
+
+/** Starts a member's session, or extends it after a heartbeat. */
+export function restartSession(op: Operation, group: ShareGroup, memberId: string): void {
+  const deadlineMs = op.now.monotonicMs + op.settingsOf(group.groupId).shareSessionTimeoutMs
+  const expire = (later: Operation): void => removeMember(later, group, memberId)
+  group.sessions.set(memberId, op.timers.move(group.sessions.get(memberId), deadlineMs, expire))
+}
+
+/** Removes a member. Its records stay locked until its share sessions end or the locks expire. */
+export function removeMember(op: Operation, group: ShareGroup, memberId: string): void {
+  const { groupId } = group
+  op.timers.cancel(group.sessions.get(memberId))
+  group.sessions.delete(memberId)
+  op.apply({ kind: 'shareAssignment', groupId, memberId, value: null })
+  op.apply({ kind: 'shareMember', groupId, memberId, value: null })
+  refreshEpoch(op, group, 'members')
+}
+
+/** Returns the state that must be created before members can fetch, or undefined if all of it is known to exist. */
+export function pendingCreation(op: Operation, group: ShareGroup): StateCreation | undefined {
+  if (group.stateCreation === 'unknown') {
+    const partitions = subscribedPartitions(op, group)
+    storeStatePartitions(op, group, union(group.statePartitions, partitions))
+    group.stateCreation = partitions.length === 0 ? 'complete' : { partitions }
+  }
+  return group.stateCreation === 'complete' ? undefined : group.stateCreation
+}
+
+function subscribedPartitions({ topics }: Operation, group: ShareGroup): PartitionSet {
+  const subscribed: TopicPartitions[] = []
+  for (const name of group.subscribedTopics) {
+    const topicId = topics.topicId(name)
+    const partitions = Array.from({ length: topics.partitionCount(name) ?? 0 }, (_, partition) => partition)
+    if (topicId !== undefined) subscribed.push({ topicId, partitions })
+  }
+  return partitionSet(subscribed)
+}
+
+/**
+ * Stores the partitions in which the group may have state. Deleted topics are omitted, as their state is deleted too.
+ */
+export function storeStatePartitions(op: Operation, group: ShareGroup, partitions: PartitionSet): void {
+  const topics = partitions.flatMap((topic) => {
+    const topicName = op.topics.topicName(topic.topicId)
+    return topicName === undefined ? [] : [{ ...topic, topicName }]
+  })
+  if (!isSameSet(topics, group.statePartitions))
+    op.apply({ kind: 'sharePartitions', groupId: group.groupId, value: { topics } })
+}

@@ -1,0 +1,41 @@
+/**
+ * ShareAcknowledge (79), versions 1–2 (KIP-932).
+ *
+ * The acknowledgements of a partition are applied together or not at all, and are replicated before the response.
+ *
+ * v2: the renewal of locks (KIP-1222).
+ */
+import type { NodeId } from '../../../common/ids.ts'
+import { shareAcknowledge } from '../../../protocol/schemas/79-share-acknowledge.ts'
+import { type ApiHandler, defineApi, type Services } from '../handler.ts'
+import { errorFields } from './shared/share-groups.ts'
+import { byTopic, noLeader, sessionFailure, sessionRequestOf } from './shared/share-sessions.ts'
+import { currentLeader, nodeEndpoints } from './shared/topics.ts'
+
+export function shareAcknowledgeApi(services: Services): ApiHandler {
+  const { broker, quorum } = services
+  return defineApi({
+    schema: shareAcknowledge,
+    async handle(request, context) {
+      const { lockDurationMs, acknowledged } = await broker.share.acknowledge(
+        sessionRequestOf(services, request, context),
+      )
+      const leaders = new Set<NodeId>()
+      const partitions = acknowledged.map(({ topicPartition, refusal }) => {
+        const error = refusal?.error ?? 'NONE'
+        const leader = currentLeader(quorum.image, topicPartition, error, leaders) ?? noLeader
+        return [
+          topicPartition,
+          { partitionIndex: topicPartition.partition, ...errorFields(error, refusal?.message), currentLeader: leader },
+        ] as const
+      })
+      return {
+        errorCode: 0,
+        acquisitionLockTimeoutMs: lockDurationMs,
+        responses: byTopic(partitions),
+        nodeEndpoints: nodeEndpoints(quorum.image, leaders, context.listener),
+      }
+    },
+    errorResponse: (_request, error, message) => sessionFailure(error, message),
+  })
+}

@@ -1,0 +1,84 @@
+/**
+ * DescribeShareGroupOffsets (90), versions 0–1 (KIP-932).
+ *
+ * Returns the start offsets of share groups. On request, Samsa adds the counts of unaccepted records as tagged fields.
+ *
+ * v1: the lag (KIP-1226).
+ */
+import type { ErrorName } from '../../../common/errors.ts'
+import { zeroUuid } from '../../../common/ids.ts'
+import { noState } from '../../coordinator/share/state/share-state.ts'
+import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
+import { describeShareGroupOffsets } from '../../../protocol/schemas/90-describe-share-group-offsets.ts'
+import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
+import { authorize } from '../security/authorization.ts'
+import { authorizeGroup, catchApiError, withNames } from './shared/groups.ts'
+import { errorFields, requireShareGroups } from './shared/share-groups.ts'
+import { findTopic } from './shared/topics.ts'
+
+type RequestedGroup = RequestOf<typeof describeShareGroupOffsets>['groups'][number]
+type GroupResponse = ResponseInput<typeof describeShareGroupOffsets>['groups'][number]
+
+export function describeShareGroupOffsetsApi(services: Services): ApiHandler {
+  return defineApi({
+    schema: describeShareGroupOffsets,
+    async handle(request, context) {
+      requireShareGroups(services)
+      const groups = request.groups.map((group) =>
+        catchApiError(
+          () => describeGroup(services, { ...group, includeCounts: request.includeCounts }, context),
+          ({ error, message }) => failure(group, error, message),
+        ),
+      )
+      return { groups: await Promise.all(groups) }
+    },
+    errorResponse: (request, error, message) => ({
+      groups: request.groups.map((group) => failure(group, error, message)),
+    }),
+  })
+}
+
+/** These values are the defaults of the tagged fields, which are therefore omitted. */
+const noCounts = { deadLettered: -1, discarded: -1, expired: -1 } as const
+
+async function describeGroup(
+  services: Services,
+  { groupId, topics, includeCounts }: RequestedGroup & { readonly includeCounts: boolean },
+  context: RequestContext,
+): Promise<GroupResponse> {
+  const { broker, quorum } = services
+  authorizeGroup(context, 'describe', groupId)
+  const requested =
+    topics ??
+    withNames(await broker.share.groups.statePartitions(groupId), quorum.image).filter(({ topicName: name }) =>
+      authorize(context, 'describe', { type: 'topic', name }),
+    )
+  const described = requested.map(async ({ topicName, partitions }) => {
+    const { found: topic, error: topicError } = findTopic(
+      quorum.image,
+      { name: topicName, topicId: zeroUuid },
+      false,
+      context,
+      'describe',
+    )
+    // As in Kafka, a partition that does not exist has no offset, which is not an error.
+    const missing = {
+      error: topicError === 'TOPIC_AUTHORIZATION_FAILED' ? topicError : 'NONE',
+      state: noState,
+      lag: -1,
+    } as const
+    const results = [...new Set(partitions)].map(async (partition) => {
+      const { error, state, lag } =
+        topic?.partitions[partition] === undefined
+          ? missing
+          : await broker.share.groups.describeOffsets(groupId, { topicId: topic.topicId, partition })
+      return { ...state, ...(includeCounts ? {} : noCounts), partitionIndex: partition, lag, ...errorFields(error) }
+    })
+    return { topicName, topicId: topic?.topicId ?? zeroUuid, partitions: await Promise.all(results) }
+  })
+  return { groupId, topics: await Promise.all(described), errorCode: 0 }
+}
+
+function failure({ groupId }: RequestedGroup, error: ErrorName, message: string): GroupResponse {
+  return { groupId, topics: [], ...errorFields(error, message) }
+}

@@ -1,0 +1,14 @@
+/** InitializeShareGroupState (83), version 0 (KIP-932). */
+import { api, array, int32, int64, string, uuid } from '../schema.ts'
+import { stateResults } from './share-fields.ts'
+
+export const initializeShareGroupState = api(83, 'InitializeShareGroupState', '0', '0+', {
+  request: {
+    groupId: string('0+'),
+    topics: array('0+', {
+      topicId: uuid('0+'),
+      partitions: array('0+', { partition: int32('0+'), stateEpoch: int32('0+'), startOffset: int64('0+') }),
+    }),
+  },
+  response: { results: stateResults },
+})
