@@ -266,6 +266,6 @@ t.test('sends a single record as an array if the config asks for arrays', async 
     await (await open(httpSink, { 'http.url': server.url, ...config })).write(record(0, null, { id: 1 }))
   t.strictSame(
     server.requests.map(({ body }) => body),
-    ['[{"id":1}]', '[{"id":1}]', '{"id":1}', '{"id":1}'],
+    ['[{"id":1}]', '{"id":1}', '{"id":1}', '{"id":1}'],
   )
 })

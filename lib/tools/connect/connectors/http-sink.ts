@@ -51,14 +51,7 @@ const settings = {
   'batch.prefix': setting('string', null, 'The text that precedes the records of a batch.'),
   'batch.separator': setting('string', null, 'The text between the records of a batch.'),
   'batch.suffix': setting('string', null, 'The text that follows the records of a batch.'),
-  'batch.json.as.array': setting(
-    'boolean',
-    null,
-    'Whether the body is a JSON array, even for a single record. The default is true with request.body.format=json.',
-  ),
-  'request.body.format': setting('string', 'string', 'json changes the default of batch.json.as.array to true.', {
-    oneOf: ['string', 'json'],
-  }),
+  'batch.json.as.array': setting('boolean', 'false', 'Whether the body is a JSON array, even for a single record.'),
   'behavior.on.null.values': setting('string', 'ignore', 'How to handle records with a null value.', {
     oneOf: ['ignore', 'log', 'delete', 'fail'],
   }),
@@ -72,7 +65,8 @@ export const httpSink = defineSink({
   name: 'http-sink',
   classes: ['io.aiven.kafka.connect.http.HttpSinkConnector', 'io.confluent.connect.http.HttpSinkConnector'],
   settings,
-  otherKeys: /^(confluent\..*|ssl\.enabled|max\.(outstanding\.records|retries)|(kafka\.)?retry\.backoff\.ms)$/,
+  otherKeys:
+    /^(confluent\..*|request\.body\.format|ssl\.enabled|max\.(outstanding\.records|retries)|(kafka\.)?retry\.backoff\.ms)$/,
   check: (config) =>
     config['http.authorization.type'] === 'oauth2' && config['oauth2.access.token.url'] === null
       ? { 'oauth2.access.token.url': 'http.authorization.type=oauth2 needs the URL of a token endpoint.' }
@@ -154,7 +148,7 @@ class HttpSink implements Sink {
   #bodyOf(records: readonly SinkRecord[]): string {
     const { config } = this.#context
     const texts = records.map(({ value }) => plainText(value.data))
-    const isArray = config['batch.json.as.array'] ?? config['request.body.format'] === 'json'
+    const isArray = config['batch.json.as.array']
     if (this.#batchSize === 1 && !isArray) return texts[0] ?? ''
     const part = (name: 'prefix' | 'separator' | 'suffix', standard: string): string =>
       (config[`batch.${name}`] ?? standard).replaceAll('\\n', '\n')
