@@ -7,6 +7,7 @@ import { Consumer, Producer, text, TransactionError } from '../../lib/client/ind
 import { TransactionalProducer } from '../../lib/client/producer/transactional-producer.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { within } from '../support/waiting.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { FakeGroups } from './fake-groups.ts'
 
@@ -66,9 +67,23 @@ t.test('a new producer instance fences the old instance and aborts its open tran
   await transaction.commit()
 })
 
+t.test('a restarted application resumes without waiting for the timeout of its last transaction', async (t) => {
+  await using writer = new Producer({ bootstrapServers })
+  await writer.send('orders', { value: 'pending', partition: 0 })
+  const options = { bootstrapServers, transactionalId: 'restarted', transactionTimeoutMs: 900_000 }
+  const group = { groupId: 'restarted', memberId: '', groupInstanceId: null, generationId: -1 }
+  await using crashed = new Producer(options)
+  await (await crashed.beginTransaction()).sendOffsets({ topic: 'orders', partition: 0, nextOffset: 1 }, group)
+  await using _restarted = new Producer(options)
+  await using consumer = new Consumer({ bootstrapServers, groupId: 'restarted', autoOffsetReset: 'earliest' })
+  consumer.assign([{ topic: 'orders', partition: 0 }])
+  const { value: record } = await within('the first record', consumer[Symbol.asyncIterator]().next())
+  t.equal(record?.offset, 0)
+})
+
 t.test('a transaction can begin during a coordinator move, even with a short transactionTimeoutMs', async () => {
-  await using producer = new Producer({ bootstrapServers, transactionalId: 'short', transactionTimeoutMs: 50 })
   cluster.fail({ api: 'InitProducerId', error: 'NOT_COORDINATOR', times: 3 })
+  await using producer = new Producer({ bootstrapServers, transactionalId: 'short', transactionTimeoutMs: 50 })
   await (await producer.beginTransaction()).abort()
 })
 

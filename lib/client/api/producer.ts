@@ -41,7 +41,10 @@ export class Producer<
   /** The first delivery error of an enqueued record, until `flush` throws it. */
   #failure: Error | undefined
 
-  /** Creates the producer. It connects when the first record is sent. */
+  /**
+   * Creates the producer. It connects when the first record is sent. With a `transactionalId`, it connects immediately,
+   * fences any earlier producer with that id, and aborts the transaction which that producer left open.
+   */
   constructor(options: ProducerOptions<Key, Value, Header>) {
     checkOptions(options)
     const cluster = openCluster(options, options.allowAutoTopicCreation)
@@ -60,6 +63,8 @@ export class Producer<
       // A short transaction timeout must not cut short the retries during a coordinator failover.
       const retryMs = Math.max(transactionTimeoutMs, defaultTransactionTimeoutMs)
       this.#transactions = new TransactionalProducer(cluster, transactionalId, transactionTimeoutMs, engine, retryMs)
+      // This cannot wait for the first transaction: offsets that a predecessor left pending would block the consumer.
+      if (options.signal?.aborted !== true) this.#transactions.initialize()
     }
     this.#lifetime = new Lifetime(options.signal, async () => {
       try {
@@ -71,8 +76,8 @@ export class Producer<
   }
 
   /**
-   * Begins a transaction. The previous transaction must have been committed or aborted. Any transaction left open by an
-   * earlier instance with the same `transactionalId` is aborted. Throws TransactionError.
+   * Begins a transaction. The previous transaction must have been committed or aborted.
+   * Throws TransactionError.
    */
   async beginTransaction(): Promise<Transaction<Key, Value, Header>> {
     this.#lifetime.assertOpen()

@@ -104,6 +104,14 @@ export class TransactionalProducer {
     return this.#isOpen
   }
 
+  /**
+   * Fences earlier producers with this id in the background, which aborts the transaction that they have left open. A
+   * failure is not reported, because `begin` repeats the request.
+   */
+  initialize(): void {
+    this.#gettingEpoch = this.#gettingEpoch.then(() => this.#requestEpoch()).catch(() => undefined)
+  }
+
   /** Begins a transaction, and returns the producer for its records. Throws TransactionError. */
   async begin(): Promise<BatchingProducer> {
     if (this.#fatal !== undefined) throw this.#fatal
