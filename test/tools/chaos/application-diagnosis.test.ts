@@ -17,7 +17,14 @@ const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | read
   ],
   'a record is dropped while no fault is active': [begun().write([2]).commit(3).end(), ['dropped']],
   'a record is dropped long before a crash': [begun().write([2]).commit(3).wait(9000).restart().end(), ['dropped']],
-  'a record is lost during a node fault': [begun().killNode().write([2]).commit(3).end(), ['send-failed', 'dropped']],
+  'a record is lost during a node fault': [
+    begun().killNode().write([2]).commit(3).end(),
+    ['send-failed', 'client-dropped', 'dropped'],
+  ],
+  'a node fault comes after the output of a later record, but before the commit': [
+    begun().write([2]).wait(1000).killNode().commit(3).end(),
+    ['send-failed', 'client-dropped', 'dropped'],
+  ],
   'a record is marked as done, and skipped after a crash': [
     begun().restart().write([2]).commit(3).end(),
     ['marked-before-stored', 'dropped'],

@@ -46,6 +46,11 @@ const descriptions = {
     check: 'Look for send errors in the log, and for code that catches or never reads them.',
     fix: 'Check the result of every send, and retry or exit instead of committing the offset.',
   },
+  'client-dropped': {
+    cause: 'The client library reported success, but did not retry a part of a batch after a leader change.',
+    check: 'KafkaJS 2.2.4 does this if one send has records for several brokers. Compare its response with the batch.',
+    fix: 'Send to one partition per call, or use another client library.',
+  },
   'weak-acks': {
     cause: 'The output was sent with acks=0 or acks=1, and the node failed before it was replicated.',
     check: 'Look at the acks setting of the producer.',
@@ -112,9 +117,9 @@ const descriptions = {
     fix: 'Make the producer idempotent (enable.idempotence=true, kafkajs: idempotent: true).',
   },
   'application-retry': {
-    cause: 'The application itself sent the output again, for example from a retry loop or an outbox.',
+    cause: 'The application or its client library sent the output again, for example from a retry loop or an outbox.',
     check: 'Search the log of the application for retries, and its code for a second send.',
-    fix: 'Send the output in a transaction, and abort it before you retry. If duplicates are acceptable, use --expect at-least-once.',
+    fix: 'Send the output in a transaction, and abort the transaction instead of retrying a send. If duplicates are acceptable, use --expect at-least-once.',
   },
   'ignores-commit': {
     cause: 'The consumer resumed before its committed offset.',

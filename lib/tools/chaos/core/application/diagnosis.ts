@@ -113,9 +113,9 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     (down.t - commit.t < aftermathMs || !processed.some(({ offset }) => offset > input.offset))
   const next = processed.find(({ offset }) => offset > input.offset)
   const nextAt = next === undefined ? undefined : seen.outputsOf(next).find(isDuring(tenure))?.to
-  // The record was due between its neighbours, even if the commit came much later.
+  // A send may be retried until the commit, even if later records have their output.
   const dueFrom = Math.max(from, tenure.from)
-  const dueTo = Math.max(dueFrom, Math.min(nextAt ?? Infinity, commit?.t ?? seen.judged?.t ?? dueFrom))
+  const dueTo = Math.max(dueFrom, hasSkipped ? (nextAt ?? 0) : (commit?.t ?? seen.judged?.t ?? 0))
   const nodeFaults = nodeFaultsDuring(seen, dueFrom - aftermathMs, dueTo + 500)
   const wasPaused = seen.processes.some(({ what, t }) => what === 'resumed' && t >= dueFrom && t <= dueTo + aftermathMs)
   const wasDisturbed = (nodeFaults.length > 0 || wasPaused) && !(wasInProgress && habits.commitsFirst)
@@ -128,7 +128,8 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     'committed-before-work': shownIf(wasInProgress && habits.commitsFirst),
     'committed-before-stored': shownIf(wasInProgress && !habits.commitsFirst),
     'marked-before-stored': from < (previous?.down?.t ?? -Infinity) && !skippedUnread,
-    'send-failed': wasDisturbed && writesTopics && !habits.isTransactional,
+    'send-failed': wasDisturbed && writesTopics,
+    'client-dropped': wasDisturbed && nodeFaults.length > 0 && writesTopics && !hasSkipped && !wasInProgress,
     'weak-acks': wasDisturbed && nodeFaults.length > 0 && !habits.isIdempotent,
     'aborted-not-rewound': habits.isTransactional && !hasSkipped,
     'lost-state': habits.lastOutputAt < tenure.from,
