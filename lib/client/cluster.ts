@@ -91,7 +91,7 @@ export interface MetadataView {
  * request that waits for other members would delay all later requests. `spare` is used for requests that any broker can
  * handle while `main` is blocked, for example by a Produce request that waits for a dead follower to leave the ISR.
  */
-export type Purpose = 'main' | 'spare' | 'fetch' | `member ${string}`
+export type Purpose = 'main' | 'spare' | 'fetch' | `member ${string}` | `registry ${string}`
 
 /** Cached metadata of a topic. */
 interface CachedTopic {

@@ -142,8 +142,10 @@ function relationProblems(config: BrokerConfig): string[] {
   const clusterId = config['cluster.id']
   if (clusterId !== null && !isClusterId(clusterId))
     problems.push(`cluster.id "${clusterId}" must be 22 characters of URL-safe base64`)
-  const http = httpListener(config)
-  if (typeof http === 'string') problems.push(`samsa.http.listener: ${http}`)
+  for (const setting of httpListenerSettings) {
+    const http = httpListener(config, setting)
+    if (typeof http === 'string') problems.push(`${setting}: ${http}`)
+  }
   problems.push(...superUserProblems(config['super.users']))
   return [...problems, ...listenerProblems(config), ...quorumProblems(config)]
 }
@@ -250,9 +252,16 @@ export function listenersOf(config: BrokerConfig): NodeListeners {
   }
 }
 
-/** Returns the HTTP listener, undefined if it is disabled, or an error message. */
-export function httpListener(config: BrokerConfig): ListenerAddress | string | undefined {
-  const text = config['samsa.http.listener'] ?? ''
+/** The settings of the main HTTP listener, and of the schema registry's own listener. */
+export const httpListenerSettings = ['samsa.http.listener', 'samsa.schema.registry.listener'] as const
+export type HttpListenerSetting = (typeof httpListenerSettings)[number]
+
+/** Returns an HTTP listener, undefined if it is disabled, or an error message. */
+export function httpListener(
+  config: BrokerConfig,
+  setting: HttpListenerSetting = 'samsa.http.listener',
+): ListenerAddress | string | undefined {
+  const text = config[setting] ?? ''
   if (text === '') return undefined
   const { listeners: [listener] = [] } = { listeners: [], ...parseListeners([text]) }
   return listener !== undefined && isHttpListener(listener.name)

@@ -103,6 +103,11 @@ export const samsaConfigs = {
     'Origins of other web pages that can call the HTTP listener from a browser (CORS), such as the development server `http://localhost:5173`. Such a page acts with all permissions of the authenticated user.',
     { importance: 'low' },
   ),
+  'samsa.schema.registry.listener': define(
+    'string',
+    null,
+    'Address of an additional HTTP listener that serves only the schema registry, such as `http://0.0.0.0:8081`. It has the same authentication, keystore and allowed hosts as `samsa.http.listener`, which always serves the registry too.',
+  ),
   'samsa.log.level': define('string', 'info', 'Minimum log level.', {
     oneOf: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],
   }),

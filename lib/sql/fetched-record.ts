@@ -1,5 +1,6 @@
 /** Adapts fetched records for SQL queries. */
 import type { ConsumedRecord, RecordChunk } from '../client/consumer/fetched-batches.ts'
+import type { DecodedRecord } from '../client/schemas/schema-decoder.ts'
 import type { SqlRecord } from './compile.ts'
 import { parseJson, type Value } from './values.ts'
 
@@ -9,7 +10,7 @@ export class FetchedRecord implements SqlRecord {
   readonly partition: number
   readonly offset: number
   readonly time: number
-  readonly #record: ConsumedRecord
+  readonly #record: ConsumedRecord | DecodedRecord
   #value: Value | undefined
 
   constructor({ topic, partition }: RecordChunk, record: ConsumedRecord) {
@@ -21,7 +22,10 @@ export class FetchedRecord implements SqlRecord {
   }
 
   get key(): Value {
-    return this.#record.key?.toString() ?? null
+    const record = this.#record
+    // A decoded key is JSON, in which a string has quotes.
+    const json = 'decodedKey' in record ? record.decodedKey?.json : undefined
+    return json === undefined ? (record.key?.toString() ?? null) : parseJson(json.toString())
   }
 
   get value(): Value {

@@ -1,9 +1,16 @@
 /** The JSON representation of records, used by `samsa consume --json` and the HTTP API. */
 import type { Offset, Timestamp } from '../../common/ids.ts'
+import type { SchemaType } from '../../schema/types.ts'
+import type { DecodedPart, DecodedRecord } from '../schemas/schema-decoder.ts'
 import type { ConsumedRecord } from './fetched-batches.ts'
 
 /** Bytes as a string, or in base64 if they are not valid UTF-8. */
 export type BytesJson = string | null | { readonly base64: string }
+
+/** A key or a value that names a schema: its JSON text, or the reason why it cannot be decoded. */
+export type DecodedJson =
+  | { readonly schemaId: number | string; readonly schemaType: SchemaType; readonly text: string; readonly error?: undefined }
+  | { readonly schemaId: number | string; readonly schemaType?: undefined; readonly text?: undefined; readonly error: string }
 
 /** A record in JSON form. `samsa produce --format json` accepts the same format. */
 export interface RecordJson {
@@ -14,13 +21,30 @@ export interface RecordJson {
   readonly key: BytesJson
   readonly value: BytesJson
   readonly headers: readonly { readonly key: string; readonly value: BytesJson }[]
+  /** Present if the record was decoded and its key names a schema. `key` always has the stored bytes. */
+  readonly decodedKey?: DecodedJson | undefined
+  readonly decodedValue?: DecodedJson | undefined
 }
 
 /** Converts a record to its JSON form. */
-export function recordJson(topic: string, partition: number, record: ConsumedRecord): RecordJson {
+export function recordJson(topic: string, partition: number, record: ConsumedRecord | DecodedRecord): RecordJson {
+  if ('raw' in record) {
+    const [decodedKey, decodedValue] = [record.decodedKey, record.decodedValue].map((part) => part && decodedJson(part))
+    return { ...recordJson(topic, partition, record.raw), decodedKey, decodedValue }
+  }
   const { offset, timestamp, key, value } = record
   const headers = record.headers.map((header) => ({ key: header.key, value: bytesJson(header.value) }))
   return { topic, partition, offset, timestamp, key: bytesJson(key), value: bytesJson(value), headers }
+}
+
+/** Converts a decoded key or value to its JSON form. */
+export function decodedJson({ id: schemaId, schema, json, problem }: DecodedPart): DecodedJson {
+  return problem === undefined ? { schemaId, schemaType: schema.type, text: json.toString() } : { schemaId, error: problem }
+}
+
+/** Returns a record as it is stored, whether or not it has been decoded. */
+export function storedRecord(record: ConsumedRecord | DecodedRecord): ConsumedRecord {
+  return 'raw' in record ? record.raw : record
 }
 
 /** The inverse of `recordJson`. */

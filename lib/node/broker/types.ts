@@ -19,6 +19,8 @@ export interface ProducePartition {
    * must not reuse it.
    */
   readonly records: Buffer
+  /** If it is set, the batch is rejected with OFFSET_NOT_AVAILABLE unless it would get this offset. */
+  readonly expectedOffset?: Offset
 }
 
 /** A Produce request. */

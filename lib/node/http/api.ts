@@ -6,6 +6,7 @@ import { configRoutes } from './api/configs.ts'
 import { groupRoutes } from './api/groups.ts'
 import { recordStreamRoutes } from './api/record-stream.ts'
 import { recordRoutes } from './api/records.ts'
+import { schemaRoutes } from './api/schemas.ts'
 import { topicRoutes } from './api/topics.ts'
 import { createApp } from './guard.ts'
 import { Kafka } from './kafka.ts'
@@ -13,6 +14,7 @@ import { liveRoutes } from './live/routes.ts'
 import { Topology } from './live/topology.ts'
 import { metricsRoutes } from './metrics/routes.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
+import { registryRoutes } from './registry/routes.ts'
 import { restConsumerRoutes } from './rest/consumer-routes.ts'
 import { restFailureOf } from './rest/failure.ts'
 import { plainType } from './rest/formats.ts'
@@ -39,6 +41,7 @@ export class Api {
 
 function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, token: string): Hono {
   const app = createApp(options, kafka.deps.logger)
+  if (options.isRegistryOnly === true) return app.route('/', registryRoutes(options, kafka))
   const topology = new Topology(kafka, options.node?.topics)
   const streams = { stopped, logger: kafka.deps.logger }
   app.route('/', metricsRoutes(options, kafka, topology, streams))
@@ -47,10 +50,12 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   app.route('/api', clusterRoutes(options, kafka))
   app.route('/api', topicRoutes(kafka, topology))
   app.route('/api', recordRoutes(kafka, stopped))
+  app.route('/api', schemaRoutes(kafka))
   app.route('/api', groupRoutes(kafka))
   app.route('/api', configRoutes(kafka))
   app.route('/api', liveRoutes(options, kafka, topology, streams))
   app.route('/api', chaosRoutes(options, token))
+  app.route('/', registryRoutes(options, kafka))
   return app
 }
 

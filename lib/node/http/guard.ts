@@ -6,6 +6,7 @@ import { isIP } from 'node:net'
 import { Hono, type MiddlewareHandler } from 'hono'
 import type { Logger } from '../../common/deps.ts'
 import { failureOf, HttpFailure, unknownFailure } from './failure.ts'
+import { isRegistryRequest, registryFailure } from './registry/requests.ts'
 import type { HttpOptions } from './types.ts'
 
 /** The request headers that the checks use. */
@@ -93,7 +94,7 @@ export function guarded(
       context.header('Access-Control-Allow-Origin', origin)
       context.header('Vary', 'Origin')
       if (req.method === 'OPTIONS') {
-        context.header('Access-Control-Allow-Methods', 'GET, POST, PATCH, DELETE')
+        context.header('Access-Control-Allow-Methods', 'GET, POST, PUT, PATCH, DELETE')
         context.header('Access-Control-Allow-Headers', 'Authorization, Content-Type, Last-Event-ID, Samsa-Token')
         return context.body(null, 204)
       }
@@ -111,6 +112,7 @@ export function createApp(options: HttpOptions, logger: Logger): Hono {
     if (failure === undefined) logger.error({ err: thrown, path: context.req.path }, 'HTTP request failed')
     const { status, error, message } = failure ?? unknownFailure
     if (status === 401) context.header('WWW-Authenticate', 'Basic realm="Samsa", charset="UTF-8"')
+    if (isRegistryRequest(options, context)) return registryFailure(context, status, message)
     return context.json({ error, message }, status)
   })
   app.notFound((context) =>

@@ -2,12 +2,19 @@
 import { ReadableEnds } from '../../client/admin/readable-ends.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { BatchingProducer } from '../../client/producer/producer.ts'
+import { RegistryClient } from '../../client/schemas/registry-client.ts'
+import { SchemaDecoder } from '../../client/schemas/schema-decoder.ts'
+import { LatestEncoders } from '../../client/schemas/schema-encoder.ts'
+import { clusterTransport, type RegistryTransport } from '../../client/schemas/transport.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
 
 /** The timeout of a request to the cluster, including retries. */
 export const timeoutMs: Millis = 10_000
+
+/** The timeout of a request to the schema registry, which includes the failover of its leader. */
+const registryTimeoutMs: Millis = 20_000
 
 /** This is longer than the client needs to detect an unresponsive broker. */
 const hungAfterMs: Millis = 750
@@ -21,6 +28,8 @@ export class Kafka {
   #cluster: Cluster | undefined
   #producer: BatchingProducer | undefined
   #readableEnds: ReadableEnds | undefined
+  #registry: { readonly cluster: Cluster; readonly transport: RegistryTransport } | undefined
+  #schemaDecoder: SchemaDecoder | undefined
 
   constructor(options: HttpOptions, deps: HttpDeps) {
     this.#options = options
@@ -66,6 +75,22 @@ export class Kafka {
   get readableEnds(): ReadableEnds {
     const { cluster } = this
     return (this.#readableEnds ??= new ReadableEnds(cluster))
+  }
+
+  /** Sends a request to the cluster's schema registry. */
+  readonly registryTransport: RegistryTransport = (request) => {
+    const { cluster } = this
+    if (this.#registry?.cluster !== cluster)
+      this.#registry = { cluster, transport: clusterTransport(cluster, registryTimeoutMs) }
+    return this.#registry.transport(request)
+  }
+
+  readonly registry = new RegistryClient(this.registryTransport)
+  readonly schemaEncoders = new LatestEncoders(this.registry)
+
+  /** The decoder for records that have a schema. All requests share its cache. */
+  get schemaDecoder(): SchemaDecoder {
+    return (this.#schemaDecoder ??= new SchemaDecoder(this.registry, this.deps.clock))
   }
 
   /** Returns why no broker is reachable, or undefined if one is. */

@@ -1,6 +1,7 @@
 /** Serves the web UI's static files, which the build compiles from lib/node/page and places next to this module. */
 import { readFile } from 'node:fs/promises'
 import { Hono } from 'hono'
+import { isRegistryRequest } from './registry/requests.ts'
 import type { HttpOptions } from './types.ts'
 
 const folder = new URL('../page/', import.meta.url)
@@ -28,10 +29,13 @@ const policy = (pages: Iterable<string>): string =>
   ].join('; ')
 
 /** Creates the routes for the static files. They contain no secrets, so they need no authentication. */
-export function pageRoutes({ node }: HttpOptions): Hono {
+export function pageRoutes(options: HttpOptions): Hono {
+  const { node } = options
   const routes = new Hono()
   for (const [path, file, type] of files)
-    routes.get(path, async (context) => {
+    routes.get(path, async (context, next) => {
+      // Schema registry clients request `/` to test their connection.
+      if (isRegistryRequest(options, context)) return next()
       context.header('Content-Security-Policy', policy(node?.pages().values() ?? []))
       return context.body(await readFile(new URL(file, folder)), 200, { 'Content-Type': type })
     })

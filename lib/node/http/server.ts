@@ -34,7 +34,7 @@ export class HttpServer {
     this.#apis = apis
     const app = createApp(options, deps.logger)
     // The web UI's files and the health checks are public. All other routes may require authentication.
-    app.route('/', pageRoutes(options))
+    if (options.isRegistryOnly !== true) app.route('/', pageRoutes(options))
     app.route('/', healthRoutes(unreadyReason, node))
     app.all('*', async (context) => (await apiFor(context)).fetch(context.req.raw, context.env))
     this.#server = new AppServer(app, true, limits)

@@ -15,6 +15,8 @@ export interface HttpOptions {
   readonly allowedHosts: readonly string[]
   /** See `samsa.http.allowed.origins`. */
   readonly allowedOrigins?: readonly string[]
+  /** Whether the server is on the schema registry's own port, where it serves only the registry and health checks. */
+  readonly isRegistryOnly?: boolean
   /** The node that this server is part of; undefined for `samsa http`. */
   readonly node: LocalNode | undefined
   /** The authenticator. If undefined, there is no authentication, and all requests use the server's own credentials. */

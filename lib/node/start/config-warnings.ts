@@ -10,6 +10,8 @@ import {
   explicit,
   httpRequiresAuthentication,
   httpListener,
+  type HttpListenerSetting,
+  httpListenerSettings,
   listenersOf,
 } from '../../config/resolve.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
@@ -60,12 +62,16 @@ export function reportOpenListeners(config: BrokerConfig, logger: Logger): void 
       { listeners: open.map(({ name }) => name) },
       `anyone on the network can act as a node: set listener.security.protocol.map=${open[0]?.name}:SSL with a keystore and a truststore on all nodes, and samsa.peer.plaintext=allowed during the migration`,
     )
-  const http = httpListener(config)
+  for (const setting of httpListenerSettings) warnOfOpenHttp(config, setting, logger)
+}
+
+function warnOfOpenHttp(config: BrokerConfig, setting: HttpListenerSetting, logger: Logger): void {
+  const http = httpListener(config, setting)
   if (typeof http !== 'object' || http.name === 'HTTPS' || isLoopback(http)) return
   logger.warn(
-    { listener: 'HTTP' },
+    { listener: 'HTTP', setting },
     httpRequiresAuthentication(config)
-      ? 'anyone on the network can read passwords that are sent over HTTP: set samsa.http.listener=https://…'
+      ? `anyone on the network can read passwords that are sent over HTTP: set ${setting}=https://…`
       : 'anyone on the network can use the HTTP listener without authentication: bind it to loopback, or require clients to authenticate',
   )
 }

@@ -105,6 +105,8 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
   const http = await bindHttp(config, view, { clock, random, logger })
   shutdown.push(() => http?.stop())
   await watchCertificates(config, view, shutdown, { clock, logger })
+  const registry = await bindHttp(config, view, { clock, random, logger }, 'samsa.schema.registry.listener')
+  shutdown.push(() => registry?.stop())
   let hasFailed = false
   const fail = (error: Error): void => {
     if (hasFailed) return

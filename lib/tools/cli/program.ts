@@ -31,6 +31,7 @@ import { addQuota } from './quota/command.ts'
 import { addReassign } from './reassign/command.ts'
 import { addRestore } from './restore/command.ts'
 import { addSave } from './save/command.ts'
+import { addSchema } from './schema/command.ts'
 import { addStatus } from './status/command.ts'
 import { addFormerLog, addStorage } from './storage/command.ts'
 import { addStream } from './stream/command.ts'
@@ -60,7 +61,7 @@ const sections: readonly Section[] = [
     heading: 'Move and process data',
     commands: [addStream, addConnect, addDump, addRestore, addMirror, addRedrive, addSave],
   },
-  { heading: 'Settings and security', commands: [addConfig, addUser, addAcl, addQuota, addCert] },
+  { heading: 'Settings and security', commands: [addConfig, addSchema, addUser, addAcl, addQuota, addCert] },
   { heading: 'Nodes and replicas', commands: [addNode, addCluster, addQuorum, addLeader, addReassign] },
   { heading: aliasesHeading, commands: [addLag, addFormerLog] },
   { heading: 'Shell', commands: [addCompletion] },

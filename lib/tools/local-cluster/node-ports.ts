@@ -3,8 +3,8 @@ import { systemRandom } from '../../common/system-deps.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
 import { dataPath, dirFlag } from './cluster-files.ts'
 import type { PlannedNode } from './cluster-layout.ts'
-import type { NodeState } from './cluster-state.ts'
-import { defaultPort, findFreePorts, host, peerPortDistance, PortSearch } from './port-search.ts'
+import { type ClusterState, type NodeState, withNodes } from './cluster-state.ts'
+import { defaultPort, findFreePorts, host, httpPortDistance, peerPortDistance, PortSearch } from './port-search.ts'
 
 /** Assigns ports to planned nodes. Client ports are consecutive from `first`, or arbitrary free ports if it is 0. */
 export async function withPorts(
@@ -86,4 +86,20 @@ export async function onOtherPorts(
     const moved = placed.find(({ id }) => id === node.id)
     return moved === undefined ? node : { ...node, port: moved.port, peerPort: moved.peerPort }
   })
+}
+
+/**
+ * Assigns HTTP ports to the nodes that are about to start, unless `--set` configures the listener. A node's previous
+ * port may have been taken in the meantime.
+ */
+export async function withHttpPorts(state: ClusterState, ids: readonly number[], choice: 'usual' | 'any' = 'usual'): Promise<ClusterState> {
+  const isOff = state.settings.some((setting) => setting.startsWith('samsa.http.listener='))
+  const search = new PortSearch()
+  const ports = new Map<number, number | null>()
+  for (const { id, port, peerPort, httpPort } of state.nodes) {
+    if (!ids.includes(id)) continue
+    const base = port ?? peerPort - peerPortDistance
+    ports.set(id, isOff ? null : await search.takeNear(choice === 'any' ? 0 : httpPort ?? base + httpPortDistance))
+  }
+  return withNodes(state, ids, ({ id }) => ({ httpPort: ports.get(id) ?? null }))
 }

@@ -12,6 +12,10 @@ export interface TopicOptions {
   readonly replicas?: number
   /** Kafka's topic configs, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly config?: Readonly<Record<string, string | number | boolean>>
+  /** The path of an Avro, Protobuf or JSON Schema file to register for the topic's values. */
+  readonly schema?: string
+  /** The path of a schema file to register for the topic's keys. */
+  readonly keySchema?: string
 }
 
 /** Options of a test cluster. */
@@ -129,6 +133,10 @@ export interface Cluster extends AsyncDisposable {
   readonly bootstrap: string
   /** The addresses of all nodes as an array, which most Node.js clients expect. */
   readonly brokers: string[]
+  /** The URL of the schema registry on the first node, such as `http://127.0.0.1:21004`. */
+  readonly schemaRegistryUrl: string
+  /** The URLs of the schema registry on all nodes, for clients that can fail over. */
+  readonly schemaRegistryUrls: string[]
   /**
    * Restores the cluster to its initial state, with the same addresses. Later records, groups and topics are deleted.
    */
@@ -184,6 +192,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
     return {
       bootstrap: nodes.addresses.join(),
       brokers: [...nodes.addresses],
+      schemaRegistryUrl: nodes.registryUrls[0] ?? '',
+      schemaRegistryUrls: [...nodes.registryUrls],
       reset: () => explained(() => nodes.reset().then(finish)),
       chaos: (action, target = 'all', actionOptions = {}) =>
         explained(async () => (await import('./chaos.ts')).act(nodes, action, target, actionOptions)),

@@ -62,6 +62,7 @@ export class TestNodes {
   readonly #plan: PlannedCluster
   readonly #saved: SavedNodes | undefined
   readonly #disks = new Map<NodeId, MemoryDisk>()
+  readonly #registryUrls = new Map<NodeId, string>()
   readonly #running = new Map<NodeId, RunningNode>()
   #skipped = new SkippedTime()
   readonly #paused = new Map<NodeId, Pause>()
@@ -84,8 +85,10 @@ export class TestNodes {
     rejectReservedKeys(own)
     const settings = [...(saved?.settings ?? testSettings.map(asText)), ...own.map(asText)]
     for (let start = 1; ; start++) {
-      const planned = await withPorts(directory, planCluster(count, undefined), port, new PortSearch())
+      const search = new PortSearch()
+      const planned = await withPorts(directory, planCluster(count, undefined), port, search)
       const nodes = new TestNodes({ clusterId: systemRandom.uuid(), nodes: planned, settings }, saved)
+      for (const { id, host } of planned) nodes.#registryUrls.set(id, `http://${formatAddress({ host, port: await search.takeNear(0) })}`)
       try {
         await nodes.#startAfresh()
         return nodes
@@ -101,6 +104,10 @@ export class TestNodes {
 
   get addresses(): readonly string[] {
     return this.#plan.nodes.map(({ host, port }) => formatAddress({ host, port: port ?? 0 }))
+  }
+
+  get registryUrls(): readonly string[] {
+    return this.ids.map((id) => this.#configOf(id)['samsa.schema.registry.listener'] ?? '')
   }
 
   get running(): ReadonlyMap<NodeId, RunningNode> {
@@ -250,8 +257,9 @@ export class TestNodes {
   #configOf(id: NodeId): BrokerConfig {
     const node = this.#plan.nodes.find((planned) => planned.id === id)
     if (node === undefined) throw usageFailure(`there is no node ${id}: the nodes are ${this.ids.join(', ')}.`)
+    const registry = ['samsa.schema.registry.listener', this.#registryUrls.get(id) ?? ''] as const
     return resolveConfig(
-      new Map([...configsOf(this.#plan, node)].map(([name, value]) => [name, { value, where: 'set' }])),
+      new Map([registry, ...configsOf(this.#plan, node)].map(([name, value]) => [name, { value, where: 'set' }])),
     )
   }
 }

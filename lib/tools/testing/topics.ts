@@ -3,7 +3,7 @@ import { executePlan, planFitting } from '../topics-file/apply.ts'
 import { usageFailure } from '../common/failure.ts'
 import { queryNodes } from '../local-cluster/node-client.ts'
 import { parseTopics } from '../topics-file/parse.ts'
-import { type DeclaredTopic, readTopicsFiles } from '../topics-file/read-files.ts'
+import { type DeclaredTopic, readTopicsFiles, withSchemas } from '../topics-file/read-files.ts'
 import type { TestNodes } from './nodes.ts'
 
 const timeoutMs = 30_000
@@ -17,7 +17,7 @@ export async function prepareTopics(
   topics: string | object,
   nodeCount: number,
 ): Promise<(nodes: TestNodes) => Promise<void>> {
-  const declared = typeof topics === 'string' ? await readTopicsFiles([topics]) : declaredTopics(topics, nodeCount)
+  const declared = typeof topics === 'string' ? await readTopicsFiles([topics]) : await Promise.all(declaredTopics(topics, nodeCount).map((topic) => withSchemas(topic, '.')))
   return async (nodes) => {
     const brokers = [...nodes.running.values()].flatMap(({ client }) => client ?? [])
     const [failed] = await queryNodes(brokers, timeoutMs, async (cluster) => {

@@ -19,7 +19,9 @@ export async function planFor(
     readTopicStates(cluster, names, timeoutMs),
     describeCluster(cluster, timeoutMs),
   ])
-  return planTopics(declared, existing, { brokers: brokers.filter(({ fenced }) => !fenced).length, prune })
+  const plan = planTopics(declared, existing, { brokers: brokers.filter(({ fenced }) => !fenced).length, prune })
+  if (declared.every(({ schemas }) => schemas === undefined)) return plan
+  return (await import('./schemas.ts')).withSchemaSteps(cluster, declared, plan, timeoutMs)
 }
 
 /** Like `planFor`, but caps each topic's replication factor at the number of brokers. */
@@ -43,7 +45,9 @@ export async function executePlan(
   timeoutMs: number,
   isDryRun: boolean,
 ): Promise<readonly FailedStep[]> {
-  const failed = await executeSteps(cluster, steps, timeoutMs, isDryRun)
+  const failed = [...(await executeSteps(cluster, steps, timeoutMs, isDryRun))]
+  const schemaSteps = steps.flatMap((step) => (step.kind === 'schema' && !failed.some(({ topic }) => topic === step.topic) ? step : []))
+  if (schemaSteps.length > 0 && !isDryRun) failed.push(...(await (await import('./schemas.ts')).registerSchemas(cluster, schemaSteps, timeoutMs)))
   const rejected = rejections.map(({ topic, message, advice }) => ({
     topic,
     failure: new Failure(exit.failed, `topic "${topic}" ${message}`, { advice }),

@@ -23,6 +23,8 @@ export interface TopicSpec extends Settings {
   readonly line: number
   /** Whether the topic must not exist. */
   readonly isAbsent: boolean
+  /** The paths of the schemas for keys and values, relative to the topics file. */
+  readonly schemaFiles?: { readonly key: string | undefined; readonly value: string | undefined }
 }
 
 /** The topics of a file, and the errors in it. */
@@ -64,7 +66,8 @@ class TopicsReader implements ParsedTopics {
     this.hasTopics = true
     for (const [name, { line, value }] of this.#mapOf(topics.value, 'topics', 'NAME:')?.entries ?? [])
       this.#add(name, line, {
-        ...this.#settingsOf(value, name, shared, ['state']),
+        ...this.#settingsOf(value, name, shared, ['state', 'schema', 'keySchema']),
+        ...this.#schemaFilesOf(value, name),
         isAbsent: this.#isAbsent(value, name),
       })
   }
@@ -128,6 +131,16 @@ class TopicsReader implements ParsedTopics {
       else configs[name] = this.#valueOf(entry.line, what, text, (raw) => configText(name, raw)) ?? ''
     }
     return configs
+  }
+
+  #schemaFilesOf(settings: YamlValue, owner: string): Pick<TopicSpec, 'schemaFiles'> {
+    const [key, value] = ['keySchema', 'schema'].map((name) => {
+      const entry = entriesOf(settings)?.get(name)
+      if (entry?.value.kind === 'text') return entry.value.text
+      if (entry !== undefined) this.#addError(entry.line, `${owner}: ${name} must be the path of a file, such as order.avsc.`)
+      return undefined
+    })
+    return key === undefined && value === undefined ? {} : { schemaFiles: { key, value } }
   }
 
   #isAbsent(value: YamlValue, owner: string): boolean {

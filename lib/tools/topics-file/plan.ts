@@ -1,5 +1,6 @@
 /** Compares the declared topics with the topics in a cluster, and plans the changes. Performs no I/O. */
 import type { ConfigEntry } from '../../client/admin/configs.ts'
+import type { SchemaJson } from '../../client/schemas/registry-client.ts'
 import { splitList } from '../../config/define.ts'
 import { isSameValue } from './config-values.ts'
 import type { TopicSpec } from './parse.ts'
@@ -34,6 +35,18 @@ export type Step =
       readonly to: string | null
     }
   | { readonly kind: 'delete'; readonly topic: string }
+  | SchemaStep
+
+/** The registration of a schema. */
+export interface SchemaStep {
+  readonly kind: 'schema'
+  readonly topic: string
+  readonly subject: string
+  readonly file: string
+  readonly schema: SchemaJson
+  /** Harmful changes that the compatibility level allows. */
+  readonly warnings: readonly string[]
+}
 
 /** A topic that cannot be changed to match its declaration. The plan has no steps for it. */
 export interface Rejection {

@@ -1,5 +1,7 @@
 /** Reads topics files. */
-import { type Failure, usageFailure } from '../common/failure.ts'
+import { dirname, isAbsolute, join } from 'node:path'
+import type { SchemaJson } from '../../client/schemas/registry-client.ts'
+import { Failure, usageFailure } from '../common/failure.ts'
 import { inputName, readText } from '../common/input.ts'
 import { plural } from '../../common/quantities.ts'
 import { parseTopics, type TopicSpec } from './parse.ts'
@@ -7,6 +9,30 @@ import { parseTopics, type TopicSpec } from './parse.ts'
 /** A topic, and where it is declared: `topics.yaml:12`. */
 export interface DeclaredTopic extends TopicSpec {
   readonly where: string
+  readonly schemas?: readonly DeclaredSchema[]
+}
+
+/** A schema that a topics file names. */
+export interface DeclaredSchema {
+  readonly subject: string
+  readonly file: string
+  readonly json: SchemaJson
+}
+
+/** Reads the schemas of a topic. Their paths are relative to `folder`. Throws Failure. */
+export async function withSchemas(topic: DeclaredTopic, folder: string): Promise<DeclaredTopic> {
+  if (topic.schemaFiles === undefined || topic.isAbsent) return topic
+  const { readSchemaFile } = await import('../common/schema-files.ts')
+  const schemas: DeclaredSchema[] = []
+  for (const [part, path] of Object.entries(topic.schemaFiles)) {
+    if (path === undefined) continue
+    const file = isAbsolute(path) ? path : join(folder, path)
+    const json = await readSchemaFile(file).catch((error: unknown) => {
+      throw error instanceof Failure ? error.with({ message: `${topic.where}: ${error.message}` }) : error
+    })
+    schemas.push({ subject: `${topic.name}-${part}`, file, json })
+  }
+  return { ...topic, schemas }
 }
 
 /** Reads the topics of all files. Throws a Failure that lists every error. */
@@ -19,7 +45,7 @@ export async function readTopicsFiles(files: readonly string[]): Promise<readonl
     const errors = parsed.mistakes.map(({ line, text }) => ({ line, text }))
     for (const topic of parsed.topics) {
       const earlier = topics.get(topic.name)
-      if (earlier === undefined) topics.set(topic.name, { ...topic, where: `${name}:${topic.line}` })
+      if (earlier === undefined) topics.set(topic.name, await withSchemas({ ...topic, where: `${name}:${topic.line}` }, dirname(file)))
       else
         errors.push({
           line: topic.line,

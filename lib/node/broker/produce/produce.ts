@@ -79,6 +79,12 @@ async function append(
   if (valid.refused !== undefined) return refused(part, valid, partition)
   const rejection = check?.()
   if (rejection !== undefined) return refused(part, rejection, partition)
+  if (part.expectedOffset !== undefined && part.expectedOffset !== partition.log.logEndOffset)
+    return refused(
+      part,
+      rejectBatch('OFFSET_NOT_AVAILABLE', 'the log has records that the writer has not read'),
+      partition,
+    )
   const appended = partition.append(valid.batch)
   if (appended.error !== 'NONE') return refused(part, rejectAtLog(appended.error), partition)
   const result: ProduceResult = {

@@ -16,6 +16,7 @@ import { followRecords } from '../records/following.ts'
 import { positionsAround, positionsText } from '../records/positions.ts'
 import { Progress } from '../records/progress.ts'
 import { checkPartition, only, rangesAfter, rangesOf, readOnOwnClient, startAt } from '../records/reading.ts'
+import { decodeForDisplay, decodeParameter, encodeWith } from '../records/schemas.ts'
 import { conditionOf, recordFilter, type SearchField } from '../records/search.ts'
 import { eventText, eventType, streamed, type StreamDeps } from '../stream.ts'
 
@@ -30,8 +31,12 @@ const streaming = v.object({
   where: v.optional(v.string()),
   limit: v.optional(numberText(1)),
   cut: v.optional(numberText(1)),
+  decode: decodeParameter,
 })
 type StreamParams = v.InferOutput<typeof streaming>
+
+const text = v.optional(v.string())
+const producing = v.object({ partition, key: text, subject: text, keySubject: text, message: text })
 
 /**
  * Names that other tools use for these parameters. They are rejected, because ignoring them would give a wrong result.
@@ -76,10 +81,10 @@ export function recordStreamRoutes(kafka: Kafka, streams: StreamDeps): Hono {
     }
   })
   routes.post('/topics/:topic/records', async (context) => {
-    const params = query(context, v.object({ partition, key: v.optional(v.string()) }))
+    const params = query(context, producing)
     const record = {
-      key: params.key === undefined ? null : Buffer.from(params.key),
-      value: await bodyBytes(context),
+      key: await encodeWith(kafka, params.keySubject, params.key === undefined ? null : Buffer.from(params.key)),
+      value: await encodeWith(kafka, params.subject, await bodyBytes(context), params.message),
       ...(params.partition === undefined ? {} : { partition: params.partition }),
     }
     return context.json(await kafka.producer.send(context.req.param('topic'), record), 201)
@@ -129,7 +134,7 @@ async function streamRecords(
         : followRecords(kafka, { topic, partition: params.partition, start, silent: whole.silent }, positions, ended)
     for await (const chunk of chunks) {
       const idAt = positionsAround(whole.topicId, positions, chunk.partition)
-      const matches = (await matching(kafka, chunk, isMatch)).slice(0, left)
+      const matches = (await matching(kafka, await readable(kafka, chunk, params), isMatch)).slice(0, left)
       const texts = matches.map((record) => {
         left--
         const json = cutRecordJson(topic, chunk.partition, record, cut)
@@ -142,6 +147,14 @@ async function streamRecords(
     }
     if (!ended.aborted) await progress.finish(endId)
   })
+}
+
+/** Decodes a chunk on request. A search fails if the registry is unavailable, because it would miss records. */
+async function readable(kafka: Kafka, chunk: RecordChunk, { decode, search = '', where }: Pick<StreamParams, 'decode' | 'search' | 'where'>): Promise<RecordChunk> {
+  if (decode !== 'true') return chunk
+  const { topic, records } = chunk
+  const isSearch = search !== '' || where !== undefined
+  return { ...chunk, records: await (isSearch ? kafka.schemaDecoder.decode(topic, records) : decodeForDisplay(kafka, topic, records)) }
 }
 
 /** Returns the records of a chunk that match. It yields to the event loop, because a batch may be very large. */

@@ -1,7 +1,8 @@
 /** `/api/topics/TOPIC/records`: lists records page by page, reads a single record, and produces a record. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
-import { bytesOfJson, recordJson, type RecordJson } from '../../../client/consumer/record-json.ts'
+import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
+import { bytesOfJson, recordJson } from '../../../client/consumer/record-json.ts'
 import type { Range } from '../../../client/consumer/ranges.ts'
 import type { ProducerRecord } from '../../../client/producer/producer.ts'
 import type { Offset } from '../../../common/ids.ts'
@@ -10,6 +11,7 @@ import { body, query, whole } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import { listing, listRecords } from '../records/listing.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
+import { decodeForDisplay, decodeParameter, encodeWith } from '../records/schemas.ts'
 import { foreignNames } from './record-stream.ts'
 
 const bytes = v.union(
@@ -22,6 +24,9 @@ const newRecord = v.strictObject({
   headers: v.optional(v.array(v.strictObject({ key: v.string(), value: bytes })), []),
   partition: v.optional(whole(0)),
   timestamp: v.optional(whole(0)),
+  subject: v.optional(v.string()),
+  keySubject: v.optional(v.string()),
+  message: v.optional(v.string()),
 })
 
 /** Creates the record routes under `/api`. */
@@ -33,13 +38,16 @@ export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   })
   routes.get('/topics/:topic/partitions/:partition{[0-9]{1,7}}/records/:offset{[0-9]{1,16}}', async (context) => {
     const { topic, partition, offset } = context.req.param()
-    return context.json(await oneRecord(kafka, topic, Number(partition), Number(offset), stopped))
+    const { decode } = query(context, v.object({ decode: decodeParameter }))
+    const stored = await oneRecord(kafka, topic, Number(partition), Number(offset), stopped)
+    const [record = stored] = decode === 'true' ? await decodeForDisplay(kafka, topic, [stored]) : []
+    return context.json(recordJson(topic, Number(partition), record))
   })
   routes.post('/topics/:topic/records', async (context) => {
     const { key, value, headers, ...options } = await body(context, newRecord)
     const record = {
-      key: bytesOfJson(key),
-      value: bytesOfJson(value),
+      key: await encodeWith(kafka, options.keySubject, bytesOfJson(key)),
+      value: await encodeWith(kafka, options.subject, bytesOfJson(value), options.message),
       headers: headers.map((header) => ({ key: header.key, value: bytesOfJson(header.value) })),
       ...(options.partition === undefined ? {} : { partition: options.partition }),
       ...(options.timestamp === undefined ? {} : { timestamp: options.timestamp }),
@@ -55,7 +63,7 @@ async function oneRecord(
   partition: number,
   offset: Offset,
   stopped: AbortSignal,
-): Promise<RecordJson> {
+): Promise<ConsumedRecord> {
   const topicRanges = await rangesOf(kafka, topic, only(partition))
   checkPartition(topic, partition, topicRanges)
   const range = { topic, partition, from: offset, to: offset + 1 }
@@ -64,7 +72,7 @@ async function oneRecord(
     throw new HttpFailure(503, 'LEADER_NOT_AVAILABLE', `The leader of partition ${partition} is not responding.`)
   if (available.from <= offset && offset < available.to)
     for await (const { records } of readOnOwnClient(kafka, [range], false, stopped))
-      for (const record of records) return recordJson(topic, partition, record)
+      for (const record of records) return record
   const text = `Partition ${partition} has no record at offset ${offset}: ${explainMissingOffset(available, offset)}.`
   throw new HttpFailure(404, 'OFFSET_OUT_OF_RANGE', text)
 }

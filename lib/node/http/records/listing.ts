@@ -8,6 +8,7 @@ import { cutRecordJson } from './cut.ts'
 import { recordPage } from './merged.ts'
 import { positionsText } from './positions.ts'
 import { checkPartition, only, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
+import { decodeForDisplay, decodeParameter } from './schemas.ts'
 
 /** The query parameters of the record list. */
 export const listing = v.object({
@@ -17,6 +18,7 @@ export const listing = v.object({
   before: v.optional(v.string()),
   after: v.optional(v.string()),
   cut: v.optional(numberText(1)),
+  decode: decodeParameter,
   search: v.optional(v.never('Search with /topics/TOPIC/records?search=TEXT.')),
 })
 
@@ -47,9 +49,11 @@ export async function listRecords(
   }
   const next = cursor(({ partition, from }) => page.next.get(partition) ?? from)
   const { partitions } = await kafka.cluster.topic(topic)
+  const stored = page.records.map(({ record }) => record)
+  const records = params.decode === 'true' ? await decodeForDisplay(kafka, topic, stored) : stored
   return {
     at: kafka.deps.clock.now(),
-    records: page.records.map((entry) => cutRecordJson(topic, entry.partition, entry.record, params.cut)),
+    records: page.records.map(({ partition, record }, index) => cutRecordJson(topic, partition, records[index] ?? record, params.cut)),
     /** Whether more records follow in the same direction. */
     more: page.hasMore,
     /** The cursor to pass as `before`. */

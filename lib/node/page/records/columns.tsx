@@ -36,8 +36,8 @@ function stored(key: string): readonly string[] {
 function fieldNames(records: readonly ListedRecord[]): readonly string[] {
   const names = new Set<string>()
   const text = (value: BytesJson): string => (typeof value === 'string' ? value : '')
-  for (const { value } of records.slice(0, sampled))
-    for (const [name, inner] of fieldsOf(text(value))) {
+  for (const { value, decodedValue } of records.slice(0, sampled))
+    for (const [name, inner] of fieldsOf(text(decodedValue?.text ?? value))) {
       names.add(name)
       for (const [part] of fieldsOf(inner)) names.add(`${name}.${part}`)
     }

@@ -3,7 +3,7 @@
  * bytes.
  */
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { BytesJson, RecordJson } from '../../../client/consumer/record-json.ts'
+import type { BytesJson, DecodedJson, RecordJson } from '../../../client/consumer/record-json.ts'
 import { download } from '../parts/download.ts'
 import { bytes, count, moment, utc } from '../parts/text.ts'
 import { store } from '../store.ts'
@@ -80,8 +80,8 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
   const { topic, partition, offset, key, headers, value } = record
   return (
     <>
-      <Part title="Value" value={value} file={`${topic}-${partition}-${offset}`} />
-      <Part title="Key" value={key} file={`${topic}-${partition}-${offset}-key`} />
+      <Part title="Value" value={value} decoded={record.decodedValue} file={`${topic}-${partition}-${offset}`} />
+      <Part title="Key" value={key} decoded={record.decodedKey} file={`${topic}-${partition}-${offset}-key`} />
       {headers.length > 0 && (
         <>
           <h3>Headers</h3>
@@ -108,8 +108,19 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
 
 type View = 'JSON' | 'Text' | 'Hex'
 
+const formatNames = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as const
+
+/** Describes the size and the format of a key or a value. */
+function summaryOf(raw: Uint8Array<ArrayBuffer>, text: string | undefined, decoded: DecodedJson | undefined): string {
+  const size = bytes(raw.length)
+  if (decoded?.schemaType !== undefined) return `${size}, ${formatNames[decoded.schemaType]}, schema ${decoded.schemaId}`
+  if (text !== undefined) return size
+  const number = numberOf(raw)
+  return `${size}, ${formatOf(raw) ?? 'binary'}${number === undefined ? '' : `, ${number} as a number`}`
+}
+
 /** Shows a key or a value. */
-function Part({ title, value, file }: { readonly title: string; readonly value: BytesJson; readonly file: string }) {
+function Part({ title, value, decoded, file }: { readonly title: string; readonly value: BytesJson; readonly decoded: DecodedJson | undefined; readonly file: string }) {
   const [chosen, setChosen] = useState<View>()
   const [isCopied, setCopied] = useState(false)
   if (value === null)
@@ -121,7 +132,7 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
     )
   const raw = bytesOf(value)
   const text = textOf(value)
-  const json = indented(text ?? registryJson(raw) ?? '')
+  const json = indented(decoded?.text ?? text ?? registryJson(raw) ?? '')
   const views: readonly View[] = [
     ...(json === undefined ? [] : (['JSON'] as const)),
     ...(text === undefined ? [] : (['Text'] as const)),
@@ -150,9 +161,7 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
             </button>
           ))}
         <span class="quiet">
-          {bytes(raw.length)}
-          {text === undefined && `, ${formatOf(raw) ?? 'binary'}`}
-          {text === undefined && numberOf(raw) !== undefined && `, ${numberOf(raw)} as a number`}
+          {summaryOf(raw, text, decoded)}
         </span>
         <button type="button" class="link" title="Copies the data exactly as it is stored" onClick={() => void copy()}>
           {isCopied ? 'Copied' : text === undefined ? 'Copy base64' : 'Copy'}
@@ -166,6 +175,7 @@ function Part({ title, value, file }: { readonly title: string; readonly value: 
           Download
         </button>
       </div>
+      {decoded?.error !== undefined && <p class="quiet">{decoded.error}</p>}
       <pre tabIndex={0}>{view === 'JSON' ? json : view === 'Hex' ? hexOf(raw) : copied}</pre>
     </section>
   )
@@ -184,7 +194,7 @@ export function useRecord(
     setFetched({})
     if (key === '' || whole !== undefined) return undefined
     let isCurrent = true
-    store.connection?.request<RecordJson>('GET', `/api/topics/${encodeURIComponent(topic)}/partitions/${key}`).then(
+    store.connection?.request<RecordJson>('GET', `/api/topics/${encodeURIComponent(topic)}/partitions/${key}?decode=true`).then(
       (record) => isCurrent && setFetched({ record }),
       (error: unknown) => isCurrent && setFetched({ problem: error instanceof Error ? error.message : String(error) }),
     )

@@ -1,6 +1,6 @@
 /** The HTTP listener of a node, from its config. */
 import type { Clock, Logger, Random } from '../../../common/deps.ts'
-import { type BrokerConfig, httpListener } from '../../../config/resolve.ts'
+import { type BrokerConfig, httpListener, type HttpListenerSetting } from '../../../config/resolve.ts'
 import { HttpListener, type Secure } from '../../http/listener.ts'
 import type { HttpServer } from '../../http/server.ts'
 import type { Endpoint } from '../../metadata/records.ts'
@@ -23,8 +23,9 @@ export async function bindHttp(
   config: BrokerConfig,
   view: LocalNodeView,
   deps: { readonly clock: Clock; readonly random: Random; readonly logger: Logger },
+  setting: HttpListenerSetting = 'samsa.http.listener',
 ): Promise<BoundHttp | undefined> {
-  const address = httpListener(config)
+  const address = httpListener(config, setting)
   if (address === undefined || typeof address === 'string') return undefined
   const load = async (): Promise<HttpServer> => {
     const [{ HttpServer }, { httpAccess }] = await Promise.all([
@@ -34,7 +35,8 @@ export async function bindHttp(
     const { connect, ...access } = httpAccess(config, view, deps)
     const allowedHosts = [...config['samsa.http.allowed.hosts'], address.host]
     const allowedOrigins = config['samsa.http.allowed.origins']
-    const options = { ...access, bootstrap: () => view.bootstrap(), allowedHosts, allowedOrigins }
+    const isRegistryOnly = setting === 'samsa.schema.registry.listener'
+    const options = { ...access, isRegistryOnly, bootstrap: () => view.bootstrap(), allowedHosts, allowedOrigins }
     return new HttpServer(options, { ...deps, connect })
   }
   const listener = new HttpListener(load, deps.logger, address.name === 'HTTPS' ? secure(config, deps) : undefined)

@@ -17,6 +17,8 @@ import { onInterrupt } from '../shared/interruption.ts'
 import { ByteOutput, say } from '../shared/output.ts'
 import { ranges } from '../../../common/quantities.ts'
 import type { RecordWriter } from '../shared/record-format.ts'
+import type { ChunkDecoder } from '../shared/record-decoding.ts'
+import { decoderFor } from './decoding.ts'
 import { reportWaiting } from './waiting-member.ts'
 
 /** How often `--exit-at-end` checks the committed offsets. */
@@ -70,7 +72,7 @@ export async function consumeGroup(
     const watching =
       flags.exitAtEnd === true ? closeAtEnd(consumer, new GroupCoordinator(cluster, group), ends, timeoutMs) : undefined
     try {
-      await copy(consumer, write, flags.max ?? Infinity)
+      await copy(consumer, decoderFor(cluster, flags, timeoutMs), write, flags.max ?? Infinity)
     } catch (error) {
       throw groupFailure(error, group)
     } finally {
@@ -142,13 +144,14 @@ async function closeAtEnd(
 }
 
 /** Prints records, and marks them as processed after they are flushed. */
-async function copy(consumer: GroupConsumer, write: RecordWriter, max: number): Promise<void> {
+async function copy(consumer: GroupConsumer, decode: ChunkDecoder | undefined, write: RecordWriter, max: number): Promise<void> {
   const out = new ByteOutput()
   let left = max
   while (left > 0) {
     const chunk = await consumer.next()
     if (chunk === undefined) break
-    const { topic, partition, records, nextOffset } = chunk
+    const { topic, partition, nextOffset } = chunk
+    const records = decode === undefined ? chunk.records : await decode(chunk)
     let printed = nextOffset
     for (const record of records) {
       if (left === 0) {

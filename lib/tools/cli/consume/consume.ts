@@ -13,6 +13,8 @@ import { exit, Failure, failureOf, noSuchPartition, usageFailure } from '../../c
 import { onInterrupt } from '../shared/interruption.ts'
 import { ByteOutput, say } from '../shared/output.ts'
 import { formatWriter, jsonLines, type RecordWriter, valueLines } from '../shared/record-format.ts'
+import type { ChunkDecoder } from '../shared/record-decoding.ts'
+import { decoderFor } from './decoding.ts'
 import { consumeGroup } from './consume-group.ts'
 import { consumeShareGroup } from './consume-share-group.ts'
 
@@ -78,7 +80,7 @@ async function run(
   try {
     if (flags.max !== 0 && ranges.length > 0) {
       consumer.assign(ranges.map(({ partition, from }) => ({ topic, partition, offset: from })))
-      await copy(consumer, write, flags.max ?? Infinity, ends)
+      await copy(consumer, decoderFor(cluster, flags, timeoutMs), write, flags.max ?? Infinity, ends)
     }
   } finally {
     interrupted.removeListeners()
@@ -90,6 +92,7 @@ async function run(
 /** Prints records. `unfinished` holds the end offset of each partition that has not been fully read. */
 async function copy(
   consumer: Fetcher,
+  decode: ChunkDecoder | undefined,
   write: RecordWriter,
   max: number,
   unfinished: Map<number, number> | undefined,
@@ -99,7 +102,8 @@ async function copy(
   for (;;) {
     const chunk = await nextOrFlush(consumer, out)
     if (chunk === undefined) break
-    const { topic, partition, records, nextOffset } = chunk
+    const { topic, partition, nextOffset } = chunk
+    const records = decode === undefined ? chunk.records : await decode(chunk)
     const end = unfinished?.get(partition) ?? Infinity
     for (const record of records) {
       if (record.offset >= end || left === 0) break

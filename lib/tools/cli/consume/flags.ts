@@ -2,6 +2,7 @@
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { distinct, integers } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
+import { registryOption } from '../shared/registry-flags.ts'
 import { timeHelp } from '../shared/time.ts'
 
 const formatHelp =
@@ -43,6 +44,9 @@ export const declareConsume = (program: CliCommand) =>
         .choices(['committed', 'uncommitted', 'read-committed', 'read-uncommitted'])
         .default('committed'),
     )
+    .option('--decode', 'print Avro, Protobuf and JSON Schema records as JSON (default on a terminal)')
+    .option('--raw', 'print the stored bytes, even on a terminal')
+    .option(...registryOption)
     .clientOptions()
     .note(formatHelp, timeHelp)
     .examples(

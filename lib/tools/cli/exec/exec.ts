@@ -13,7 +13,7 @@ import { say } from '../shared/output.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { exitWithSignal } from '../../../platform/signals.ts'
 import { type CommandEnding, requirePassableArguments, runCommand } from './command-process.ts'
-import { emptyFolder, environment, killNodes, removal, startTemporaryCluster } from './temporary-cluster.ts'
+import { emptyFolder, environment, killNodes, registryVariables, removal, startTemporaryCluster } from './temporary-cluster.ts'
 import { Watchdog } from './watchdog.ts'
 
 /** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */
@@ -34,7 +34,8 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
     const outcome = (await applyTopics?.({ bootstrap, dir, timeout: flags.timeout })) ?? exit.ok
     if (outcome !== exit.ok) return outcome
     const faults = flags.faults === undefined ? undefined : await startFaults(state, flags)
-    ending = await runCommand(command, environment(bootstrap, dir, flags.env), (target) => watchdog.watch(target))
+    const variables = { ...environment(bootstrap, dir, flags.env), ...registryVariables(state) }
+    ending = await runCommand(command, variables, (target) => watchdog.watch(target))
     watchdog.watch()
     await faults?.report()
     keepsLogs = ending.code !== 0 && !ending.interrupted

@@ -27,7 +27,7 @@ export const declareExec = (program: CliCommand) =>
     )
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 60)
     .note(
-      'The command receives the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS and SAMSA_BOOTSTRAP. Any samsa commands that it runs use the temporary cluster. "samsa exec" exits with the command\'s exit code.',
+      'The command receives the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS and SAMSA_BOOTSTRAP, and the address of the schema registry in SCHEMA_REGISTRY_URL. Any samsa commands that it runs use the temporary cluster. "samsa exec" exits with the command\'s exit code.',
     )
     .examples(
       'samsa exec -- pytest',

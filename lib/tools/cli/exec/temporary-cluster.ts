@@ -7,8 +7,8 @@ import { separateOn } from '../up/copied-cluster.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { killNode, startNodes } from '../../local-cluster/launch.ts'
 import { newCluster, settingsOf } from '../up/new-cluster.ts'
-import { onOtherPorts } from '../../local-cluster/node-ports.ts'
-import { testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
+import { onOtherPorts, withHttpPorts } from '../../local-cluster/node-ports.ts'
+import { configsOf, testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
 import { tryListen } from '../../local-cluster/port-search.ts'
 
 /** Options of the temporary cluster. */
@@ -35,6 +35,12 @@ export function environment(bootstrap: string, dir: string, more: readonly strin
   return { ...process.env, ...Object.fromEntries(addresses), SAMSA_DIR: dir }
 }
 
+/** Returns the variables with the URL of the schema registry: of the first node, and of all nodes. */
+export function registryVariables(state: ClusterState): NodeJS.ProcessEnv {
+  const urls = state.nodes.flatMap((node) => configsOf(state, node).get('samsa.http.listener') || [])
+  return urls.length === 0 ? {} : { SCHEMA_REGISTRY_URL: urls[0], SCHEMA_REGISTRY_URLS: urls.join() }
+}
+
 /**
  * The maximum number of start attempts. A start is retried if another process takes a port before the node binds it.
  */
@@ -47,7 +53,7 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
       flags.from === undefined ? await emptyCluster(dir, flags) : await copyOfSaved(flags.from, dir, flags)
     if (flags.set !== undefined) await validateConfigs(planned)
     const ids = planned.nodes.map(({ id }) => id)
-    const state = await withDirectoryLock(dir, () => startNodes(planned, ids))
+    const state = await withDirectoryLock(dir, async () => startNodes(await withHttpPorts(planned, ids, 'any'), ids))
     try {
       // Imported here, so that the client loads while the nodes are starting.
       const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
@@ -76,7 +82,7 @@ async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFla
 
 /** Whether another process is using a port of these stopped nodes. */
 async function hasLostPort({ nodes }: ClusterState): Promise<boolean> {
-  const ports = nodes.flatMap(({ port, peerPort }) => [port ?? peerPort, peerPort])
+  const ports = nodes.flatMap(({ port, peerPort, httpPort }) => [port ?? peerPort, peerPort, httpPort ?? peerPort])
   return (await Promise.all(ports.map((port) => tryListen(port)))).some((result) => typeof result === 'string')
 }
 

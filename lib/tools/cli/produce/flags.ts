@@ -2,6 +2,7 @@
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
 import { keyValue } from '../shared/parsers.ts'
+import { registryOption } from '../shared/registry-flags.ts'
 import { timeHelp } from '../shared/time.ts'
 
 const jsonHelp =
@@ -33,12 +34,20 @@ export const declareProduce = (program: CliCommand) =>
       ]),
     )
     .option('--transaction', 'write all records in one transaction, so that they become visible together')
+    .option('--encode', 'encode JSON values with the latest schema of the subject TOPIC-value')
+    .option('--subject <name>', 'encode values with the schema of this subject')
+    .option('--schema <file>', 'register this schema in the subject, and encode values with it')
+    .option('--schema-version <number>', 'encode values with this version of the subject', integer(1))
+    .option('--message <name>', 'encode values as this Protobuf message (default: the first of the schema)')
+    .option('--key-subject <name>', 'encode keys with the latest schema of this subject')
+    .option(...registryOption)
     .option('-q, --quiet', 'do not print progress or a summary')
     .clientOptions()
     .note(jsonHelp, timeHelp)
     .examples(
       'samsa produce orders < FILE',
       'samsa produce orders --transaction < FILE',
+      'samsa produce orders --schema order.avsc < FILE',
       'samsa produce orders a.txt b.txt --key-separator : --codec zstd',
       'samsa consume orders --exit-at-end --json | samsa produce copy --json',
     )

@@ -24,6 +24,8 @@ const fieldNames: ReadonlyMap<string, Field | null> = new Map<string, Field | nu
   ['offset', 'offset'],
   ['tstype', null],
   ['broker', null],
+  ['decodedKey', null],
+  ['decodedValue', null],
 ])
 
 /** Returns whether a line may have a field of this name. */

@@ -19,6 +19,7 @@ import { bytes, count, duration, plural } from '../../../common/quantities.ts'
 import { printJson, Progress, progressText, say } from '../shared/output.ts'
 import { encodingAdvice, nulProblem, utf8Problem } from '../../common/text-encoding.ts'
 import { systemClock } from '../../../common/system-deps.ts'
+import type { RecordEncoder } from './encoding.ts'
 import { objectLines } from './json-document.ts'
 import { ProducePace } from './pace.ts'
 import { beginTransaction, newTransactions } from './transaction.ts'
@@ -41,6 +42,7 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
   if (flags.transaction === true && flags.acks !== 'all') throw usageFailure('--transaction needs --acks all.')
   const work = async (cluster: Cluster, timeoutMs: number): Promise<void> => {
     await checkTopic(cluster, topic, flags.partition, timeoutMs)
+    const encode = await encoderFor(cluster, topic, flags, timeoutMs)
     const tally: Tally = {
       startedAt: performance.now(),
       records: 0,
@@ -78,7 +80,7 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
         : await beginTransaction(transactions, cluster, timeoutMs)
     let inputFailure: Error | undefined
     try {
-      await sendAll(producer, pace, topic, files, flags, tally)
+      await sendAll(producer, pace, topic, files, { ...flags, encoder: encode }, tally)
     } catch (error) {
       inputFailure = error instanceof Error ? error : new Error(String(error))
     }
@@ -91,6 +93,13 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
     if (inputFailure !== undefined) throw inputFailure
   }
   return withCluster(flags, work, withoutSuspensions(systemClock))
+}
+
+/** Loads the code for schemas only if a flag asks for them. */
+async function encoderFor(cluster: Cluster, topic: string, flags: ProduceFlags, timeoutMs: number): Promise<RecordEncoder | undefined> {
+  const { encode, subject, schema, schemaVersion, message, keySubject, registry } = flags
+  if ([encode, subject, schema, schemaVersion, message, keySubject, registry].every((flag) => flag === undefined)) return undefined
+  return (await import('./encoding.ts')).openRecordEncoder(cluster, topic, flags, timeoutMs)
 }
 
 async function checkTopic(
@@ -114,9 +123,10 @@ async function sendAll(
   pace: ProducePace,
   topic: string,
   files: readonly string[],
-  flags: ProduceFlags,
+  flags: ProduceFlags & { readonly encoder: RecordEncoder | undefined },
   tally: Tally,
 ): Promise<void> {
+  const { encoder } = flags
   const format: InputFormat = {
     json: (flags.input ?? (flags.json === true ? 'json' : 'lines')) === 'json',
     keySeparator: flags.keySeparator === undefined ? undefined : unescaped(flags.keySeparator),
@@ -129,7 +139,7 @@ async function sendAll(
   if (files.length === 0 && process.stdin.isTTY) say(`Type one record per line, and end with Ctrl-D.`)
   for (const file of files.length === 0 ? ['-'] : files) {
     const input = lines(open(file))
-    let hasWarned = format.json
+    let hasWarned = format.json || encoder !== undefined
     for await (const batch of format.json ? objectLines(input, inputName(file)) : input) {
       const problem = hasWarned ? undefined : textProblem(batch)
       if (problem !== undefined) {
@@ -138,8 +148,9 @@ async function sendAll(
       }
       for (const [index, line] of batch.texts.entries()) {
         const record = read(line, batch.first + index)
-        if (record === undefined) continue
-        const room = producer.append(topic, record)
+        // A blank line is not JSON, so it holds no record to encode.
+        if (record === undefined || (encoder !== undefined && line.length === 0)) continue
+        const room = producer.append(topic, encoder?.(record, batch.first + index) ?? record)
         if (room !== undefined) await room
         const turn = pace.sent(line.length)
         if (turn !== undefined) await turn

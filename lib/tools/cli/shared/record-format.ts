@@ -1,6 +1,6 @@
 /** Formats records as values, as JSON, or with `--format`. */
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
-import { recordJson } from '../../../client/consumer/record-json.ts'
+import { recordJson, storedRecord } from '../../../client/consumer/record-json.ts'
 import { usageFailure } from '../../common/failure.ts'
 import type { ByteOutput } from './output.ts'
 import { isoTime } from './time.ts'
@@ -30,8 +30,8 @@ const verbs: Readonly<Record<string, Piece>> = {
   v: (out, _topic, _partition, { value }) => void (value === null || out.write(value)),
   T: (out, _topic, _partition, { timestamp }) => void out.text(String(timestamp)),
   D: (out, _topic, _partition, { timestamp }) => void out.text(isoTime(timestamp)),
-  K: (out, _topic, _partition, { key }) => void out.text(String(key?.length ?? -1)),
-  V: (out, _topic, _partition, { value }) => void out.text(String(value?.length ?? -1)),
+  K: (out, _topic, _partition, record) => void out.text(String(storedRecord(record).key?.length ?? -1)),
+  V: (out, _topic, _partition, record) => void out.text(String(storedRecord(record).value?.length ?? -1)),
   h: (out, _topic, _partition, { headers }) =>
     void out.text(headers.map(({ key, value }) => `${key}=${value?.toString('utf8') ?? ''}`).join(',')),
   '%': (out) => void out.text('%'),

@@ -1,5 +1,6 @@
 /** Declares the arguments and flags of `samsa sql`, and their parsed types. */
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+import { registryOption } from '../shared/registry-flags.ts'
 
 export const declareSql = (program: CliCommand) =>
   program
@@ -10,6 +11,7 @@ export const declareSql = (program: CliCommand) =>
       '-f, --follow',
       'keep reading new records; print windows when they close, and other aggregates whenever they change',
     )
+    .option(...registryOption)
     .clientOptions()
     .note('Columns: fields of JSON values, and _key, _value, _time, _topic, _partition, _offset, _headers.NAME.')
     .examples(

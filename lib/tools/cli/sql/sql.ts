@@ -1,6 +1,7 @@
 /** `samsa sql` */
 import type { SqlFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { type Range, rangesFrom, readRanges, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { parseTime } from '../../../common/time-text.ts'
@@ -13,6 +14,7 @@ import { onInterrupt } from '../shared/interruption.ts'
 import { readText } from '../../common/input.ts'
 import { count, plural } from '../../../common/quantities.ts'
 import { Progress, say } from '../shared/output.ts'
+import { chunkDecoder } from '../shared/record-decoding.ts'
 import { ResultOutput } from './result-output.ts'
 import { FetchedRecord } from '../../../sql/fetched-record.ts'
 
@@ -43,6 +45,7 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
     const { source, join } = query
     const ended = new AbortController()
     const interrupted = onInterrupt(() => ended.abort())
+    const read = chunkReader(cluster, flags.registry, timeoutMs, ended.signal)
     const rangesOf = async (topic: string, from: Start): Promise<readonly Range[]> => {
       try {
         const { partitions } = await cluster.retry(timeoutMs, () => cluster.topic(topic))
@@ -55,13 +58,13 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
     try {
       if (join !== undefined) {
         const ranges = await rangesOf(join.source.topic, { kind: 'beginning' })
-        for await (const chunk of readRanges(cluster, ranges, false, ended.signal))
+        for await (const chunk of read(ranges, false))
           for (const record of chunk.records) run.addJoined(new FetchedRecord(chunk, record))
       }
       const ranges = await rangesOf(source.topic, start)
       const output = new ResultOutput(flags.json === true)
-      if (follows) await follow(cluster, ranges, run, output, ended)
-      else await readAll(cluster, ranges, run, output, ended.signal)
+      if (follows) await follow(cluster, ranges, read(ranges, true), run, output, ended)
+      else await readAll(ranges, read(ranges, false), run, output, ended.signal)
     } finally {
       interrupted.removeListeners()
       ended.abort()
@@ -73,6 +76,14 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
     for (const doubt of run.doubts) say(`samsa: ${doubt}`)
     return interrupted.happened() ? exit.interrupted : exit.ok
   })
+}
+
+/** Returns a function that reads ranges, and decodes the records that have a schema to JSON. */
+function chunkReader(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number, ended: AbortSignal) {
+  const decode = chunkDecoder(cluster, registryUrl, timeoutMs)
+  return async function* (ranges: readonly Range[], follows: boolean): AsyncGenerator<RecordChunk> {
+    for await (const chunk of readRanges(cluster, ranges, follows, ended)) yield { ...chunk, records: await decode(chunk) }
+  }
 }
 
 /** Runs `show tables`. */
@@ -108,8 +119,8 @@ function pointingAt(text: string, { message, at, end }: SqlError): Failure {
 
 /** Reads up to the end offsets that the partitions had when the query started. */
 async function readAll(
-  cluster: Cluster,
   ranges: readonly Range[],
+  chunks: AsyncIterable<RecordChunk>,
   run: QueryRun,
   output: ResultOutput,
   ended: AbortSignal,
@@ -117,7 +128,7 @@ async function readAll(
   const progress = new Progress()
   const total = ranges.reduce((sum, { from, to }) => sum + to - from, 0)
   let read = 0
-  for await (const chunk of readRanges(cluster, ranges, false, ended)) {
+  for await (const chunk of chunks) {
     for (const record of chunk.records) {
       if (run.isDone) break
       run.add(new FetchedRecord(chunk, record))
@@ -135,6 +146,7 @@ async function readAll(
 async function follow(
   cluster: Cluster,
   ranges: readonly Range[],
+  chunks: AsyncIterable<RecordChunk>,
   run: QueryRun,
   output: ResultOutput,
   ended: AbortController,
@@ -156,7 +168,7 @@ async function follow(
       if (run.isDone) ended.abort()
     }
   })()
-  for await (const chunk of readRanges(cluster, ranges, true, ended.signal)) {
+  for await (const chunk of chunks) {
     lastRecordAt = performance.now()
     for (const record of chunk.records) {
       newest = Math.max(newest, record.timestamp)

@@ -22,7 +22,7 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
     const plan = await planFor(cluster, declared, flags.prune === true, timeoutMs)
     const { steps } = plan
     if (flags.json !== true && steps.length > 0) print(planTable(steps))
-    warnOfMovedKeys(plan)
+    printWarnings(plan)
     const failed = await executePlan(cluster, declared, plan, timeoutMs, isDryRun)
     const errors = failed.map(({ topic, failure }) => ({ name: topic, message: failure.message }))
     if (flags.json === true) printJson({ dryRun: isDryRun, changes: steps, errors })
@@ -64,7 +64,7 @@ export async function applyTopics(
   isDryRun = false,
 ): Promise<readonly Failure[]> {
   const plan = await planFitting(cluster, declared, brokers, timeoutMs)
-  warnOfMovedKeys(plan)
+  printWarnings(plan)
   return failuresOf(await executePlan(cluster, declared, plan, timeoutMs, isDryRun))
 }
 
@@ -72,7 +72,8 @@ function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {
   return failed.map(({ failure }) => failure)
 }
 
-function warnOfMovedKeys({ movedKeys }: Plan): void {
+function printWarnings({ steps, movedKeys }: Plan): void {
+  for (const step of steps) if (step.kind === 'schema') for (const warning of step.warnings) say(`Warning: ${step.file}: ${warning}`)
   if (movedKeys.length > 0)
     say(
       `Warning: adding partitions moves keys to other partitions, and compaction does not remove their old values: ${shortList(movedKeys)}.`,

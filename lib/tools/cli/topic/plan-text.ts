@@ -28,6 +28,8 @@ function describeStep(step: Step): string {
     case 'partitions':
     case 'replicas':
       return `${step.kind}: ${step.from} → ${step.to}`
+    case 'schema':
+      return `schema: register ${step.file} in subject "${step.subject}"`
     case 'config':
       return `${step.name}: ${step.from ?? 'not set'} → ${step.to ?? 'default'}`
   }

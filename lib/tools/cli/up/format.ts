@@ -18,6 +18,7 @@ export async function showCluster(state: ClusterState, flags: TextFlags, status:
   print(`Bootstrap: ${styled(state.bootstrap, 'bold')}`)
   const page = webUiUrl(state.nodes)
   if (page !== undefined) print(`Web UI:    ${styled(page, 'bold')}`)
+  if (page !== undefined) print(`Schemas:   ${page}`)
   if (page !== undefined && state.secure === true)
     print(`Log in:    samsa user settings ${adminUser} --for page${dirFlag(flags.dir)}`)
   const outside = state.nodes.flatMap(({ port }) => (port === null ? [] : hostListeners(state.host, port)))

@@ -27,9 +27,6 @@ import { printJson } from '../shared/output.ts'
 import {
   defaultPort,
   findFreePorts,
-  httpPortDistance,
-  peerPortDistance,
-  PortSearch,
   tryListen,
 } from '../../local-cluster/port-search.ts'
 import { findProcesses, waitForKilledNodes } from '../../local-cluster/processes.ts'
@@ -109,22 +106,6 @@ async function startDownNodes(
   const down = state.nodes.filter(({ id }) => !running.has(id)).map(({ id }) => id)
   const after = down.length > 0 ? await startNodes(await withHttpPorts(state, down), down) : state
   return { state: after, started: down.length, isNew: previous === undefined }
-}
-
-/**
- * Assigns HTTP ports to the nodes that are about to start, unless `--set` configures the listener. A node's previous
- * port may have been taken in the meantime.
- */
-async function withHttpPorts(state: ClusterState, ids: readonly number[]): Promise<ClusterState> {
-  const isOff = state.settings.some((setting) => setting.startsWith('samsa.http.listener='))
-  const search = new PortSearch()
-  const ports = new Map<number, number | null>()
-  for (const { id, port, peerPort, httpPort } of state.nodes) {
-    if (!ids.includes(id)) continue
-    const base = port ?? peerPort - peerPortDistance
-    ports.set(id, isOff ? null : await search.takeNear(httpPort ?? base + httpPortDistance))
-  }
-  return withNodes(state, ids, ({ id }) => ({ httpPort: ports.get(id) ?? null }))
 }
 
 async function copyOfSaved(name: string, previous: ClusterState | undefined, flags: UpFlags): Promise<ClusterState> {

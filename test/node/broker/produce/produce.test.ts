@@ -25,6 +25,15 @@ t.test('a batch is assigned its offset and leader epoch, and the response includ
   t.equal(recordBatch.storedCrc(second as Buffer), recordBatch.computedCrc(second as Buffer))
 })
 
+t.test('a batch with an expected offset is rejected if another batch was appended first', async (t) => {
+  const { topic, produce, broker } = await heldBroker()
+  const topicPartition = await topic('a')
+  const appendAt = (expectedOffset) => broker.produce({ acks: -1, timeoutMs: 1000, transactionalId: null, partitions: [{ topicPartition, records: batchOf(1), expectedOffset }] })
+  await produce(topicPartition, batchOf(2))
+  assertMatch(t, await appendAt(0), [{ error: 'OFFSET_NOT_AVAILABLE', baseOffset: -1 }])
+  assertMatch(t, await appendAt(2), [{ error: 'NONE', baseOffset: 2 }])
+})
+
 t.test('an invalid batch gets the same error and log start offset as from Kafka', async (t) => {
   const { topic, produce, logs } = await heldBroker({ maxSectionBytes: 100_000 })
   const a = await topic('a')

@@ -101,6 +101,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   verifyLog: [topic],
   describeGroupActivity: [ofGroup],
   describeThrottledClients: [cluster],
+  schemaRegistry: [topic],
 }
 
 const missing = { name: 'missing', topicId: zeroUuid }
@@ -144,6 +145,11 @@ const more: readonly Sample[] = [
   sample(schemas.verifyLog, ({ name }) => ({ topic: name, partition: 0 })),
   sample(schemas.describeGroupActivity, () => ({ groupId: 'g', clients: [] })),
   sample(schemas.describeThrottledClients, () => ({})),
+  sample(schemas.schemaRegistry, ({ name }) => ({
+    method: 'GET',
+    path: `/subjects/${name}-value/versions`,
+    body: Buffer.alloc(0),
+  })),
 ]
 
 /** The first version of each API that has a top-level error field. */

@@ -1,0 +1,19 @@
+/** Opens the schema registry that belongs to a cluster. */
+import type { Millis } from '../../common/ids.ts'
+import type { Cluster } from '../cluster.ts'
+import { RegistryClient } from './registry-client.ts'
+import { SchemaDecoder } from './schema-decoder.ts'
+import { clusterTransport, urlTransport } from './transport.ts'
+
+/** Long enough for the leader of `_schemas` to fail over. */
+const registryTimeoutMs: Millis = 30_000
+
+/** Returns a client for the registry at `url`, or else for the cluster's built-in registry. Throws TypeError. */
+export function openRegistry(cluster: Cluster, url?: string, timeoutMs = registryTimeoutMs): RegistryClient {
+  return new RegistryClient(url === undefined ? clusterTransport(cluster, timeoutMs) : urlTransport(url, timeoutMs))
+}
+
+/** Returns a decoder that uses the registry at `url`, or else the cluster's built-in registry. Throws TypeError. */
+export function openDecoder(cluster: Cluster, url?: string, timeoutMs?: Millis): SchemaDecoder {
+  return new SchemaDecoder(openRegistry(cluster, url, timeoutMs), cluster.deps.clock)
+}

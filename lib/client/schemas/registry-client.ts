@@ -1,0 +1,167 @@
+/** A client for the REST API of a schema registry. */
+import { maxReferencedSchemas } from '../../schema/limits.ts'
+import { parseWithReferences, type SchemaText } from '../../schema/references.ts'
+import {
+  type Schema,
+  SchemaError,
+  type SchemaImport,
+  type SchemaReference,
+  type SchemaType,
+} from '../../schema/types.ts'
+import { RegistryResponseError } from './errors.ts'
+import type { RegistryTransport } from './transport.ts'
+
+/** A schema as the REST API returns it. */
+export interface SchemaJson {
+  readonly schema: string
+  /** Absent for Avro in older registries. */
+  readonly schemaType?: SchemaType
+  readonly references?: readonly SchemaReference[]
+}
+
+export interface VersionJson extends SchemaJson {
+  readonly subject: string
+  readonly version: number
+  readonly id: number
+}
+
+/** The result of a compatibility check. */
+export interface CheckResult {
+  readonly isCompatible: boolean
+  readonly errors: readonly string[]
+  readonly warnings: readonly string[]
+}
+
+const warningPrefix = 'Warning: '
+
+/** Returns the path of a subject. */
+export function subjectPath(subject: string): string {
+  return `/subjects/${encodeURIComponent(subject)}`
+}
+
+/** Whether the registry responded that a subject, a version or a schema does not exist. */
+export function isNotFound(error: unknown): boolean {
+  return error instanceof RegistryResponseError && error.code >= 40401 && error.code <= 40403
+}
+
+/** Resolves with undefined if the registry responds that something does not exist. */
+export function unlessNotFound<Result>(request: Promise<Result>): Promise<Result | undefined> {
+  return request.catch((error: unknown) => {
+    if (!isNotFound(error)) throw error
+    return undefined
+  })
+}
+
+/** The client. Its methods reject with RegistryResponseError and KafkaError. */
+export class RegistryClient {
+  readonly #transport: RegistryTransport
+
+  constructor(transport: RegistryTransport) {
+    this.#transport = transport
+  }
+
+  /** Sends a request, and returns the JSON of a successful response. */
+  async request<Result>(method: string, path: string, json?: unknown): Promise<Result> {
+    const body = json === undefined ? undefined : Buffer.from(JSON.stringify(json))
+    const { status, body: text } = await this.#transport({ method, path, body })
+    let parsed: unknown
+    try {
+      parsed = JSON.parse(text)
+    } catch {
+      throw new RegistryResponseError(
+        status,
+        status,
+        `The schema registry responded with status ${status}, but not with JSON. Check its URL.`,
+      )
+    }
+    if (status < 300) return parsed as Result
+    const { error_code: code = status, message = `The schema registry responded with status ${status}.` } = (parsed ??
+      {}) as { error_code?: number; message?: string }
+    throw new RegistryResponseError(status, code, message)
+  }
+
+  version(subject: string, version: number | 'latest' = 'latest'): Promise<VersionJson> {
+    return this.request('GET', `${subjectPath(subject)}/versions/${version}`)
+  }
+
+  /** Returns a schema by its id or its GUID. `subject` selects the context of an id. */
+  byId(id: number | string, subject = ''): Promise<SchemaJson> {
+    const query = subject === '' ? '' : `?subject=${encodeURIComponent(subject)}`
+    return this.request('GET', typeof id === 'string' ? `/schemas/guids/${id}` : `/schemas/ids/${id}${query}`)
+  }
+
+  /** Returns the version of a subject that has this schema, if there is one. */
+  lookUp(subject: string, schema: SchemaJson): Promise<VersionJson | undefined> {
+    return unlessNotFound(this.request('POST', subjectPath(subject), schema))
+  }
+
+  /** Registers a schema, unless the subject has it already, and returns its id. */
+  async register(subject: string, schema: SchemaJson): Promise<number> {
+    return (await this.request<{ id: number }>('POST', `${subjectPath(subject)}/versions`, schema)).id
+  }
+
+  /** Checks whether a schema can be registered, by the subject's compatibility level. */
+  async check(subject: string, schema: SchemaJson): Promise<CheckResult> {
+    const path = `/compatibility${subjectPath(subject)}/versions?verbose=true`
+    const { is_compatible: isCompatible, messages = [] } = await this.request<{
+      is_compatible: boolean
+      messages?: string[]
+    }>('POST', path, schema)
+    return {
+      isCompatible,
+      errors: messages.filter((message) => !message.startsWith(warningPrefix)),
+      warnings: messages
+        .filter((message) => message.startsWith(warningPrefix))
+        .map((message) => message.slice(warningPrefix.length)),
+    }
+  }
+
+  /** Fetches everything that a schema refers to, and parses the schema. It also rejects with SchemaError. */
+  async parse(json: SchemaJson, subject = ''): Promise<Schema> {
+    const root = textOf(json, subject)
+    const fetched = new Map<string, Located>()
+    const waiting = [root]
+    for (const referrer of waiting)
+      for (const reference of referrer.references) {
+        const [target, path] = locate(reference, referrer)
+        if (fetched.has(path)) continue
+        if (fetched.size >= maxReferencedSchemas)
+          throw new SchemaError(`The schema refers to more than ${maxReferencedSchemas} schemas.`)
+        const text = textOf(await this.request('GET', path), target)
+        fetched.set(path, text)
+        waiting.push(text)
+      }
+    const Format = await loadFormat(root.type)
+    return parseWithReferences(
+      root,
+      (reference, referrer) => fetched.get(locate(reference, referrer)[1]),
+      (_, text, imports) => new Format(text, imports),
+    )
+  }
+}
+
+type Located = SchemaText & { readonly subject: string }
+
+function textOf({ schema, schemaType = 'AVRO', references }: SchemaJson, subject: string): Located {
+  return { type: schemaType, text: schema, references: references ?? [], subject }
+}
+
+/** Returns the subject and the path of a referenced version. An unqualified subject is in its referrer's context. */
+function locate({ subject, version }: SchemaReference, referrer: Located): [subject: string, path: string] {
+  const target = subject.startsWith(':.') ? subject : (/^:\.[^:]*:/.exec(referrer.subject)?.[0] ?? '') + subject
+  return [target, `${subjectPath(target)}/versions/${version}?deleted=true`]
+}
+
+/** Loads only one format, because the libraries of the others take time to load. */
+async function loadFormat(type: SchemaType): Promise<new (text: string, imports: readonly SchemaImport[]) => Schema> {
+  switch (type) {
+    case 'AVRO':
+      return (await import('../../schema/avro/schema.ts')).AvroSchema
+    case 'JSON':
+      return (await import('../../schema/json-schema/schema.ts')).JsonSchema
+    case 'PROTOBUF':
+      return (await import('../../schema/protobuf/schema.ts')).ProtobufSchema
+    default:
+      throw new SchemaError(`The schema type "${String(type)}" is not supported.`)
+  }
+}

@@ -1,0 +1,27 @@
+/** The schema registry's REST API. Each request is forwarded to the leader of `_schemas` with the user's credentials. */
+import { Hono } from 'hono'
+import { KafkaError } from '../../../client/errors.ts'
+import { HttpFailure } from '../failure.ts'
+import { bodyBytes } from '../input.ts'
+import type { Kafka } from '../kafka.ts'
+import type { HttpOptions } from '../types.ts'
+import { isRegistryRequest, registryResponse } from './requests.ts'
+
+/** Creates the routes. They must be added last, because they take all requests of registry clients. */
+export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
+  return new Hono().all('*', async (context, next) => {
+    if (!isRegistryRequest(options, context)) return next()
+    const { pathname, search } = new URL(context.req.url)
+    const method = context.req.method === 'HEAD' ? 'GET' : context.req.method
+    const request = { method, path: pathname + search, body: await bodyBytes(context) }
+    const { status, body } = await kafka.registryTransport(request).catch((error: unknown) => {
+      if (!(error instanceof KafkaError)) throw error
+      throw new HttpFailure(
+        error.code === 'REQUEST_TIMED_OUT' ? 504 : 503,
+        error.code,
+        `The schema registry is unavailable. ${error.message}`,
+      )
+    })
+    return registryResponse(context, status, body)
+  })
+}

@@ -1,0 +1,79 @@
+/** Avro schemas. */
+import { messageOf } from '../../common/errors.ts'
+import { formatExactJson, type Json, parseExactJson } from '../json.ts'
+import type { JsonOutput } from '../json-output.ts'
+import { type Comparison, type Finding, type Schema, SchemaError, type SchemaImport, ValueError } from '../types.ts'
+import { compareAvro } from './compatibility.ts'
+import { avroDecoder } from './decode.ts'
+import { AvroEncoder } from './encode.ts'
+import { parseAvroTypes, type TypesByName } from './parse.ts'
+import { avroJson } from './print.ts'
+import { type AvroType, shortName } from './types.ts'
+
+/** A parsed Avro schema. The constructor throws SchemaError. */
+export class AvroSchema implements Schema {
+  readonly type = 'AVRO'
+  readonly root: AvroType
+  readonly #defined: TypesByName
+  /** The named types of this schema and of all schemas that it refers to. */
+  readonly #visible: TypesByName
+  #decode: Schema['decode'] | undefined
+
+  constructor(text: string, imports: readonly SchemaImport[]) {
+    const imported = new Map(imports.flatMap(({ schema }) => [...(schema as AvroSchema).#visible]))
+    let json: Json
+    try {
+      json = parseExactJson(text)
+    } catch (error) {
+      throw new SchemaError(`The schema is not valid JSON: ${messageOf(error)}.`)
+    }
+    const { root, defined } = parseAvroTypes(json, imported)
+    this.root = root
+    this.#defined = defined
+    this.#visible = new Map([...imported, ...defined])
+  }
+
+  canonicalText(): string {
+    return formatExactJson(avroJson(this.root, this.#defined, 'canonical'))
+  }
+
+  normalizedText(): string {
+    return formatExactJson(avroJson(this.root, this.#defined, 'normalized'))
+  }
+
+  /** Checks that each default matches the type of its field. */
+  validate(): void {
+    const encoder = new AvroEncoder()
+    for (const type of this.#defined.values())
+      for (const field of type.kind === 'record' ? type.fields : []) {
+        try {
+          if (field.default !== undefined) encoder.encode(field.type, field.default, 'default')
+        } catch (error) {
+          if (!(error instanceof ValueError)) throw error
+          throw new SchemaError(
+            `The default of field "${shortName(type.name)}.${field.name}" is invalid. ${error.message}`,
+          )
+        }
+      }
+  }
+
+  compareWithWriter(writer: Schema, comparison: Comparison): Finding[] {
+    return compareAvro(this.root, (writer as AvroSchema).root, comparison)
+  }
+
+  decode(bytes: Buffer, start: number, output: JsonOutput): void {
+    // Confluent's serializers write a value of the schema "bytes" without its length.
+    if (this.#isPlainBytes) return output.text(`"${bytes.toString('base64', start)}"`)
+    this.#decode ??= avroDecoder(this.root)
+    this.#decode(bytes, start, output)
+  }
+
+  encode(value: Json): Buffer {
+    const encoded = new AvroEncoder().encode(this.root, value)
+    return this.#isPlainBytes ? encoded.subarray(encoded.findIndex((byte) => byte < 0x80) + 1) : encoded
+  }
+
+  get #isPlainBytes(): boolean {
+    return this.root.kind === 'bytes' && !this.root.properties.has('logicalType')
+  }
+}

@@ -1,0 +1,106 @@
+/** JSON Schemas, of drafts 4 to 2020-12. */
+import { isUtf8 } from 'node:buffer'
+import { type OutputUnit, type SchemaDraft, validate } from '@cfworker/json-schema'
+import { messageOf } from '../../common/errors.ts'
+import { formatExactJson, isObject, type Json, parseExactJson, withSortedKeys } from '../json.ts'
+import type { JsonOutput } from '../json-output.ts'
+import { timeLimitMs, withinTimeLimit } from '../time-limit.ts'
+import { type Comparison, type Finding, type Schema, SchemaError, type SchemaImport, ValueError } from '../types.ts'
+import { compareJsonSchemas } from './compatibility.ts'
+import { loadDocument, type SchemaDocument, type SchemaSource } from './document.ts'
+import { checkKeywords } from './keywords.ts'
+
+/** The keywords with which validation can take longer than one pass over the value. */
+const slowKeywords = /"(?:pattern|patternProperties|format|uniqueItems|\$ref|\$recursiveRef)":/
+const tooSlow = `took longer than ${timeLimitMs} ms. Simplify the regular expressions and the nested references of the schema.`
+
+/** A parsed JSON Schema. The constructor throws SchemaError. */
+export class JsonSchema implements Schema {
+  readonly type = 'JSON'
+  readonly document: SchemaDocument
+  readonly #source: SchemaSource
+  readonly #draft: SchemaDraft
+  readonly #mayBeSlow: boolean
+
+  constructor(text: string, imports: readonly SchemaImport[]) {
+    let json: Json
+    try {
+      json = parseExactJson(text)
+    } catch (error) {
+      throw new SchemaError(`The schema is not valid JSON: ${messageOf(error)}.`)
+    }
+    checkKeywords(json)
+    const sources = new Map(imports.map(({ name, schema }) => [name, (schema as JsonSchema).#source]))
+    this.#source = { text: formatExactJson(json), imports: sources }
+    this.document = loadDocument(this.#source)
+    this.#draft = draftOf(isObject(json) ? json.get('$schema') : undefined)
+    this.#mayBeSlow = slowKeywords.test(this.#source.text)
+  }
+
+  canonicalText(): string {
+    return this.#source.text
+  }
+
+  normalizedText(): string {
+    return formatExactJson(withSortedKeys(parseExactJson(this.#source.text)))
+  }
+
+  /** The constructor has made all checks. */
+  validate(): void {}
+
+  compareWithWriter(writer: Schema, comparison: Comparison): Finding[] {
+    let findings: Finding[] | undefined
+    try {
+      findings = withinTimeLimit(() => compareJsonSchemas(this.document, (writer as JsonSchema).document, comparison))
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error
+      throw new SchemaError(`A key of "patternProperties" is not supported. ${error.message}`)
+    }
+    if (findings === undefined) throw new SchemaError(`Comparing the schemas ${tooSlow}`)
+    return findings
+  }
+
+  /** Like Confluent's deserializers by default, it does not validate the value against the schema. */
+  decode(bytes: Buffer, start: number, output: JsonOutput): void {
+    const payload = bytes.subarray(start)
+    if (!isUtf8(payload)) throw new ValueError('The value is not UTF-8 text.')
+    try {
+      // The value is formatted again, because it must fit on one line.
+      output.text(formatExactJson(parseExactJson(payload.toString())))
+    } catch (error) {
+      throw new ValueError(`The value is not valid JSON: ${messageOf(error)}.`)
+    }
+  }
+
+  encode(value: Json): Buffer {
+    const text = formatExactJson(value)
+    const check = (): readonly OutputUnit[] =>
+      validate(JSON.parse(text), this.document.root, this.#draft, this.document.lookup).errors
+    let errors: readonly OutputUnit[] | undefined
+    try {
+      errors = this.#mayBeSlow ? withinTimeLimit(check) : check()
+    } catch (error) {
+      throw new ValueError(`The value cannot be validated against this schema: ${messageOf(error)}`)
+    }
+    if (errors === undefined) throw new ValueError(`Validating the value ${tooSlow}`)
+    if (errors.length > 0) throw new ValueError(describe(errors))
+    return Buffer.from(text)
+  }
+}
+
+/** Without `$schema`, Confluent's registry assumes draft 7. */
+function draftOf(uri: Json | undefined): SchemaDraft {
+  if (typeof uri !== 'string') return '7'
+  return (
+    (['2020-12', '2019-09'] as const).find((draft) => uri.includes(draft)) ?? (uri.includes('draft-04') ? '4' : '7')
+  )
+}
+
+/** Describes the first specific error. The errors before it only say which subschema contains it. */
+function describe(errors: readonly OutputUnit[]): string {
+  const summaries = /^(?:properties|patternProperties|items|prefixItems|allOf|\$ref)$/
+  const { instanceLocation = '#', error = '' } =
+    errors.find(({ keyword }) => !summaries.test(keyword)) ?? errors[0] ?? {}
+  const path = decodeURI(instanceLocation.slice(2)).replaceAll('/', '.')
+  return `${path === '' ? 'The value' : `Property "${path}"`} does not match the schema. ${error}`
+}

@@ -1,0 +1,185 @@
+/** A JSON model that keeps the text of numbers and the order of keys, both of which `JSON.parse` can change. */
+import { maxNesting } from './limits.ts'
+
+/** A number with its exact text. */
+export class JsonNumber {
+  readonly text: string
+
+  constructor(text: string) {
+    this.text = text
+  }
+}
+
+export type JsonObject = ReadonlyMap<string, Json>
+export type Json = null | boolean | string | JsonNumber | readonly Json[] | JsonObject
+
+/** Whether a value is a JSON object. */
+export function isObject(value: Json | undefined): value is JsonObject {
+  return value instanceof Map
+}
+
+/** Whether a value is a JSON array. */
+export function isArray(value: Json | undefined): value is readonly Json[] {
+  return Array.isArray(value)
+}
+
+const literal = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
+const constants = new Map<string, Json>([
+  ['true', true],
+  ['false', false],
+  ['null', null],
+])
+
+class JsonParser {
+  readonly #text: string
+  #at: number
+
+  constructor(text: string) {
+    this.#text = text
+    this.#at = text.startsWith('\uFEFF') ? 1 : 0
+  }
+
+  document(): Json {
+    const value = this.#value(0)
+    if (this.#peek() !== '') throw this.#unexpected()
+    return value
+  }
+
+  #value(depth: number): Json {
+    const first = this.#peek()
+    if (first === '"') return this.#string()
+    if (first === '[' || first === '{') {
+      if (depth >= maxNesting) throw new SyntaxError(`it is nested more than ${maxNesting} levels deep`)
+      this.#at++
+      return first === '[' ? this.#array(depth + 1) : this.#object(depth + 1)
+    }
+    literal.lastIndex = this.#at
+    const text = literal.exec(this.#text)?.[0]
+    if (text === undefined) throw this.#unexpected()
+    this.#at += text.length
+    const constant = constants.get(text)
+    return constant === undefined ? new JsonNumber(text) : constant
+  }
+
+  #array(depth: number): Json {
+    const items: Json[] = []
+    if (this.#skip(']')) return items
+    do items.push(this.#value(depth))
+    while (this.#skip(','))
+    if (!this.#skip(']')) throw this.#unexpected()
+    return items
+  }
+
+  #object(depth: number): Json {
+    const members = new Map<string, Json>()
+    if (this.#skip('}')) return members
+    do {
+      if (this.#peek() !== '"') throw this.#unexpected()
+      const key = this.#string()
+      if (!this.#skip(':')) throw this.#unexpected()
+      members.set(key, this.#value(depth))
+    } while (this.#skip(','))
+    if (!this.#skip('}')) throw this.#unexpected()
+    return members
+  }
+
+  #string(): string {
+    const start = this.#at
+    let isPlain = true
+    for (let at = start + 1; at < this.#text.length; at++) {
+      const code = this.#text.charCodeAt(at)
+      if (code === 0x22) {
+        this.#at = at + 1
+        return isPlain ? this.#text.slice(start + 1, at) : this.#unescaped(start)
+      }
+      if (code === 0x5c || code < 0x20) isPlain = false
+      if (code === 0x5c) at++
+    }
+    throw new SyntaxError(`the string at position ${start} has no closing quote`)
+  }
+
+  #unescaped(start: number): string {
+    try {
+      return JSON.parse(this.#text.slice(start, this.#at)) as string
+    } catch {
+      throw new SyntaxError(`the string at position ${start} has a control character or an invalid escape`)
+    }
+  }
+
+  /** Skips whitespace, and returns the next character. */
+  #peek(): string {
+    for (; ; this.#at++) {
+      const next = this.#text.charAt(this.#at)
+      if (next !== ' ' && next !== '\n' && next !== '\t' && next !== '\r') return next
+    }
+  }
+
+  #skip(expected: string): boolean {
+    if (this.#peek() !== expected) return false
+    this.#at++
+    return true
+  }
+
+  #unexpected(): SyntaxError {
+    const next = this.#peek()
+    return new SyntaxError(
+      next === '' ? 'it ends too early' : `unexpected ${JSON.stringify(next)} at position ${this.#at}`,
+    )
+  }
+}
+
+/** Parses JSON. Throws SyntaxError, whose message is a clause such as "it ends too early". */
+export function parseExactJson(text: string): Json {
+  return new JsonParser(text).document()
+}
+
+/** Formats JSON without whitespace, or with indentation if `lineBreak` is a newline. */
+export function formatExactJson(value: Json, lineBreak = ''): string {
+  if (value instanceof JsonNumber) return value.text
+  if (!isArray(value) && !isObject(value)) return JSON.stringify(value)
+  const [inner, colon] = lineBreak === '' ? ['', ':'] : [`${lineBreak}  `, ': ']
+  const parts = isArray(value)
+    ? value.map((item) => formatExactJson(item, inner))
+    : Array.from(value, ([key, member]) => JSON.stringify(key) + colon + formatExactJson(member, inner))
+  const body = parts.length === 0 ? '' : inner + parts.join(`,${inner}`) + lineBreak
+  return isArray(value) ? `[${body}]` : `{${body}}`
+}
+
+/** Returns a value in which the keys of all objects are sorted. */
+export function withSortedKeys(value: Json): Json {
+  if (isArray(value)) return value.map(withSortedKeys)
+  if (!isObject(value)) return value
+  return new Map([...value.keys()].sort().map((key) => [key, withSortedKeys(value.get(key) ?? null)]))
+}
+
+/** Formats a value for an error message, shortened if it is long. */
+export function quoteJson(value: Json): string {
+  const text = formatExactJson(value)
+  return text.length > 60 ? `${text.slice(0, 59)}…` : text
+}
+
+/** Converts a JavaScript value. As in `JSON.stringify`, undefined members are omitted. Throws TypeError. */
+export function jsonOfValue(value: unknown, depth = 0): Json {
+  if (depth > maxNesting) throw new TypeError(`The value is nested more than ${maxNesting} levels deep.`)
+  if (value === null || value === undefined) return null
+  if (typeof value === 'string' || typeof value === 'boolean' || value instanceof JsonNumber) return value
+  if (typeof value === 'bigint') return new JsonNumber(String(value))
+  if (typeof value === 'number') return Number.isFinite(value) ? new JsonNumber(String(value)) : String(value)
+  if (typeof value !== 'object') throw new TypeError(`A ${typeof value} cannot be encoded.`)
+  if (value instanceof Date) return value.toISOString()
+  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
+  if (Array.isArray(value)) return value.map((item) => jsonOfValue(item, depth + 1))
+  const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value)
+  const defined = entries.filter(([, member]) => member !== undefined)
+  return new Map(defined.map(([key, member]) => [String(key), jsonOfValue(member, depth + 1)]))
+}
+
+/** Converts JSON to a JavaScript value. An integer that a number cannot hold exactly becomes a bigint. */
+export function valueOfJson(value: Json): unknown {
+  if (value instanceof JsonNumber) {
+    const number = Number(value.text)
+    return Number.isSafeInteger(number) || !/^-?\d{1,100}$/.test(value.text) ? number : BigInt(value.text)
+  }
+  if (isArray(value)) return value.map(valueOfJson)
+  return isObject(value) ? Object.fromEntries(Array.from(value, ([key, member]) => [key, valueOfJson(member)])) : value
+}

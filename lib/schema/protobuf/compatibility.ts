@@ -1,0 +1,155 @@
+/** Checks whether one Protobuf schema can read the data of another. Fields are matched by number. */
+import { type DescField, type DescFile, type DescMessage, type DescOneof, ScalarType } from '@bufbuild/protobuf'
+import { nestedTypes } from '@bufbuild/protobuf/reflect'
+import { FieldDescriptorProto_Label as Label } from '@bufbuild/protobuf/wkt'
+import { firstFindings, harmful, incompatible } from '../findings.ts'
+import type { Comparison, Finding } from '../types.ts'
+
+/** Scalar types that have the same encoding. Enums belong to the first group. */
+const interchangeable: readonly (readonly string[])[] = [
+  ['int32', 'int64', 'uint32', 'uint64', 'bool'],
+  ['sint32', 'sint64'],
+  ['fixed32', 'sfixed32'],
+  ['fixed64', 'sfixed64'],
+  ['string', 'bytes'],
+]
+
+/** Returns the reasons why `reader` cannot read data of `writer`, and warnings. */
+export function compareProtobuf(reader: DescFile, writer: DescFile, sides: Comparison): Finding[] {
+  if (reader.proto.package !== writer.proto.package)
+    return [
+      incompatible(
+        `The package is "${writer.proto.package}" in ${sides.writer}, but "${reader.proto.package}" in ${sides.reader}. Keep the package, or use a new subject.`,
+      ),
+    ]
+  const readable = new Map(messagesOf(reader).map((message) => [message.typeName, message]))
+  const findings: Finding[] = []
+  // The loop below also visits the imported messages that it adds.
+  const pairs = new Map<DescMessage, DescMessage>()
+  for (const written of messagesOf(writer)) {
+    const read = readable.get(written.typeName)
+    const fix = sides.isReaderNew ? 'Keep the message.' : 'Use the compatibility level BACKWARD to add messages.'
+    if (read !== undefined) pairs.set(written, read)
+    else
+      findings.push(
+        incompatible(`Message "${written.typeName}" is in ${sides.writer}, but not in ${sides.reader}. ${fix}`),
+      )
+  }
+  for (const [written, read] of pairs) {
+    const byNumber = new Map(written.fields.map((field) => [field.number, field]))
+    for (const { number, message } of read.fields) {
+      const counterpart = byNumber.get(number)?.message
+      if (message !== undefined && counterpart?.typeName === message.typeName) pairs.set(counterpart, message)
+    }
+    findings.push(...firstFindings(compareMessages(read, written, byNumber, sides)))
+  }
+  return firstFindings(findings)
+}
+
+function messagesOf(file: DescFile): DescMessage[] {
+  return [...nestedTypes(file)].filter((type) => type.kind === 'message')
+}
+
+function nameOf(field: DescField): string {
+  return `Field "${field.parent.name}.${field.name}" (number ${field.number})`
+}
+
+function isRequired({ proto }: DescField): boolean {
+  return proto.label === Label.REQUIRED
+}
+
+function compareMessages(
+  reader: DescMessage,
+  writer: DescMessage,
+  written: ReadonlyMap<number, DescField>,
+  sides: Comparison,
+): Finding[] {
+  const readNumbers = new Set(reader.fields.map(({ number }) => number))
+  const writtenByName = new Map(writer.fields.map((field) => [field.name, field]))
+  const onlyIn = (field: DescField, owner: string, other: string): Finding =>
+    incompatible(
+      `${nameOf(field)} is required in ${owner}, but missing in ${other}. Never add or remove a required field.`,
+    )
+  const ofReader = reader.fields.flatMap((field) => {
+    const counterpart = written.get(field.number)
+    if (counterpart !== undefined) return compareFields(field, counterpart, sides)
+    if (isRequired(field)) return onlyIn(field, sides.reader, sides.writer)
+    const namesake = writtenByName.get(field.name)
+    if (namesake !== undefined)
+      return harmful(
+        `${nameOf(field)} has the number ${namesake.number} in ${sides.writer}, so its values will be lost. Keep the number.`,
+      )
+    const wasReserved = writer.proto.reservedRange.some(({ start, end }) => field.number >= start && field.number < end)
+    return wasReserved && sides.isReaderNew
+      ? harmful(
+          `${nameOf(field)} uses a number that ${sides.writer} reserves, so values of a removed field may be misread. Use a new number.`,
+        )
+      : []
+  })
+  const removed = writer.fields.filter((field) => isRequired(field) && !readNumbers.has(field.number))
+  return [
+    ...ofReader,
+    ...removed.map((field) => onlyIn(field, sides.writer, sides.reader)),
+    ...reader.oneofs.flatMap((oneof) => compareOneof(oneof, writer, written, sides)),
+  ]
+}
+
+/** Returns the name of a field's type. With `byEncoding`, types that can read each other have the same name. */
+function typeOf(field: DescField, form: 'declared' | 'byEncoding'): string {
+  const scalar = (type: ScalarType): string => {
+    const name = ScalarType[type].toLowerCase()
+    return form === 'declared' ? name : (interchangeable.find((group) => group.includes(name))?.[0] ?? name)
+  }
+  const enumName = form === 'declared' ? field.enum?.typeName : undefined
+  const value = field.message
+    ? `message ${field.message.typeName}`
+    : (enumName ?? scalar(field.scalar ?? ScalarType.INT32))
+  return field.fieldKind === 'map' ? `map<${scalar(field.mapKey)}, ${value}>` : value
+}
+
+/** Returns the label that is written in the text, if any. */
+function labelOf(field: DescField): string | undefined {
+  const { label, proto3Optional } = field.proto
+  const isProto2 = !['proto3', 'editions'].includes(field.parent.file.proto.syntax)
+  const isWritten = label !== Label.OPTIONAL || proto3Optional || (isProto2 && field.oneof === undefined)
+  return isWritten ? Label[label].toLowerCase() : undefined
+}
+
+function compareFields(reader: DescField, writer: DescField, sides: Comparison): Finding[] {
+  const difference = (written: string, read: string): string =>
+    `${nameOf(reader)} is ${written} in ${sides.writer}, but ${read} in ${sides.reader}`
+  const fix = 'Reserve this number, and add a field with a new number.'
+  const encoding = typeOf(reader, 'byEncoding')
+  if (encoding !== typeOf(writer, 'byEncoding'))
+    return [incompatible(`${difference(typeOf(writer, 'declared'), typeOf(reader, 'declared'))}. ${fix}`)]
+  const [read, written] = [labelOf(reader), labelOf(writer)]
+  const labels = difference(written ?? 'singular', read ?? 'singular')
+  const isNumeric = reader.message === undefined && encoding !== 'string'
+  if (isRequired(reader) !== isRequired(writer) || (isNumeric && read !== written && read && written))
+    return [incompatible(`${labels}. ${fix}`)]
+  return written === 'repeated' && read !== 'repeated' ? [harmful(`${labels}, so values will be lost. ${fix}`)] : []
+}
+
+function compareOneof(
+  oneof: DescOneof,
+  writer: DescMessage,
+  written: ReadonlyMap<number, DescField>,
+  sides: Comparison,
+): Finding[] {
+  const subject = `oneof "${oneof.parent.name}.${oneof.name}"`
+  const counterpart = writer.oneofs.find(({ name }) => name === oneof.name)
+  const numbers = new Set(oneof.fields.map(({ number }) => number))
+  const lost = (counterpart?.fields ?? []).filter(({ number }) => !numbers.has(number))
+  const moved = oneof.fields.filter(({ number }) => written.has(number) && written.get(number)?.oneof === undefined)
+  const lostFix = sides.isReaderNew ? 'Keep the field in the oneof.' : 'Add the field outside of the oneof.'
+  return [
+    ...lost.map((field) =>
+      incompatible(`${nameOf(field)} is in ${subject} in ${sides.writer}, but not in ${sides.reader}. ${lostFix}`),
+    ),
+    ...(moved.length > (counterpart === undefined ? 1 : 0) ? moved : []).map((field) =>
+      incompatible(
+        `${nameOf(field)} is in ${subject} in ${sides.reader}, but ${sides.writer} can set it together with the other fields of that oneof. Add a new field instead of moving this one.`,
+      ),
+    ),
+  ]
+}

@@ -1,0 +1,174 @@
+/** Protobuf schemas, from .proto text or from a FileDescriptorProto in base64. */
+import {
+  create,
+  createFileRegistry,
+  type DescFile,
+  type DescMessage,
+  type FileRegistry,
+  fromBinary,
+  fromJson,
+  type JsonValue,
+  toBinary,
+  toJson,
+} from '@bufbuild/protobuf'
+import { nestedTypes } from '@bufbuild/protobuf/reflect'
+import { type FileDescriptorProto, FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
+import { messageOf } from '../../common/errors.ts'
+import { isArray, isObject, type Json, JsonNumber } from '../json.ts'
+import type { JsonOutput } from '../json-output.ts'
+import { type Comparison, type Finding, type Schema, SchemaError, type SchemaImport, ValueError } from '../types.ts'
+import { compareProtobuf } from './compatibility.ts'
+import { decimalFromText, decimalMessage, decimalToText, mapDecimals } from './decimals.ts'
+import { knownSources, wellKnownFiles } from './known-files.ts'
+import { messageIndexes, readMessageIndexes } from './message-indexes.ts'
+import { packageScope, Symbols } from './names.ts'
+import { interpretOptions, type PendingOptions } from './options.ts'
+import { parseProtoText } from './parse.ts'
+import { type LinkedFile, printProto } from './print.ts'
+
+/** Files by import path. Each file comes after the files that it imports. */
+type Files = ReadonlyMap<string, FileDescriptorProto>
+
+interface LoadedFile extends LinkedFile {
+  readonly registry: FileRegistry
+  /** The files that this file imports, directly or indirectly. */
+  readonly imported: Files
+}
+
+/** A parsed Protobuf schema. The constructor throws SchemaError. */
+export class ProtobufSchema implements Schema {
+  readonly type = 'PROTOBUF'
+  readonly file: DescFile
+  readonly #loaded: LoadedFile
+
+  constructor(text: string, imports: readonly SchemaImport[]) {
+    const referenced = new Map(imports.map(({ name, schema }) => [name, (schema as ProtobufSchema).#loaded]))
+    try {
+      // A descriptor is printed and parsed again, so that it passes the same checks as text.
+      const source = /^[\w+/-]{8,}={0,2}$/.test(text.trim()) ? descriptorText(text.trim(), referenced) : text
+      this.#loaded = loadText(source, referenced)
+    } catch (error) {
+      // The library reports invalid descriptors with plain errors.
+      throw error instanceof SchemaError
+        ? error
+        : new SchemaError(`The schema is not valid Protobuf: ${messageOf(error)}.`)
+    }
+    this.file = this.#loaded.registry.getFile(this.#loaded.proto.name) as DescFile
+  }
+
+  canonicalText(): string {
+    return printProto(this.#loaded, 'canonical')
+  }
+
+  normalizedText(): string {
+    return printProto(this.#loaded, 'normalized')
+  }
+
+  /** Returns the FileDescriptorProto in base64. */
+  serialized(): string {
+    return Buffer.from(toBinary(FileDescriptorProtoSchema, this.#loaded.proto)).toString('base64')
+  }
+
+  /** The constructor has made all checks. */
+  validate(): void {}
+
+  compareWithWriter(writer: Schema, comparison: Comparison): Finding[] {
+    return compareProtobuf(this.file, (writer as ProtobufSchema).file, comparison)
+  }
+
+  decode(bytes: Buffer, start: number, output: JsonOutput): void {
+    const { message, end } = readMessageIndexes(this.file, bytes, start)
+    const { registry } = this.#loaded
+    try {
+      const value = fromBinary(message, bytes.subarray(end), { readUnknownFields: false })
+      const json = toJson(message, value, { registry, useProtoFieldName: true, alwaysEmitImplicit: true })
+      output.text(JSON.stringify(this.#withDecimals(message, json, decimalToText)))
+    } catch (error) {
+      throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
+    }
+  }
+
+  encode(value: Json, messageName?: string): Buffer {
+    const message = this.#message(messageName)
+    try {
+      const json = this.#withDecimals(message, libraryJson(value), decimalFromText)
+      const encoded = toBinary(message, fromJson(message, json, { registry: this.#loaded.registry }))
+      return Buffer.concat([messageIndexes(message), encoded])
+    } catch (error) {
+      throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
+    }
+  }
+
+  #withDecimals(message: DescMessage, json: JsonValue, convert: (decimal: JsonValue) => JsonValue): JsonValue {
+    return this.#loaded.registry.getMessage(decimalMessage) === undefined ? json : mapDecimals(message, json, convert)
+  }
+
+  #message(name: string | undefined): DescMessage {
+    const [first] = this.file.messages
+    if (first === undefined) throw new ValueError('The schema declares no message.')
+    if (name === undefined) return first
+    const all = [...nestedTypes(this.file)].filter((type) => type.kind === 'message')
+    const message =
+      all.find(({ typeName }) => typeName === name) ?? all.find(({ typeName }) => typeName.endsWith(`.${name}`))
+    if (message !== undefined) return message
+    throw new ValueError(
+      `The schema has no message "${name}". Its messages are ${all.map(({ typeName }) => typeName).join(', ')}.`,
+    )
+  }
+}
+
+/** Numbers with too many digits for a double are passed as strings, which Protobuf's JSON mapping allows. */
+function libraryJson(value: Json): JsonValue {
+  if (value instanceof JsonNumber) {
+    const number = Number(value.text)
+    const isExact =
+      value.text.length < 16 || (String(number) === value.text && Math.abs(number) <= Number.MAX_SAFE_INTEGER)
+    return isExact ? number : value.text
+  }
+  if (isArray(value)) return value.map(libraryJson)
+  return isObject(value) ? Object.fromEntries(Array.from(value, ([key, member]) => [key, libraryJson(member)])) : value
+}
+
+function descriptorText(base64: string, referenced: ReadonlyMap<string, LoadedFile>): string {
+  const proto = fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, 'base64'))
+  proto.name = 'default'
+  return printProto(link(proto, [], referenced), 'canonical')
+}
+
+function loadText(text: string, referenced: ReadonlyMap<string, LoadedFile>): LoadedFile {
+  const { file, pending } = parseProtoText(text)
+  return link(file, pending, referenced)
+}
+
+function link(
+  proto: FileDescriptorProto,
+  pending: readonly PendingOptions[],
+  referenced: ReadonlyMap<string, LoadedFile>,
+): LoadedFile {
+  const imported = new Map([...new Set(proto.dependency)].flatMap((path) => [...filesOf(path, referenced)]))
+  const file = [...imported.values(), proto]
+  const symbols = new Symbols(file)
+  symbols.link(proto)
+  const build = (): FileRegistry => createFileRegistry(create(FileDescriptorSetSchema, { file }))
+  const registry = build()
+  for (const options of pending)
+    interpretOptions(options, registry, (name) => symbols.resolve(name, packageScope(proto) + options.scope)?.slice(1))
+  // Options such as `packed` change how fields are encoded, so the registry must be built again.
+  return { proto, symbols, imported, registry: pending.length === 0 ? registry : build() }
+}
+
+/** Returns an imported file and everything that it imports. A reference takes precedence over a known file. */
+function filesOf(path: string, referenced: ReadonlyMap<string, LoadedFile>): Files {
+  const wellKnown = wellKnownFiles.get(path)
+  if (wellKnown !== undefined)
+    return new Map([...wellKnown.dependency.flatMap((other) => [...filesOf(other, referenced)]), [path, wellKnown]])
+  const source = knownSources.get(path)
+  const loaded = referenced.get(path) ?? (source === undefined ? undefined : loadText(source, new Map()))
+  if (loaded === undefined)
+    throw new SchemaError(
+      `The import "${path}" cannot be resolved. Register that file, and add a reference with this name.`,
+    )
+  // The copy keeps the prototype, which holds the defaults of unset fields.
+  const named = Object.assign(create(FileDescriptorProtoSchema), loaded.proto, { name: path })
+  return new Map([...loaded.imported, [path, named]])
+}

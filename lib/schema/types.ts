@@ -1,0 +1,65 @@
+/** The interface that the three schema formats implement, and their errors. */
+import type { Json } from './json.ts'
+import type { JsonOutput } from './json-output.ts'
+
+/** The schema formats, with the names that the registry's REST API uses. */
+export const schemaTypes = ['AVRO', 'JSON', 'PROTOBUF'] as const
+export type SchemaType = (typeof schemaTypes)[number]
+
+/** A schema is invalid, or exceeds a limit. */
+export class SchemaError extends Error {
+  override readonly name = 'SchemaError'
+}
+
+/** A value does not match its schema, or its bytes are corrupt. */
+export class ValueError extends Error {
+  override readonly name = 'ValueError'
+}
+
+/** An incompatibility between two schemas, or a harmful change that the compatibility rules allow. */
+export interface Finding {
+  readonly severity: 'error' | 'warning'
+  /** Names the field, the reason and the fix. */
+  readonly message: string
+}
+
+/** The roles of the two schemas in a comparison. The reader must be able to read the writer's data. */
+export interface Comparison {
+  /** The name of the reader's schema in messages, such as "the new schema" or "version 3". */
+  readonly reader: string
+  readonly writer: string
+  /** True for a backward compatibility check, and false for a forward compatibility check. */
+  readonly isReaderNew: boolean
+  /** Whether a JSON Schema may add properties to an open object (`compatibilityPolicy: LENIENT`). */
+  readonly isLenient: boolean
+}
+
+/** A parsed schema, with its references resolved. */
+export interface Schema {
+  readonly type: SchemaType
+  /** Returns the text that the registry stores. Schemas that differ only in spelling have the same canonical text. */
+  canonicalText(): string
+  /** Returns the canonical text with all elements sorted whose order has no meaning. */
+  normalizedText(): string
+  /** Applies the checks that only new schemas must pass, because other registries may have skipped them. */
+  validate(): void
+  /** Reports why this schema cannot read data of `writer`, which has the same type. Throws SchemaError. */
+  compareWithWriter(writer: Schema, comparison: Comparison): Finding[]
+  /** Appends the value that starts at `start` to `output` as JSON. Throws ValueError. */
+  decode(bytes: Buffer, start: number, output: JsonOutput): void
+  /** Encodes a value. `messageName` selects a Protobuf message other than the first. Throws ValueError. */
+  encode(value: Json, messageName?: string): Buffer
+}
+
+/** A schema that another schema refers to by an Avro name, a Protobuf import path or a `$ref`. */
+export interface SchemaImport {
+  readonly name: string
+  readonly schema: Schema
+}
+
+/** A reference to a version of a subject. */
+export interface SchemaReference {
+  readonly name: string
+  readonly subject: string
+  readonly version: number
+}

@@ -1,0 +1,26 @@
+/** Decides whether `samsa consume` decodes records that have a schema. Output for scripts is decoded only on request. */
+import type { Cluster } from '../../../client/cluster.ts'
+import { failureOf, usageFailure } from '../../common/failure.ts'
+import { say } from '../shared/output.ts'
+import { type ChunkDecoder, chunkDecoder } from '../shared/record-decoding.ts'
+import type { ConsumeFlags } from './flags.ts'
+
+/** Returns the decoder, or undefined if records are printed as they are. Throws Failure. */
+export function decoderFor(cluster: Cluster, flags: ConsumeFlags, timeoutMs: number): ChunkDecoder | undefined {
+  const isRequested = flags.decode === true || flags.registry !== undefined
+  if (isRequested && flags.raw === true) throw usageFailure('--raw cannot be used with --decode or --registry.')
+  const decode = chunkDecoder(cluster, flags.registry, timeoutMs)
+  if (isRequested) return decode
+  if (flags.raw === true || flags.json === true || !process.stdout.isTTY) return undefined
+  // The user did not ask for decoding, so an unavailable registry must not keep records from being printed.
+  let hasFailed = false
+  return async (chunk) => {
+    try {
+      return hasFailed ? chunk.records : await decode(chunk)
+    } catch (error) {
+      hasFailed = true
+      say(`samsa: records are printed as raw bytes, because the schema registry failed: ${failureOf(error).message}`)
+      return chunk.records
+    }
+  }
+}

@@ -1,0 +1,34 @@
+/** Decodes records that have a schema for a command, and reports on stderr the records that cannot be decoded. */
+import type { Cluster } from '../../../client/cluster.ts'
+import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
+import type { SchemaDecoder } from '../../../client/schemas/schema-decoder.ts'
+import { namesSchema, type RecordPart, type SchemaId } from '../../../client/schemas/wire-format.ts'
+import { visible } from '../../common/visible-text.ts'
+import { say } from './output.ts'
+
+/** The number of schemas for which a problem is reported. */
+const maxWarnings = 10
+
+/** Returns a chunk's records with their keys and values as JSON text, where they have a schema. */
+export type ChunkDecoder = (chunk: Pick<RecordChunk, 'topic' | 'partition' | 'records'>) => Promise<readonly ConsumedRecord[]>
+
+/** Returns a decoder that loads its code and contacts the registry only when a record names a schema. */
+export function chunkDecoder(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number): ChunkDecoder {
+  let decoder: SchemaDecoder | undefined
+  const reported = new Set<SchemaId>()
+  return async ({ topic, partition, records }) => {
+    if (!records.some(namesSchema)) return records
+    decoder ??= (await import('../../../client/schemas/open-registry.ts')).openDecoder(cluster, registryUrl, timeoutMs)
+    const decoded = await decoder.decode(topic, records)
+    const report = (part: RecordPart, offset: number, id: SchemaId, problem: string): void => {
+      if (reported.has(id) || reported.size >= maxWarnings) return
+      reported.add(id)
+      say(`samsa: the ${part} at ${topic}/${partition}, offset ${offset}, is left as raw bytes. ${visible(problem)}`)
+    }
+    for (const { offset, decodedKey: key, decodedValue: value } of decoded) {
+      if (key?.problem !== undefined) report('key', offset, key.id, key.problem)
+      if (value?.problem !== undefined) report('value', offset, value.id, value.problem)
+    }
+    return decoded
+  }
+}
