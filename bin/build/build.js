@@ -20,7 +20,7 @@ const declared = {
     'acl-denials',
     'subject',
     ...['admin', 'client-options', 'codecs', 'consumer', 'consumer-options', 'metrics'].map((name) => `api/${name}`),
-    ...['producer', 'producer-options', 'records', 'transaction'].map((name) => `api/${name}`),
+    ...['producer', 'producer-options', 'records', 'schema-codec', 'transaction'].map((name) => `api/${name}`),
   ],
   common: ['acls', 'errors'],
   'tools/streams': ['index', 'duration', 'program', 'trial', 'core/graph', 'worker/run'],

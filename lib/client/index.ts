@@ -33,5 +33,6 @@ export type {
 } from './api/records.ts'
 export { ShareConsumer } from './api/share-consumer.ts'
 export type { ShareConsumerOptions, ShareRecord } from './api/share-consumer-options.ts'
+export { schemaCodec, type SchemaCodec, type SchemaCodecOptions } from './api/schema-codec.ts'
 export { Transaction } from './api/transaction.ts'
 export { InvalidRecordError, KafkaError, TransactionError, type TransactionRemedy } from './errors.ts'

@@ -1,5 +1,5 @@
 /** Writes JSON text directly as bytes, which lets decoders avoid creating objects and strings. */
-import { ValueError } from './types.ts'
+import { ValueError } from './errors.ts'
 
 const slabBytes = 64 * 1024
 /** The maximum size of one decoded value. Avro can describe an array of billions of nulls in a few bytes. */

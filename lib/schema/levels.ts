@@ -1,4 +1,4 @@
-/** The compatibility levels, which select the earlier versions that a new schema is compared with, and the direction. */
+/** The compatibility levels, which select the versions that a new schema is compared with, and the direction. */
 import { firstFindings, incompatible, isError } from './findings.ts'
 import type { Finding, Schema } from './types.ts'
 

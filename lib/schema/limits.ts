@@ -1,5 +1,5 @@
 /** Limits on schemas and values, which are untrusted data. docs/schema-registry.md lists them. */
-import { SchemaError } from './types.ts'
+import { SchemaError } from './errors.ts'
 
 /** The maximum size of a schema's text. */
 export const maxSchemaBytes = 1_000_000

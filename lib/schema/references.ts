@@ -1,6 +1,7 @@
 /** Parses a schema together with the schemas that it refers to, within limits. */
 import { maxReferencedBytes, maxReferenceDepth, maxReferencedSchemas } from './limits.ts'
-import { type Schema, SchemaError, type SchemaImport, type SchemaReference, type SchemaType } from './types.ts'
+import { SchemaError } from './errors.ts'
+import type { Schema, SchemaImport, SchemaReference, SchemaType } from './types.ts'
 
 /** A schema as a registry stores it. */
 export interface SchemaText {

@@ -1,20 +1,10 @@
-/** The interface that the three schema formats implement, and their errors. */
+/** The interface that the three schema formats implement. */
 import type { Json } from './json.ts'
 import type { JsonOutput } from './json-output.ts'
 
 /** The schema formats, with the names that the registry's REST API uses. */
 export const schemaTypes = ['AVRO', 'JSON', 'PROTOBUF'] as const
 export type SchemaType = (typeof schemaTypes)[number]
-
-/** A schema is invalid, or exceeds a limit. */
-export class SchemaError extends Error {
-  override readonly name = 'SchemaError'
-}
-
-/** A value does not match its schema, or its bytes are corrupt. */
-export class ValueError extends Error {
-  override readonly name = 'ValueError'
-}
 
 /** An incompatibility between two schemas, or a harmful change that the compatibility rules allow. */
 export interface Finding {

@@ -8,7 +8,7 @@ import t from 'tap'
 import { isError } from '../../lib/schema/findings.ts'
 import { checkCompatibility } from '../../lib/schema/levels.ts'
 import { parseSchema } from '../../lib/schema/parse.ts'
-import { SchemaError } from '../../lib/schema/types.ts'
+import { SchemaError } from '../../lib/schema/errors.ts'
 
 const file = process.env['SAMSA_SCHEMA_VERDICTS'] ?? join('..', 'shared', 'schemas', 'compatibility.jsonl')
 const skip = existsSync(file) ? false : 'The recorded compatibility verdicts are missing: set SAMSA_SCHEMA_VERDICTS'

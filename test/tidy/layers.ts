@@ -83,7 +83,13 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/schema': ['lib/common'],
   'lib/client': ['lib/common', 'lib/protocol', 'lib/schema'],
   'lib/sql': ['lib/common'],
-  'lib/tools/common': ['lib/common', 'lib/config', 'lib/schema', 'lib/client', 'lib/node/start/process/system-refusal.ts'],
+  'lib/tools/common': [
+    'lib/common',
+    'lib/config',
+    'lib/schema',
+    'lib/client',
+    'lib/node/start/process/system-refusal.ts',
+  ],
   'lib/tools/reassign': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common'],
   'lib/tools/topics-file': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common', 'lib/tools/reassign'],
   'lib/tools/local-cluster': [
@@ -95,12 +101,13 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/process/garbage-collection.ts', // flags of the processes that it starts
     'lib/node/start/types.ts',
   ],
-  'lib/tools/chaos': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
+  'lib/tools/chaos': ['lib/common', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
   'lib/tools/redrive': ['lib/common', 'lib/client', 'lib/tools/common'],
   'lib/node/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql'],
   'lib/tools/connect': [
     'lib/common',
+    'lib/schema',
     'lib/config',
     'lib/client',
     'lib/node/http/failure.ts', // its REST API shares the HTTP server's request guard and limits
@@ -259,7 +266,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['lib/common'],
   hono: ['lib/node/http', 'lib/tools/connect'],
   '@hono/node-server': ['lib/node/http'],
-  '@bufbuild/protobuf': ['lib/schema/protobuf'],
+  '@bufbuild/protobuf': ['lib/schema/protobuf', 'lib/tools/connect/registry'],
   '@cfworker/json-schema': ['lib/schema/json-schema'],
   valibot: ['lib/node/http', 'lib/node/registry', 'lib/tools/connect'],
   preact: ['lib/node/page'],

@@ -1,6 +1,7 @@
 /** Translates the options of the public clients into the options of their internal implementations. */
 import type { GroupConsumerOptions } from '../consumer/group-options.ts'
 import type { ProducerOptions as EngineOptions } from '../producer/producer.ts'
+import { schemaLoading } from '../schemas/schema-reader.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
 import { omitUndefined } from './open-cluster.ts'
 import type { ProducerOptions } from './producer-options.ts'
@@ -58,6 +59,10 @@ export function consumerEngineOptions<Key, Value, Header>(
       maxWaitMs: fetchMaxWaitMs,
       maxBytes: fetchMaxBytes,
       partitionMaxBytes: maxPartitionFetchBytes,
+      prepare: schemaLoading([
+        { codec: options.key, part: 'key' },
+        { codec: options.value, part: 'value' },
+      ]),
     }),
   })
 }

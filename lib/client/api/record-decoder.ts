@@ -1,6 +1,7 @@
 /** Decodes fetched records with the application's codecs. */
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { InvalidRecordError } from '../errors.ts'
+import { decodePart } from '../schemas/schema-reader.ts'
 import { bytes, type Decoder, text } from './codecs.ts'
 import type { ConsumerRecord, TopicPartition } from './records.ts'
 
@@ -34,8 +35,8 @@ export class RecordDecoder<Key, Value, Header> {
         partition,
         offset,
         timestamp,
-        key: key === null ? null : this.#key.decode(key),
-        value: value === null ? null : this.#value.decode(value),
+        key: key === null ? null : decodePart(this.#key, record, 'key'),
+        value: value === null ? null : decodePart(this.#value, record, 'value'),
         headers:
           headers.length === 0
             ? noHeaders

@@ -2,6 +2,7 @@
 import type { Millis } from '../../common/ids.ts'
 import type { Isolation } from '../admin/offsets.ts'
 import type { Truncation } from '../api/records.ts'
+import type { FetchedBatch } from './fetched-batches.ts'
 import type { Assignment } from './position.ts'
 
 /** Fetch settings and callbacks. See `defaultConsumerOptions` for the defaults. */
@@ -26,6 +27,8 @@ export interface ConsumerOptions {
   readonly onOutOfRange?: (assignment: Assignment) => void
   /** Called after a log truncation, before the records from `to` onward are returned. Defaults to calling `onRetry`. */
   readonly onTruncation?: (truncation: Truncation) => void
+  /** Awaited before a batch's records are returned. If it rejects, `next` throws, and a later call tries again. */
+  readonly prepare?: ((batch: FetchedBatch) => Promise<unknown>) | undefined
   /** Called with each error that is retried. */
   readonly onRetry: (error: Error) => void
 }

@@ -17,6 +17,7 @@ import type { Truncation } from '../api/records.ts'
 import { fetched } from '../channels.ts'
 import type { Cluster } from '../cluster.ts'
 import { ResponseError, isTransient, withOperation } from '../errors.ts'
+import { BatchPreparation } from './batch-preparation.ts'
 import { type ConsumerOptions, defaultConsumerOptions, truncationText } from './consumer-options.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
 import { FetchSession } from './fetch-session.ts'
@@ -58,6 +59,7 @@ export class Fetcher {
   readonly #sessions = new Map<NodeId, FetchSession<Fetch>>()
   readonly #fetching = new Set<NodeId>()
   readonly #buffer = new FetchBuffer()
+  readonly #preparation: BatchPreparation | undefined
   readonly #validator: PositionValidator
   /** Monotonic time before which nearby replicas are not used. */
   #nearbyAfter: Millis = 0
@@ -74,6 +76,7 @@ export class Fetcher {
   constructor(cluster: Cluster, options: Partial<ConsumerOptions> = {}) {
     this.#cluster = cluster
     this.#options = { ...defaultConsumerOptions, ...options }
+    this.#preparation = options.prepare && new BatchPreparation(options.prepare)
     this.#validator = new PositionValidator({
       cluster,
       buffer: this.#buffer,
@@ -166,6 +169,8 @@ export class Fetcher {
         // Leave the batch in the buffer while loading, so that a seek or unassign can still drop it.
         await loadCodecs()
         this.#hasCodecs = true
+      } else if (this.#preparation?.isDone(first) === false) {
+        await Promise.race([this.#preparation.run(first), new Promise<void>((resolve) => (this.#waiting = resolve))])
       } else {
         this.#buffer.take(first)
         this.#fetchMore()

@@ -9,8 +9,18 @@ export type BytesJson = string | null | { readonly base64: string }
 
 /** A key or a value that names a schema: its JSON text, or the reason why it cannot be decoded. */
 export type DecodedJson =
-  | { readonly schemaId: number | string; readonly schemaType: SchemaType; readonly text: string; readonly error?: undefined }
-  | { readonly schemaId: number | string; readonly schemaType?: undefined; readonly text?: undefined; readonly error: string }
+  | {
+      readonly schemaId: number | string
+      readonly schemaType: SchemaType
+      readonly text: string
+      readonly error?: undefined
+    }
+  | {
+      readonly schemaId: number | string
+      readonly schemaType?: undefined
+      readonly text?: undefined
+      readonly error: string
+    }
 
 /** A record in JSON form. `samsa produce --format json` accepts the same format. */
 export interface RecordJson {
@@ -39,7 +49,9 @@ export function recordJson(topic: string, partition: number, record: ConsumedRec
 
 /** Converts a decoded key or value to its JSON form. */
 export function decodedJson({ id: schemaId, schema, json, problem }: DecodedPart): DecodedJson {
-  return problem === undefined ? { schemaId, schemaType: schema.type, text: json.toString() } : { schemaId, error: problem }
+  return problem === undefined
+    ? { schemaId, schemaType: schema.type, text: json.toString() }
+    : { schemaId, error: problem }
 }
 
 /** Returns a record as it is stored, whether or not it has been decoded. */

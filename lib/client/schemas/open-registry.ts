@@ -6,7 +6,7 @@ import { SchemaDecoder } from './schema-decoder.ts'
 import { clusterTransport, urlTransport } from './transport.ts'
 
 /** Long enough for the leader of `_schemas` to fail over. */
-const registryTimeoutMs: Millis = 30_000
+export const registryTimeoutMs: Millis = 30_000
 
 /** Returns a client for the registry at `url`, or else for the cluster's built-in registry. Throws TypeError. */
 export function openRegistry(cluster: Cluster, url?: string, timeoutMs = registryTimeoutMs): RegistryClient {

@@ -1,13 +1,8 @@
 /** A client for the REST API of a schema registry. */
 import { maxReferencedSchemas } from '../../schema/limits.ts'
 import { parseWithReferences, type SchemaText } from '../../schema/references.ts'
-import {
-  type Schema,
-  SchemaError,
-  type SchemaImport,
-  type SchemaReference,
-  type SchemaType,
-} from '../../schema/types.ts'
+import { SchemaError } from '../../schema/errors.ts'
+import type { Schema, SchemaImport, SchemaReference, SchemaType } from '../../schema/types.ts'
 import { RegistryResponseError } from './errors.ts'
 import type { RegistryTransport } from './transport.ts'
 

@@ -4,12 +4,20 @@ import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import { BoundedCache } from '../../schema/bounded-cache.ts'
 import { JsonOutput } from '../../schema/json-output.ts'
-import { type Schema, SchemaError, ValueError } from '../../schema/types.ts'
+import { SchemaError, ValueError } from '../../schema/errors.ts'
+import type { Schema } from '../../schema/types.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { ClientError, KafkaError } from '../errors.ts'
 import { RegistryResponseError } from './errors.ts'
 import { isNotFound, type RegistryClient } from './registry-client.ts'
-import { framedPart, payloadStart, type RecordPart, type SchemaId, schemaIdOf } from './wire-format.ts'
+import {
+  framedPart,
+  payloadStart,
+  type RecordBytes,
+  type RecordPart,
+  type SchemaId,
+  schemaIdOf,
+} from './wire-format.ts'
 
 /** The limit on the text of cached schemas. */
 const maxCachedBytes = 4_000_000
@@ -80,6 +88,27 @@ export class SchemaDecoder {
     })
   }
 
+  /** Returns the schemas that records name and that are not cached. `subject` selects the context of the ids. */
+  missing(records: readonly RecordBytes[], part: RecordPart, subject: string): SchemaId[] {
+    const ids = new Set(records.map((record) => partSchemaId(record, part, framedPart(record, part))))
+    return [...ids].filter((id): id is SchemaId => id !== undefined && this.#cached(id, subject) === undefined)
+  }
+
+  /** Loads schemas for `decodeLoaded`. Rejects as `decode` does. */
+  async load(ids: readonly SchemaId[], subject: string): Promise<void> {
+    for (const id of ids) if (this.#cached(id, subject) === undefined) await this.#load(id, subject)
+  }
+
+  /** Decodes a key or a value without waiting. Returns undefined if it does not name a schema. */
+  decodeLoaded(record: RecordBytes, part: RecordPart, subject: string): DecodedPart | undefined {
+    const bytes = framedPart(record, part)
+    const id = partSchemaId(record, part, bytes)
+    if (bytes === null || id === undefined) return undefined
+    const lookup = this.#lookups.get(`${id} ${subject}`)
+    if (lookup?.schema === undefined) return { id, problem: lookup?.problem ?? `Schema ${id} has not been loaded.` }
+    return this.#decodePart(lookup.schema, id, bytes, { bytes: 0 })
+  }
+
   async #decodeParts(
     topic: string,
     records: readonly ConsumedRecord[],
@@ -100,14 +129,17 @@ export class SchemaDecoder {
         lookup = this.#cached(id, `${topic}-${part}`) ?? (await this.#load(id, `${topic}-${part}`))
       lastId = id
       decoded.push(
-        lookup.schema === undefined ? { id, problem: lookup.problem } : this.#decodePart(lookup.schema, id, bytes, budget),
+        lookup.schema === undefined
+          ? { id, problem: lookup.problem }
+          : this.#decodePart(lookup.schema, id, bytes, budget),
       )
     }
     return decoded
   }
 
   #decodePart(schema: Schema, id: SchemaId, bytes: Buffer, budget: { bytes: number }): DecodedPart {
-    if (budget.bytes < 0) return { id, problem: `The records of this batch are too large when decoded with schema ${id}.` }
+    if (budget.bytes < 0)
+      return { id, problem: `The records of this batch are too large when decoded with schema ${id}.` }
     try {
       schema.decode(bytes, payloadStart(id), this.#output)
       budget.bytes += maxExpansion * bytes.length - this.#output.length
@@ -156,7 +188,7 @@ export function undecodedRecord(raw: ConsumedRecord, reason: string): DecodedRec
   return { ...raw, raw, decodedKey, decodedValue }
 }
 
-function partSchemaId(record: ConsumedRecord, part: RecordPart, framed: Buffer | null): SchemaId | undefined {
+function partSchemaId(record: RecordBytes, part: RecordPart, framed: Buffer | null): SchemaId | undefined {
   return framed === null ? undefined : schemaIdOf(framed, framed === record[part] ? 'payload' : 'header')
 }
 

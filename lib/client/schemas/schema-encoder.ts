@@ -1,7 +1,8 @@
 /** Encodes JSON values with a registered schema, in Confluent's wire format. All tools share this encoder. */
 import { BoundedCache } from '../../schema/bounded-cache.ts'
 import { type Json, parseExactJson } from '../../schema/json.ts'
-import { type Schema, ValueError } from '../../schema/types.ts'
+import { ValueError } from '../../schema/errors.ts'
+import type { Schema } from '../../schema/types.ts'
 import type { RegistryClient, SchemaJson } from './registry-client.ts'
 import { withPrefix } from './wire-format.ts'
 

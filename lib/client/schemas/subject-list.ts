@@ -16,8 +16,12 @@ export interface SubjectSummary {
 export async function listSubjects(registry: RegistryClient, selection: 'live' | 'all'): Promise<SubjectSummary[]> {
   const summaries = new Map<string, SubjectSummary>()
   for (const deleted of selection === 'all' ? [true, false] : [false]) {
-    const latest = await registry.request<VersionJson[]>('GET', `/schemas?subjectPrefix=:*:&latestOnly=true&deleted=${deleted}`)
-    for (const { subject, schemaType = 'AVRO', version, id } of latest) summaries.set(subject, { subject, schemaType, version, id, deleted })
+    const latest = await registry.request<VersionJson[]>(
+      'GET',
+      `/schemas?subjectPrefix=:*:&latestOnly=true&deleted=${deleted}`,
+    )
+    for (const { subject, schemaType = 'AVRO', version, id } of latest)
+      summaries.set(subject, { subject, schemaType, version, id, deleted })
   }
   return [...summaries.values()].sort((a, b) => (a.subject < b.subject ? -1 : 1))
 }

@@ -94,7 +94,8 @@ export function urlTransport(text: string, timeoutMs: Millis): RegistryTransport
     ...(url.username === '' ? {} : { Authorization: `Basic ${credentials.toString('base64')}` }),
   }
   const base = url.origin + url.pathname.replace(/\/$/, '')
-  return async ({ method, path, body = null }) => {
+  return async ({ method, path, body: bytes }) => {
+    const body = bytes?.toString() ?? null
     try {
       const response = await fetch(base + path, { method, headers, body, signal: AbortSignal.timeout(timeoutMs) })
       return { status: response.status, body: await response.text() }

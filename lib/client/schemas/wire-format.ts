@@ -7,6 +7,9 @@ import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 /** The part of a record that has a schema. */
 export type RecordPart = 'key' | 'value'
 
+/** The parts of a record that can name a schema. */
+export type RecordBytes = Pick<ConsumedRecord, RecordPart | 'headers'>
+
 /** A schema's id, or its GUID. */
 export type SchemaId = number | string
 
@@ -15,7 +18,7 @@ const idPrefixBytes = 5
 const guidPrefixBytes = 17
 
 /** Returns a key or a value with its prefix in front, whether the prefix is there already or in a header. */
-export function framedPart(record: Pick<ConsumedRecord, RecordPart | 'headers'>, part: RecordPart): Buffer | null {
+export function framedPart(record: RecordBytes, part: RecordPart): Buffer | null {
   const bytes = record[part]
   if (bytes === null || record.headers.length === 0) return bytes
   const prefix = record.headers.findLast(({ key }) => key === headerNames[part])?.value ?? null
@@ -34,7 +37,7 @@ export function schemaIdOf(bytes: Buffer, origin: 'header' | 'payload'): SchemaI
 }
 
 /** Whether a record's key or value has a prefix. */
-export function namesSchema({ key, value, headers }: Pick<ConsumedRecord, RecordPart | 'headers'>): boolean {
+export function namesSchema({ key, value, headers }: RecordBytes): boolean {
   return (
     (value !== null && schemaIdOf(value, 'payload') !== undefined) ||
     (key !== null && schemaIdOf(key, 'payload') !== undefined) ||

@@ -2,7 +2,7 @@
 import { describeAclError, ResponseError, ClientError } from '../../client/errors.ts'
 import { RegistryResponseError } from '../../client/schemas/errors.ts'
 import type { ErrorName } from '../../common/errors.ts'
-import { SchemaError, ValueError } from '../../schema/types.ts'
+import { SchemaError, ValueError } from '../../schema/errors.ts'
 
 /** The HTTP statuses of error responses. */
 export type FailureStatus = 400 | 401 | 403 | 404 | 405 | 406 | 409 | 413 | 415 | 422 | 429 | 500 | 503 | 504
@@ -79,7 +79,8 @@ export function failureOf(error: unknown): HttpFailure | undefined {
     const text = message ?? (error.detail || (texts[error.error] ?? error.error))
     return new HttpFailure(statusOf(error.error), error.error, text)
   }
-  if (error instanceof ValueError || error instanceof SchemaError) return new HttpFailure(422, 'INVALID_RECORD', error.message)
+  if (error instanceof ValueError || error instanceof SchemaError)
+    return new HttpFailure(422, 'INVALID_RECORD', error.message)
   if (error instanceof RegistryResponseError) {
     const status = ([403, 404, 422] as const).find((known) => known === error.status) ?? 503
     return new HttpFailure(status, status === 404 ? 'SCHEMA_NOT_FOUND' : 'SCHEMA_REGISTRY_ERROR', error.message)

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto'
 import { BoundedCache } from '../../schema/bounded-cache.ts'
 import { parseSchema } from '../../schema/parse.ts'
 import { parseWithReferences, type SchemaText } from '../../schema/references.ts'
-import { type Schema, SchemaError, type SchemaReference } from '../../schema/types.ts'
+import { SchemaError } from '../../schema/errors.ts'
+import type { Schema, SchemaReference } from '../../schema/types.ts'
 import type { SchemaContent } from './records.ts'
 import { contractText, RegistryState, type StoredVersion } from './state.ts'
 import { contextOf, qualified } from './subjects.ts'
@@ -114,7 +115,7 @@ function isSameText(a: SchemaText, b: SchemaText): boolean {
   return a.text === b.text && JSON.stringify(a.references) === JSON.stringify(b.references)
 }
 
-/** Returns a hash of a text and its references, in any order. It is not MD5, for which collisions can be constructed. */
+/** Returns a hash of a text and its references, in any order. It avoids MD5, whose collisions can be constructed. */
 function textFingerprint({ references }: SchemaText, text: string): string {
   return createHash('sha256')
     .update(JSON.stringify(sortedReferences(references)))

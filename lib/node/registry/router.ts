@@ -1,5 +1,5 @@
 /** Evaluates a request of the REST API on the registry's state. It performs no I/O, and does not change the state. */
-import { SchemaError } from '../../schema/types.ts'
+import { SchemaError } from '../../schema/errors.ts'
 import type { Catalog } from './catalog.ts'
 import { deleteRoutes } from './delete-routes.ts'
 import { RegistryError } from './errors.ts'

@@ -103,7 +103,7 @@ export class RegistryService {
     ].join()
   }
 
-  /** The rule is the same as for committed offsets. If this node is also a voter, all voters are expected as brokers. */
+  /** The rule is the same as for committed offsets. If this node is a voter, all voters are expected as brokers. */
   #replicationFactor(): number {
     const { quorum, config } = this.#deps
     const { brokers, voters } = quorum.image

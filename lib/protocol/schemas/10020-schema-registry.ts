@@ -15,7 +15,7 @@ export const schemaRegistry = api(10020, 'SchemaRegistry', '0', '0+', {
     throttleTimeMs: int32('0+', { default: 0 }),
     errorCode: int16('0+'),
     errorMessage: string('0+', { nullable: '0+', default: null }),
-    /** The broker to retry on after NOT_LEADER_OR_FOLLOWER, or -1. Clients need no permission to describe `_schemas`. */
+    /** The broker to retry on after NOT_LEADER_OR_FOLLOWER, or -1. Clients may not be allowed to see `_schemas`. */
     leaderId: int32('0+', { default: -1 }),
     /** The HTTP status, or 0 if the request was not handled. */
     status: int16('0+', { default: 0 }),

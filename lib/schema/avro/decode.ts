@@ -2,7 +2,7 @@
 import { decimalText } from '../decimal.ts'
 import type { JsonOutput } from '../json-output.ts'
 import { maxNesting } from '../limits.ts'
-import { ValueError } from '../types.ts'
+import { ValueError } from '../errors.ts'
 import { isAmbiguous, logicalTypeOf } from './logical-types.ts'
 import { timeWriter } from './times.ts'
 import { type AvroType, type CollectionType, type RecordType, typeName, type UnionType } from './types.ts'

@@ -2,7 +2,7 @@
 import { parseDecimal, rescale, twosComplement } from '../decimal.ts'
 import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
 import { maxNesting } from '../limits.ts'
-import { ValueError } from '../types.ts'
+import { ValueError } from '../errors.ts'
 import { type DecimalType, isAmbiguous, type JsonKind, jsonKindOf, logicalTypeOf } from './logical-types.ts'
 import { parseAvroTime } from './times.ts'
 import { type AvroType, type CollectionType, type RecordType, shortName, typeName, type UnionType } from './types.ts'

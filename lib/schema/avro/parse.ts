@@ -1,6 +1,6 @@
 /** Parses the JSON of an Avro schema into types. */
 import { isArray, isObject, type Json, JsonNumber, type JsonObject, quoteJson } from '../json.ts'
-import { SchemaError } from '../types.ts'
+import { SchemaError } from '../errors.ts'
 import {
   type AvroType,
   type NamedType,

@@ -1,7 +1,7 @@
 /** Loads a JSON Schema and the schemas that it refers to. A `$ref` is only looked up in them, and never fetched. */
 import { dereference, type Schema as LibrarySchema } from '@cfworker/json-schema'
 import { messageOf } from '../../common/errors.ts'
-import { SchemaError } from '../types.ts'
+import { SchemaError } from '../errors.ts'
 
 /** A schema or subschema as an object. */
 export type Keywords = LibrarySchema

@@ -1,6 +1,6 @@
 /** Checks that the keywords of a JSON Schema have values of the right kind. */
 import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
-import { SchemaError } from '../types.ts'
+import { SchemaError } from '../errors.ts'
 
 const typeNames: readonly Json[] = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object']
 const subschemaKeywords = new Set(

@@ -1,6 +1,6 @@
 /** Message indexes, which say which message of a file a record contains: a count and a path, as zigzag varints. */
 import type { DescFile, DescMessage } from '@bufbuild/protobuf'
-import { ValueError } from '../types.ts'
+import { ValueError } from '../errors.ts'
 
 /** Reads the indexes at `start`. Returns the message and the position of its bytes. Throws ValueError. */
 export function readMessageIndexes(

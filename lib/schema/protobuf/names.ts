@@ -5,7 +5,7 @@ import {
   FieldDescriptorProto_Type as FieldType,
   type FileDescriptorProto,
 } from '@bufbuild/protobuf/wkt'
-import { SchemaError } from '../types.ts'
+import { SchemaError } from '../errors.ts'
 
 /** The highest field number. */
 export const maxFieldNumber = 536_870_911

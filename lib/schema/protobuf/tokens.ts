@@ -1,5 +1,5 @@
 /** Splits the text of a .proto file into tokens. */
-import { SchemaError } from '../types.ts'
+import { SchemaError } from '../errors.ts'
 
 const ignored = /(?:[\s\uFEFF]+|\/\/[^\n]*|\/\*[^]*?\*\/)/y
 const token =

@@ -4,7 +4,7 @@ import { errorCode, type ErrorName, messageOf } from '../../common/errors.ts'
 import { errorText } from '../../client/error-messages.ts'
 import { describeAclError, ResponseError, ClientError, KafkaError } from '../../client/errors.ts'
 import { RegistryResponseError } from '../../client/schemas/errors.ts'
-import { SchemaError } from '../../schema/types.ts'
+import { SchemaError } from '../../schema/errors.ts'
 import { nearest } from '../../common/nearest.ts'
 import { systemRefusal } from '../../node/start/process/system-refusal.ts'
 import { invalidInTopic, visible } from './visible-text.ts'
@@ -147,7 +147,8 @@ export function failureOf(error: unknown, topic?: string): Failure {
   if (error instanceof ResponseError) return answerFailure(error, topic)
   if (error instanceof ClientError) return clientFailure(error)
   if (error instanceof RegistryResponseError) return registryFailure(error)
-  if (error instanceof SchemaError) return new Failure(exit.failed, `the schema cannot be used. ${error.message}`, { cause: error })
+  if (error instanceof SchemaError)
+    return new Failure(exit.failed, `the schema cannot be used. ${error.message}`, { cause: error })
   // Wrapper errors such as TransactionError carry the actual reason as their cause.
   if (error instanceof KafkaError)
     return error.cause instanceof KafkaError
@@ -167,8 +168,16 @@ export function failureOf(error: unknown, topic?: string): Failure {
 }
 
 function registryFailure(error: RegistryResponseError): Failure {
-  const codes: Partial<Record<number, number>> = { 401: exit.denied, 403: exit.denied, 404: exit.notFound, 409: exit.conflict }
-  return new Failure(codes[error.status] ?? exit.failed, error.message, { cause: error, detail: `schema registry error ${error.code}` })
+  const codes: Partial<Record<number, number>> = {
+    401: exit.denied,
+    403: exit.denied,
+    404: exit.notFound,
+    409: exit.conflict,
+  }
+  return new Failure(codes[error.status] ?? exit.failed, error.message, {
+    cause: error,
+    detail: `schema registry error ${error.code}`,
+  })
 }
 
 /** Converts a multi-line error. The first line becomes the message, and the remaining lines become the advice. */

@@ -34,10 +34,14 @@ export async function withReferences(
   json: SchemaJson,
   given: readonly SchemaReference[] = [],
 ): Promise<SchemaJson> {
-  const imports = json.schemaType === 'PROTOBUF' ? json.schema.matchAll(/\bimport\s+(?:public\s+|weak\s+)?["']([^"'\n]+)["']\s*;/g) : []
+  const imports =
+    json.schemaType === 'PROTOBUF'
+      ? json.schema.matchAll(/\bimport\s+(?:public\s+|weak\s+)?["']([^"'\n]+)["']\s*;/g)
+      : []
   const references = [...given]
   for (const [, name = ''] of imports) {
-    if (/^(?:google\/protobuf|confluent)\//.test(name) || references.some((reference) => reference.name === name)) continue
+    if (/^(?:google\/protobuf|confluent)\//.test(name) || references.some((reference) => reference.name === name))
+      continue
     const latest = await unlessNotFound(registry.version(name))
     if (latest !== undefined) references.push({ name, subject: name, version: latest.version })
   }

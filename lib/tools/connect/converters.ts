@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { partsOf } from '../../common/json-text.ts'
 import { formatJson, parseJson } from './json.ts'
+import { RegistryConverter, registryConverters } from './registry/converter.ts'
 import { type DecimalFormat, exactNumbers, fromJson, perSchema, schemaJson, toJson } from './schema-json.ts'
 import { ConfigError, type Data, type Part, type Schema } from './types.ts'
 
@@ -12,9 +13,13 @@ export interface Converter {
 }
 
 /** Creates the converter for a setting such as `value.converter`. Its options are the keys with that prefix. */
-export function makeConverter(name: string, texts: ReadonlyMap<string, string>): Converter {
+export function makeConverter(name: string, texts: ReadonlyMap<string, string>): Converter | RegistryConverter {
   const className = texts.get(name) ?? ''
-  switch (className.slice(className.lastIndexOf('.') + 1)) {
+  const shortName = className.slice(className.lastIndexOf('.') + 1)
+  // Other vendors have converters of the same names, which use other wire formats.
+  const schemaType = /^(?:io\.confluent\.|\w+$)/.test(className) ? registryConverters.get(shortName) : undefined
+  if (schemaType !== undefined) return new RegistryConverter(name, schemaType, texts)
+  switch (shortName) {
     case '':
     case 'SimpleHeaderConverter':
       return plainConverter()
@@ -31,7 +36,7 @@ export function makeConverter(name: string, texts: ReadonlyMap<string, string>):
     }
     default:
       throw new ConfigError(
-        `${name}: unknown converter "${className}". Use JsonConverter, StringConverter or ByteArrayConverter, or omit the setting for plain JSON and text.`,
+        `${name}: unknown converter "${className}". Use JsonConverter, StringConverter, ByteArrayConverter, AvroConverter, ProtobufConverter or JsonSchemaConverter, or omit the setting for plain JSON and text.`,
       )
   }
 }

@@ -5,7 +5,8 @@ import type { Settings } from './types.ts'
 
 /** The replacement for a secret. Kafka shows passwords the same way. */
 const hidden = '[hidden]'
-const secretName = /passw|secret|token|credential|api\.?key|private.?key|keystore\.key|jaas|authorization\.header/i
+const secretName =
+  /passw|secret|token|credential|api\.?key|private.?key|keystore\.key|jaas|authorization\.header|user\.info/i
 const secretInside =
   /:\/\/[^/@\s]*:([^/@\s]+)@|(?:password|secret|token|api-?key)=([^&;\s]+)|(?:authorization|token|api-?key): *([^|,]+)/gi
 const variablesOnly = /^(\$\{[^}]*\})+$/

@@ -2,12 +2,14 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { ConsumedRecord } from '../../client/consumer/fetched-batches.ts'
 import { BatchingProducer } from '../../client/producer/producer.ts'
+import type { RecordPart } from '../../client/schemas/wire-format.ts'
 import type { NamedPartition } from '../../client/topic-partition.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
 import type { ConfigValues } from '../../config/define.ts'
 import { sinkSettings } from './config.ts'
 import { type Converter, makeConverter } from './converters.ts'
+import { RegistryConverter } from './registry/converter.ts'
 import { settingValues, type ResolvedConfig } from './settings.ts'
 import type { ConnectState } from './state.ts'
 import { ensureTopic } from './topics.ts'
@@ -45,7 +47,7 @@ export class Task {
   readonly setup: TaskSetup
   readonly config: ConfigValues<typeof sinkSettings>
   readonly cluster: Cluster
-  readonly #converters: Readonly<Record<'key' | 'value' | 'header', Converter>>
+  readonly #converters: Readonly<Record<RecordPart, Converter | RegistryConverter> & { header: Converter }>
   readonly #transform: Transform
   readonly #producer: BatchingProducer
   readonly #deadLetters: Promise<unknown>[] = []
@@ -53,29 +55,38 @@ export class Task {
   /** @throws {ConfigError} If a converter or transform is misconfigured. */
   constructor(setup: TaskSetup) {
     const { texts } = setup
-    const converter = (part: string): Converter => makeConverter(`${part}.converter`, texts)
+    const converter = (part: string) => makeConverter(`${part}.converter`, texts)
     this.setup = setup
     this.config = settingValues(sinkSettings, texts)
-    this.#converters = { key: converter('key'), value: converter('value'), header: converter('header') }
+    this.#converters = { key: converter('key'), value: converter('value'), header: converter('header') as Converter }
     this.#transform = transformChain(texts).apply
     this.cluster = setup.connect()
     this.#producer = new BatchingProducer(this.cluster, { lingerMs: 0 })
   }
 
   /**
-   * Converts a consumed record for a sink. Returns undefined if a transform drops it, and a promise if it is rejected.
+   * Converts a consumed record for a sink. Resolves with undefined if a transform drops it or if it is skipped. A
+   * failure of the schema registry is not the fault of the record, so it always rejects.
    */
-  decode({ topic, partition }: NamedPartition, consumed: ConsumedRecord): SinkRecord | undefined | Promise<undefined> {
-    const converters = this.#converters
+  async decode({ topic, partition }: NamedPartition, consumed: ConsumedRecord): Promise<SinkRecord | undefined> {
+    const { key: keys, value: values, header } = this.#converters
+    const decodeKey =
+      keys instanceof RegistryConverter
+        ? await keys.prepareDecode(this.cluster, topic, consumed)
+        : () => keys.decode(consumed.key)
+    const decodeValue =
+      values instanceof RegistryConverter
+        ? await values.prepareDecode(this.cluster, topic, consumed)
+        : () => values.decode(consumed.value)
     let stage: Stage = 'KEY_CONVERTER'
     try {
-      const key = converters.key.decode(consumed.key)
+      const key = decodeKey()
       stage = 'VALUE_CONVERTER'
-      const value = converters.value.decode(consumed.value)
+      const value = decodeValue()
       stage = 'HEADER_CONVERTER'
       const headers = consumed.headers.map((recordHeader) => ({
         key: recordHeader.key,
-        ...converters.header.decode(recordHeader.value),
+        ...header.decode(recordHeader.value),
       }))
       stage = 'TRANSFORMATION'
       const { offset, timestamp } = consumed
@@ -85,20 +96,28 @@ export class Task {
     }
   }
 
-  /**
-   * Converts a source record for the producer. Returns undefined if a transform drops it, and a promise if it is
-   * rejected.
-   */
-  encode(record: SourceRecord) {
-    const { key, value, header } = this.#converters
+  /** Converts a source record for the producer. It resolves and rejects as `decode` does. */
+  async encode(record: SourceRecord) {
+    const { key: keys, value: values, header } = this.#converters
+    let changed: SourceRecord | undefined
     try {
-      const changed = this.#transform(record)
-      if (changed === undefined) return undefined
-      const { topic, timestamp, partition, headers = [] } = changed
+      changed = this.#transform(record)
+    } catch (error) {
+      await this.reject(error)
+    }
+    if (changed === undefined) return undefined
+    const { topic, key, value, timestamp, partition, headers = [] } = changed
+    const encodeKey =
+      keys instanceof RegistryConverter ? await keys.prepareEncode(this.cluster, topic, key) : () => keys.encode(key)
+    const encodeValue =
+      values instanceof RegistryConverter
+        ? await values.prepareEncode(this.cluster, topic, value)
+        : () => values.encode(value)
+    try {
       return {
         topic,
-        key: key.encode(changed.key),
-        value: value.encode(changed.value),
+        key: encodeKey(),
+        value: encodeValue(),
         headers: headers.map((recordHeader) => ({ key: recordHeader.key, value: header.encode(recordHeader) })),
         ...(timestamp !== undefined && { timestamp }),
         ...(partition !== undefined && { partition }),

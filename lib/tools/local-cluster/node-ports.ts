@@ -92,14 +92,18 @@ export async function onOtherPorts(
  * Assigns HTTP ports to the nodes that are about to start, unless `--set` configures the listener. A node's previous
  * port may have been taken in the meantime.
  */
-export async function withHttpPorts(state: ClusterState, ids: readonly number[], choice: 'usual' | 'any' = 'usual'): Promise<ClusterState> {
+export async function withHttpPorts(
+  state: ClusterState,
+  ids: readonly number[],
+  choice: 'usual' | 'any' = 'usual',
+): Promise<ClusterState> {
   const isOff = state.settings.some((setting) => setting.startsWith('samsa.http.listener='))
   const search = new PortSearch()
   const ports = new Map<number, number | null>()
   for (const { id, port, peerPort, httpPort } of state.nodes) {
     if (!ids.includes(id)) continue
     const base = port ?? peerPort - peerPortDistance
-    ports.set(id, isOff ? null : await search.takeNear(choice === 'any' ? 0 : httpPort ?? base + httpPortDistance))
+    ports.set(id, isOff ? null : await search.takeNear(choice === 'any' ? 0 : (httpPort ?? base + httpPortDistance)))
   }
   return withNodes(state, ids, ({ id }) => ({ httpPort: ports.get(id) ?? null }))
 }

@@ -8,6 +8,7 @@ export {
   type StandardSchema,
   text,
 } from '../../client/api/codecs.ts'
+export { schemaCodec, type SchemaCodec, type SchemaCodecOptions } from '../../client/api/schema-codec.ts'
 export type { About, WindowBounds } from './core/graph.ts'
 export type { Duration } from './duration.ts'
 export {

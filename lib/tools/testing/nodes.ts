@@ -88,7 +88,8 @@ export class TestNodes {
       const search = new PortSearch()
       const planned = await withPorts(directory, planCluster(count, undefined), port, search)
       const nodes = new TestNodes({ clusterId: systemRandom.uuid(), nodes: planned, settings }, saved)
-      for (const { id, host } of planned) nodes.#registryUrls.set(id, `http://${formatAddress({ host, port: await search.takeNear(0) })}`)
+      for (const { id, host } of planned)
+        nodes.#registryUrls.set(id, `http://${formatAddress({ host, port: await search.takeNear(0) })}`)
       try {
         await nodes.#startAfresh()
         return nodes

@@ -17,7 +17,10 @@ export async function prepareTopics(
   topics: string | object,
   nodeCount: number,
 ): Promise<(nodes: TestNodes) => Promise<void>> {
-  const declared = typeof topics === 'string' ? await readTopicsFiles([topics]) : await Promise.all(declaredTopics(topics, nodeCount).map((topic) => withSchemas(topic, '.')))
+  const declared =
+    typeof topics === 'string'
+      ? await readTopicsFiles([topics])
+      : await Promise.all(declaredTopics(topics, nodeCount).map((topic) => withSchemas(topic, '.')))
   return async (nodes) => {
     const brokers = [...nodes.running.values()].flatMap(({ client }) => client ?? [])
     const [failed] = await queryNodes(brokers, timeoutMs, async (cluster) => {

@@ -46,8 +46,11 @@ export async function executePlan(
   isDryRun: boolean,
 ): Promise<readonly FailedStep[]> {
   const failed = [...(await executeSteps(cluster, steps, timeoutMs, isDryRun))]
-  const schemaSteps = steps.flatMap((step) => (step.kind === 'schema' && !failed.some(({ topic }) => topic === step.topic) ? step : []))
-  if (schemaSteps.length > 0 && !isDryRun) failed.push(...(await (await import('./schemas.ts')).registerSchemas(cluster, schemaSteps, timeoutMs)))
+  const schemaSteps = steps.flatMap((step) =>
+    step.kind === 'schema' && !failed.some(({ topic }) => topic === step.topic) ? step : [],
+  )
+  if (schemaSteps.length > 0 && !isDryRun)
+    failed.push(...(await (await import('./schemas.ts')).registerSchemas(cluster, schemaSteps, timeoutMs)))
   const rejected = rejections.map(({ topic, message, advice }) => ({
     topic,
     failure: new Failure(exit.failed, `topic "${topic}" ${message}`, { advice }),

@@ -137,7 +137,8 @@ class TopicsReader implements ParsedTopics {
     const [key, value] = ['keySchema', 'schema'].map((name) => {
       const entry = entriesOf(settings)?.get(name)
       if (entry?.value.kind === 'text') return entry.value.text
-      if (entry !== undefined) this.#addError(entry.line, `${owner}: ${name} must be the path of a file, such as order.avsc.`)
+      if (entry !== undefined)
+        this.#addError(entry.line, `${owner}: ${name} must be the path of a file, such as order.avsc.`)
       return undefined
     })
     return key === undefined && value === undefined ? {} : { schemaFiles: { key, value } }

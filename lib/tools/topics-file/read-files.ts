@@ -45,7 +45,8 @@ export async function readTopicsFiles(files: readonly string[]): Promise<readonl
     const errors = parsed.mistakes.map(({ line, text }) => ({ line, text }))
     for (const topic of parsed.topics) {
       const earlier = topics.get(topic.name)
-      if (earlier === undefined) topics.set(topic.name, await withSchemas({ ...topic, where: `${name}:${topic.line}` }, dirname(file)))
+      if (earlier === undefined)
+        topics.set(topic.name, await withSchemas({ ...topic, where: `${name}:${topic.line}` }, dirname(file)))
       else
         errors.push({
           line: topic.line,

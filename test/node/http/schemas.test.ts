@@ -13,20 +13,39 @@ const decodedValue = { schemaId: 1, schemaType: 'AVRO', text: order }
 
 t.test('encodes a record with the schema of a subject, and decodes it on request', async (t) => {
   t.equal((await ask('POST', '/topics/orders/records?subject=orders-value', order)).status, 201)
-  t.equal((await ask('POST', '/api/topics/orders/records', { value: '{"id":2,"city":"Rome"}', subject: 'orders-value' })).status, 201)
+  t.equal(
+    (await ask('POST', '/api/topics/orders/records', { value: '{"id":2,"city":"Rome"}', subject: 'orders-value' }))
+      .status,
+    201,
+  )
   const stored = (await ask('GET', '/api/topics/orders/partitions/0/records/0')).json as object
   t.notOk('decodedValue' in stored)
-  t.strictSame((await ask('GET', '/api/topics/orders/partitions/0/records/0?decode=true')).json, { ...stored, decodedValue })
-  assertMatch(t, (await ask('GET', '/api/topics/orders/records?decode=true&cut=25')).json, {
-    records: [{ decodedValue: { text: '{"id":2,"city":"Rome"}' }, cut: undefined }, { decodedValue: { text: order.slice(0, 25) }, cut: { value: order.length } }],
+  t.strictSame((await ask('GET', '/api/topics/orders/partitions/0/records/0?decode=true')).json, {
+    ...stored,
+    decodedValue,
   })
-  const found = await ask('GET', `/topics/orders/records?until=end&decode=true&where=${encodeURIComponent("city = 'Oslo'")}`)
+  assertMatch(t, (await ask('GET', '/api/topics/orders/records?decode=true&cut=25')).json, {
+    records: [
+      { decodedValue: { text: '{"id":2,"city":"Rome"}' }, cut: undefined },
+      { decodedValue: { text: order.slice(0, 25) }, cut: { value: order.length } },
+    ],
+  })
+  const found = await ask(
+    'GET',
+    `/topics/orders/records?until=end&decode=true&where=${encodeURIComponent("city = 'Oslo'")}`,
+  )
   t.strictSame(JSON.parse(found.text), { ...stored, decodedValue })
 })
 
 t.test('rejects a value that does not match, and an unknown subject', async (t) => {
-  assertMatch(t, await ask('POST', '/topics/orders/records?subject=orders-value', '{"id":1}'), { status: 422, json: { message: containing('"city" is missing') } })
-  assertMatch(t, await ask('POST', '/topics/orders/records?subject=other', order), { status: 404, json: { error: 'SCHEMA_NOT_FOUND' } })
+  assertMatch(t, await ask('POST', '/topics/orders/records?subject=orders-value', '{"id":1}'), {
+    status: 422,
+    json: { message: containing('"city" is missing') },
+  })
+  assertMatch(t, await ask('POST', '/topics/orders/records?subject=other', order), {
+    status: 404,
+    json: { error: 'SCHEMA_NOT_FOUND' },
+  })
 })
 
 t.test('reads a GUID from a header, and names the id of an unknown schema or of corrupt data', async (t) => {
@@ -35,12 +54,28 @@ t.test('reads a GUID from a header, and names the id of an unknown schema or of 
     const { offset } = (await ask('POST', '/api/topics/orders/records', record)).json as { offset: number }
     return (await ask('GET', `/api/topics/orders/partitions/0/records/${offset}?decode=true`)).json.decodedValue
   }
-  t.strictSame(await shown({ value: bytes('020278'), headers: [{ key: '__value_schema_id', value: bytes(`01${guid}`) }] }), { schemaId: guid, schemaType: 'AVRO', text: '{"id":1,"city":"x"}' })
-  t.strictSame(await shown({ value: bytes('000000002a02') }), { schemaId: 42, error: 'Schema 42 is not in the schema registry.' })
-  t.strictSame(await shown({ value: bytes('000000000102') }), { schemaId: 1, error: 'The data does not match schema 1. The data ends in the middle of a value.' })
+  t.strictSame(
+    await shown({ value: bytes('020278'), headers: [{ key: '__value_schema_id', value: bytes(`01${guid}`) }] }),
+    { schemaId: guid, schemaType: 'AVRO', text: '{"id":1,"city":"x"}' },
+  )
+  t.strictSame(await shown({ value: bytes('000000002a02') }), {
+    schemaId: 42,
+    error: 'Schema 42 is not in the schema registry.',
+  })
+  t.strictSame(await shown({ value: bytes('000000000102') }), {
+    schemaId: 1,
+    error: 'The data does not match schema 1. The data ends in the middle of a value.',
+  })
 })
 
 t.test('lists subjects, and describes one with its versions and rules', async (t) => {
-  t.strictSame((await ask('GET', '/api/schemas')).json, { subjects: [{ subject: 'orders-value', schemaType: 'AVRO', version: 1, id: 1, deleted: false }] })
-  assertMatch(t, (await ask('GET', '/api/schemas/orders-value')).json, { compatibility: 'BACKWARD', mode: 'READWRITE', versionNumbers: [1], versions: [{ id: 1, schema }] })
+  t.strictSame((await ask('GET', '/api/schemas')).json, {
+    subjects: [{ subject: 'orders-value', schemaType: 'AVRO', version: 1, id: 1, deleted: false }],
+  })
+  assertMatch(t, (await ask('GET', '/api/schemas/orders-value')).json, {
+    compatibility: 'BACKWARD',
+    mode: 'READWRITE',
+    versionNumbers: [1],
+    versions: [{ id: 1, schema }],
+  })
 })

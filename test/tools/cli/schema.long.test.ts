@@ -37,27 +37,49 @@ const order = '{"id":9007199254740993,"price":"12.30"}'
 
 t.test('produces JSON as Avro, and decodes it only on request when the output is not a terminal', async (t) => {
   await samsa('schema register avro-key key.avsc')
-  assertMatch(t, await samsa('produce avro --schema order.avsc --key-subject avro-key -k |', `a|${order}\n\nb|{"id":2,"price":0.7}\n`), { code: 0 })
+  assertMatch(
+    t,
+    await samsa(
+      'produce avro --schema order.avsc --key-subject avro-key -k |',
+      `a|${order}\n\nb|{"id":2,"price":0.7}\n`,
+    ),
+    { code: 0 },
+  )
   t.equal((await samsa('consume avro -e -n 1 --decode -k |')).stdout, `"a"|${order}\n`)
   t.equal((await samsa('consume avro -e -n 1 --decode -g group')).stdout, `${order}\n`)
   const stored = { base64: 'AAAAAAKCgICAgICAIAQEzg==' }
   const plain = JSON.parse((await samsa('consume avro -e -n 1 --json')).stdout)
   t.strictSame([plain.value, Object.keys(plain).length], [stored, 7])
-  assertMatch(t, JSON.parse((await samsa('consume avro -e -n 1 --json --decode')).stdout), { value: stored, decodedValue: { schemaId: 2, schemaType: 'AVRO', text: order } })
-  t.equal((await samsa(['sql', "select id, price from avro where _key = 'a'", '--json'])).stdout, '{"id":"9007199254740993","price":"12.30"}\n')
-  assertMatch(t, await samsa('produce avro --encode', `${order}\n{"id":3}\n`), { code: 2, stderr: containing('line 2 does not match schema 2. Field "price" is missing') })
+  assertMatch(t, JSON.parse((await samsa('consume avro -e -n 1 --json --decode')).stdout), {
+    value: stored,
+    decodedValue: { schemaId: 2, schemaType: 'AVRO', text: order },
+  })
+  t.equal(
+    (await samsa(['sql', "select id, price from avro where _key = 'a'", '--json'])).stdout,
+    '{"id":"9007199254740993","price":"12.30"}\n',
+  )
+  assertMatch(t, await samsa('produce avro --encode', `${order}\n{"id":3}\n`), {
+    code: 2,
+    stderr: containing('line 2 does not match schema 2. Field "price" is missing'),
+  })
 })
 
 t.test('produces and decodes Protobuf with imports, and JSON Schema', async (t) => {
   await samsa('schema register money.proto money.proto')
   await samsa('produce proto --schema order.proto --message Order', '{"total":{"cents":5}}')
   t.equal((await samsa('consume proto -e --decode')).stdout, '{"total":{"cents":"5"}}\n')
-  assertMatch(t, await samsa('produce json --schema order.json', '{"id":1}\n{}'), { code: 2, stderr: containing('required property "id"') })
+  assertMatch(t, await samsa('produce json --schema order.json', '{"id":1}\n{}'), {
+    code: 2,
+    stderr: containing('required property "id"'),
+  })
   t.equal((await samsa('consume json -e --decode')).stdout, '{"id":1}\n')
 })
 
 t.test('reports an unknown schema id once, and prints the raw bytes', async (t) => {
-  await samsa('produce unknown --json', '{"value":{"base64":"AAAAAGN4"}}\n{"value":"plain"}\n{"value":{"base64":"AAAAAGN5"}}')
+  await samsa(
+    'produce unknown --json',
+    '{"value":{"base64":"AAAAAGN4"}}\n{"value":"plain"}\n{"value":{"base64":"AAAAAGN5"}}',
+  )
   t.strictSame(await samsa('consume unknown -e --decode'), {
     code: 0,
     stdout: '\0\0\0\0cx\nplain\n\0\0\0\0cy\n',
@@ -67,27 +89,52 @@ t.test('reports an unknown schema id once, and prints the raw bytes', async (t) 
 
 t.test('checks, registers, shows and deletes schemas', async (t) => {
   t.equal((await samsa('schema register s order.avsc')).stdout, 'Registered version 1 of subject "s", with id 2.\n')
-  assertMatch(t, await samsa('schema check s breaking.avsc'), { code: 6, stderr: containing('Field "count" has no default') })
-  assertMatch(t, await samsa('schema register s rescaled.avsc --dry-run'), { code: 0, stderr: containing('Warning: Field "price" is a decimal with scale 2') })
+  assertMatch(t, await samsa('schema check s breaking.avsc'), {
+    code: 6,
+    stderr: containing('Field "count" has no default'),
+  })
+  assertMatch(t, await samsa('schema register s rescaled.avsc --dry-run'), {
+    code: 0,
+    stderr: containing('Warning: Field "price" is a decimal with scale 2'),
+  })
   t.equal((await samsa('schema set s --compatibility none')).code, 0)
-  assertMatch(t, JSON.parse((await samsa('schema register s breaking.avsc --json')).stdout), { version: 2, isNew: true })
+  assertMatch(t, JSON.parse((await samsa('schema register s breaking.avsc --json')).stdout), {
+    version: 2,
+    isNew: true,
+  })
   t.equal((await samsa('schema show s 1')).stdout, `${JSON.stringify(JSON.parse(avro(id, price(2))), null, 2)}\n`)
   assertMatch(t, (await samsa('schema list')).stdout, /^s +AVRO +2 +\d+$/m)
   t.equal((await samsa('schema delete s --dry-run')).stdout, 'Would soft-delete 2 versions of subject "s": 1, 2.\n')
   t.equal((await samsa('schema delete s')).stdout, 'Soft-deleted 2 versions of subject "s": 1, 2.\n')
-  assertMatch(t, await samsa('schema show s'), { code: 5, stderr: "samsa: Subject 's' not found.\n" })
+  assertMatch(t, await samsa('schema show s'), { code: 5, stderr: "samsa: subject 's' not found.\n" })
 })
 
 t.test('registers the schemas of a topics file, and rejects a topic with an incompatible schema', async (t) => {
-  assertMatch(t, await samsa('topic apply topics.yaml --dry-run'), { code: 6, stdout: containing('register order.avsc in subject "declared-value"') })
+  assertMatch(t, await samsa('topic apply topics.yaml --dry-run'), {
+    code: 6,
+    stdout: containing('register order.avsc in subject "declared-value"'),
+  })
   t.equal((await samsa('schema show declared-value')).code, 5)
   t.equal((await samsa('topic apply topics.yaml')).code, 0)
   assertMatch(t, await samsa('topic apply topics.yaml --dry-run'), { code: 0, stdout: '' })
-  assertMatch(t, await samsa('topic apply breaking.yaml --dry-run'), { code: 1, stdout: '', stderr: containing('Field "count" has no default') })
+  assertMatch(t, await samsa('topic apply breaking.yaml --dry-run'), {
+    code: 1,
+    stdout: '',
+    stderr: containing('Field "count" has no default'),
+  })
 })
 
 t.test('uses another registry with --registry, and moves a registry with mirror', async (t) => {
-  const mirrored = await runCommand(['mirror', '--from', cluster.bootstrap, '--to', other.bootstrap, '--topics', '_schemas', '--exit-at-end'])
+  const mirrored = await runCommand([
+    'mirror',
+    '--from',
+    cluster.bootstrap,
+    '--to',
+    other.bootstrap,
+    '--topics',
+    '_schemas',
+    '--exit-at-end',
+  ])
   t.equal(mirrored.code, 0, mirrored.stderr)
   t.equal((await samsa('schema list', '', other.bootstrap)).stdout, (await samsa('schema list')).stdout)
   const registry = `--registry ${other.schemaRegistryUrl}`
@@ -97,7 +144,12 @@ t.test('uses another registry with --registry, and moves a registry with mirror'
 })
 
 t.test('exec provides the URL of a registry that has the schemas of the topics file', async (t) => {
-  const script = 'fetch(`${process.env.SCHEMA_REGISTRY_URL}/subjects`).then((response) => response.text()).then(console.log)'
+  const script =
+    'fetch(`${process.env.SCHEMA_REGISTRY_URL}/subjects`).then((response) => response.text()).then(console.log)'
   writeFileSync(join(cwd, 'subjects.cjs'), script)
-  assertMatch(t, await samsaProcess(['exec', '--topics', 'topics.yaml', '--', process.execPath, 'subjects.cjs'], { cwd }), { code: 0, stdout: '["declared-key","declared-value"]\n' })
+  assertMatch(
+    t,
+    await samsaProcess(['exec', '--topics', 'topics.yaml', '--', process.execPath, 'subjects.cjs'], { cwd }),
+    { code: 0, stdout: '["declared-key","declared-value"]\n' },
+  )
 })

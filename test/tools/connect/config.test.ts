@@ -75,7 +75,7 @@ t.test('reports invalid settings and unknown keys', (t) => {
   assertMatch(t, problems({ ...log, 'tasks.max': 'many' }), [/tasks\.max: Not a number of type INT/])
   assertMatch(t, problems({ ...log, 'tasks.max': '2000000000' }), [/no more than 1000/])
   assertMatch(t, problems({ 'connector.class': 'FileStreamSink', file: 'x' }), [/one of topics or topics\.regex/])
-  assertMatch(t, problems({ ...log, 'value.converter': 'AvroConverter' }), [/JsonConverter/])
+  assertMatch(t, problems({ ...log, 'value.converter': 'ThriftConverter' }), [/JsonConverter/])
   t.end()
 })
 

@@ -85,6 +85,6 @@ t.test('passes text, bytes and schemaless JSON through unchanged', (t) => {
   t.equal(String(schemaless.encode({ data: 'text' })), '"text"')
   t.equal(String(converter('StringConverter').encode({ data: 7 })), '7')
   t.strictSame(converter('ByteArrayConverter').decode(Buffer.from('x')).data, Buffer.from('x'))
-  assertThrows(t, () => converter('io.confluent.connect.avro.AvroConverter'), /JsonConverter/)
+  assertThrows(t, () => converter('io.apicurio.registry.utils.converter.AvroConverter'), /JsonConverter/)
   t.end()
 })

@@ -150,11 +150,18 @@ async function streamRecords(
 }
 
 /** Decodes a chunk on request. A search fails if the registry is unavailable, because it would miss records. */
-async function readable(kafka: Kafka, chunk: RecordChunk, { decode, search = '', where }: Pick<StreamParams, 'decode' | 'search' | 'where'>): Promise<RecordChunk> {
+async function readable(
+  kafka: Kafka,
+  chunk: RecordChunk,
+  { decode, search = '', where }: Pick<StreamParams, 'decode' | 'search' | 'where'>,
+): Promise<RecordChunk> {
   if (decode !== 'true') return chunk
   const { topic, records } = chunk
   const isSearch = search !== '' || where !== undefined
-  return { ...chunk, records: await (isSearch ? kafka.schemaDecoder.decode(topic, records) : decodeForDisplay(kafka, topic, records)) }
+  return {
+    ...chunk,
+    records: await (isSearch ? kafka.schemaDecoder.decode(topic, records) : decodeForDisplay(kafka, topic, records)),
+  }
 }
 
 /** Returns the records of a chunk that match. It yields to the event loop, because a batch may be very large. */

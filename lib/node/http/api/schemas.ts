@@ -27,7 +27,9 @@ export interface SubjectJson {
 /** Creates the schema routes under `/api`. */
 export function schemaRoutes({ registry }: Kafka): Hono {
   const routes = new Hono()
-  routes.get('/schemas', async (context) => context.json({ subjects: await listSubjects(registry, 'live') } satisfies SubjectsJson))
+  routes.get('/schemas', async (context) =>
+    context.json({ subjects: await listSubjects(registry, 'live') } satisfies SubjectsJson),
+  )
   routes.get('/schemas/:subject', async (context) => {
     const subject = context.req.param('subject')
     const inherited = `${encodeURIComponent(subject)}?defaultToGlobal=true`
@@ -35,7 +37,12 @@ export function schemaRoutes({ registry }: Kafka): Hono {
     const [{ compatibilityLevel: compatibility }, { mode }, versions] = await Promise.all([
       registry.request<{ compatibilityLevel: string }>('GET', `/config/${inherited}`),
       registry.request<{ mode: string }>('GET', `/mode/${inherited}`),
-      Promise.all(versionNumbers.slice(-maxVersions).reverse().map((version) => registry.version(subject, version))),
+      Promise.all(
+        versionNumbers
+          .slice(-maxVersions)
+          .reverse()
+          .map((version) => registry.version(subject, version)),
+      ),
     ])
     return context.json({ subject, compatibility, mode, versionNumbers, versions } satisfies SubjectJson)
   })

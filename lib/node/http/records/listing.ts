@@ -53,7 +53,9 @@ export async function listRecords(
   const records = params.decode === 'true' ? await decodeForDisplay(kafka, topic, stored) : stored
   return {
     at: kafka.deps.clock.now(),
-    records: page.records.map(({ partition, record }, index) => cutRecordJson(topic, partition, records[index] ?? record, params.cut)),
+    records: page.records.map(({ partition, record }, index) =>
+      cutRecordJson(topic, partition, records[index] ?? record, params.cut),
+    ),
     /** Whether more records follow in the same direction. */
     more: page.hasMore,
     /** The cursor to pass as `before`. */

@@ -10,7 +10,11 @@ import type { Kafka } from '../kafka.ts'
 export const decodeParameter = v.optional(v.picklist(['true', 'false']))
 
 /** Decodes records. If the registry is unavailable, the records say so, and their bytes are still returned. */
-export async function decodeForDisplay(kafka: Kafka, topic: string, records: readonly ConsumedRecord[]): Promise<readonly ConsumedRecord[]> {
+export async function decodeForDisplay(
+  kafka: Kafka,
+  topic: string,
+  records: readonly ConsumedRecord[],
+): Promise<readonly ConsumedRecord[]> {
   try {
     return await kafka.schemaDecoder.decode(topic, records)
   } catch (error) {
@@ -23,7 +27,12 @@ export async function decodeForDisplay(kafka: Kafka, topic: string, records: rea
  * Encodes JSON text with the latest schema of a subject. Without a subject, the bytes are returned unchanged. Throws
  * ValueError, SchemaError, RegistryResponseError and KafkaError.
  */
-export async function encodeWith(kafka: Kafka, subject: string | undefined, json: Buffer | null, message?: string): Promise<Buffer | null> {
+export async function encodeWith(
+  kafka: Kafka,
+  subject: string | undefined,
+  json: Buffer | null,
+  message?: string,
+): Promise<Buffer | null> {
   if (subject === undefined || json === null) return json
   return (await kafka.schemaEncoders.latest(subject, message)).encodeText(json.toString())
 }

@@ -1,4 +1,4 @@
-/** The schema registry's REST API. Each request is forwarded to the leader of `_schemas` with the user's credentials. */
+/** The schema registry's REST API. Requests are forwarded to the leader of `_schemas` with the user's credentials. */
 import { Hono } from 'hono'
 import { KafkaError } from '../../../client/errors.ts'
 import { HttpFailure } from '../failure.ts'

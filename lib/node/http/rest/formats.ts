@@ -20,7 +20,11 @@ export function typeOf(format: Format): string {
 export function formatOf(header: string | undefined, status: 406 | 415): Format | undefined {
   const [, format] = /application\/vnd\.kafka\.(\w+)\.v2\+json/.exec(header?.toLowerCase() ?? '') ?? []
   if (format === undefined || format === 'json' || format === 'binary') return format
-  throw new RestFailure(status, status, `The format "${format}" is not supported; use json or binary. The route /topics/TOPIC/records supports schemas.`)
+  throw new RestFailure(
+    status,
+    status,
+    `The format "${format}" is not supported; use json or binary. The route /topics/TOPIC/records supports schemas.`,
+  )
 }
 
 /**

@@ -113,14 +113,25 @@ const formatNames = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as cons
 /** Describes the size and the format of a key or a value. */
 function summaryOf(raw: Uint8Array<ArrayBuffer>, text: string | undefined, decoded: DecodedJson | undefined): string {
   const size = bytes(raw.length)
-  if (decoded?.schemaType !== undefined) return `${size}, ${formatNames[decoded.schemaType]}, schema ${decoded.schemaId}`
+  if (decoded?.schemaType !== undefined)
+    return `${size}, ${formatNames[decoded.schemaType]}, schema ${decoded.schemaId}`
   if (text !== undefined) return size
   const number = numberOf(raw)
   return `${size}, ${formatOf(raw) ?? 'binary'}${number === undefined ? '' : `, ${number} as a number`}`
 }
 
 /** Shows a key or a value. */
-function Part({ title, value, decoded, file }: { readonly title: string; readonly value: BytesJson; readonly decoded: DecodedJson | undefined; readonly file: string }) {
+function Part({
+  title,
+  value,
+  decoded,
+  file,
+}: {
+  readonly title: string
+  readonly value: BytesJson
+  readonly decoded: DecodedJson | undefined
+  readonly file: string
+}) {
   const [chosen, setChosen] = useState<View>()
   const [isCopied, setCopied] = useState(false)
   if (value === null)
@@ -160,9 +171,7 @@ function Part({ title, value, decoded, file }: { readonly title: string; readonl
               {option}
             </button>
           ))}
-        <span class="quiet">
-          {summaryOf(raw, text, decoded)}
-        </span>
+        <span class="quiet">{summaryOf(raw, text, decoded)}</span>
         <button type="button" class="link" title="Copies the data exactly as it is stored" onClick={() => void copy()}>
           {isCopied ? 'Copied' : text === undefined ? 'Copy base64' : 'Copy'}
         </button>
@@ -194,10 +203,13 @@ export function useRecord(
     setFetched({})
     if (key === '' || whole !== undefined) return undefined
     let isCurrent = true
-    store.connection?.request<RecordJson>('GET', `/api/topics/${encodeURIComponent(topic)}/partitions/${key}?decode=true`).then(
-      (record) => isCurrent && setFetched({ record }),
-      (error: unknown) => isCurrent && setFetched({ problem: error instanceof Error ? error.message : String(error) }),
-    )
+    store.connection
+      ?.request<RecordJson>('GET', `/api/topics/${encodeURIComponent(topic)}/partitions/${key}?decode=true`)
+      .then(
+        (record) => isCurrent && setFetched({ record }),
+        (error: unknown) =>
+          isCurrent && setFetched({ problem: error instanceof Error ? error.message : String(error) }),
+      )
     return () => void (isCurrent = false)
   }, [topic, key, whole === undefined])
   return whole === undefined ? fetched : { record: whole }

@@ -118,14 +118,23 @@ function RecordTable({
           title: 'Time',
           cell: ({ timestamp }) => <time title={utc(timestamp)}>{timestamp < 0 ? '–' : shortMoment(timestamp)}</time>,
         },
-        { title: 'Key', cell: ({ key, decodedKey }) => <code class="line key">{lineOf(decodedKey?.text ?? key)}</code> },
+        {
+          title: 'Key',
+          cell: ({ key, decodedKey }) => <code class="line key">{lineOf(decodedKey?.text ?? key)}</code>,
+        },
         ...columns.map((name) => ({
           title: name,
           cell: ({ value, decodedValue }: ListedRecord) => (
-            <code class="line key">{fieldText(decodedValue?.text ?? (typeof value === 'string' ? value : ''), name)}</code>
+            <code class="line key">
+              {fieldText(decodedValue?.text ?? (typeof value === 'string' ? value : ''), name)}
+            </code>
           ),
         })),
-        { title: 'Value', isWide: true, cell: ({ value, decodedValue }) => <code class="line">{lineOf(decodedValue?.text ?? value)}</code> },
+        {
+          title: 'Value',
+          isWide: true,
+          cell: ({ value, decodedValue }) => <code class="line">{lineOf(decodedValue?.text ?? value)}</code>,
+        },
       ]}
     />
   )

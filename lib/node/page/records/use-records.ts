@@ -85,7 +85,12 @@ class Reading {
 
   #pathOf(base: string, parameters: Readonly<Record<string, string>>): string {
     const { topic, partition } = this.#criteria
-    const query = new URLSearchParams({ ...parameters, cut, decode: 'true', ...(partition === '' ? {} : { partition }) })
+    const query = new URLSearchParams({
+      ...parameters,
+      cut,
+      decode: 'true',
+      ...(partition === '' ? {} : { partition }),
+    })
     return `${base}/topics/${encodeURIComponent(topic)}/records?${query.toString()}`
   }
 

@@ -5,6 +5,9 @@ import type { Timestamp } from '../../../common/ids.ts'
 import type { MadeRecord, SampleRecord } from '../core/application/sample.ts'
 import { delay } from '../deps.ts'
 
+/** Converts a record to the format of its topic. */
+type Encode = (topic: string, record: SampleRecord) => SampleRecord
+
 /** The records to send, and their rate. */
 export interface Feed {
   readonly make: (number: number) => MadeRecord
@@ -13,12 +16,13 @@ export interface Feed {
   /** The total number of records, and how many of them are sent in one burst at the end. */
   readonly count: number
   readonly burst: number
+  readonly encode: Encode
   readonly onSend: (record: MadeRecord, timestamp: Timestamp) => void
 }
 
 /** Sends records until there are enough or `isOver` returns true, and resolves once all of them are acknowledged. */
 export async function feed(cluster: Cluster, plan: Feed, isOver: () => boolean): Promise<void> {
-  const { make, rate, count, burst, onSend } = plan
+  const { make, rate, count, burst, encode, onSend } = plan
   const { clock } = cluster.deps
   const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
   const startedAt = clock.monotonic()
@@ -27,18 +31,22 @@ export async function feed(cluster: Cluster, plan: Feed, isOver: () => boolean):
     for (; number < (due >= count - burst ? count : due); number++) {
       const [record, timestamp] = [make(number), clock.now()]
       onSend(record, timestamp)
-      await producer.append(record.topic, { ...producerRecord(record), timestamp })
+      await producer.append(record.topic, { ...producerRecord(encode(record.topic, record)), timestamp })
     }
     await delay(clock, 10)
   }
   await producer.flush()
 }
 
-/** Sends the records of lookup topics as they are. Throws the broker's error. */
-export async function fill(cluster: Cluster, lookups: ReadonlyMap<string, readonly SampleRecord[]>): Promise<void> {
+/** Sends the records of lookup topics. Throws the broker's error. */
+export async function fill(
+  cluster: Cluster,
+  lookups: ReadonlyMap<string, readonly SampleRecord[]>,
+  encode: Encode,
+): Promise<void> {
   const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
   for (const [topic, records] of lookups)
-    await Promise.all(records.map((record) => producer.send(topic, producerRecord(record))))
+    await Promise.all(records.map((record) => producer.send(topic, producerRecord(encode(topic, record)))))
 }
 
 function producerRecord({ key = null, value, headers = [] }: SampleRecord): ProducerRecord {

@@ -18,14 +18,14 @@ export interface Beginning {
 export class Follower {
   readonly #cluster: Cluster
   readonly #positions: Map<string, Beginning>
-  readonly #onBatch: (batch: FetchedBatch, chunk: RecordChunk) => void
+  readonly #onBatch: (batch: FetchedBatch, chunk: RecordChunk) => void | Promise<void>
   readonly #onError: (error: unknown) => void
   readonly #stopped = new AbortController()
 
   constructor(
     cluster: Cluster,
     startPositions: readonly Beginning[],
-    onBatch: (batch: FetchedBatch, chunk: RecordChunk) => void,
+    onBatch: (batch: FetchedBatch, chunk: RecordChunk) => void | Promise<void>,
     onError: (error: unknown) => void,
   ) {
     this.#cluster = cluster
@@ -62,7 +62,7 @@ export class Follower {
       to: Infinity,
     }))
     for await (const batch of readBatches(this.#cluster, ranges, true, this.#stopped.signal, 'readCommitted')) {
-      this.#onBatch(batch, await decodedBatch(batch))
+      await this.#onBatch(batch, await decodedBatch(batch))
       const { topic, partition } = batch
       this.#positions.set(partitionKey(batch), { topic, partition, offset: nextOffset(batch.bytes) })
     }

@@ -6,6 +6,7 @@ import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import type { FetchedBatch, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import type { SchemaJson } from '../../../client/schemas/registry-client.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Address } from '../../../common/address.ts'
 import type { Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
@@ -29,6 +30,7 @@ import { WatchedProcesses } from './processes.ts'
 import { ApplicationRecorder } from './recorder.ts'
 import { ResultPoller } from './result-poller.ts'
 import { Results } from './results.ts'
+import { TopicSchemas } from './schemas.ts'
 import { endsOfTopics, forgetInput, grownTopics, requireTopics, topicsWithOpenTransactions } from './topics.ts'
 
 /** The faults of a run, and the behaviour that the application must keep under them. */
@@ -57,6 +59,8 @@ export interface ApplicationRunOptions {
   readonly out: readonly string[]
   /** The records that other topics must contain before the application starts. */
   readonly lookups: ReadonlyMap<string, readonly SampleRecord[]>
+  /** The schemas to register for the values of topics. Topics that already have schemas need none. */
+  readonly schemas?: ReadonlyMap<string, SchemaJson>
   readonly expect: Expectation
   readonly requiresOrder: boolean
   readonly nodes: readonly NodeId[]
@@ -137,6 +141,7 @@ export class ApplicationRun {
   readonly #clients: Cluster[] = []
   /** The end offsets of all partitions at the start of the run. */
   #initialEnds: ReadonlyMap<string, Offset> = new Map()
+  #schemas: TopicSchemas | undefined
   #injector: FaultInjector | undefined
   #topics: readonly TopicInfo[] = []
   #phase: ApplicationView['phase'] = 'starting'
@@ -251,7 +256,11 @@ export class ApplicationRun {
     const { workload, out, lookups, partitions, seed, faults } = this.#options
     this.#topics = await requireTopics(cluster, [...new Set([...workload.topics, ...out])], partitions)
     await requireTopics(cluster, [...lookups.keys()], partitions)
-    if (faults === undefined) await fill(cluster, lookups)
+    const schemas = new TopicSchemas(cluster)
+    await schemas.open([...workload.topics, ...lookups.keys()], this.#options.schemas)
+    schemas.check(workload)
+    this.#schemas = schemas
+    if (faults === undefined) await fill(cluster, lookups, schemas.encode)
     this.#initialEnds = await endsOfTopics(cluster)
     // The first FindCoordinator request creates the offsets topic, and clients get errors until that topic is ready.
     const coordinator = new GroupCoordinator(cluster, `samsa-chaos-${seed}`)
@@ -268,7 +277,8 @@ export class ApplicationRun {
       offset: this.#initialEnds.get(placeName(topicPartition)) ?? 0,
     }))
     await Promise.all(this.#topics.map(({ name }) => cluster.topic(name)))
-    const onBatch = (batch: FetchedBatch, chunk: RecordChunk): void => this.#results.take(batch, chunk)
+    const onBatch = async (batch: FetchedBatch, chunk: RecordChunk): Promise<void> =>
+      this.#results.take(batch, (await this.#schemas?.decode(chunk)) ?? chunk)
     return new Follower(this.#client(), startPositions, onBatch, (error) => this.#recorder.trouble('reader', error))
   }
 
@@ -302,8 +312,13 @@ export class ApplicationRun {
 
   #feed(workload: Workload, count: number, burst: number, isOver: () => boolean): Promise<void> {
     const { rate, firstSerial } = this.#options
+    const { encode } = this.#schemas as TopicSchemas
     const onSend = this.#results.onSend.bind(this.#results)
-    return feed(this.#client(), { make: recordMaker(workload, firstSerial), rate, count, burst, onSend }, isOver)
+    return feed(
+      this.#client(),
+      { make: recordMaker(workload, firstSerial), rate, count, burst, encode, onSend },
+      isOver,
+    )
   }
 
   #feedBaseline({ processes }: Watchers): Promise<void> {

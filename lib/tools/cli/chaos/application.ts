@@ -34,7 +34,7 @@ import { activeController } from '../../local-cluster/node-targets.ts'
 import { plural } from '../../../common/quantities.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { requireCommand } from '../exec/command-process.ts'
-import { environment, killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
+import { environment, killNodes, registryVariables, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { Watchdog } from '../exec/watchdog.ts'
 import { print, say } from '../shared/output.ts'
 import { terminationSignals } from '../../../platform/signals.ts'
@@ -43,6 +43,7 @@ import { runShellCommand } from './application-commands.ts'
 import { CommandProcesses } from './application-processes.ts'
 import { showProgress } from './application-progress.ts'
 import { endedFailure, obstacleFailure, type Outcome, type Plan, report, unreadFailure } from './application-report.ts'
+import { readSchemaFile } from '../../common/schema-files.ts'
 import { readLookupFile, readSampleFile } from './application-sample.ts'
 import { faultsOf } from './fault-words.ts'
 import { chaosActions } from './fault-injection.ts'
@@ -116,6 +117,7 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
       seed,
       workload,
       lookups,
+      schemas: await readSchemas(flags),
       rate: flags.rate,
       name: applicationName(command),
       out: flags.out ?? [],
@@ -127,6 +129,10 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
       patienceMs: flags.recovery * 1000,
     },
   }
+}
+
+async function readSchemas({ schema = [] }: ChaosAppFlags) {
+  return new Map(await Promise.all(schema.map(async ([topic, file]) => [topic, await readSchemaFile(file)] as const)))
 }
 
 async function readSample(flags: ChaosAppFlags, match: Match): Promise<readonly SampleRecord[]> {
@@ -183,7 +189,7 @@ interface UsedCluster {
 /** Calls `use` with a temporary cluster, unless `--dir` specifies a cluster. */
 async function withCluster(flags: ChaosAppFlags, use: (cluster: UsedCluster) => Promise<number>): Promise<number> {
   const useState = (state: ClusterState, watch: UsedCluster['watch']): Promise<number> =>
-    use({ state, env: environment(state.bootstrap, state.dir, flags.env), watch })
+    use({ state, env: { ...environment(state.bootstrap, state.dir, flags.env), ...registryVariables(state) }, watch })
   if (flags.dir !== '') return useState(await requireState(flags.dir), () => undefined)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-app-'))
   const watchdog = new Watchdog(dir)

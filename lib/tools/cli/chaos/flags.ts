@@ -160,6 +160,11 @@ const declareApplication = (chaos: CliCommand) =>
     .option('--key-field <field>', 'field of the sample to use as the record key')
     .option('--key-separator <text>', 'text between the key and the value in each line of the sample (\\t is a tab)')
     .option(
+      '--schema <topic=file>',
+      'schema with which the JSON records of a topic are encoded; can be repeated',
+      keyValue,
+    )
+    .option(
       '--lookup <topic=file>',
       'records to write to another topic before the application starts; can be repeated',
       keyValue,

@@ -144,7 +144,12 @@ async function closeAtEnd(
 }
 
 /** Prints records, and marks them as processed after they are flushed. */
-async function copy(consumer: GroupConsumer, decode: ChunkDecoder | undefined, write: RecordWriter, max: number): Promise<void> {
+async function copy(
+  consumer: GroupConsumer,
+  decode: ChunkDecoder | undefined,
+  write: RecordWriter,
+  max: number,
+): Promise<void> {
   const out = new ByteOutput()
   let left = max
   while (left > 0) {

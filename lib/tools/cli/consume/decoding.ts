@@ -1,4 +1,4 @@
-/** Decides whether `samsa consume` decodes records that have a schema. Output for scripts is decoded only on request. */
+/** Decides whether `samsa consume` decodes records that have a schema. Scripts must ask for decoded output. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { failureOf, usageFailure } from '../../common/failure.ts'
 import { say } from '../shared/output.ts'

@@ -13,7 +13,14 @@ import { say } from '../shared/output.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { exitWithSignal } from '../../../platform/signals.ts'
 import { type CommandEnding, requirePassableArguments, runCommand } from './command-process.ts'
-import { emptyFolder, environment, killNodes, registryVariables, removal, startTemporaryCluster } from './temporary-cluster.ts'
+import {
+  emptyFolder,
+  environment,
+  killNodes,
+  registryVariables,
+  removal,
+  startTemporaryCluster,
+} from './temporary-cluster.ts'
 import { Watchdog } from './watchdog.ts'
 
 /** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */

@@ -4,7 +4,7 @@ import type { ProducerRecord } from '../../../client/producer/producer.ts'
 import { openRegistry } from '../../../client/schemas/open-registry.ts'
 import { isNotFound } from '../../../client/schemas/registry-client.ts'
 import { openEncoder, type SchemaChoice, type SchemaEncoder } from '../../../client/schemas/schema-encoder.ts'
-import { ValueError } from '../../../schema/types.ts'
+import { ValueError } from '../../../schema/errors.ts'
 import { failureOf, usageFailure } from '../../common/failure.ts'
 import { readSchemaFile, withReferences } from '../../common/schema-files.ts'
 import { encodingAdvice, utf8Problem } from '../../common/text-encoding.ts'
@@ -14,9 +14,15 @@ import type { ProduceFlags } from './flags.ts'
 export type RecordEncoder = (record: ProducerRecord, lineNumber: number) => ProducerRecord
 
 /** Fetches or registers the schemas that the flags name. Throws Failure. */
-export async function openRecordEncoder(cluster: Cluster, topic: string, flags: ProduceFlags, timeoutMs: number): Promise<RecordEncoder> {
+export async function openRecordEncoder(
+  cluster: Cluster,
+  topic: string,
+  flags: ProduceFlags,
+  timeoutMs: number,
+): Promise<RecordEncoder> {
   const { subject = `${topic}-value`, schema: file, schemaVersion: version, message, keySubject } = flags
-  if (file !== undefined && version !== undefined) throw usageFailure('--schema and --schema-version cannot be used together.')
+  if (file !== undefined && version !== undefined)
+    throw usageFailure('--schema and --schema-version cannot be used together.')
   const registry = openRegistry(cluster, flags.registry, timeoutMs)
   const open = (choice: SchemaChoice): Promise<SchemaEncoder> =>
     openEncoder(registry, choice).catch((error: unknown) => {
@@ -25,7 +31,8 @@ export async function openRecordEncoder(cluster: Cluster, topic: string, flags: 
     })
   const register = file === undefined ? undefined : await withReferences(registry, await readSchemaFile(file))
   const hasValueFlag = [flags.encode, flags.subject, file, version, message].some((flag) => flag !== undefined)
-  const values = hasValueFlag || keySubject === undefined ? await open({ subject, version, register, message }) : undefined
+  const values =
+    hasValueFlag || keySubject === undefined ? await open({ subject, version, register, message }) : undefined
   const keys = keySubject === undefined ? undefined : await open({ subject: keySubject })
   return (record, line) => ({
     ...record,

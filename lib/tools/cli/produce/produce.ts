@@ -96,9 +96,15 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
 }
 
 /** Loads the code for schemas only if a flag asks for them. */
-async function encoderFor(cluster: Cluster, topic: string, flags: ProduceFlags, timeoutMs: number): Promise<RecordEncoder | undefined> {
+async function encoderFor(
+  cluster: Cluster,
+  topic: string,
+  flags: ProduceFlags,
+  timeoutMs: number,
+): Promise<RecordEncoder | undefined> {
   const { encode, subject, schema, schemaVersion, message, keySubject, registry } = flags
-  if ([encode, subject, schema, schemaVersion, message, keySubject, registry].every((flag) => flag === undefined)) return undefined
+  if ([encode, subject, schema, schemaVersion, message, keySubject, registry].every((flag) => flag === undefined))
+    return undefined
   return (await import('./encoding.ts')).openRecordEncoder(cluster, topic, flags, timeoutMs)
 }
 

@@ -1,6 +1,14 @@
 /** Registers `samsa schema` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
-import { declareCheck, declareDelete, declareList, declareRegister, declareSet, declareShow, declareTakeover } from './flags.ts'
+import {
+  declareCheck,
+  declareDelete,
+  declareList,
+  declareRegister,
+  declareSet,
+  declareShow,
+  declareTakeover,
+} from './flags.ts'
 
 export function addSchema(program: CliCommand): void {
   const schema = program.command('schema').description('list, check and register Avro, Protobuf and JSON schemas')

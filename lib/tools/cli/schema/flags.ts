@@ -9,7 +9,8 @@ const subjectHelp = 'name of the subject; the values of the topic "orders" use "
 
 function reference(text: string, previous: readonly SchemaReference[] = []): readonly SchemaReference[] {
   const [, name, subject, version = '-1'] = /^([^=]+)=(.+?)(?::(\d+))?$/.exec(text) ?? []
-  if (name === undefined || subject === undefined) throw new InvalidValue('Expected NAME=SUBJECT or NAME=SUBJECT:VERSION.')
+  if (name === undefined || subject === undefined)
+    throw new InvalidValue('Expected NAME=SUBJECT or NAME=SUBJECT:VERSION.')
   return [...previous, { name, subject, version: Number(version) }]
 }
 
@@ -23,8 +24,18 @@ const withSchemaFile = (command: CliCommand) =>
   command
     .argument('<subject>', subjectHelp)
     .argument('<file>', 'the schema: an .avsc, .proto or .json file, or - for standard input')
-    .addOption(new Option('--type <format>', 'format of the schema (default: by its extension or contents)').choices(['avro', 'protobuf', 'json']))
-    .option('--reference <name=subject>', 'a schema that this one refers to, optionally with :VERSION; can be repeated', reference)
+    .addOption(
+      new Option('--type <format>', 'format of the schema (default: by its extension or contents)').choices([
+        'avro',
+        'protobuf',
+        'json',
+      ]),
+    )
+    .option(
+      '--reference <name=subject>',
+      'a schema that this one refers to, optionally with :VERSION; can be repeated',
+      reference,
+    )
     .option(...registryOption)
     .clientOptions()
 
@@ -49,14 +60,19 @@ export const declareShow = (schema: CliCommand) =>
     .examples('samsa schema show orders-value', 'samsa schema show orders-value 2 --json', 'samsa schema show --id 7')
 
 export const declareCheck = (schema: CliCommand) =>
-  withSchemaFile(schema.command('check').description('check whether a schema is compatible with a subject; exits with 6 if it is not')).examples(
-    'samsa schema check orders-value order.avsc',
-  )
+  withSchemaFile(
+    schema
+      .command('check')
+      .description('check whether a schema is compatible with a subject; exits with 6 if it is not'),
+  ).examples('samsa schema check orders-value order.avsc')
 
 export const declareRegister = (schema: CliCommand) =>
   withSchemaFile(schema.command('register').description('add a schema to a subject, if it is compatible'))
     .dryRunOption()
-    .examples('samsa schema register orders-value order.avsc', 'samsa schema register orders-value order.avsc --reference shop.Money=money')
+    .examples(
+      'samsa schema register orders-value order.avsc',
+      'samsa schema register orders-value order.avsc --reference shop.Money=money',
+    )
 
 export const declareSet = (schema: CliCommand) =>
   schema
@@ -64,7 +80,12 @@ export const declareSet = (schema: CliCommand) =>
     .description('set the compatibility rules of a subject, or the default for all subjects')
     .argument('[subject]', subjectHelp)
     .option('--compatibility <level>', compatibilityLevels.join(', '), level)
-    .addOption(new Option('--policy <name>', 'lenient lets a JSON Schema add properties to open objects').choices(['strict', 'lenient']))
+    .addOption(
+      new Option('--policy <name>', 'lenient lets a JSON Schema add properties to open objects').choices([
+        'strict',
+        'lenient',
+      ]),
+    )
     .dryRunOption()
     .option(...registryOption)
     .clientOptions()

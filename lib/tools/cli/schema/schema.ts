@@ -1,6 +1,11 @@
 /** The subcommands of `samsa schema`. They use only the REST API, so they work with any compatible registry. */
 import { openRegistry } from '../../../client/schemas/open-registry.ts'
-import { type CheckResult, RegistryClient, type SchemaJson, subjectPath } from '../../../client/schemas/registry-client.ts'
+import {
+  type CheckResult,
+  RegistryClient,
+  type SchemaJson,
+  subjectPath,
+} from '../../../client/schemas/registry-client.ts'
 import { listSubjects } from '../../../client/schemas/subject-list.ts'
 import { urlTransport } from '../../../client/schemas/transport.ts'
 import { plural } from '../../../common/quantities.ts'
@@ -16,24 +21,43 @@ import { withCluster } from '../shared/with-cluster.ts'
 import type { CheckFlags, DeleteFlags, ListFlags, RegisterFlags, SetFlags, ShowFlags } from './flags.ts'
 
 /** Runs `work` with the registry at `--registry`, which needs no cluster, or else with the cluster's registry. */
-function withRegistry<Result>(flags: ClientFlags & { readonly registry?: string }, work: (registry: RegistryClient) => Promise<Result>): Promise<Result> {
+function withRegistry<Result>(
+  flags: ClientFlags & { readonly registry?: string },
+  work: (registry: RegistryClient) => Promise<Result>,
+): Promise<Result> {
   if (flags.registry !== undefined) return work(new RegistryClient(urlTransport(flags.registry, flags.timeout * 1000)))
   return withCluster(flags, (cluster, timeoutMs) => work(openRegistry(cluster, undefined, timeoutMs)))
 }
 
 export async function schemaList(flags: ListFlags): Promise<void> {
-  const subjects = await withRegistry(flags, (registry) => listSubjects(registry, flags.deleted === true ? 'all' : 'live'))
+  const subjects = await withRegistry(flags, (registry) =>
+    listSubjects(registry, flags.deleted === true ? 'all' : 'live'),
+  )
   if (flags.json === true) return printJson(subjects)
   if (subjects.length === 0) return say('There are no subjects. "samsa schema register" adds one.')
-  const rows = subjects.map(({ subject, schemaType, version, id, deleted }) => [`${visible(subject)}${deleted ? ' (deleted)' : ''}`, schemaType, version, id])
+  const rows = subjects.map(({ subject, schemaType, version, id, deleted }) => [
+    `${visible(subject)}${deleted ? ' (deleted)' : ''}`,
+    schemaType,
+    version,
+    id,
+  ])
   print(table(['SUBJECT', 'TYPE', 'VERSION', 'ID'], rows))
 }
 
-export async function schemaShow(subject: string | undefined, version: number | undefined, flags: ShowFlags): Promise<void> {
+export async function schemaShow(
+  subject: string | undefined,
+  version: number | undefined,
+  flags: ShowFlags,
+): Promise<void> {
   const { id } = flags
   if (id === undefined ? subject === undefined : version !== undefined)
-    throw usageFailure('specify a subject with an optional version, or --id NUMBER.', '"samsa schema list" shows all subjects.')
-  const json = await withRegistry(flags, (registry) => (id === undefined ? registry.version(subject ?? '', version) : registry.byId(id, subject)))
+    throw usageFailure(
+      'specify a subject with an optional version, or --id NUMBER.',
+      '"samsa schema list" shows all subjects.',
+    )
+  const json = await withRegistry(flags, (registry) =>
+    id === undefined ? registry.version(subject ?? '', version) : registry.byId(id, subject),
+  )
   if (flags.json === true) return printJson(json)
   print(json.schemaType === 'PROTOBUF' ? json.schema.trimEnd() : formatExactJson(parseExactJson(json.schema), '\n'))
   for (const reference of json.references ?? [])
@@ -52,7 +76,9 @@ function reportFindings(subject: string, { isCompatible, errors, warnings }: Che
 }
 
 export async function schemaCheck(subject: string, file: string, flags: CheckFlags): Promise<number> {
-  const result = await withRegistry(flags, async (registry) => registry.check(subject, await readSchema(registry, file, flags)))
+  const result = await withRegistry(flags, async (registry) =>
+    registry.check(subject, await readSchema(registry, file, flags)),
+  )
   if (flags.json === true) printJson({ subject, ...result })
   else {
     reportFindings(subject, result)
@@ -66,7 +92,8 @@ export async function schemaRegister(subject: string, file: string, flags: Regis
     const schema = await readSchema(registry, file, flags)
     const existing = await registry.lookUp(subject, schema)
     // The response to a registration cannot carry warnings, so the schema is checked first.
-    const check = existing === undefined ? await registry.check(subject, schema) : { isCompatible: true, errors: [], warnings: [] }
+    const check =
+      existing === undefined ? await registry.check(subject, schema) : { isCompatible: true, errors: [], warnings: [] }
     if (flags.json !== true) reportFindings(subject, check)
     if (!check.isCompatible) {
       if (flags.json === true) printJson({ subject, ...check })
@@ -74,13 +101,23 @@ export async function schemaRegister(subject: string, file: string, flags: Regis
     }
     const isNew = existing === undefined
     if (flags.dryRun === true) {
-      showPreview({ json: { subject, isNew, ...check }, would: isNew ? [`add a version to subject "${subject}".`] : [], notChecked: [permission] }, flags)
+      showPreview(
+        {
+          json: { subject, isNew, ...check },
+          would: isNew ? [`add a version to subject "${subject}".`] : [],
+          notChecked: [permission],
+        },
+        flags,
+      )
       return exit.ok
     }
     const id = existing?.id ?? (await registry.register(subject, schema))
     const version = (existing ?? (await registry.lookUp(subject, schema)))?.version
     if (flags.json === true) printJson({ subject, version, id, isNew, ...check })
-    else print(`${isNew ? 'Registered' : 'The schema already is'} version ${version} of subject "${subject}", with id ${id}.`)
+    else
+      print(
+        `${isNew ? 'Registered' : 'The schema already is'} version ${version} of subject "${subject}", with id ${id}.`,
+      )
     return exit.ok
   })
 }
@@ -92,21 +129,31 @@ export async function schemaSet(subject: string | undefined, flags: SetFlags): P
   const change = `${changes.join(' and ')} for ${subject === undefined ? 'all subjects without their own setting' : `subject "${subject}"`}.`
   const json = { subject: subject ?? null, ...config }
   if (flags.dryRun === true) return showPreview({ json, would: [`set ${change}`], notChecked: [permission] }, flags)
-  await withRegistry(flags, (registry) => registry.request('PUT', `/config/${encodeURIComponent(subject ?? '')}`.replace(/\/$/, ''), config))
+  await withRegistry(flags, (registry) =>
+    registry.request('PUT', `/config/${encodeURIComponent(subject ?? '')}`.replace(/\/$/, ''), config),
+  )
   if (flags.json === true) printJson(json)
   else print(`Set ${change}`)
 }
 
 export async function schemaDelete(subject: string, version: number | undefined, flags: DeleteFlags): Promise<void> {
   const isPermanent = flags.permanent === true
-  const described = (versions: readonly number[]): string => `${plural(versions.length, 'version')} of subject "${subject}": ${versions.join(', ')}.`
+  const described = (versions: readonly number[]): string =>
+    `${plural(versions.length, 'version')} of subject "${subject}": ${versions.join(', ')}.`
   await withRegistry(flags, async (registry) => {
     if (flags.dryRun === true) {
       const path = `${subjectPath(subject)}/versions${version === undefined ? '' : `/${version}`}?deleted=${isPermanent}`
       const found = await registry.request<unknown>('GET', path)
       const versions = version === undefined ? (found as number[]) : [version]
       const would = [`${isPermanent ? 'permanently delete' : 'soft-delete'} ${described(versions)}`]
-      return showPreview({ json: { subject, versions, permanent: isPermanent }, would, notChecked: [permission, 'whether the versions can be deleted'] }, flags)
+      return showPreview(
+        {
+          json: { subject, versions, permanent: isPermanent },
+          would,
+          notChecked: [permission, 'whether the versions can be deleted'],
+        },
+        flags,
+      )
     }
     const path = `${subjectPath(subject)}${version === undefined ? '' : `/versions/${version}`}?permanent=${isPermanent}`
     const versions = [await registry.request<number | number[]>('DELETE', path)].flat()
@@ -118,5 +165,10 @@ export async function schemaDelete(subject: string, version: number | undefined,
 export async function schemaTakeover(flags: ClientFlags): Promise<void> {
   const result = await withRegistry(flags, (registry) => registry.request<{ changed: boolean }>('POST', '/v1/takeover'))
   if (flags.json === true) printJson(result)
-  else print(result.changed ? 'Samsa now accepts changes to the topic "_schemas".' : 'Samsa already accepts changes to the topic "_schemas".')
+  else
+    print(
+      result.changed
+        ? 'Samsa now accepts changes to the topic "_schemas".'
+        : 'Samsa already accepts changes to the topic "_schemas".',
+    )
 }

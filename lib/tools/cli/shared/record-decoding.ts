@@ -10,7 +10,9 @@ import { say } from './output.ts'
 const maxWarnings = 10
 
 /** Returns a chunk's records with their keys and values as JSON text, where they have a schema. */
-export type ChunkDecoder = (chunk: Pick<RecordChunk, 'topic' | 'partition' | 'records'>) => Promise<readonly ConsumedRecord[]>
+export type ChunkDecoder = (
+  chunk: Pick<RecordChunk, 'topic' | 'partition' | 'records'>,
+) => Promise<readonly ConsumedRecord[]>
 
 /** Returns a decoder that loads its code and contacts the registry only when a record names a schema. */
 export function chunkDecoder(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number): ChunkDecoder {

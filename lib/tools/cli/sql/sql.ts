@@ -82,7 +82,8 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
 function chunkReader(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number, ended: AbortSignal) {
   const decode = chunkDecoder(cluster, registryUrl, timeoutMs)
   return async function* (ranges: readonly Range[], follows: boolean): AsyncGenerator<RecordChunk> {
-    for await (const chunk of readRanges(cluster, ranges, follows, ended)) yield { ...chunk, records: await decode(chunk) }
+    for await (const chunk of readRanges(cluster, ranges, follows, ended))
+      yield { ...chunk, records: await decode(chunk) }
   }
 }
 

@@ -73,7 +73,8 @@ function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {
 }
 
 function printWarnings({ steps, movedKeys }: Plan): void {
-  for (const step of steps) if (step.kind === 'schema') for (const warning of step.warnings) say(`Warning: ${step.file}: ${warning}`)
+  for (const step of steps)
+    if (step.kind === 'schema') for (const warning of step.warnings) say(`Warning: ${step.file}: ${warning}`)
   if (movedKeys.length > 0)
     say(
       `Warning: adding partitions moves keys to other partitions, and compaction does not remove their old values: ${shortList(movedKeys)}.`,

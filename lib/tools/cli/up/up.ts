@@ -1,5 +1,6 @@
 /** `samsa up`: creates, extends or restarts a cluster in the background. */
 import type { UpFlags } from './flags.ts'
+import { withHttpPorts } from '../../local-cluster/node-ports.ts'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
@@ -24,11 +25,7 @@ import { onInterrupt } from '../shared/interruption.ts'
 import { rejectReservedKeys, validateConfigs } from '../../local-cluster/node-config.ts'
 import { duration } from '../../../common/quantities.ts'
 import { printJson } from '../shared/output.ts'
-import {
-  defaultPort,
-  findFreePorts,
-  tryListen,
-} from '../../local-cluster/port-search.ts'
+import { defaultPort, findFreePorts, tryListen } from '../../local-cluster/port-search.ts'
 import { findProcesses, waitForKilledNodes } from '../../local-cluster/processes.ts'
 import { killNodesOfDeletedFolder, rejectOrphans } from '../../local-cluster/orphans.ts'
 import { exitWithSignal } from '../../../platform/signals.ts'

@@ -1,4 +1,5 @@
 /** Buffers the fetched records of one input partition until the task processes them. */
+import { decodePart } from '../../../client/schemas/schema-reader.ts'
 import { timeHeader } from './steps.ts'
 import { rejectPromise } from './synchronous.ts'
 import { toEventTime } from './time.ts'
@@ -77,7 +78,7 @@ function decodeRecord({ kind, step }: Input, record: InputRecord): DecodedRecord
   let error: unknown
   try {
     if (record.value !== null && 'value' in step)
-      value = rejectPromise((step.value as Decoding).decode(record.value), 'The codec')
+      value = rejectPromise(decodePart(step.value as Decoding, record, 'value'), 'The codec')
     if (step.kind === 'stream' && step.time !== undefined && record.value !== null)
       time = toEventTime(step.time(value), 'The result of "time"')
   } catch (caught) {

@@ -7,6 +7,7 @@ import { type Millis, type Offset, type Timestamp, type TopicId, zeroUuid } from
 import { describeConfigs } from '../../../client/admin/configs.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import type { ConsumerOptions } from '../../../client/consumer/consumer-options.ts'
 import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { ResponseError } from '../../../client/errors.ts'
@@ -63,7 +64,12 @@ export class ChangelogReader {
   /** The number of records restored so far. */
   restored = 0
 
-  constructor(cluster: Cluster, database: StateDatabase, onFailure: (error: unknown) => void) {
+  constructor(
+    cluster: Cluster,
+    database: StateDatabase,
+    onFailure: (error: unknown) => void,
+    prepare?: ConsumerOptions['prepare'],
+  ) {
     this.#cluster = cluster
     this.#database = database
     this.#onFailure = onFailure
@@ -71,6 +77,7 @@ export class ChangelogReader {
       isolation: 'readCommitted',
       maxBytes: 8 << 20,
       maxBufferedBytes: 16 << 20,
+      prepare,
       retryTimeoutMs: Infinity,
       onOutOfRange: (partition) => this.#restart(partition),
     })

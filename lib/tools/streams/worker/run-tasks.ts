@@ -12,6 +12,7 @@ import { internalTopic, planOf } from '../plan.ts'
 import { StateDatabase } from '../state/state-database.ts'
 import { PartitionsAddedError, checkTables, taskCount } from './added-partitions.ts'
 import { createInternalTopics } from './internal-topics.ts'
+import { inputSchemaLoading } from './schemas.ts'
 import { Standbys } from './standbys.ts'
 import { compareShapes, lastShapes } from './state-shapes.ts'
 import { fetchNotes } from './task-notes.ts'
@@ -68,7 +69,12 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     await mkdir(stateFolder, { recursive: true })
     await writeFile(join(stateFolder, '.gitignore'), '*\n')
     database = await StateDatabase.openFree(join(stateFolder, plan.program), clock, random)
-    const changelogs = new ChangelogReader(changelogCluster, database, (error) => worker.fail(error))
+    const changelogs = new ChangelogReader(
+      changelogCluster,
+      database,
+      (error) => worker.fail(error),
+      inputSchemaLoading(plan),
+    )
     const deps = { plan, cluster, database, changelogs }
     const standbys = new Standbys(deps, onRetry)
     let [beganAt, restored] = [clock.monotonic(), 0]

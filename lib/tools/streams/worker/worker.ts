@@ -17,6 +17,7 @@ import { type NamedPartition, partitionKey } from '../../../client/topic-partiti
 import { PartitionsAddedError, checkInputs, taskCount } from './added-partitions.ts'
 import { Committer } from './committer.ts'
 import type { RunningTask } from './running-task.ts'
+import { inputSchemaLoading } from './schemas.ts'
 import { TableEnds } from './table-ends.ts'
 import { taskAssignor } from './task-assignor.ts'
 import { TaskOpener, type TaskDeps } from './task-opener.ts'
@@ -91,6 +92,7 @@ export class Worker {
       maxBytes: 512 << 10,
       partitionMaxBytes: 256 << 10,
       maxBufferedBytes: 1 << 20,
+      prepare: inputSchemaLoading(deps.plan),
       retryTimeoutMs: Infinity,
       onRetry: deps.onRetry,
       onOutOfRange: (assignment) => void this.#continueAtStart(assignment),

@@ -28,7 +28,13 @@ t.test('a batch is assigned its offset and leader epoch, and the response includ
 t.test('a batch with an expected offset is rejected if another batch was appended first', async (t) => {
   const { topic, produce, broker } = await heldBroker()
   const topicPartition = await topic('a')
-  const appendAt = (expectedOffset) => broker.produce({ acks: -1, timeoutMs: 1000, transactionalId: null, partitions: [{ topicPartition, records: batchOf(1), expectedOffset }] })
+  const appendAt = (expectedOffset) =>
+    broker.produce({
+      acks: -1,
+      timeoutMs: 1000,
+      transactionalId: null,
+      partitions: [{ topicPartition, records: batchOf(1), expectedOffset }],
+    })
   await produce(topicPartition, batchOf(2))
   assertMatch(t, await appendAt(0), [{ error: 'OFFSET_NOT_AVAILABLE', baseOffset: -1 }])
   assertMatch(t, await appendAt(2), [{ error: 'NONE', baseOffset: 2 }])

@@ -1,0 +1,41 @@
+/** A codec for Avro, Protobuf and JSON Schema records in the wire format of Confluent's schema registry. */
+import type { ClientOptions } from './client-options.ts'
+import type { Codec } from './codecs.ts'
+
+/** Options of `schemaCodec`. Specify either `url`, or the connection options of a Samsa cluster. */
+export interface SchemaCodecOptions extends Partial<Pick<ClientOptions, 'bootstrapServers' | 'ssl' | 'sasl'>> {
+  /** The URL of a schema registry, which may contain `USER:PASSWORD@`. */
+  readonly url?: string | undefined
+  /** The subject whose schema is used for encoding, such as `orders-value`. Without it, the codec can only decode. */
+  readonly subject?: string | undefined
+  /** The version to encode with. Defaults to the version that is the latest when the codec is created. */
+  readonly version?: number | undefined
+  /** A schema to register in the subject and to encode with, as text or as a parsed JSON object. */
+  readonly schema?: string | object | undefined
+  /** The format of `schema`. Defaults to `AVRO`. */
+  readonly schemaType?: 'AVRO' | 'PROTOBUF' | 'JSON' | undefined
+  /** The registered schemas that `schema` refers to. */
+  readonly references?:
+    | readonly { readonly name: string; readonly subject: string; readonly version: number }[]
+    | undefined
+  /** The Protobuf message to encode. Defaults to the first message of the schema. */
+  readonly message?: string | undefined
+}
+
+/**
+ * A codec that decodes each record with the schema that it was written with. A consumer loads those schemas as it
+ * needs them. An integer that a number cannot hold exactly is a bigint, and decimals and times are strings.
+ */
+export interface SchemaCodec<Value> extends Codec<Value> {
+  /** Loads the schema of a key or value if necessary, and decodes it. This is for use outside of Samsa's consumers. */
+  decodeAsync(bytes: Buffer): Promise<Value>
+}
+
+/**
+ * Creates a codec that uses a schema registry. It needs no closing. Rejects if the registry is unavailable, the subject
+ * does not exist, or the registry rejects the schema.
+ */
+export async function schemaCodec<Value = unknown>(options: SchemaCodecOptions): Promise<SchemaCodec<Value>> {
+  const { openCodec } = await import('../schemas/registry-codec.ts')
+  return (await openCodec(options)) as SchemaCodec<unknown> as SchemaCodec<Value>
+}

@@ -1,0 +1,108 @@
+/** Converts between Connect's data and the JSON form of Avro, Protobuf and JSON Schema values. */
+import { type Json, JsonNumber, jsonOfValue } from '../../../schema/json.ts'
+import type { SchemaType } from '../../../schema/types.ts'
+import { formatJson } from '../json.ts'
+import { dateOf, dayMs, decimalName, logicalTypes } from '../schema-json.ts'
+import type { Data, Schema } from '../types.ts'
+import { identifier } from './registry-schemas.ts'
+
+/** The schema of a value that is kept as JSON text. */
+export const jsonText: Schema = {
+  type: 'string',
+  optional: true,
+  name: 'io.debezium.data.Json',
+  parameters: { source: 'schema registry' },
+}
+
+type Members = Readonly<Record<string, unknown>>
+
+/** Converts a decoded value to data of its schema. */
+export function dataOf(json: unknown, schema: Schema | undefined): Data {
+  if (json === null || json === undefined || schema === undefined) return (json ?? null) as Data
+  const { type, name, fields } = schema
+  // The marker tells a value that has to become text from a string that already is JSON text.
+  if (schema.parameters === jsonText.parameters) return formatJson(json)
+  if (name === decimalName) return typeof json === 'string' ? json : formatJson(json)
+  if (name === logicalTypes.date.name || name === logicalTypes.timestamp.name || name === logicalTypes.time.name)
+    return timeOf(json, name)
+  if (typeof json === 'string') return fromText(json, schema)
+  if (typeof json !== 'object') return (typeof json === 'bigint' && type === 'double' ? Number(json) : json) as Data
+  if (Array.isArray(json)) return json.map((item) => dataOf(item, schema.items))
+  const members = json as Members
+  if (fields === undefined)
+    return Object.fromEntries(Object.entries(members).map(([key, item]) => [key, dataOf(item, schema.values)]))
+  return Object.fromEntries(
+    fields.map((field) => [
+      field.field,
+      dataOf(Object.hasOwn(members, field.field) ? members[field.field] : null, field),
+    ]),
+  )
+}
+
+function fromText(text: string, { type }: Schema): Data {
+  if (type === 'bytes') return Buffer.from(text, 'base64')
+  if (type === 'float' || type === 'double') return Number(text)
+  if (type !== 'int64') return text
+  return Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text)
+}
+
+/** Avro has ISO 8601 text, JSON Schema has numbers, and Protobuf has messages with the parts of a date or a time. */
+function timeOf(json: unknown, name: string): Data {
+  const isTime = name === logicalTypes.time.name
+  if (typeof json === 'number' || typeof json === 'bigint')
+    return isTime ? json : dateOf(json, name === logicalTypes.date.name ? dayMs : 1)
+  if (typeof json === 'string')
+    return isTime ? Date.parse(`1970-01-01T${json}Z`) : new Date(/T.*\d$/.test(json) ? `${json}Z` : json)
+  const {
+    year = 0,
+    month = 0,
+    day = 0,
+    hours = 0,
+    minutes = 0,
+    seconds = 0,
+    nanos = 0,
+  } = json as Readonly<Record<string, number>>
+  if (isTime) return ((hours * 60 + minutes) * 60 + seconds) * 1000 + Math.floor(nanos / 1e6)
+  return new Date(new Date(0).setUTCFullYear(year, month - 1, day))
+}
+
+/** Converts data to the JSON that the encoder of a format accepts. */
+export function registryValue(format: SchemaType, data: Data, schema: Schema | undefined): Json {
+  const value = convert(format, data, schema)
+  return format === 'PROTOBUF' && schema !== undefined && schema.type !== 'struct' ? new Map([['value', value]]) : value
+}
+
+function convert(format: SchemaType, data: Data | undefined, schema: Schema | undefined): Json {
+  if (data === null || data === undefined || schema === undefined) return jsonOfValue(data)
+  const { name, fields } = schema
+  if (name === decimalName && format === 'JSON' && typeof data === 'string') {
+    if (!/^-?\d+(?:\.\d+)?$/.test(data)) throw new Error(`The decimal ${data} cannot be written as a JSON number.`)
+    return new JsonNumber(data)
+  }
+  if (data instanceof Date || name === logicalTypes.time.name) return jsonOfValue(timeValue(format, Number(data), name))
+  if (typeof data !== 'object' || Buffer.isBuffer(data)) return jsonOfValue(data)
+  if (Array.isArray(data)) return data.map((item: Data) => convert(format, item, schema.items))
+  const members = data as Readonly<Record<string, Data>>
+  if (fields === undefined)
+    return new Map(Object.entries(members).map(([key, item]) => [key, convert(format, item, schema.values)]))
+  return new Map(
+    fields.map((field) => [
+      format === 'JSON' ? field.field : identifier(field.field),
+      convert(format, members[field.field], field),
+    ]),
+  )
+}
+
+function timeValue(format: SchemaType, ms: number, name: string | undefined): unknown {
+  const isDate = name === logicalTypes.date.name
+  if (format !== 'PROTOBUF') return isDate ? Math.floor(ms / dayMs) : ms
+  const date = new Date(ms)
+  if (isDate) return { year: date.getUTCFullYear(), month: date.getUTCMonth() + 1, day: date.getUTCDate() }
+  if (name !== logicalTypes.time.name) return date
+  return {
+    hours: Math.floor(ms / 3_600_000),
+    minutes: date.getUTCMinutes(),
+    seconds: date.getUTCSeconds(),
+    nanos: (ms % 1000) * 1e6,
+  }
+}
