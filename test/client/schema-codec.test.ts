@@ -1,14 +1,15 @@
 /** `schemaCodec` in producers, consumers and stream programs. */
 import { join } from 'node:path'
 import t from 'tap'
-import { Consumer, Producer, schemaCodec } from '../../lib/client/index.ts'
+import { Consumer, Producer, schemaCodec, ShareConsumer } from '../../lib/client/index.ts'
 import { program } from '../../lib/tools/streams/program.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { avro } from '../node/registry/support.ts'
 import { assertMatch, assertRejects, containing } from '../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
+import { until } from '../support/waiting.ts'
 
-const cluster = await createCluster({ topics: { orders: {}, customers: {}, visits: {}, greetings: {} } })
+const cluster = await createCluster({ topics: { orders: {}, jobs: {}, customers: {}, visits: {}, greetings: {} } })
 t.teardown(() => cluster.stop())
 const client = { bootstrapServers: cluster.bootstrap }
 
@@ -57,6 +58,23 @@ t.test(
     })
   },
 )
+
+t.test('a share consumer loads the schemas of its records', async (t) => {
+  const value = await schemaCodec(client)
+  const writer = await schemaCodec({ ...client, subject: 'jobs-value', schema: avro('job') })
+  await using producer = new Producer({ ...client, value: writer })
+  const consumer = new ShareConsumer({ ...client, groupId: 'workers', topics: ['jobs'], value })
+  const received: unknown[] = []
+  const running = consumer.forEach((record) => void received.push(record.value))
+  // A share group starts at the end of the topic, so records are sent until one arrives.
+  await until(
+    'a record arrives',
+    async () => (await producer.send('jobs', { value: { job: 1 } })) && received.length > 0,
+  )
+  await consumer.close()
+  await running
+  t.strictSame(received[0], { job: 1 })
+})
 
 t.test('a stream program joins with a table whose schema is newer than the codec', async (t) => {
   const named = { name: 'name', type: 'string' }

@@ -1,7 +1,7 @@
 /** Decodes fetched records with the application's codecs. */
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { InvalidRecordError } from '../errors.ts'
-import { decodePart } from '../schemas/schema-reader.ts'
+import { decodePart, readerOf } from '../schemas/schema-reader.ts'
 import { bytes, type Decoder, text } from './codecs.ts'
 import type { ConsumerRecord, TopicPartition } from './records.ts'
 
@@ -24,6 +24,12 @@ export class RecordDecoder<Key, Value, Header> {
     this.#key = decoders.key ?? (bytes as Decoder<unknown> as Decoder<Key>)
     this.#value = decoders.value ?? (bytes as Decoder<unknown> as Decoder<Value>)
     this.#headers = decoders.headers ?? (text as Decoder<unknown> as Decoder<Header>)
+  }
+
+  /** Loads the schemas of a record that no fetcher has prepared. Returns undefined if there is nothing to load. */
+  loadSchemas(record: ConsumedRecord): Promise<unknown> | undefined {
+    const [key, value] = [readerOf(this.#key)?.load([record], 'key'), readerOf(this.#value)?.load([record], 'value')]
+    return (key ?? value) === undefined ? undefined : Promise.all([key, value])
   }
 
   /** Throws InvalidRecordError if a codec fails. */

@@ -105,7 +105,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
     return this.close()
   }
 
-  /** Rejects only if one of the application's callbacks throws. */
+  /** Rejects only if one of the application's callbacks throws, or if a codec's schema registry is unavailable. */
   async #handle(
     delivery: Delivery,
     decide: (verdict: Verdict) => void,
@@ -117,6 +117,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
       decide({ type, reason: reasonOf(reason) })
       return delivery.confirmation
     }
+    const loading = this.#decoder.loadSchemas(raw)
+    if (loading !== undefined) await loading
     let record: ShareRecord<Key, Value, Header>
     try {
       record = Object.assign(this.#decoder.decode(delivery.partition, raw), {

@@ -52,6 +52,7 @@ export class SchemaDecoder {
   readonly #clock: Pick<Clock, 'monotonic'>
   readonly #lookups = new BoundedCache<string, Lookup>(maxCachedBytes)
   readonly #output = new JsonOutput()
+  #loading: Promise<void> = Promise.resolve()
   /** Set once the brokers have turned out to have no registry. */
   #unsupported: ClientError | undefined
 
@@ -96,7 +97,12 @@ export class SchemaDecoder {
 
   /** Loads schemas for `decodeLoaded`. Rejects as `decode` does. */
   async load(ids: readonly SchemaId[], subject: string): Promise<void> {
-    for (const id of ids) if (this.#cached(id, subject) === undefined) await this.#load(id, subject)
+    // Loads run one after another, so that concurrent handlers that need the same schema request it only once.
+    const loading = this.#loading.then(async () => {
+      for (const id of ids) if (this.#cached(id, subject) === undefined) await this.#load(id, subject)
+    })
+    this.#loading = loading.catch(() => undefined)
+    await loading
   }
 
   /** Decodes a key or a value without waiting. Returns undefined if it does not name a schema. */

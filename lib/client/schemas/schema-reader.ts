@@ -18,7 +18,7 @@ export interface SchemaReader {
 export const schemaReader = Symbol.for('samsa.schemaReader')
 
 /** Returns the reader of a codec that uses a schema registry. */
-function readerOf(codec: unknown): SchemaReader | undefined {
+export function readerOf(codec: unknown): SchemaReader | undefined {
   return (codec as { readonly [schemaReader]?: SchemaReader } | undefined)?.[schemaReader]
 }
 

@@ -106,7 +106,10 @@ function takeOver(call: Call): Outcome {
   const records = [...new Map([[defaultContext, 0], ...highestIds])].map(([context, id]) =>
     highestIdRecord(context, id),
   )
-  return { ...respond({ changed: hasForeignOwner }, hasForeignOwner ? records : []), takesOver: true }
+  return {
+    ...respond({ changed: hasForeignOwner }, hasForeignOwner && !call.flag('dryRun') ? records : []),
+    takesOver: true,
+  }
 }
 
 const routes: Readonly<Record<string, Route>> = {

@@ -72,6 +72,7 @@ t.test('only reads a topic that another registry has written last, until it is t
   )
   t.equal((await registry.byId(21)).schema, '"int"')
   const refusal = { code: 42205, message: containing('samsa schema takeover') }
+  t.strictSame(await registry.request('POST', '/v1/takeover?dryRun=true'), { changed: true })
   await assertRejects(t, registry.register('t', { schema: '"long"' }), refusal)
   await registry.request('POST', '/v1/takeover')
   t.equal(await registry.register('t', { schema: '"long"' }), 22)

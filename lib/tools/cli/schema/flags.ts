@@ -107,6 +107,7 @@ export const declareTakeover = (schema: CliCommand) =>
   schema
     .command('takeover')
     .description('let Samsa write to the topic _schemas after another registry; stop that registry first')
+    .dryRunOption()
     .clientOptions()
     .examples('samsa schema takeover')
 

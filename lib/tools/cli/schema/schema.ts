@@ -15,7 +15,7 @@ import { exit, usageFailure } from '../../common/failure.ts'
 import { readSchemaFile, withReferences } from '../../common/schema-files.ts'
 import { visible } from '../../common/visible-text.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
-import { permission, showPreview } from '../shared/dry-run.ts'
+import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import type { CheckFlags, DeleteFlags, ListFlags, RegisterFlags, SetFlags, ShowFlags } from './flags.ts'
@@ -162,9 +162,16 @@ export async function schemaDelete(subject: string, version: number | undefined,
   })
 }
 
-export async function schemaTakeover(flags: ClientFlags): Promise<void> {
-  const result = await withRegistry(flags, (registry) => registry.request<{ changed: boolean }>('POST', '/v1/takeover'))
-  if (flags.json === true) printJson(result)
+export async function schemaTakeover(flags: DryRunFlags): Promise<void> {
+  const result = await withRegistry(flags, (registry) =>
+    registry.request<{ changed: boolean }>('POST', `/v1/takeover?dryRun=${flags.dryRun === true}`),
+  )
+  if (flags.dryRun === true)
+    showPreview(
+      { json: result, would: result.changed ? ['take over the topic "_schemas".'] : [], notChecked: [] },
+      flags,
+    )
+  else if (flags.json === true) printJson(result)
   else
     print(
       result.changed
