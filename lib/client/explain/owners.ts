@@ -13,8 +13,7 @@ import { hasBacklog } from './lag-trend.ts'
 export interface OwnerFetches {
   /** The time of the owner's latest fetch, from any partition. */
   readonly lastAt: Timestamp
-  /** The owner's position in the partition, or undefined if it has never fetched the partition. */
-  readonly position: FetchPosition | undefined
+  readonly position: FetchPosition
   /** Whether the owner keeps moving back to the same offset of the partition. */
   readonly isSeekingBack: boolean
 }
@@ -98,9 +97,10 @@ function fetchesOf(
   const fetches = new Map<string, OwnerFetches>()
   for (const [key, owner] of owners) {
     const [position, another] = positions.get(key) ?? []
-    const lastAt = lastFetches.get(owner)
-    const isSeekingBack = position !== undefined && position.rewinds > 2 && position.rewoundAgoMs < maxBackoffMs
-    if (lastAt !== undefined && another === undefined) fetches.set(key, { lastAt, position, isSeekingBack })
+    // A missing position proves nothing, because the partition's leader may not have responded or may be too old.
+    if (position === undefined || another !== undefined || position.latestOffset < 0) continue
+    const isSeekingBack = position.rewinds > 2 && position.rewoundAgoMs < maxBackoffMs
+    fetches.set(key, { lastAt: lastFetches.get(owner) ?? 0, position, isSeekingBack })
   }
   return fetches
 }

@@ -2,7 +2,7 @@
 import { enumeration } from '../../../common/enumeration.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { recentMs, stepsOf } from '../commit-rhythm.ts'
-import { formatPartitions, formatTime, formatTimes, shellWord } from '../finding.ts'
+import { formatPartitions, formatTime, formatTimes, type Remedy, shellWord } from '../finding.ts'
 import { subscribedTopics } from '../group-evidence.ts'
 import { lagOf } from '../lag-trend.ts'
 import { expectedBy } from '../membership.ts'
@@ -63,32 +63,41 @@ export const unsubscribedTopic: Rule = (group) => {
 }
 
 /** Detects records that were deleted before the group committed them. */
-export const recordsRemoved: Rule = ({ name, open }) => {
-  const affected = partitionsOf(open).filter(
-    ({ committed, start }) => committed !== null && start !== null && committed < start,
+export const recordsRemoved: Rule = (group) => {
+  const { name, at, open } = group
+  const entries = open.filter(
+    ({ partition: { committed, start } }) => committed !== null && start !== null && committed < start,
   )
+  const affected = partitionsOf(entries)
   const [first] = affected
   if (first === undefined) return undefined
   const lost = affected.reduce((sum, { committed, start }) => sum + (start ?? 0) - (committed ?? 0), 0)
+  const movedAt = entries[0]?.movedAt
+  const isRunning = movedAt !== undefined && !isEmpty(group) && entries[0]?.state === 'onTime'
+  const reset = {
+    purpose: 'To resume at the earliest offset, stop the consumers and run',
+    command: `samsa group reset ${shellWord(name)} ${topicFlag(affected)} --to-earliest --execute`,
+  }
   return {
     cause: 'records removed',
     health: 'unhealthy',
     sentences: [
       `${name} has fallen behind the start of ${formatPartitions(affected)}: up to ${plural(lost, 'record was', 'records were')} deleted, by retention or by a request, before the group committed them.`,
-      'Depending on auto.offset.reset, consumers resume at the earliest offset, resume at the latest offset, or fail.',
+      isRunning
+        ? 'The group is running, but does not keep ahead of the deletions. Make it faster, or keep the records longer.'
+        : 'Depending on auto.offset.reset, consumers resume at the earliest offset, resume at the latest offset, or fail.',
     ],
     observations: [
       `${formatPartitions([first])} starts at offset ${first.start}, but its committed offset is ${first.committed}.`,
+      ...(movedAt === undefined ? [] : [`That offset was committed at ${formatTime(movedAt, at)}.`]),
     ],
-    remedies: [
-      {
-        purpose: 'To resume at the earliest offset, stop the consumers and run',
-        command: `samsa group reset ${shellWord(name)} ${topicFlag(affected)} --to-earliest --execute`,
-      },
-      { purpose: 'To keep records longer', command: `samsa config set topic ${first.topic} retention.ms=…` },
-    ],
+    remedies: [...(isRunning ? [] : [reset]), retentionRemedy(first.topic)],
     partitions: affected,
   }
+}
+
+function retentionRemedy(topic: string): Remedy {
+  return { purpose: 'To keep records longer', command: `samsa config set topic ${topic} retention.ms=…` }
 }
 
 /**
@@ -122,7 +131,7 @@ export const retentionTooShort: Rule = ({ name, at, open }) => {
       'The records were deleted first, and the consumer skipped ahead according to auto.offset.reset. Then its log reports an offset that is out of range.',
       'The group read the records just before they were deleted. Then any further delay would lose records.',
     ],
-    remedies: [{ purpose: 'To keep records longer', command: `samsa config set topic ${topic} retention.ms=…` }],
+    remedies: [retentionRemedy(topic)],
     // If the group is losing records, the start of the partition will soon pass its committed offset again.
     isProvisional: true,
   }
@@ -185,7 +194,7 @@ export const movesBackward: Rule = ({ name, at, open }) => {
 function startOf(group: Case, entry: Assigned): number | undefined {
   const { commits, start } = entry.partition
   const [firstLife] = group.history?.lives ?? []
-  const offset = entry.fetches?.position?.offset
+  const offset = entry.fetches?.position.offset
   const isFirstOwner =
     firstLife !== undefined && group.exits.length === 0 && (commits[0]?.at ?? Infinity) >= firstLife.from
   const isFirstFetch =
@@ -238,9 +247,7 @@ export const noOffsetYet: Rule = (group) => {
   if (isEmpty(group) || group.exits.length > 1) return undefined
   const affected = group.stuck.filter((entry) => {
     const { committed, endAtFirstJoin, end } = entry.partition
-    return (
-      committed === null && endAtFirstJoin === end && entry.owner !== undefined && entry.fetches?.position === undefined
-    )
+    return committed === null && endAtFirstJoin === end && entry.owner !== undefined && entry.fetches === undefined
   })
   if (affected.length === 0) return undefined
   return {
@@ -264,7 +271,7 @@ export const mayHaveBegunAtEnd: Rule = (group) => {
   const affected = group.open.filter((entry) => {
     const { commits, committed, start, end } = entry.partition
     const hasNeverMoved = (commits[0]?.at ?? 0) >= joinedAt && commits.every(({ offset }) => offset === committed)
-    return hasNeverMoved && committed === end && start !== end && entry.fetches?.position === undefined
+    return hasNeverMoved && committed === end && start !== end && entry.fetches === undefined
   })
   const hasOthers = group.all.some(
     (entry) => !affected.includes(entry) && entry.partition.start !== entry.partition.end,

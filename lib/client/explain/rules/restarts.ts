@@ -144,6 +144,9 @@ export const restartLoop: Rule = (group) => {
         }
       : { cause: 'members exit repeatedly', sentences: [diagnosis] }),
     possibleCauses: [
+      ...(churn?.cause === 'rebalances'
+        ? ['A short-lived program, such as a health check or a script, uses the same group id. Then give it its own.']
+        : []),
       `The application fails on a record at or after offset ${unread?.offset} of ${where([first])}${candidate}. Then its log shows an error about the same record each time.`,
       'The application fails on any record, for example because a database is down, or it exits without committing. Then skipping records would lose them and fix nothing.',
       'The consumers are stopped from outside, for example by a failing health check or a memory limit. Then their log shows no error.',

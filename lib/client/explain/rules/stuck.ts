@@ -244,10 +244,10 @@ function symptomWithoutFetches({ at, history, all }: Case, { owner, since }: Ass
 function symptomOf(group: Case, entry: Assigned): Symptom {
   const { at } = group
   const { fetches } = entry
-  const position = fetches?.position
-  if (fetches === undefined || position?.latestOffset === -1) return symptomWithoutFetches(group, entry)
+  if (fetches === undefined) return symptomWithoutFetches(group, entry)
+  const { position } = fetches
   const name = where([entry])
-  if (position !== undefined && fetches.isSeekingBack)
+  if (fetches.isSeekingBack)
     return {
       cause: 'records are retried',
       summary:
@@ -262,15 +262,11 @@ function symptomOf(group: Case, entry: Assigned): Symptom {
       observations: [`The consumer's last fetch was ${duration(at - fetches.lastAt)} ago.`],
       possibleCauses: [causes.blocked, causes.retrying, causes.paused],
     }
-  if (position === undefined || position.agoMs > silentMs)
+  if (position.agoMs > silentMs)
     return {
       cause: 'partition not fetched',
       summary: `fetches other partitions, but not ${name}`,
-      observations: [
-        position === undefined
-          ? `The consumer has never fetched ${name}.`
-          : `The consumer last fetched ${name} ${duration(position.agoMs)} ago.`,
-      ],
+      observations: [`The consumer last fetched ${name} ${duration(position.agoMs)} ago.`],
       possibleCauses: [
         causes.paused,
         `${causes.blocked} Clients stop fetching a partition whose buffer is full.`,
