@@ -19,7 +19,7 @@ export interface Diagnosis {
 }
 
 const severity: Readonly<Record<Health, number>> = { unhealthy: 0, uncertain: 1, healthy: 2 }
-/** How often a rule may apply, each time to other partitions, such as those of another member. */
+/** How often a rule may apply, each time to other partitions, such as another member's partitions. */
 const maxRepeats = 3
 
 /** Diagnoses a group. */

@@ -1,4 +1,4 @@
-/** The result types of a group diagnosis, and the formatting that its texts share. */
+/** The result types of a group diagnosis, and the formatting that its messages share. */
 import type { Timestamp } from '../../common/ids.ts'
 import { clockTime, localDay, plural } from '../../common/quantities.ts'
 import type { NamedPartition } from '../topic-partition.ts'

@@ -74,7 +74,7 @@ export interface PartitionEvidence extends NamedPartition {
   readonly arrivals: Readonly<Record<Offset, Timestamp>>
   /** An upcoming record that differs from the preceding ones. It is looked up only if the group is not advancing. */
   readonly unusual: UnusualRecord | null
-  /** The average size of the records in the batch of `unread`, or 0 if it is unknown. */
+  /** The average size of the records in the batch of `unread`, or 0 if no record could be read. */
   readonly recordBytes: number
 }
 

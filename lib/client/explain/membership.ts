@@ -56,7 +56,7 @@ function endingOf(
   if (seen !== undefined) return fitsPoll ? 'pollTimeout' : 'left'
   const sessionMs = sessionTimeoutMs ?? defaultSessionMs
   const fitsSession = livedMs >= 0.95 * sessionMs && idleMs > sessionMs - 3000
-  // If both timeouts fit, only an exact match tells them apart.
+  // If both timeouts fit, only an exact match distinguishes them.
   const isExact = Math.abs(idleMs - rebalanceTimeoutMs) < 500 && Math.abs(sessionMs - rebalanceTimeoutMs) > 1000
   if (fitsPoll && (isExact || !fitsSession || idleMs > sessionMs + commitSlackMs)) return 'pollTimeout'
   return fitsSession ? 'silent' : 'unknown'

@@ -76,7 +76,7 @@ t.test('counts a transactional commit only once its transaction has committed', 
   }
 })
 
-t.test("reports a member's fetch positions, without those of the observer that has the same client id", async (t) => {
+t.test("reports a member's fetch positions, but not the observer's, although it has the same client id", async (t) => {
   await producer.send(
     'pair',
     [0, 0, 1].map((partition) => ({ partition, value: 'x' })),

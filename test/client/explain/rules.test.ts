@@ -64,6 +64,23 @@ t.test('a partition is called stuck only after the watch has confirmed it', (t) 
   t.end()
 })
 
+t.test('lag whose records cannot be read is not called stuck, because it may consist of markers', (t) => {
+  const hung = recording('kafka-paused')
+  const partitions = hung.partitions.map((partition) => ({ ...partition, recordBytes: 0 }))
+  assertMatch(t, first({ ...hung, partitions }), { health: 'uncertain', sentences: [/may be stuck/] })
+  t.end()
+})
+
+t.test('a group that has offsets but has never had a member is reported as having no members', (t) => {
+  const reset = {
+    ...recording('samsa-stopped'),
+    history: { lives: [], rebalances: [], aborts: [], pendingCommits: [] },
+  }
+  const commits = reset.partitions[0]?.commits.slice(-1) ?? []
+  t.equal(first(withPartition(reset, { commits }))?.cause, 'no members')
+  t.end()
+})
+
 t.test('a scheduled job is reported once its next run is overdue', (t) => {
   const job = recording('kafka-scheduled-job')
   const later = { ...job, at: job.at + 120_000, watchedSince: job.at, settledAt: job.at + 120_000 }

@@ -130,7 +130,7 @@ export function lagRemedy({ name }: Case): Remedy {
   return { purpose: 'To watch the lag', command: `samsa group lag ${shellWord(name)} --watch` }
 }
 
-/** Formats the `--topic` flag for those of the partitions that belong to the first one's topic. */
+/** Formats the `--topic` flag for the partitions that belong to the first partition's topic. */
 export function topicFlag(partitions: readonly NamedPartition[]): string {
   const topic = partitions[0]?.topic
   return `--topic ${topic}:${partitions.flatMap((other) => (other.topic === topic ? other.partition : [])).join(',')}`

@@ -30,7 +30,7 @@ const restartMs: Millis = 20_000
 /** Withholds a diagnosis until watching has confirmed that a commit is overdue. */
 export const tooEarly: Rule = (group) => {
   const { name, at, watchedSince, history } = group
-  const isLongEmpty = isEmpty(group) && at - (history?.rebalances.at(-1) ?? at) > restartMs
+  const isLongEmpty = isEmpty(group) && history !== null && at - (history.rebalances.at(-1) ?? 0) > restartMs
   if (isLongEmpty && !hasStandaloneConsumer(group) && group.exits.length < 2) return undefined
   const joins = new Map(history?.lives.map(({ memberId, from }) => [memberId, from]))
   const hasNewOwner = ({ owner, patienceMs, since }: Assigned): boolean =>
@@ -217,6 +217,8 @@ const causes = {
   paused: 'The application has paused the partition and has not resumed it. Look for calls to pause().',
   notCommitting:
     'The application processes the records, but does not commit their offsets or commits a wrong offset. Then its output is up to date.',
+  onlyMarkers:
+    'The remaining offsets hold only transaction markers or aborted records. This command could not read them: run it as a user who may read the topic.',
   offByOne:
     'The application commits the offset of the last processed record instead of the next one. Then the lag never drops below 1, and that record is processed again after a restart.',
   dead: 'The consumer has died or is frozen. Check whether its process is running.',
@@ -318,7 +320,7 @@ export const neverCommits: Rule = (group) => {
   }
 }
 
-/** Returns the batch size if a partition is committed every so many records, and the next batch is incomplete. */
+/** Returns the batch size if a partition is committed every N records, and the next batch is incomplete. */
 function incompleteBatch({ partition }: Assigned): number | undefined {
   const sizes = stepsOf(partition.commits)
     .slice(-3)
@@ -350,11 +352,13 @@ export const notCommitting: Rule = (group) => {
   const { summary, cause, observations, possibleCauses } = symptomOf(group, first)
   const consumer = owner === undefined ? 'its consumer, which uses assign(),' : formatClient(owner)
   const batch = affected.every((entry) => incompleteBatch(entry) !== undefined) ? incompleteBatch(first) : undefined
+  const isUnreadable = partition.recordBytes === 0
+  const isCertain = batch === undefined && !isUnreadable
   return {
     cause,
-    health: batch === undefined ? 'unhealthy' : 'uncertain',
+    health: isCertain ? 'unhealthy' : 'uncertain',
     sentences: [
-      `${group.name} ${batch === undefined ? 'is stuck on' : 'has uncommitted records in'} ${where(affected)}: ${consumer} ${summary}.`,
+      `${group.name} ${isCertain ? 'is stuck on' : 'may be stuck on'} ${where(affected)}: ${consumer} ${summary}.`,
       ...(hasUnusualNext(first)
         ? [`The next record in ${where([first])} is unusual, so the handler may be failing on it.`]
         : []),
@@ -374,6 +378,7 @@ export const notCommitting: Rule = (group) => {
         : [
             `The application commits every ${count(batch)} records, as it did before, and is waiting for more. Then this lag is harmless.`,
           ]),
+      ...(isUnreadable ? [causes.onlyMarkers] : []),
       ...(isOffByOne(group) ? [causes.offByOne] : []),
       ...possibleCauses,
     ],

@@ -125,7 +125,7 @@ export function withQuota(rule: Rule): Rule {
   }
 }
 
-/** Says whether more consumers would be enough for the share that is furthest behind. */
+/** Advises whether more consumers would be enough for the share that is furthest behind. */
 function scalingAdvice({ group, all }: Case, { entries }: Share, { periodMs, consumed }: Trend): string {
   const hot = entries.find(({ partition }) => growthOf(partition, periodMs) > consumed)
   if (hot === undefined)
@@ -202,7 +202,7 @@ function diagnose(group: Case, shares: readonly Share[], worst: Share): Diagnosi
   }
 }
 
-/** Describes the consumers whose backlog develops in the same way as that of the worst one. */
+/** Describes the consumers whose backlog develops in the same way as the worst backlog. */
 export const backlog: Rule = (group) => {
   const rank = ({ trend }: Share): number =>
     trend === undefined ? 1 : { growing: 0, rising: 1, steady: 2, shrinking: trend.isTurning ? 1 : 3 }[trend.direction]

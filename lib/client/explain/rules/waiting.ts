@@ -49,7 +49,7 @@ function aboutTransaction({ at }: Case, transaction: TransactionInfo): Omit<Verd
     ...facts,
     possibleCauses: [
       'The producer is running, and its transactions are long or it is blocked. Check its process and its log.',
-      'The producer has died. Restarting it with the same transactional.id aborts the transaction at once.',
+      'The producer has died. Restarting it with the same transactional.id aborts the transaction immediately.',
     ],
     remedies: [{ purpose: 'To see the open transactions', command: 'samsa transaction list' }],
   }

@@ -93,7 +93,7 @@ function consumerColumn({ members }: Group) {
   return { title: 'Consumer', cell }
 }
 
-/** States the group's lag. Only the diagnosis interprets it, so that the page agrees with `samsa explain group`. */
+/** States the group's lag. Only the diagnosis interprets it, so that the web UI agrees with `samsa explain group`. */
 function progress({ lag, lagMs, partitions }: Group): string {
   const reason = partitions.find((partition) => partition.reason !== null)?.reason ?? null
   if (lag === null)
