@@ -30,6 +30,9 @@ export class GroupObserver {
   readonly #timeoutMs: Millis
   readonly #log: GroupLog
   #previous: GroupEvidence | undefined
+  // A source that fails in the first snapshot is not tried again, because brokers log denied and unsupported requests.
+  #hasHistory: boolean | undefined
+  #hasActivity: boolean | undefined
 
   constructor(cluster: Cluster, groupId: string, timeoutMs: Millis) {
     this.#cluster = cluster
@@ -49,10 +52,11 @@ export class GroupObserver {
     const watchedSince = previous?.watchedSince ?? at
     const { topics } = await cluster.metadata(null)
     this.#log.topicNames = new Map(topics.map(({ id, name }) => [id, name]))
-    // Each attempt that is denied or unsupported leaves an entry in the broker's log, so it is not repeated.
     const history =
-      previous?.history !== null && (await optional(this.#readLog())) === true ? this.#log.history() : null
-    const clients = previous?.clients === null ? null : ((await clientActivity(cluster, this.#groupId, group)) ?? null)
+      this.#hasHistory !== false && (await optional(this.#readLog())) === true ? this.#log.history() : null
+    const clients = this.#hasActivity === false ? null : ((await clientActivity(cluster, this.#groupId, group)) ?? null)
+    this.#hasHistory ??= history !== null
+    this.#hasActivity ??= clients !== null
     const subscribed = subscribedTopics(group)
     const isSettled = group.state === 'Stable' || group.state === 'Empty'
     // A group describes no subscriptions while it is empty or rebalancing.

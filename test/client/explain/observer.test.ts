@@ -92,9 +92,8 @@ t.test("reports a member's fetch positions, but not the observer's, although it 
   const reading = consumer.forEach(() => undefined)
   t.teardown(() => Promise.all([consumer.close(), reading]))
   await until('the group exists', async () => (await admin.listGroups()).some(({ groupId }) => groupId === 'pair'))
-  const watcher = observer('pair')
   const positions = async () =>
-    ((await watcher.snapshot()).clients?.fetches ?? [])
+    ((await observer('pair').snapshot()).clients?.fetches ?? [])
       .flatMap((fetch) => fetch.positions)
       .filter(({ topic }) => topic === 'pair')
   await until(
