@@ -32,7 +32,7 @@ export async function lagReasons(
   for (const { group, partitions } of lagging) {
     const unread = partitions.filter(({ lag }) => lag !== 0)
     const isShare = group.type === 'share'
-    const notStarted = isShare ? 'no member has fetched records yet' : 'nothing is committed yet'
+    const notStarted = isShare ? 'the group has no start offset yet' : 'nothing is committed yet'
     const held = isShare
       ? undefined
       : await heldOffsets(cluster, open, group.groupId, unread, maxWaitMs).catch(() => undefined)

@@ -11,7 +11,7 @@ import type { NewOffset } from './group-offsets.ts'
 
 /** The progress of a share group in one partition. */
 export interface ShareOffsets extends NamedPartition {
-  /** The first offset that the group has not finished, or null before its first fetch. */
+  /** The first offset that the group has not finished, or null if the group has not stored one yet. */
   readonly startOffset: Offset | null
   /** The number of offsets that the group has not finished, or null if it is unknown. */
   readonly lag: number | null
