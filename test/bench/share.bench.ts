@@ -32,7 +32,12 @@ let onDone = (): void => undefined
 let gate = Promise.resolve()
 const stop = new AbortController()
 const running = Array.from({ length: workers }, () =>
-  new ShareConsumer({ bootstrapServers, groupId: name, topics: [name], signal: AbortSignal.any([stop.signal]) }).forEach(
+  new ShareConsumer({
+    bootstrapServers,
+    groupId: name,
+    topics: [name],
+    signal: AbortSignal.any([stop.signal]),
+  }).forEach(
     async (record) => {
       await gate
       if ((await record.accept()) && --remaining === 0) onDone()
@@ -50,7 +55,10 @@ for (let round = 1; round <= Number(rounds); round++) {
   let open = (): void => undefined
   gate = new Promise((resolve) => (open = resolve))
   remaining = records
-  await producer.send(name, Array.from({ length: records }, () => ({ value })))
+  await producer.send(
+    name,
+    Array.from({ length: records }, () => ({ value })),
+  )
   const [startedAt, cpuBefore] = [performance.now(), brokerCpuSeconds()]
   await new Promise<void>((resolve) => {
     onDone = resolve

@@ -5,8 +5,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { batchHeaderBytes } from '../../lib/common/record-batch.ts'
+import type { StoredLog } from '../../storage/log/stored-log.ts'
 import { assertRejects } from '../support/assertions.ts'
-import { appendOne, copyRunningStore, openTestStore, partition, temporaryDirectory } from './stores.ts'
+import { appendOne, copyRunningStore, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
 
 /** Flips a bit in the journal, `distance` bytes before the first occurrence of `text`. */
 function flipBefore(directory: string, text: string, distance: number): void {
@@ -77,4 +78,41 @@ t.test('a truncation does not rebuild producer state from a corrupt batch', asyn
     [6],
   )
   t.equal(log.isDamaged, true)
+})
+
+t.test('space reclamation does not move a corrupt batch, so the corruption is still reported', async (t) => {
+  const directory = temporaryDirectory()
+  let store = await openTestStore(directory)
+  const written = await store.logs.open(partition(1))
+  for (let i = 0; i < 3; i++) await appendOne(written, { payload: Buffer.from(`record-${i}`) })
+  await store.close()
+  flipBefore(directory, 'record-1', 0)
+  store = await openTestStore(directory)
+  t.teardown(() => store.close())
+  const log = (await store.logs.open(partition(1))) as StoredLog
+  t.strictSame(await log.moveFrom(0, 0, Infinity), { next: 3, bytes: 0 })
+  await assertRejects(t, readAll(log), { kind: 'corrupt' })
+})
+
+t.test('a log whose last batch may be in a gap of the journal is still marked after the next restart', async (t) => {
+  const [directory, killed] = [temporaryDirectory(), join(temporaryDirectory(), 'data')]
+  let store = await openTestStore(directory)
+  for (const number of [1, 2]) await appendOne(await store.logs.open(partition(number)))
+  await store.close()
+  store = await openTestStore(directory)
+  await appendOne(await store.logs.open(partition(1)), { payload: Buffer.from('the last batch') })
+  await appendOne(await store.logs.open(partition(2)))
+  copyRunningStore(directory, killed)
+  await store.close()
+  flipBefore(killed, 'the last batch', batchHeaderBytes + 20)
+  for (const start of ['first', 'second']) {
+    store = await openTestStore(killed)
+    const logs = [await store.logs.open(partition(1)), await store.logs.open(partition(2))]
+    t.strictSame(
+      logs.map(({ isDamaged }) => isDamaged),
+      [true, false],
+      `${start} start`,
+    )
+    await store.close()
+  }
 })
