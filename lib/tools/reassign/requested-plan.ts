@@ -188,7 +188,7 @@ async function targetBrokers(
   const unavailable = selected?.find((id) => cordoned.includes(id))
   if (unavailable !== undefined)
     throw new Failure(exit.conflict, `broker ${unavailable} is cordoned, so it accepts no new replicas.`, {
-      advice: `To use it again, run "samsa config unset broker ${unavailable} cordoned.log.dirs".`,
+      advice: `To uncordon it, run "samsa config unset broker ${unavailable} cordoned.log.dirs".`,
     })
   const excluded = new Set([...drain, ...cordoned])
   return alive

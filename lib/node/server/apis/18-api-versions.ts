@@ -8,6 +8,7 @@
  */
 import { errorCode } from '../../../common/errors.ts'
 import { supportedFeatures } from '../../controller/features.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
 import { advertised, apis } from '../../../protocol/apis.ts'
 import { apiVersions } from '../../../protocol/schemas/18-api-versions.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
@@ -31,24 +32,24 @@ export function apiVersionsApi({ quorum, clusterId, nodeId }: Services): ApiHand
         return { errorCode: errorCode('INVALID_REQUEST'), apiKeys: [] }
       if (expectsNode && (request.clusterId !== clusterId || request.nodeId !== nodeId))
         return { errorCode: errorCode('REBOOTSTRAP_REQUIRED'), apiKeys: [] }
-      const { image } = quorum
-      const supported = supportedFeatures.filter(
-        ({ minLevel }) => minLevel > 0 || context.apiVersion >= firstVersionWithLevelZero,
-      )
-      return {
-        errorCode: 0,
-        apiKeys,
-        supportedFeatures: supported.map(({ name, minLevel, maxLevel }) => ({
-          name,
-          minVersion: minLevel,
-          maxVersion: maxLevel,
-        })),
-        finalizedFeaturesEpoch: image.endOffset,
-        finalizedFeatures: [...image.features].flatMap(([name, level]) =>
-          level > 0 ? [{ name, maxVersionLevel: level, minVersionLevel: level }] : [],
-        ),
-      }
+      return { errorCode: 0, apiKeys, ...featureFields(quorum.image, context.apiVersion) }
     },
     errorResponse: (_request, error) => ({ errorCode: errorCode(error), apiKeys: [] }),
   })
+}
+
+/** Returns the fields of a response that list the supported and the finalized features. */
+export function featureFields({ features, endOffset }: MetadataImage, apiVersion: number) {
+  const supported = supportedFeatures.filter(({ minLevel }) => minLevel > 0 || apiVersion >= firstVersionWithLevelZero)
+  return {
+    supportedFeatures: supported.map(({ name, minLevel, maxLevel }) => ({
+      name,
+      minVersion: minLevel,
+      maxVersion: maxLevel,
+    })),
+    finalizedFeaturesEpoch: endOffset,
+    finalizedFeatures: [...features].flatMap(([name, level]) =>
+      level > 0 ? [{ name, maxVersionLevel: level, minVersionLevel: level }] : [],
+    ),
+  }
 }

@@ -1,7 +1,7 @@
 /**
  * Responds to Kafka clients that connect to the peer listener, as they do with `--bootstrap-controller` (KIP-919).
- * They can only describe the quorum, which an operator needs when no broker is up. The listener's TLS settings decide
- * who may connect, and anyone who may connect can already read the whole metadata log.
+ * They can only describe the quorum and the features, which an operator needs when no broker is up. The listener's TLS
+ * settings decide who may connect, and anyone who may connect can already read the whole metadata log.
  */
 import { parseAddress } from '../../../common/address.ts'
 import { errorCode } from '../../../common/errors.ts'
@@ -12,6 +12,7 @@ import { apiVersions } from '../../../protocol/schemas/18-api-versions.ts'
 import { describeQuorum } from '../../../protocol/schemas/55-describe-quorum.ts'
 import { describeCluster } from '../../../protocol/schemas/60-describe-cluster.ts'
 import { type NodeQuorum, noMajority } from '../../quorum/quorum.ts'
+import { featureFields } from '../../server/apis/18-api-versions.ts'
 import { quorumResponse } from '../../server/apis/55-describe-quorum.ts'
 
 /** The node's replica of the metadata log, which exists before the quorum has a leader. */
@@ -19,7 +20,7 @@ export interface LocalReplica {
   readonly clusterId: Uuid
   /** The name of the peer listener. */
   readonly listener: string
-  readonly quorum: Pick<NodeQuorum, 'leader' | 'status' | 'describeIfLeader'>
+  readonly quorum: Pick<NodeQuorum, 'image' | 'leader' | 'status' | 'describeIfLeader'>
 }
 
 /** The endpoint type with which a client asks for controllers. */
@@ -38,7 +39,11 @@ export function respondToKafkaClient(frame: Buffer, replica: LocalReplica): read
   const { apiVersion, correlationId, body } = readRequestHeader(frame)
   if (key === apiVersions.key) {
     return inRange(apiVersions.versions, apiVersion)
-      ? encodeResponse(apiVersions, apiVersion, correlationId, { errorCode: 0, apiKeys: served })
+      ? encodeResponse(apiVersions, apiVersion, correlationId, {
+          errorCode: 0,
+          apiKeys: served,
+          ...featureFields(replica.quorum.image, apiVersion),
+        })
       : encodeResponse(apiVersions, 0, correlationId, {
           errorCode: errorCode('UNSUPPORTED_VERSION'),
           apiKeys: served.slice(0, 1),

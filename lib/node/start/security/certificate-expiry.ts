@@ -1,6 +1,6 @@
 /**
  * Reports when the certificates of a node expire. Open connections outlive a certificate, so without a warning the
- * expiry shows only at the next restart, and then on all nodes at once.
+ * expiry shows only at the next restart, and then on all nodes at the same time.
  */
 import { X509Certificate } from 'node:crypto'
 import { Socket } from 'node:net'
@@ -80,7 +80,7 @@ function expiryOf({ validTo }: X509Certificate): Timestamp {
 }
 
 /**
- * Returns the listener's certificate and those of its issuers that the keystore or truststore contains. Other
+ * Returns the listener's certificate and the issuer certificates that the keystore or truststore contains. Other
  * certificates in these files do not matter, and a renewed issuer replaces its predecessor.
  */
 function chainOf(keys: SecureContextOptions): X509Certificate[] {

@@ -1,5 +1,5 @@
 /**
- * `samsa cluster decommission`. The command keeps no state of its own: each step reads from the cluster what is left to
+ * `samsa cluster decommission`. The command stores no state: each step reads from the cluster what is left to
  * do, so that running the command again resumes it.
  */
 import { unregisterBroker } from '../../../client/admin/brokers.ts'

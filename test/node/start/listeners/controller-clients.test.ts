@@ -6,6 +6,7 @@ import { apiVersions } from '../../../../lib/protocol/schemas/18-api-versions.ts
 import { respondToKafkaClient } from '../../../../lib/node/start/listeners/controller-clients.ts'
 import { describeQuorum } from '../../../../lib/protocol/schemas/55-describe-quorum.ts'
 import { describeCluster } from '../../../../lib/protocol/schemas/60-describe-cluster.ts'
+import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { bindPeers } from '../../../../lib/node/start/listeners/peer-listener.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
@@ -16,6 +17,7 @@ t.test('a controller without a leader lists the voters, and says why there is no
   const config = configOf({ listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0' })
   const voters = [1, 2].map((id) => ({ id, directoryId: `d${id}`, address: `node-${id}:9093`, reachable: id === 1 }))
   const quorum = {
+    image: { ...emptyImage, features: new Map([['group.version', 1]]) },
     leader: undefined,
     describeIfLeader: () => undefined,
     status: () => ({ role: 'candidate', isVoter: true, highWatermark: 0, logEndOffset: 0, voters }) as const,
@@ -29,9 +31,9 @@ t.test('a controller without a leader lists the voters, and says why there is no
     respondToNonPeer,
   })
   t.teardown(() => peers.stop())
-  const nobody = { nodeId: 1, directoryId: 'd'.repeat(22), incarnationId: 'i'.repeat(22) }
+  const identity = { nodeId: 1, directoryId: 'd'.repeat(22), incarnationId: 'i'.repeat(22) }
   peers.serve(
-    { ...nobody, clusterId: 'c', release: 'test' },
+    { ...identity, clusterId: 'c', release: 'test' },
     {
       message: () => t.fail('a message'),
       request: () => Promise.reject(new Error('a request')),
@@ -42,7 +44,8 @@ t.test('a controller without a leader lists the voters, and says why there is no
   const wire = await Wire.open(peers.address?.port ?? 0)
   t.teardown(() => wire.close())
   const software = { clientSoftwareName: 'admin', clientSoftwareVersion: '4.4.0' }
-  const { apiKeys } = await wire.request(apiVersions, 4, software)
+  const { apiKeys, finalizedFeatures } = await wire.request(apiVersions, 4, software)
+  assertMatch(t, finalizedFeatures, [{ name: 'group.version', maxVersionLevel: 1 }])
   t.strictSame(
     apiKeys.map(({ apiKey }) => apiKey),
     [apiVersions.key, describeQuorum.key, describeCluster.key],
