@@ -44,3 +44,6 @@ function variants(name: string): string[] {
   const [first = '', ...rest] = name.split(/[._]/)
   return rest.reduce((starts, part) => starts.flatMap((start) => [`${start}.${part}`, `${start}_${part}`]), [first])
 }
+
+/** The topic that stores the schema registry. */
+export const schemasTopic = '_schemas'

@@ -1,17 +1,9 @@
 /** The compatibility levels, which select the versions that a new schema is compared with, and the direction. */
+import { SchemaError } from './errors.ts'
 import { firstFindings, incompatible, isError } from './findings.ts'
-import type { Finding, Schema } from './types.ts'
-
-export const compatibilityLevels = [
-  'NONE',
-  'BACKWARD',
-  'BACKWARD_TRANSITIVE',
-  'FORWARD',
-  'FORWARD_TRANSITIVE',
-  'FULL',
-  'FULL_TRANSITIVE',
-] as const
-export type CompatibilityLevel = (typeof compatibilityLevels)[number]
+import type { CompatibilityLevel } from './level-names.ts'
+import { timeLimitMs, withinTimeLimit } from './time-limit.ts'
+import type { Comparison, Finding, Schema } from './types.ts'
 
 /** The settings of a subject that affect compatibility checks. */
 export interface CompatibilityRules {
@@ -47,14 +39,18 @@ export function checkCompatibility(
         ),
       ]
     if (!level.startsWith('FORWARD'))
-      findings.push(
-        ...schema.compareWithWriter(old, { reader: newName, writer: oldName, isReaderNew: true, isLenient }),
-      )
+      findings.push(...compare(schema, old, { reader: newName, writer: oldName, isReaderNew: true, isLenient }))
     if (!level.startsWith('BACKWARD'))
-      findings.push(
-        ...old.compareWithWriter(schema, { reader: oldName, writer: newName, isReaderNew: false, isLenient }),
-      )
+      findings.push(...compare(old, schema, { reader: oldName, writer: newName, isReaderNew: false, isLenient }))
     if (findings.some(isError)) break
   }
   return firstFindings(findings)
+}
+
+function compare(reader: Schema, writer: Schema, comparison: Comparison): Finding[] {
+  const findings = withinTimeLimit(() => reader.compareWithWriter(writer, comparison))
+  if (findings !== undefined) return findings
+  throw new SchemaError(
+    `Comparing the schemas took longer than ${timeLimitMs} ms. Simplify their unions and regular expressions.`,
+  )
 }

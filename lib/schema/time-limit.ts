@@ -1,4 +1,4 @@
-/** Bounds the time of synchronous work that runs users' regular expressions, which can backtrack for years. */
+/** Bounds the time of synchronous work on users' schemas, whose regular expressions can backtrack for years. */
 import { createContext, Script } from 'node:vm'
 
 /**

@@ -155,6 +155,7 @@ t.test('writes and reads message indexes, which count the entry messages of maps
       [encoded(schema, json, message).toString('hex'), decoded(schema, Buffer.from(hex, 'hex'))],
       [hex, json],
     )
+  t.equal(decoded(schema, Buffer.from('0807', 'hex')), '{"a":7}', 'a record without indexes has the first message')
   assertThrows(t, () => decoded(schema, Buffer.from('0208', 'hex')), {
     name: 'ValueError',
     message: containing('message indexes'),

@@ -1,4 +1,5 @@
-/** The error for a rejected request to a schema registry. It is separate, so that error handlers load little code. */
+/** The errors of requests to a schema registry. They are separate, so that error handlers load little code. */
+import { ClientError } from '../errors.ts'
 
 /** A schema registry responded with an error. */
 export class RegistryResponseError extends Error {
@@ -13,4 +14,9 @@ export class RegistryResponseError extends Error {
     this.status = status
     this.code = code
   }
+}
+
+/** Whether an error means that the brokers have no built-in registry, as with Apache Kafka. */
+export function isWithoutRegistry(error: unknown): error is ClientError {
+  return error instanceof ClientError && error.kind === 'unsupported'
 }

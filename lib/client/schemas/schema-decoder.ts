@@ -7,7 +7,6 @@ import { JsonOutput } from '../../schema/json-output.ts'
 import { SchemaError, ValueError } from '../../schema/errors.ts'
 import type { Schema } from '../../schema/types.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
-import { ClientError, KafkaError } from '../errors.ts'
 import { RegistryResponseError } from './errors.ts'
 import { isNotFound, type RegistryClient } from './registry-client.ts'
 import {
@@ -24,6 +23,13 @@ const maxCachedBytes = 4_000_000
 const entryOverheadBytes = 200
 /** An unknown id is looked up again after this time, because its schema may have been imported since. */
 const problemLifetimeMs: Millis = 10_000
+
+/**
+ * One of 256 random keys, such as UUIDs, starts with a zero byte and seems to name a schema with a very high id. After
+ * a few such ids have turned out to be unknown, no more of them are looked up.
+ */
+const highestPlausibleId = 2 ** 24
+const maxImplausibleLookups = 20
 
 /** One call may produce this much JSON, plus a multiple of its input. A few bytes can describe a huge value. */
 const baseOutputBytes = 64 * 1024 * 1024
@@ -53,8 +59,7 @@ export class SchemaDecoder {
   readonly #lookups = new BoundedCache<string, Lookup>(maxCachedBytes)
   readonly #output = new JsonOutput()
   #loading: Promise<void> = Promise.resolve()
-  /** Set once the brokers have turned out to have no registry. */
-  #unsupported: ClientError | undefined
+  #implausibleLookups = 0
 
   constructor(registry: RegistryClient, clock: Pick<Clock, 'monotonic'>) {
     this.#registry = registry
@@ -166,15 +171,17 @@ export class SchemaDecoder {
   async #load(id: SchemaId, subject: string): Promise<Lookup> {
     let lookup: Lookup
     let size = entryOverheadBytes
+    const isImplausible = typeof id === 'number' && id > highestPlausibleId
+    if (isImplausible && this.#implausibleLookups >= maxImplausibleLookups)
+      return { problem: `Schema ${id} was not looked up, because the data seems to have no schema.`, until: 0 }
     try {
-      if (this.#unsupported !== undefined) throw this.#unsupported
       const json = await this.#registry.byId(id, subject)
       size += json.schema.length
       lookup = { schema: await this.#registry.parse(json, subject) }
     } catch (error) {
-      if (error instanceof ClientError && error.kind === 'unsupported') this.#unsupported = error
-      else if (error instanceof KafkaError || !isAboutSchema(error)) throw error
+      if (!isAboutSchema(error)) throw error
       const isUnknown = isNotFound(error) && size === entryOverheadBytes
+      if (isUnknown && isImplausible) this.#implausibleLookups++
       const problem = isUnknown
         ? `Schema ${id} is not in the schema registry.`
         : `Schema ${id} cannot be loaded. ${messageOf(error)}`

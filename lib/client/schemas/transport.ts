@@ -1,6 +1,7 @@
 /** The two ways to reach a schema registry: through the brokers of a Samsa cluster, or at a URL. */
 import { messageOf } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
+import { metadata } from '../../protocol/schemas/03-metadata.ts'
 import { schemaRegistry } from '../../protocol/schemas/10020-schema-registry.ts'
 import type { Cluster } from '../cluster.ts'
 import { checkCode, ClientError, isTransient } from '../errors.ts'
@@ -29,57 +30,95 @@ export const registryMediaType = 'application/vnd.schemaregistry.v1+json'
  * the current leader of `_schemas` for `timeoutMs`.
  */
 export function clusterTransport(cluster: Cluster, timeoutMs: Millis): RegistryTransport {
-  let leader: NodeId | undefined
-  return ({ method, path, body = Buffer.alloc(0) }) => {
-    const closedBy = new Map<NodeId, number>()
-    const send = async (brokerId: NodeId) => {
-      // Reads have their own connection, because a write can wait for replicas, and responses are in order.
-      const connection = await cluster.broker(brokerId, `registry ${method === 'GET' ? 'reads' : 'writes'}`)
-      try {
-        const sent = connection.request(schemaRegistry, { method, path, body }, { unadvertised: true, timeoutMs })
-        return { ...(await cluster.awaitWhileListed(connection, sent)), address: connection.address }
-      } catch (error) {
-        if (error instanceof ClientError && error.kind === 'closed')
-          closedBy.set(brokerId, (closedBy.get(brokerId) ?? 0) + 1)
-        throw error
-      }
-    }
+  const transport = new ClusterTransport(cluster, timeoutMs)
+  return (request) => transport.request(request)
+}
+
+/** How long a broker that does not know the request is avoided. It may be upgraded in the meantime. */
+const unsupportedMs: Millis = 10_000
+/** The search for a broker with a registry ends after this many brokers without one. */
+const maxProbedBrokers = 3
+
+class ClusterTransport {
+  readonly #cluster: Cluster
+  readonly #timeoutMs: Millis
+  #leader: NodeId | undefined
+  /** The time until which each broker is known not to support the request. */
+  readonly #unsupportedUntil = new Map<NodeId, Millis>()
+
+  constructor(cluster: Cluster, timeoutMs: Millis) {
+    this.#cluster = cluster
+    this.#timeoutMs = timeoutMs
+  }
+
+  request(request: RegistryRequest): Promise<RegistryResponse> {
+    const closedBy = new Set<NodeId>()
     const attempt = async (): Promise<RegistryResponse> => {
-      const first = leader ?? (await chooseBroker(cluster, closedBy))
-      leader = undefined
-      let [brokerId, response] = [first, await send(first)]
-      if (response.status === 0 && response.leaderId >= 0 && response.leaderId !== first) {
+      let brokerId = this.#leader ?? (await this.#chooseBroker(closedBy))
+      this.#leader = undefined
+      let response = await this.#send(brokerId, request, closedBy)
+      if (response.status === 0 && response.leaderId >= 0 && response.leaderId !== brokerId) {
         brokerId = response.leaderId
-        requireSupport(closedBy.get(brokerId))
-        response = await send(brokerId)
+        response = await this.#send(brokerId, request, closedBy)
       }
       if (response.status === 0) checkCode(response.errorCode, response.address, response.errorMessage)
-      leader = brokerId
+      this.#leader = brokerId
       return { status: response.status, body: response.body.toString() }
     }
-    return cluster.retry(timeoutMs, attempt, isTransient)
+    return this.#cluster.retry(this.#timeoutMs, attempt, isTransient)
+  }
+
+  /** Returns a random broker. A broker that has just closed the connection is preferred, to find out why it did. */
+  async #chooseBroker(closedBy: ReadonlySet<NodeId>): Promise<NodeId> {
+    const ids = (await this.#cluster.metadata([])).brokers.map(({ id }) => id)
+    if (ids.length === 0) throw new ClientError('connect', 'No broker is available.')
+    const usable = ids.filter((id) => !this.#isUnsupported(id))
+    const chosen = usable.find((id) => closedBy.has(id)) ?? usable[this.#cluster.deps.random.below(usable.length || 1)]
+    if (chosen === undefined || ids.length - usable.length >= maxProbedBrokers) throw noRegistry()
+    return chosen
+  }
+
+  #isUnsupported(brokerId: NodeId): boolean {
+    return (this.#unsupportedUntil.get(brokerId) ?? -Infinity) > this.#cluster.deps.clock.monotonic()
+  }
+
+  /**
+   * Sends the request to one broker. A broker that does not know the request closes the connection, but so does a
+   * broker that dies. The second attempt tells them apart by whether another connection to that broker survives.
+   */
+  async #send(brokerId: NodeId, { method, path, body = Buffer.alloc(0) }: RegistryRequest, closedBy: Set<NodeId>) {
+    const cluster = this.#cluster
+    if (this.#isUnsupported(brokerId)) throw noRegistry()
+    const witness = closedBy.delete(brokerId) ? await cluster.broker(brokerId, 'spare') : undefined
+    // Reads have their own connection, because a write can wait for replicas, and responses are in order.
+    const connection = await cluster.broker(brokerId, `registry ${method === 'GET' ? 'reads' : 'writes'}`)
+    try {
+      const settings = { unadvertised: true, timeoutMs: this.#timeoutMs } as const
+      const response = await cluster.awaitWhileListed(
+        connection,
+        connection.request(schemaRegistry, { method, path, body }, settings),
+      )
+      return { ...response, address: connection.address }
+    } catch (error) {
+      if (!(error instanceof ClientError && error.kind === 'closed')) throw error
+      if (witness === undefined) closedBy.add(brokerId)
+      else {
+        await cluster.awaitWhileListed(
+          witness,
+          witness.request(metadata, { topics: [], allowAutoTopicCreation: false }),
+        )
+        this.#unsupportedUntil.set(brokerId, cluster.deps.clock.monotonic() + unsupportedMs)
+      }
+      throw error
+    }
   }
 }
 
-/** Returns a random broker, preferring brokers that have not closed the connection in response to this request. */
-async function chooseBroker(cluster: Cluster, closedBy: ReadonlyMap<NodeId, number>): Promise<NodeId> {
-  const { brokers } = await cluster.metadata([])
-  const fewest = Math.min(...brokers.map(({ id }) => closedBy.get(id) ?? 0))
-  const candidates = brokers.filter(({ id }) => (closedBy.get(id) ?? 0) === fewest)
-  const chosen = candidates[cluster.deps.random.below(Math.max(1, candidates.length))]
-  if (chosen === undefined) throw new ClientError('connect', 'No broker is available.')
-  // Each of several brokers counts, so that the search ends sooner in a large cluster.
-  requireSupport(fewest === 0 ? 0 : fewest + brokers.length - 1)
-  return chosen.id
-}
-
-/** A broker that does not know the request closes every new connection, whereas a broker that dies does so once. */
-function requireSupport(closedConnections = 0): void {
-  if (closedConnections >= 3)
-    throw new ClientError(
-      'unsupported',
-      'The brokers have no built-in schema registry, which needs Samsa 0.2 or later. Specify the URL of a registry.',
-    )
+function noRegistry(): ClientError {
+  return new ClientError(
+    'unsupported',
+    'The brokers have no built-in schema registry, which needs Samsa 0.2 or later. Specify the URL of a registry.',
+  )
 }
 
 /** Returns a transport to a registry at a URL, which may contain a user name and a password. Throws TypeError. */

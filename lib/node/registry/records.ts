@@ -6,9 +6,6 @@ import * as v from 'valibot'
 import type { SchemaText } from '../../schema/references.ts'
 import { schemaTypes } from '../../schema/types.ts'
 
-/** The topic that stores the registry. */
-export const schemasTopic = '_schemas'
-
 /** A JSON object that the registry stores and returns without interpreting all of it. */
 export type Attributes = Readonly<Record<string, unknown>>
 

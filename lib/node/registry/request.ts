@@ -2,10 +2,11 @@
 import * as v from 'valibot'
 import type { AclOperation } from '../../common/acls.ts'
 import { messageOf } from '../../common/errors.ts'
+import { schemasTopic } from '../../common/topic-names.ts'
 import { parseExactJson } from '../../schema/json.ts'
 import type { Catalog } from './catalog.ts'
 import { RegistryError } from './errors.ts'
-import { schemasTopic, type StoredRecord } from './records.ts'
+import type { StoredRecord } from './records.ts'
 import type { RegistryState, StoredVersion } from './state.ts'
 import { qualified, splitSubject, topicOf } from './subjects.ts'
 

@@ -4,6 +4,7 @@ import type { Clock, Logger } from '../../common/deps.ts'
 import { ApiError, type ErrorName, messageOf } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset, TopicPartition } from '../../common/ids.ts'
 import { codecOf, isControl, nextOffset } from '../../common/record-batch.ts'
+import { schemasTopic } from '../../common/topic-names.ts'
 import { buildBatch } from '../../protocol/records/batch-builder.ts'
 import { eachRecord, type LogRecord } from '../../protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../protocol/records/codecs.ts'
@@ -11,10 +12,13 @@ import { splitBatches } from '../../protocol/records/split.ts'
 import { specialTimestamps } from '../broker/fetch/offsets.ts'
 import type { Broker } from '../broker/types.ts'
 import { Catalog } from './catalog.ts'
-import { schemasTopic, type StoredRecord } from './records.ts'
+import type { StoredRecord } from './records.ts'
 
-/** The header that marks Samsa's records. `samsa mirror` copies it, and other registries ignore it. */
-const ownHeader = { key: 'samsa.registry', value: Buffer.from('1') }
+/**
+ * The header that marks this registry's records. Its value is the topic's id, so records that a mirror copies from
+ * another Samsa cluster count as foreign.
+ */
+const ownHeader = 'samsa.registry'
 /** Loading yields to the event loop after each read of this size. */
 const readBytes = 256 * 1024
 const writeTimeoutMs: Millis = 15_000
@@ -64,7 +68,7 @@ export class SchemaLog {
       records.map(({ key, value }) => ({
         key: Buffer.from(key),
         value: value === null ? null : Buffer.from(value),
-        headers: [ownHeader],
+        headers: [{ key: ownHeader, value: Buffer.from(this.topicPartition.topicId) }],
         timestamp,
       })),
     )
@@ -126,7 +130,9 @@ export class SchemaLog {
 
   #apply({ offset, key, value, headers }: LogRecord): void {
     const { state } = this.catalog
-    state.hasForeignOwner = !headers.some((header) => header.key === ownHeader.key)
+    state.hasForeignOwner = !headers.some(
+      (header) => header.key === ownHeader && header.value?.toString() === this.topicPartition.topicId,
+    )
     try {
       state.apply({ key: key?.toString() ?? '', value: value?.toString() ?? null })
     } catch (error) {

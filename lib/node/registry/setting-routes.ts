@@ -1,6 +1,6 @@
 /** The routes for configs and modes, and the route with which Samsa takes over the topic from another registry. */
 import * as v from 'valibot'
-import { compatibilityLevels } from '../../schema/levels.ts'
+import { compatibilityLevels } from '../../schema/level-names.ts'
 import { RegistryError } from './errors.ts'
 import { type Attributes, highestIdRecord, type SettingKind, settingRecord, tombstones } from './records.ts'
 import { type Call, type Outcome, respond, type Route } from './request.ts'

@@ -1,7 +1,9 @@
 /** The configs and modes that apply to a subject: its own, or else its context's, or else the global ones. */
-import { type CompatibilityRules, compatibilityLevels } from '../../schema/levels.ts'
+import { schemasTopic } from '../../common/topic-names.ts'
+import { compatibilityLevels } from '../../schema/level-names.ts'
+import type { CompatibilityRules } from '../../schema/levels.ts'
 import { RegistryError } from './errors.ts'
-import { type Attributes, schemasTopic, type SettingKind } from './records.ts'
+import type { Attributes, SettingKind } from './records.ts'
 import type { RegistryState } from './state.ts'
 import { contextOf, qualified } from './subjects.ts'
 
@@ -52,6 +54,6 @@ export function requireWritable(state: RegistryState, subject: string): void {
 export function foreignOwner(): RegistryError {
   return new RegistryError(
     'notPermitted',
-    `Another schema registry wrote the last record of the topic "${schemasTopic}", so Samsa only reads that topic. Send changes to that registry, or stop it and run "samsa schema takeover".`,
+    `Another schema registry wrote the last record of the topic "${schemasTopic}", so Samsa only reads that topic. Send changes to that registry, or stop it and any mirror of it, and run "samsa schema takeover".`,
   )
 }

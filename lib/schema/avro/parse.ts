@@ -1,5 +1,6 @@
 /** Parses the JSON of an Avro schema into types. */
 import { isArray, isObject, type Json, JsonNumber, type JsonObject, quoteJson } from '../json.ts'
+import { maxNameLength } from '../limits.ts'
 import { SchemaError } from '../errors.ts'
 import {
   type AvroType,
@@ -134,6 +135,8 @@ function namedParts(json: JsonObject, enclosing: string, reserved: readonly stri
   const given = json.get('name')
   if (typeof given !== 'string') throw new SchemaError(`The type ${quoteJson(json)} has no name.`)
   const name = fullName(given, optionalText(json, 'namespace') ?? enclosing)
+  if (name.length > maxNameLength)
+    throw new SchemaError(`The full name of a type is longer than ${maxNameLength} characters.`)
   requireIdentifier(shortName(name))
   if (primitiveKinds.some((kind) => kind === name)) throw new SchemaError(`A type cannot be named "${name}".`)
   const aliases = textList(json.get('aliases') ?? [], `The aliases of "${name}"`)

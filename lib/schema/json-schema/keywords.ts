@@ -12,6 +12,23 @@ const listKeywords = new Set(['allOf', 'anyOf', 'oneOf', 'prefixItems'])
 const mapKeywords = new Set(['$defs', 'definitions', 'dependentSchemas', 'patternProperties', 'properties'])
 const numberKeyword = /^(?:(?:min|max)(?:imum|Length|Items|Properties|Contains)|multipleOf)$/
 
+/** The limit on the total length of the URIs of all subschemas, which are the keys of the validator's index. */
+const maxIndexLength = 20_000_000
+
+/** Checks the size of a schema's index, in which each URI repeats the keys and ids around it. Throws SchemaError. */
+export function checkIndexSize(schema: Json): void {
+  let total = 0
+  const visit = (value: Json, length: number): void => {
+    if (typeof value !== 'boolean' && !isObject(value) && !isArray(value)) return
+    const id = isObject(value) ? (value.get('$id') ?? value.get('id')) : undefined
+    const own = length + (typeof id === 'string' ? id.length : 0)
+    if ((total += own) > maxIndexLength) throw new SchemaError('The schema has too many subschemas with long paths.')
+    if (typeof value !== 'boolean')
+      for (const [key, member] of value.entries()) visit(member, own + String(key).length + 1)
+  }
+  visit(schema, 0)
+}
+
 /** Checks a schema and its subschemas. Throws SchemaError. */
 export function checkKeywords(schema: Json, pointer = '#'): void {
   if (typeof schema === 'boolean') return

@@ -9,11 +9,10 @@ import { SchemaError, ValueError } from '../errors.ts'
 import type { Comparison, Finding, Schema, SchemaImport } from '../types.ts'
 import { compareJsonSchemas } from './compatibility.ts'
 import { loadDocument, type SchemaDocument, type SchemaSource } from './document.ts'
-import { checkKeywords } from './keywords.ts'
+import { checkIndexSize, checkKeywords } from './keywords.ts'
 
 /** The keywords with which validation can take longer than one pass over the value. */
 const slowKeywords = /"(?:pattern|patternProperties|format|uniqueItems|\$ref|\$recursiveRef)":/
-const tooSlow = `took longer than ${timeLimitMs} ms. Simplify the regular expressions and the nested references of the schema.`
 
 /** A parsed JSON Schema. The constructor throws SchemaError. */
 export class JsonSchema implements Schema {
@@ -30,6 +29,7 @@ export class JsonSchema implements Schema {
     } catch (error) {
       throw new SchemaError(`The schema is not valid JSON: ${messageOf(error)}.`)
     }
+    checkIndexSize(json)
     checkKeywords(json)
     const sources = new Map(imports.map(({ name, schema }) => [name, (schema as JsonSchema).#source]))
     this.#source = { text: formatExactJson(json), imports: sources }
@@ -50,15 +50,12 @@ export class JsonSchema implements Schema {
   validate(): void {}
 
   compareWithWriter(writer: Schema, comparison: Comparison): Finding[] {
-    let findings: Finding[] | undefined
     try {
-      findings = withinTimeLimit(() => compareJsonSchemas(this.document, (writer as JsonSchema).document, comparison))
+      return compareJsonSchemas(this.document, (writer as JsonSchema).document, comparison)
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error
       throw new SchemaError(`A key of "patternProperties" is not supported. ${error.message}`)
     }
-    if (findings === undefined) throw new SchemaError(`Comparing the schemas ${tooSlow}`)
-    return findings
   }
 
   /** Like Confluent's deserializers by default, it does not validate the value against the schema. */
@@ -83,7 +80,10 @@ export class JsonSchema implements Schema {
     } catch (error) {
       throw new ValueError(`The value cannot be validated against this schema: ${messageOf(error)}`)
     }
-    if (errors === undefined) throw new ValueError(`Validating the value ${tooSlow}`)
+    if (errors === undefined)
+      throw new ValueError(
+        `Validating the value took longer than ${timeLimitMs} ms. Simplify the regular expressions and the nested references of the schema.`,
+      )
     if (errors.length > 0) throw new ValueError(describe(errors))
     return Buffer.from(text)
   }

@@ -21,6 +21,9 @@ export function readMessageIndexes(
   const count = next()
   let message = count < 0 ? undefined : file.messages[count === 0 ? 0 : next()]
   for (let depth = 1; depth < count && message !== undefined; depth++) message = nestedMessage(message, next())
+  // The registry client for kafkajs writes no indexes. Its data is empty, or starts with a tag of 8 or more.
+  const first = (bytes[start] ?? 8) >= 8 ? file.messages[0] : undefined
+  if (message === undefined && first !== undefined) return { message: first, end: start }
   if (message === undefined) throw new ValueError('The message indexes do not identify a message of the schema.')
   return { message, end }
 }

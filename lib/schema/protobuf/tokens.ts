@@ -1,5 +1,6 @@
 /** Splits the text of a .proto file into tokens. */
 import { SchemaError } from '../errors.ts'
+import { maxNameLength } from '../limits.ts'
 
 const ignored = /(?:[\s\uFEFF]+|\/\/[^\n]*|\/\*[^]*?\*\/)/y
 const token =
@@ -45,6 +46,7 @@ export class Tokens {
 
   identifier(): string {
     if (!/^[A-Za-z_]/.test(this.#current)) throw this.expected('a name')
+    if (this.#current.length > maxNameLength) throw this.error(`a name is longer than ${maxNameLength} characters`)
     return this.next()
   }
 

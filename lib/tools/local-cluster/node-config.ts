@@ -60,6 +60,7 @@ export function peerAddress({ host, peerPort }: Pick<NodeState, 'host' | 'peerPo
 }
 
 const defaultReplicas = 3
+const registryListener = 'samsa.schema.registry.listener'
 
 /** The parts of the cluster state from which node configs are generated. */
 export type PlannedCluster = Pick<ClusterState, 'clusterId' | 'host' | 'nodes' | 'secure' | 'settings'>
@@ -109,6 +110,14 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
     const separator = setting.indexOf('=')
     entries.set(setting.slice(0, separator), setting.slice(separator + 1))
   }
+  // All nodes run on one machine, so their registry ports are consecutive.
+  const registry = entries.get(registryListener)
+  const position = state.nodes.findIndex(({ id }) => id === node.id)
+  if (registry !== undefined)
+    entries.set(
+      registryListener,
+      registry.replace(/(?<=:)[1-9]\d*(?=\/?$)/, (port) => String(Number(port) + position)),
+    )
   return entries
 }
 

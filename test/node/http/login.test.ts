@@ -56,6 +56,23 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
       ask(method, path, body, { ...headers, ...headersOf(user, password) })
   const [admin, app, guest] = [as('admin'), as('app'), as('guest')]
 
+  await t.test('applies authentication and the ACLs of topics to the schema registry', async (t) => {
+    const schema = { schema: '"string"' }
+    assertMatch(t, await ask('GET', '/subjects'), { status: 401, json: { error_code: 401, error: undefined } })
+    assertMatch(t, await app('POST', '/subjects/orders-value/versions', schema), { status: 200, json: { id: 1 } })
+    assertMatch(t, await app('POST', '/subjects/other-value/versions', schema), {
+      status: 403,
+      json: { error_code: 40301 },
+    })
+    t.strictSame(
+      [(await app('GET', '/schemas/ids/1')).status, (await guest('GET', '/schemas/ids/1')).status],
+      [200, 403],
+    )
+    t.equal((await admin('DELETE', '/subjects/orders-value/versions/latest')).json, 1)
+    t.equal((await admin('DELETE', '/api/topics/_schemas')).status < 300, true)
+    t.strictSame((await admin('GET', '/subjects?deleted=true')).json, [])
+  })
+
   await t.test('rejects unauthenticated requests except for health checks', async (t) => {
     for (const path of ['/health', '/ready']) t.equal((await ask('GET', path)).status, 200, path)
     for (const path of ['/metrics', '/topics', '/brokers', '/api/session', '/api/cluster', '/api/live?topics=', '/x'])

@@ -391,6 +391,18 @@ t.test('rejects schemas that exceed the limits on size, nesting and references',
     message('{"$ref":"http://127.0.0.1:1/schema.json"}', { schemaType: 'JSON' }),
     containing('Schemas are never fetched'),
   )
+  const long = 'x'.repeat(100_000)
+  assertMatch(
+    t,
+    message(JSON.stringify({ type: 'fixed', size: 1, name: 'F', namespace: long })),
+    containing('longer than 1000 characters'),
+  )
+  assertMatch(t, message(`enum ${long} { A = 0; }`, protobuf), containing('longer than 1000 characters'))
+  assertMatch(
+    t,
+    message(JSON.stringify({ [long]: { anyOf: Array(10_000).fill({}) } }), { schemaType: 'JSON' }),
+    containing('too many subschemas'),
+  )
   const link = (index) => ({
     references: index === 0 ? [] : [{ name: 'previous', subject: `link${index - 1}`, version: 1 }],
   })

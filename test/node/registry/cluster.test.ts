@@ -1,6 +1,7 @@
 /** The schema registry on running nodes: HTTP, the topic `_schemas`, failover, and other writers. */
 import t from 'tap'
 import { Cluster } from '../../../lib/client/cluster.ts'
+import { Connection } from '../../../lib/client/connection.ts'
 import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
 import { openRegistry } from '../../../lib/client/schemas/open-registry.ts'
 import { connectTcp } from '../../../lib/client/tcp.ts'
@@ -92,6 +93,25 @@ t.test('does not store schemas in a topic whose records expire', async (t) => {
     code: 50001,
     message: containing('"cleanup.policy=delete"'),
   })
+})
+
+t.test('reports brokers that do not know the request, as Apache Kafka does not', async (t) => {
+  const cluster = await createCluster()
+  t.teardown(() => cluster.stop())
+  const client = connect(t, cluster.brokers)
+  const { request } = Connection.prototype
+  t.teardown(() => void (Connection.prototype.request = request))
+  let rejected = 0
+  Connection.prototype.request = function (api, ...more) {
+    return request.call(this, api.name === 'SchemaRegistry' && ++rejected > 0 ? { ...api, key: 10_999 } : api, ...more)
+  }
+  const registry = openRegistry(client, undefined, 3_600_000)
+  for (const id of [1, 2])
+    await assertRejects(t, registry.byId(id), {
+      kind: 'unsupported',
+      message: containing('no built-in schema registry'),
+    })
+  t.equal(rejected, 2, 'the second lookup sends nothing')
 })
 
 t.test('gives distinct ids to concurrent registrations, and keeps them, while its leader is killed', async (t) => {

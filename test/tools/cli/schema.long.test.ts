@@ -125,18 +125,27 @@ t.test('registers the schemas of a topics file, and rejects a topic with an inco
 })
 
 t.test('uses another registry with --registry, and moves a registry with mirror', async (t) => {
-  const mirrored = await runCommand([
-    'mirror',
-    '--from',
-    cluster.bootstrap,
-    '--to',
-    other.bootstrap,
-    '--topics',
-    '_schemas',
-    '--exit-at-end',
-  ])
-  t.equal(mirrored.code, 0, mirrored.stderr)
+  const mirror = (...more) =>
+    runCommand([
+      'mirror',
+      '--from',
+      cluster.bootstrap,
+      '--to',
+      other.bootstrap,
+      '--topics',
+      '_schemas',
+      '--exit-at-end',
+      ...more,
+    ])
+  assertMatch(t, await mirror(), { code: 0 })
+  assertMatch(t, await mirror(), { code: 0 }, 'the same mirror can resume')
+  assertMatch(t, await mirror('--group', 'another'), { code: 6, stderr: containing('schema ids would collide') })
   t.equal((await samsa('schema list', '', other.bootstrap)).stdout, (await samsa('schema list')).stdout)
+  assertMatch(t, await samsa('schema register new key.avsc', '', other.bootstrap), {
+    code: 1,
+    stderr: containing('samsa schema takeover'),
+  })
+  t.equal((await samsa('schema takeover', '', other.bootstrap)).code, 0)
   const registry = `--registry ${other.schemaRegistryUrl}`
   assertMatch(t, await samsa(`produce remote --schema rescaled.avsc ${registry}`, '{"id":1,"price":1}'), { code: 0 })
   t.equal((await samsa(`consume remote -e ${registry}`)).stdout, '{"id":1,"price":"1.000"}\n')

@@ -16,7 +16,7 @@ import { followRecords } from '../records/following.ts'
 import { positionsAround, positionsText } from '../records/positions.ts'
 import { Progress } from '../records/progress.ts'
 import { checkPartition, only, rangesAfter, rangesOf, readOnOwnClient, startAt } from '../records/reading.ts'
-import { decodeForDisplay, decodeParameter, encodeWith } from '../records/schemas.ts'
+import { decodeForDisplay, decodeForSearch, decodeParameter, encodeWith } from '../records/schemas.ts'
 import { conditionOf, recordFilter, type SearchField } from '../records/search.ts'
 import { eventText, eventType, streamed, type StreamDeps } from '../stream.ts'
 
@@ -149,7 +149,7 @@ async function streamRecords(
   })
 }
 
-/** Decodes a chunk on request. A search fails if the registry is unavailable, because it would miss records. */
+/** Decodes a chunk on request. */
 async function readable(
   kafka: Kafka,
   chunk: RecordChunk,
@@ -160,7 +160,7 @@ async function readable(
   const isSearch = search !== '' || where !== undefined
   return {
     ...chunk,
-    records: await (isSearch ? kafka.schemaDecoder.decode(topic, records) : decodeForDisplay(kafka, topic, records)),
+    records: await (isSearch ? decodeForSearch(kafka, topic, records) : decodeForDisplay(kafka, topic, records)),
   }
 }
 

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import { KafkaError } from '../../../client/errors.ts'
-import { RegistryResponseError } from '../../../client/schemas/errors.ts'
+import { isWithoutRegistry, RegistryResponseError } from '../../../client/schemas/errors.ts'
 import { undecodedRecord } from '../../../client/schemas/schema-decoder.ts'
 import type { Kafka } from '../kafka.ts'
 
@@ -19,6 +19,20 @@ export async function decodeForDisplay(
     return await kafka.schemaDecoder.decode(topic, records)
   } catch (error) {
     if (!(error instanceof KafkaError || error instanceof RegistryResponseError)) throw error
+    return records.map((record) => undecodedRecord(record, error.message))
+  }
+}
+
+/** Decodes records. It rejects if the registry is unavailable, because a search would silently miss records. */
+export async function decodeForSearch(
+  kafka: Kafka,
+  topic: string,
+  records: readonly ConsumedRecord[],
+): Promise<readonly ConsumedRecord[]> {
+  try {
+    return await kafka.schemaDecoder.decode(topic, records)
+  } catch (error) {
+    if (!isWithoutRegistry(error)) throw error
     return records.map((record) => undecodedRecord(record, error.message))
   }
 }

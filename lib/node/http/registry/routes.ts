@@ -1,6 +1,7 @@
 /** The schema registry's REST API. Requests are forwarded to the leader of `_schemas` with the user's credentials. */
 import { Hono } from 'hono'
 import { KafkaError } from '../../../client/errors.ts'
+import type { RegistryRequest, RegistryResponse } from '../../../client/schemas/transport.ts'
 import { HttpFailure } from '../failure.ts'
 import { bodyBytes } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
@@ -14,7 +15,7 @@ export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
     const { pathname, search } = new URL(context.req.url)
     const method = context.req.method === 'HEAD' ? 'GET' : context.req.method
     const request = { method, path: pathname + search, body: await bodyBytes(context) }
-    const { status, body } = await kafka.registryTransport(request).catch((error: unknown) => {
+    const { status, body } = await forward(kafka, request).catch((error: unknown) => {
       if (!(error instanceof KafkaError)) throw error
       throw new HttpFailure(
         error.code === 'REQUEST_TIMED_OUT' ? 504 : 503,
@@ -24,4 +25,15 @@ export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
     })
     return registryResponse(context, status, body)
   })
+}
+
+/** Forwards a request. A deletion of the latest version gets its number first, or a retry would delete another one. */
+async function forward({ registryTransport: send }: Kafka, request: RegistryRequest): Promise<RegistryResponse> {
+  const [, versions, query = ''] =
+    /^([^?]*\/subjects\/[^/?]+\/versions)\/(?:latest|-1)\/?(\?.*)?$/i.exec(request.path) ?? []
+  if (request.method !== 'DELETE' || versions === undefined) return send(request)
+  const latest = await send({ method: 'GET', path: `${versions}/latest?deleted=${/permanent=true/i.test(query)}` })
+  if (latest.status !== 200) return latest
+  const { version } = JSON.parse(latest.body) as { readonly version: number }
+  return send({ ...request, path: `${versions}/${version}${query}` })
 }

@@ -6,6 +6,7 @@ import { type SchemaJson, unlessNotFound } from '../../../client/schemas/registr
 import type { SchemaDecoder } from '../../../client/schemas/schema-decoder.ts'
 import { openEncoder, type SchemaEncoder } from '../../../client/schemas/schema-encoder.ts'
 import { namesSchema } from '../../../client/schemas/wire-format.ts'
+import { schemasTopic } from '../../../common/topic-names.ts'
 import { ValueError } from '../../../schema/errors.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { firstSerial } from '../core/application/ids.ts'
@@ -29,7 +30,7 @@ export class TopicSchemas {
     for (const [topic, schema] of given) await registry.register(`${topic}-value`, schema)
     // Most clusters have no schemas, and then no node has to load the registry.
     const { topics: existing } = await this.#cluster.retry(10_000, () => this.#cluster.metadata(null))
-    if (given.size === 0 && !existing.some(({ name }) => name === '_schemas')) return
+    if (given.size === 0 && !existing.some(({ name }) => name === schemasTopic)) return
     for (const subject of topics.flatMap((topic) => [`${topic}-key`, `${topic}-value`])) {
       const encoder = await unlessNotFound(openEncoder(registry, { subject }))
       if (encoder !== undefined) this.#encoders.set(subject, encoder)

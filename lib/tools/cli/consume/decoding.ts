@@ -1,8 +1,7 @@
 /** Decides whether `samsa consume` decodes records that have a schema. Scripts must ask for decoded output. */
 import type { Cluster } from '../../../client/cluster.ts'
-import { failureOf, usageFailure } from '../../common/failure.ts'
-import { say } from '../shared/output.ts'
-import { type ChunkDecoder, chunkDecoder } from '../shared/record-decoding.ts'
+import { usageFailure } from '../../common/failure.ts'
+import { type ChunkDecoder, chunkDecoder, withRawFallback } from '../shared/record-decoding.ts'
 import type { ConsumeFlags } from './flags.ts'
 
 /** Returns the decoder, or undefined if records are printed as they are. Throws Failure. */
@@ -13,14 +12,5 @@ export function decoderFor(cluster: Cluster, flags: ConsumeFlags, timeoutMs: num
   if (isRequested) return decode
   if (flags.raw === true || flags.json === true || !process.stdout.isTTY) return undefined
   // The user did not ask for decoding, so an unavailable registry must not keep records from being printed.
-  let hasFailed = false
-  return async (chunk) => {
-    try {
-      return hasFailed ? chunk.records : await decode(chunk)
-    } catch (error) {
-      hasFailed = true
-      say(`samsa: records are printed as raw bytes, because the schema registry failed: ${failureOf(error).message}`)
-      return chunk.records
-    }
-  }
+  return withRawFallback(decode, () => true)
 }

@@ -1,5 +1,9 @@
 /** `samsa mirror`: creates the topics in the target, and keeps a mirror running. */
 import type { MirrorFlags } from './flags.ts'
+import { fetchOffsets } from '../../../client/admin/group-offsets.ts'
+import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import { schemasTopic } from '../../../common/topic-names.ts'
+import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { hasTransactions } from '../../../client/producer/transactional-producer.ts'
@@ -72,6 +76,7 @@ class MirrorCommand {
       throw usageFailure('source and target are the same cluster.', 'Use --rename to copy topics within one cluster.')
     requireRenamed(rename, [...(await this.#states()).keys()])
     this.#requireSeparate(Object.keys(await this.#topics()))
+    await this.#requireSeparateRegistries(await this.#topics())
     if (this.#flags.dryRun === true) return this.#preview(await this.#topics())
     const isTransactional = await hasTransactions(this.#target)
     if (!isTransactional)
@@ -147,6 +152,15 @@ class MirrorCommand {
     if (joined === undefined) return
     const [name, olds] = joined
     throw usageFailure(`${olds.join(' and ')} would both become ${name}.`, 'Give each topic a distinct name.')
+  }
+
+  #requireSeparateRegistries(topics: ReturnType<typeof topicsFile>['topics']): Promise<void> {
+    const isResuming = async (): Promise<boolean> => {
+      const positions = await fetchOffsets(new GroupCoordinator(this.#target, this.#flags.group), null, this.#timeoutMs)
+      return positions.some(({ topic }) => topic === schemasTopic)
+    }
+    const names = Object.keys(topics).map(renaming(this.#flags.rename))
+    return requireSeparateRegistries(this.#target, names, this.#timeoutMs, isResuming)
   }
 
   async #applyTopics(topics: ReturnType<typeof topicsFile>['topics'], isDryRun = false): Promise<number> {

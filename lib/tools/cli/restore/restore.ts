@@ -18,6 +18,7 @@ import { loadRecordMap } from '../shared/record-map.ts'
 import { RecordRestorer } from './records.ts'
 import { joinedTopics, renaming, requireRenamed } from '../shared/renames.ts'
 import { showPreview } from '../shared/dry-run.ts'
+import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
 
 /** Restores a dump, and returns the exit code. */
 export async function restore(file: string, flags: RestoreFlags): Promise<number> {
@@ -31,6 +32,7 @@ export async function restore(file: string, flags: RestoreFlags): Promise<number
   const header = renamed(original, renaming(flags.rename))
   return withCluster(flags, async (cluster, timeoutMs) => {
     const startedAt = performance.now()
+    await requireSeparateRegistries(cluster, Object.keys(header.topics), timeoutMs)
     const ends = await createTopics(cluster, header, name, flags, timeoutMs)
     if (typeof ends === 'number') return ends
     const offsets = new MovedOffsets(header.groups, ends)

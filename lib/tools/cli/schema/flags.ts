@@ -1,5 +1,5 @@
 /** Declares the arguments and flags of the subcommands of `samsa schema`, and their parsed types. */
-import { compatibilityLevels } from '../../../schema/levels.ts'
+import { compatibilityLevels } from '../../../schema/level-names.ts'
 import type { SchemaReference } from '../../../schema/types.ts'
 import { integer, InvalidValue } from '../../common/values.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'

@@ -3,6 +3,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import type { SchemaDecoder } from '../../../client/schemas/schema-decoder.ts'
 import { namesSchema, type RecordPart, type SchemaId } from '../../../client/schemas/wire-format.ts'
+import { failureOf } from '../../common/failure.ts'
 import { visible } from '../../common/visible-text.ts'
 import { say } from './output.ts'
 
@@ -13,6 +14,21 @@ const maxWarnings = 10
 export type ChunkDecoder = (
   chunk: Pick<RecordChunk, 'topic' | 'partition' | 'records'>,
 ) => Promise<readonly ConsumedRecord[]>
+
+/** Wraps a decoder that the user did not ask for. After an error that `isTolerable` accepts, records stay raw. */
+export function withRawFallback(decode: ChunkDecoder, isTolerable: (error: unknown) => boolean): ChunkDecoder {
+  let hasFailed = false
+  return async (chunk) => {
+    try {
+      return hasFailed ? chunk.records : await decode(chunk)
+    } catch (error) {
+      if (!isTolerable(error)) throw error
+      hasFailed = true
+      say(`samsa: records that have a schema are not decoded. ${failureOf(error).message}`)
+      return chunk.records
+    }
+  }
+}
 
 /** Returns a decoder that loads its code and contacts the registry only when a record names a schema. */
 export function chunkDecoder(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number): ChunkDecoder {

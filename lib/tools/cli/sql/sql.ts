@@ -3,6 +3,7 @@ import type { SqlFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { type Range, rangesFrom, readRanges, type Start, wholeRanges } from '../../../client/consumer/ranges.ts'
+import { isWithoutRegistry } from '../../../client/schemas/errors.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import { parseTime } from '../../../common/time-text.ts'
 import { parseQuery } from '../../../sql/parser.ts'
@@ -14,7 +15,7 @@ import { onInterrupt } from '../shared/interruption.ts'
 import { readText } from '../../common/input.ts'
 import { count, plural } from '../../../common/quantities.ts'
 import { Progress, say } from '../shared/output.ts'
-import { chunkDecoder } from '../shared/record-decoding.ts'
+import { chunkDecoder, withRawFallback } from '../shared/record-decoding.ts'
 import { ResultOutput } from './result-output.ts'
 import { FetchedRecord } from '../../../sql/fetched-record.ts'
 
@@ -80,7 +81,7 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
 
 /** Returns a function that reads ranges, and decodes the records that have a schema to JSON. */
 function chunkReader(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number, ended: AbortSignal) {
-  const decode = chunkDecoder(cluster, registryUrl, timeoutMs)
+  const decode = withRawFallback(chunkDecoder(cluster, registryUrl, timeoutMs), isWithoutRegistry)
   return async function* (ranges: readonly Range[], follows: boolean): AsyncGenerator<RecordChunk> {
     for await (const chunk of readRanges(cluster, ranges, follows, ended))
       yield { ...chunk, records: await decode(chunk) }
