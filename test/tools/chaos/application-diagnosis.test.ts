@@ -1,7 +1,7 @@
 /** Tests that a cause is stated only if the history rules out the others, and that the others are listed. */
 import t from 'tap'
 import { findingLines } from '../../../lib/tools/chaos/core/application/text.ts'
-import type { ApplicationVerdict } from '../../../lib/tools/chaos/core/application/verdict.ts'
+import { type ApplicationVerdict, judge } from '../../../lib/tools/chaos/core/application/verdict.ts'
 import { History } from './application-history.ts'
 
 const transactional = { transactional: true }
@@ -97,6 +97,16 @@ for (const [name, [{ findings }, expected]] of Object.entries(cases))
       [expected],
     )
   })
+
+t.test('the departure of a member after the end of the run is not part of the diagnosis', async (t) => {
+  const history = begun()
+  history.end('stuck')
+  history.seen.add({ e: 'members', t: 60_000, group: 'billing', coordinator: 1, members: [] })
+  t.strictSame(
+    judge(history.seen).findings.map(({ possibleCauses }) => possibleCauses),
+    [['blocked']],
+  )
+})
 
 t.test('the report lists the observations in order, and then the diagnosis', async (t) => {
   const verdict = begun().write([2]).commit(3).process('stopping').start().end()

@@ -7,7 +7,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
 t.setTimeout(400_000)
-t.jobs = 4
+t.jobs = 5
 const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 
@@ -34,7 +34,7 @@ async function check(name: string, program: string, options: readonly string[]) 
   const file = join(folder, `${name}.cjs`)
   await writeFile(file, `${preamble}\nconst main = async () => {${program}}\nmain()`)
   const words =
-    'chaos app --in orders --nodes 1 --partitions 2 --seconds 4 --rate 20 --start 90 --seed 1 --faults app-kill'
+    'chaos app --in orders --nodes 1 --partitions 2 --seconds 8 --rate 20 --start 90 --seed 1 --faults app-kill'
   const env = { SAMSA_DIR: join(folder, name), TMPDIR: folder, NO_COLOR: '1' }
   return samsa([...words.split(' '), ...options, '--', process.execPath, file], { env })
 }
@@ -49,7 +49,7 @@ t.test('an application that filters, writes to two topics and generates its own 
     paid ? [['invoices', { id: Math.random(), data: { order: id } }], ['emails', { text: 'Order ' + id + ' is paid.' }]] : [])`
   assertMatch(t, await check('filter', program, ['--out', 'invoices,emails', '--sample', sample]), {
     code: 0,
-    stdout: /[1-9] faults? in 4 s[^]*GREEN/,
+    stdout: /[1-9] faults? in 8 s[^]*GREEN/,
     stderr: /sample record 1 is 1 record in invoices and 1 record in emails\.\n.*sample record 2 is nothing\./,
   })
 })
@@ -78,6 +78,24 @@ t.test('an application that keeps its results and offsets in a file passes, and 
     stdout: /^orders (\d+) → results \1 .*longest pause about [1-9][^]*GREEN/,
   })
   t.equal(await readFile(marker, 'utf8'), 'once\n')
+})
+
+t.test('an application that commits its records before it flushes a batch fails', async (t) => {
+  const program = `
+    const [consumer, producer, buffer] = [consume('batches', 'orders'), new Producer({ bootstrapServers, value: json() }), []]
+    setInterval(() => buffer.splice(0).forEach((value) => producer.send('invoices', { value })), 2000)
+    for await (const batch of consumer.batches()) {
+      buffer.push(...batch.records.map(({ value }) => value))
+      await consumer.commit(batch)
+    }`
+  assertMatch(
+    t,
+    await check('batches', program, ['--out', 'invoices', '--expect', 'at-least-once', '--seconds', '14']),
+    {
+      code: 1,
+      stdout: /RED {2}Missing output[^]*batches\.cjs was killed[^]*Commit an offset/,
+    },
+  )
 })
 
 t.test('output that repeats another field than the id is a usage error, which suggests that field', async (t) => {

@@ -12,7 +12,7 @@ const descriptions = {
   'committed-before-work': {
     cause: 'The application commits offsets before it sends the output.',
     check: 'Look for a commit, or an automatic commit, that does not wait for the handler.',
-    fix: 'Commit an offset after its record is processed. If an outbox holds the output until then, delete each entry only after its send is acknowledged.',
+    fix: 'Commit an offset after its record is processed. If the output waits in an outbox, keep each entry pending until its send is acknowledged.',
   },
   'committed-before-stored': {
     cause: 'The offset was committed while the output was not stored yet, and then the process went down.',

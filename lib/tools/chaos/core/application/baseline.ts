@@ -53,9 +53,9 @@ function unrelatedOutput({ workload, sent, links }: Baseline, destination: strin
     ...(!isCommand && links.size > 1 ? [`To check only the other output, remove ${destination} from --out.`] : []),
   ]
   const where = isCommand ? 'that --result prints' : `in ${destination}`
-  const what = match.output === undefined ? 'no output' : `the ${describePlace(match.output)} of no output`
+  const place = match.output === undefined ? '' : ` in its ${describePlace(match.output)}`
   return {
-    problem: `cannot relate the output ${where} to the input: ${what} contains the ${describePlace(match.input)} of an input record`,
+    problem: `cannot relate the output ${where} to the input: no output has the ${describePlace(match.input)} of an input record${place}`,
     advice: advice.join('\n'),
   }
 }
@@ -63,7 +63,10 @@ function unrelatedOutput({ workload, sent, links }: Baseline, destination: strin
 /** Suggests a location that holds the id, or else an identifying value of the input that the output repeats. */
 function suggestMatch(match: Match, sent: readonly MadeRecord[], { places, example }: Links): string | undefined {
   const [place] = places
-  if (place !== undefined) return place === '' ? formatPlace(match.input) : `${formatPlace(match.input)}=${place}`
+  if (place !== undefined)
+    return place === '' || place === formatPlace(match.input)
+      ? formatPlace(match.input)
+      : `${formatPlace(match.input)}=${place}`
   const outputs = example === undefined ? [] : [...stringsOf(example).values()].flat()
   const repeated = sent
     .flatMap((record) => [...stringsOf(record)])
