@@ -128,7 +128,7 @@ export function handleFetchSnapshotResponse(state: State, from: ReplicaKey, resp
       state.log.install(snapshot, result.voterSet)
       return
     case 'notFound':
-      // The leader has a newer snapshot, whose id comes with the response to the next fetch.
+      // The leader has a newer snapshot. The response to the next fetch will contain its id.
       role.download = undefined
       return
     case 'notLeader':
@@ -170,7 +170,7 @@ export function handleEndEpochRequest(state: State, from: ReplicaKey, request: E
     case 'candidate':
     case 'leader':
     case 'resigned':
-      // This replica stood for election in this epoch itself, so the message is out of date.
+      // This replica has already been a candidate in this epoch, so the message is out of date.
       return
     default:
       unreachable(role)
@@ -201,7 +201,8 @@ export function tickUnattached(state: State, role: Unattached): void {
   if (--role.findLeaderTicks > 0) return
   role.findLeaderTicks = state.options.retryTicks
   const peer = randomPeer(state)
-  // This fetch only looks for the leader, but its receiver may be the leader and count it as an acknowledgement.
+  // This fetch is only meant to find the leader. However, if its receiver is the leader, it counts as an
+  // acknowledgement.
   if (peer !== undefined && state.log.isDurable) send(state, peer, buildFetchRequest(state))
 }
 

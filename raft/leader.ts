@@ -103,8 +103,8 @@ export function tickLeader(state: State, role: Leader): void {
   for (const progress of role.voters.values()) {
     tickProgress(progress)
     if (progress.silentTicks < checkQuorumTicks) reachable++
-    // A voter that has not fetched in this epoch may not know the leader. Any other voter is allowed the time that its
-    // fetch waits at the leader.
+    // Resend BeginEpoch sooner to a voter that has not fetched in this epoch, because it may not know the leader. For
+    // any other voter, allow for the time that its fetch waits at the leader.
     const overdueTicks = progress.silentTicks - (progress.fetchOffset === 0 ? 0 : fetchWaitTicks)
     if (overdueTicks > 0 && overdueTicks % retryTicks === 0) sendBeginEpoch(state, progress.key)
   }

@@ -44,7 +44,7 @@ export function optionErrors(options: RaftOptions): readonly string[] {
     if (!Number.isSafeInteger(options[name]) || options[name] < 1)
       errors.push(`${name} must be a positive integer, not ${options[name]}`)
   }
-  // A fetch may wait at the leader and be lost once. Neither side may time out before the retry.
+  // The timeouts must allow for one fetch that waits at the leader and is then lost, plus its retry.
   const minTimeout = options.fetchWaitTicks + options.retryTicks
   if (options.fetchTimeoutTicks < minTimeout)
     errors.push(`fetchTimeoutTicks must be at least fetchWaitTicks + retryTicks (${minTimeout})`)

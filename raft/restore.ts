@@ -15,7 +15,7 @@ export function validateRestored(hardState: HardState, log: RestoredLog): void {
   if (endOffset < startOffset || startOffset < 0)
     throw new RestoreError(`log end ${endOffset} is before log start ${startOffset}`)
   const snapshotEnd = snapshot?.id.endOffset ?? 0
-  // Only a snapshot has the entries below the log start (KIP-630).
+  // Entries below the log start exist only in the snapshot, so the snapshot must reach the log start (KIP-630).
   if (startOffset > snapshotEnd)
     throw new RestoreError(`the log starts at ${startOffset}, but the newest snapshot ends at ${snapshotEnd}`)
   let lastEpoch = 0

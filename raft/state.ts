@@ -181,7 +181,8 @@ export function adoptEpoch(state: State, from: ReplicaKey, epoch: Epoch, leader:
   const role = state.role
   switch (role.kind) {
     case 'prospective':
-      // Other voters may not have noticed yet that the leader is gone: only the leader itself can say that it is alive.
+      // Ignore other voters that still report the lost leader, because they may not have noticed yet that it is gone.
+      // Only a message from that leader itself proves that it is alive.
       if (role.lostLeader?.id === other.id && from.id !== other.id) return
       becomeFollower(state, epoch, other)
       return

@@ -236,7 +236,7 @@ export class MemoryDatabase {
   async copy(): Promise<MemoryDatabase> {
     const isOpen = this.#level.status === 'open'
     if (!isOpen) await this.#level.open()
-    // An iterator reads from a snapshot.
+    // An iterator reads from a snapshot, so concurrent writes do not affect the copy.
     const pairs = await this.#level.iterator().all()
     if (!isOpen) await this.#level.close()
     const copy = new MemoryDatabase()

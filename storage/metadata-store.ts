@@ -237,7 +237,7 @@ export class StoredMetadata implements MetadataStore {
       for (let offset = from; offset < to; offset += deletionsPerWrite)
         await this.#writer.commit(deletions(offset, Math.min(to, offset + deletionsPerWrite)))
     }
-    // The index writer reports failed writes.
+    // Ignore the error here, because the index writer reports failed writes.
     this.#deleting = this.#deleting.then(drop).catch(() => undefined)
   }
 
@@ -267,7 +267,7 @@ export class StoredMetadata implements MetadataStore {
     await this.#database.clear({ gte: tableKey(table.metadataEntry, 0), lt: tableKey(table.metadataEntry, start) })
     const snapshotFault = await this.#corruption(() => this.latestSnapshot())
     if (snapshotFault !== undefined) {
-      // Entries below the log start exist only in the snapshot.
+      // Without the snapshot, the entries below the log start are lost, because they exist nowhere else.
       snapshot = null
       if (start > 0) return this.#markLost(logger, { start: 0, end: 0, snapshot }, snapshotFault.message)
     }

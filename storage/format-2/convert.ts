@@ -46,7 +46,7 @@ export async function convert(source: ConversionSource): Promise<void> {
   const writer: IndexWriter = new IndexWriter(index, manifest, 1 << 20, (error) => writer.stop(error))
   const states = [...recovered.logs.values()]
   const save = (state: LogState): readonly Operation[] => {
-    // Batches below the log start would prevent the old database from being deleted.
+    // Trim the batches below the log start, which would otherwise prevent the old database from being deleted.
     state.trim((firstOffset) => pages.readPageSync(state.number, firstOffset))
     return checkpointLog(state).operations
   }

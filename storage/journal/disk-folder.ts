@@ -40,7 +40,8 @@ export class DiskFolder implements FileFolder {
   }
 
   async rename(name: string, newName: string): Promise<GrowingFile> {
-    // The files are closed first, because Windows cannot replace an open file. The rename waits for the close there.
+    // Close the files first, because Windows cannot replace an open file. On Windows, the rename is retried until they
+    // are closed.
     for (const staleName of [name, newName]) this.#files.get(staleName)?.retire()
     await renamePath(join(this.#path, name), join(this.#path, newName))
     this.#files.delete(name)

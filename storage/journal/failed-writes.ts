@@ -78,8 +78,8 @@ export class FailedWrites {
     try {
       this.#folder.create(name)
     } catch {
-      // The file system rejects all changes. It must be remounted before the node can restart, which drops the page
-      // cache.
+      // The file system rejects all changes, so it must be remounted before the node can restart. A remount drops the
+      // page cache, so no mark is needed.
     }
   }
 

@@ -175,7 +175,7 @@ export class Journal implements BatchReader {
   /** Whether a write of this size may block the event loop. */
   #mayBlock(bytes: number): boolean {
     const unsynced = this.#end - Math.max(this.#sync.synced, this.#began)
-    // A write blocks while an fsync is running, and the fsync does not finish while the disk is stalled.
+    // Never block during an fsync. The write would wait for the fsync, which cannot finish while the disk is stalled.
     return !this.#sync.isRunning && this.#pace.mayBlock(bytes, unsynced)
   }
 

@@ -76,8 +76,8 @@ export class LogReader {
       const { state, isDeleted } = this.#log
       if (from < state.startOffset || isDeleted) return { batches: [], sizeBytes: 0, nextOffset: from }
       throwIfLost(state, from)
-      // Followers wait for these reads. If a stalled node remained the leader, it would remove the followers from the
-      // ISR as if they were lagging.
+      // Report a stall here too, because followers wait for these reads. A stalled node that remained the leader would
+      // remove them from the ISR as if they were lagging.
       const slice = await this.#files.stalls.watch(this.#ifUnchanged(() => this.#readDisk(from, limits)))
       if (slice !== undefined) return slice
     }

@@ -271,7 +271,7 @@ export class NodeLogStore implements LogStore, LogHost {
     if (this.#spaceTimer !== undefined || !this.#acceptsWrites) return
     this.#spaceTimer = this.#parts.clock.after(spaceDelayMs, () => {
       this.#spaceTimer = undefined
-      // Failures are reported to `fail`.
+      // The error is ignored here, because it has already been reported to `fail`.
       if (this.#acceptsWrites && !this.#closed) this.checkpoint().catch(() => undefined)
     })
   }
@@ -406,7 +406,7 @@ export class NodeLogStore implements LogStore, LogHost {
     this.cache.evict(this.queue.storedEnd)
     this.#scheduleSync()
     if (this.#checkpoint === undefined && this.queue.storedEnd - this.#checkpointedTo >= this.#parts.checkpointBytes) {
-      // Failures are reported to `fail`.
+      // The error is ignored here, because it has already been reported to `fail`.
       this.checkpoint().catch(() => undefined)
     }
   }
@@ -414,7 +414,7 @@ export class NodeLogStore implements LogStore, LogHost {
   #scheduleSync(): void {
     this.#syncTimer ??= this.#parts.clock.after(unsyncedMs, () => {
       this.#syncTimer = undefined
-      // Failures are reported to `fail`.
+      // The error is ignored here, because it has already been reported to `fail`.
       if (this.#acceptsWrites && !this.#closed) this.sync().catch(() => undefined)
     })
   }

@@ -45,7 +45,7 @@ function replay(state: LogState, from: Offset, pages: PageStore, batches: BatchR
     for (let i = page.find(from); i < page.count && (page.bases[i] as Offset) < cachedFrom; i++) {
       const location = page.locationOf(state.number, i)
       const batch = batches.readSync(location)
-      // Recovery has recorded missing batches as lost.
+      // Skip a missing batch, because recovery has already recorded it as lost.
       if (batch === undefined) continue
       if (checkBatch(batch, location) === undefined) state.producers.update(batch)
       // Without this batch, sequences and open transactions are unknown, so the log must not accept appends.

@@ -239,7 +239,7 @@ function readPage(key: Buffer, value: Buffer): IndexPage | undefined {
   try {
     return unpackPage(decodeValue(key, value, `index page ${keyPart(key, 1)} of log ${keyPart(key, 0)}`))
   } catch (error) {
-    // The batches of a corrupt page are considered live until the next startup.
+    // Ignore a corrupt page. Its batches are counted as live until the next startup.
     if (error instanceof StorageError && error.kind === 'corrupt') return undefined
     throw error
   }
