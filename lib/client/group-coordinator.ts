@@ -131,7 +131,7 @@ export function groupErrorOf(codes: Iterable<number>): number {
   return 0
 }
 
-/** Throws ResponseError, such as COORDINATOR_NOT_AVAILABLE, and ClientError. */
+/** Looks up a coordinator. Throws ResponseError, such as COORDINATOR_NOT_AVAILABLE, and ClientError. */
 async function findCoordinator(cluster: Cluster, groupId: string, kind: Coordinated): Promise<NodeId> {
   return cluster.tryBrokers(async (connection) => {
     const response = await connection.request(findCoordinatorApi, {

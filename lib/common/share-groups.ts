@@ -26,10 +26,13 @@ export const shareSessionEpochs = { open: 0, close: -1 } as const
 /** The common prefix of the headers that a broker adds to a dead letter. */
 export const deadLetterHeaderPrefix = '__dlq.errors.'
 
-/** Distinguishes the copy of a record without key and value from a letter that has no copy. Kafka does not write it. */
+/**
+ * The header that marks a dead letter as containing a copy of the record. Without it, a copy with a null key and value
+ * would look like no copy at all. Kafka does not write this header.
+ */
 export const deadLetterCopiedHeader = `${deadLetterHeaderPrefix}record.copied`
 
-/** Cumulative counts of the records that a share group has passed without accepting them. */
+/** Cumulative counts of the records that a share group has finished without accepting them. */
 export interface UnacceptedCounts {
   /** Records that were rejected or reached the delivery limit, and were written to the dead-letter topic. */
   readonly deadLettered: number

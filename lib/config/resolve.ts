@@ -280,7 +280,7 @@ export function authenticationListener(config: BrokerConfig): ListenerAddress | 
 /** Whether HTTP clients must authenticate. */
 export function httpRequiresAuthentication(config: BrokerConfig): boolean {
   const listener = authenticationListener(config)
-  // A dedicated controller has no client listener, but it has the same users.
+  // A dedicated controller has no client listener, so it requires authentication if an authorizer is configured.
   return listener === undefined
     ? (config['authorizer.class.name'] ?? '') !== ''
     : protocolOf(config, listener.name).sasl

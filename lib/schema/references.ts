@@ -32,7 +32,7 @@ export function parseWithReferences<Text extends SchemaText>(
 
   function resolve(source: Text, depth: number): Resolved {
     const known = resolved.get(source)
-    // This check also ends a cycle of references, which an import can create.
+    // This check also stops cyclic references, which importing schemas from another registry can create.
     if (depth + (known?.height ?? 0) > maxReferenceDepth)
       throw new SchemaError(`The references are nested more than ${maxReferenceDepth} levels deep.`)
     if (known !== undefined) return known

@@ -1,9 +1,12 @@
-/** Bounds the time of synchronous work on users' schemas, whose regular expressions can backtrack for years. */
+/**
+ * Limits the time of synchronous work on user-supplied schemas, whose regular expressions can backtrack
+ * catastrophically.
+ */
 import { createContext, Script } from 'node:vm'
 
 /**
- * The limits of the two attempts. They measure elapsed time, so the second attempt prevents a failure that is only due
- * to a busy machine.
+ * The time limits of the two attempts. They measure elapsed time, so a second attempt avoids failures that are caused
+ * only by a busy machine.
  */
 const attemptsMs = [100, 400] as const
 /** The total time after which work is abandoned. */
@@ -13,7 +16,8 @@ let runner: { readonly script: Script; readonly context: { work?: (() => unknown
 
 /** Runs `work`, which must be repeatable. Returns undefined if it exceeds the time limit. */
 export function withinTimeLimit<Result>(work: () => Result): Result | undefined {
-  // The script is this constant. It exists only because V8 can interrupt a script, even inside a regular expression.
+  // The script's source is a constant. A script is used only because V8 can interrupt it, even inside a regular
+  // expression.
   const { script, context } = (runner ??= { script: new Script('work()'), context: createContext({}) })
   context.work = work
   try {

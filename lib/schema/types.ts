@@ -29,7 +29,7 @@ export interface Schema {
   readonly type: SchemaType
   /** Returns the text that the registry stores. Schemas that differ only in spelling have the same canonical text. */
   canonicalText(): string
-  /** Returns the canonical text with all elements sorted whose order has no meaning. */
+  /** Returns the canonical text, after sorting all elements whose order is insignificant. */
   normalizedText(): string
   /** Applies the checks that only new schemas must pass, because other registries may have skipped them. */
   validate(): void

@@ -339,7 +339,7 @@ function call(expression: Expression & { readonly kind: 'call' }, scope: Scope):
     const names = [...Object.keys(functions), ...Object.keys(aggregates), ...windowNames, 'unnest']
     const alternative = functionAlternative(name)
     if (alternative !== undefined) throw new SqlError(`"${name}(…)" is not supported. ${alternative}`, expression)
-    // Two edits can turn almost any short name into another one.
+    // Allow only one edit for short names, because two edits can turn almost any short name into another.
     const similar = nearest(name, names, name.length <= 4 ? 1 : undefined)
     const hint =
       similar === undefined ? `The available functions are ${names.join(', ')}.` : `Did you mean "${similar}"?`

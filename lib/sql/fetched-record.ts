@@ -23,7 +23,7 @@ export class FetchedRecord implements SqlRecord {
 
   get key(): Value {
     const record = this.#record
-    // A decoded key is JSON, in which a string has quotes.
+    // A key that was decoded with a schema is JSON text, so parse it to remove the quotes around a string.
     const json = 'decodedKey' in record ? record.decodedKey?.json : undefined
     return json === undefined ? (record.key?.toString() ?? null) : parseJson(json.toString())
   }

@@ -438,7 +438,8 @@ class Parser {
         const { kind, text } = this.#next
         if (kind !== 'word' && kind !== 'name') throw this.#unexpected('the name of a field')
         this.#index++
-        // A header name such as trace-id is not a subtraction, because header values are strings.
+        // Allow hyphens in a header name such as trace-id. It cannot be a subtraction, because header values are
+        // strings.
         parts.push(first.toLowerCase() === '_headers' && kind === 'word' ? text + this.#restOfHeader() : text)
       } else if (this.#take('[')) {
         const { kind, text } = this.#next

@@ -22,7 +22,7 @@ interface Span {
 
 interface Search {
   readonly range: NamedPartition & Span
-  /** The offset from which the log has been read. It is the result once no records are missing. */
+  /** The lowest offset that has been read so far. It becomes the result of the search once `missing` reaches 0. */
   offset: Offset
   missing: number
   window: number

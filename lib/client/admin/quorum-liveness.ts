@@ -27,8 +27,9 @@ export interface QuorumLiveness<Quorum> {
 }
 
 /**
- * The fetch that proves a node to be alive. `recent` accepts a fetch from the last two seconds. `new` requires a fetch
- * after the check has begun, which takes up to half a second, but detects a node that was stopped a moment ago.
+ * The kind of fetch that counts as proof that a node is alive. `recent` accepts a fetch from the last two seconds.
+ * `new` requires a fetch after the check has begun, which takes up to half a second, but detects a node that was
+ * stopped a moment ago.
  */
 export type RequiredFetch = 'recent' | 'new'
 
@@ -38,7 +39,7 @@ const maxSilenceMs: Millis = 2000
 const precisionMs: Millis = 50
 const pollMs: Millis = 100
 
-/** Describes the quorum until every node has either proved to be alive or been silent for too long. */
+/** Polls the quorum description until every node has either been seen alive or been silent for too long. */
 export async function quorumLiveness<Quorum extends QuorumProgress>(
   describe: () => Promise<Quorum>,
   required: RequiredFetch,
@@ -50,7 +51,7 @@ export async function quorumLiveness<Quorum extends QuorumProgress>(
   for (;;) {
     const since = leaderTime(first) + (required === 'new' ? precisionMs : -maxSilenceMs)
     const { leaderId, voters, observers } = quorum
-    // An observer with the id of a voter is a replacement disk, which does not have the vote yet.
+    // An observer with the id of a voter is that node running on a replacement disk, and is not a voter yet.
     const replicas = [...voters, ...observers.filter(({ id }) => !voters.some((voter) => voter.id === id))]
     const live = replicas.filter(
       ({ id, lastFetchTimestamp, logEndOffset }) =>

@@ -124,7 +124,8 @@ async function scanLeader(
         }
         const fetched = { records: records ?? Buffer.alloc(0), aborted: abortedTransactions ?? [] }
         const batches = fetchedBatches({ topic, partition, from: cursor.offset, highWatermark, ...fetched })
-        // Brokers return the first batch of a response whatever its size. If even that is missing, nothing is left.
+        // Brokers return the first batch of a response regardless of its size, so an empty response means that the
+        // first partition has no more records.
         const isExhausted = cursor === waiting[0] && throttleTimeMs === 0 && responses.every(hasNoRecords)
         if (batches.length === 0 && !isExhausted) continue
         if (batches.some(needsCodecs)) await loadCodecs()

@@ -15,7 +15,7 @@ export interface ShareOffsets extends NamedPartition {
   readonly startOffset: Offset | null
   /** The number of offsets that the group has not finished, or null if it is unknown. */
   readonly lag: number | null
-  /** Null if the cluster does not count these records, as Kafka does not. */
+  /** The counts of records that were not accepted, or null if the cluster does not track them (Kafka does not). */
   readonly unaccepted: UnacceptedCounts | null
 }
 

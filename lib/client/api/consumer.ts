@@ -44,7 +44,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   readonly #onInvalid: ConsumerOptions<Key, Value, Header>['onInvalid']
   /** Undefined unless a group assigns the partitions. */
   readonly #ownership: PartitionOwnership | undefined
-  /** The membership at the last assignment, and its value when partitions were last lost. */
+  /** The membership at the time of the last assignment, and the membership at the time partitions were last lost. */
   #assignedMembership = noMember
   #lostMembership = noMember
   /** Start offsets passed to `assign`, keyed by partition. */
@@ -119,7 +119,8 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   /** The group membership to pass to `Transaction.sendOffsets`. */
   get groupMetadata(): GroupMetadata {
     const membership = (): Membership => this.#consumer.membership ?? noMember
-    // A copy of the metadata has no link to this consumer. The old epoch makes the coordinator reject it after a loss.
+    // If the application copies the metadata, the copy has no link to this consumer. After partitions were lost, return
+    // the old epoch, so that the coordinator rejects a commit that uses such a copy.
     const shown = this.#consumer.loss === undefined ? membership() : this.#lostMembership
     const source = { epochBefore: this.#epochBefore, ownership: this.#ownership, membership }
     return groupMetadataOf(this.#groupId, shown, source)

@@ -22,7 +22,7 @@ const origins = new WeakMap<GroupMetadata, { readonly source: OffsetSource; read
 /** The ownership period in which each batch was delivered. */
 export const periodsOfBatches = new WeakMap<object, OwnershipPeriod>()
 
-/** Returns group metadata that shows the membership `shown`, and that leads a transaction back to `source`. */
+/** Returns group metadata with the membership `shown`, and registers `source` so that a transaction can look it up. */
 export function groupMetadataOf(groupId: string, shown: Membership, source: OffsetSource): GroupMetadata {
   const metadata = groupMemberOf(groupId, shown)
   origins.set(metadata, { source, membership: source.membership() })
@@ -58,7 +58,7 @@ export function offsetsInTransaction(
   const offsets = offsetsToCommit(upTo, origin?.source.epochBefore ?? (() => -1))
   if (typeof group?.groupId !== 'string') throw wrongArgument('group', 'consumer.groupMetadata', group)
   if (origin?.source.ownership === undefined) return { offsets, member: group, onCommitted: undefined }
-  // Metadata that was read before the consumer had joined would commit without any fencing.
+  // If the metadata was read before the consumer joined, use the current membership, or the commit would not be fenced.
   const membership = origin.membership.epoch > 0 ? origin.membership : origin.source.membership()
   const onCommitted = origin.source.ownership.authorize(offsets, begunAt, membership)
   return { offsets, member: groupMemberOf(group.groupId, membership), onCommitted }

@@ -26,7 +26,7 @@ export class RecordDecoder<Key, Value, Header> {
     this.#headers = decoders.headers ?? (text as Decoder<unknown> as Decoder<Header>)
   }
 
-  /** Loads the schemas of a record that no fetcher has prepared. Returns undefined if there is nothing to load. */
+  /** Loads any schemas of a record that the fetcher has not already loaded. Returns undefined if there are none. */
   loadSchemas(record: ConsumedRecord): Promise<unknown> | undefined {
     const [key, value] = [readerOf(this.#key)?.load([record], 'key'), readerOf(this.#value)?.load([record], 'value')]
     return (key ?? value) === undefined ? undefined : Promise.all([key, value])

@@ -94,8 +94,9 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
   }
 
   /**
-   * Stops fetching, sends the remaining verdicts and leaves the group. Running handlers get one second to finish, and
-   * then their records are released. For a graceful shutdown without a time limit, abort the `signal` option instead.
+   * Stops fetching, sends the remaining acknowledgements and leaves the group. Running handlers get one second to
+   * finish, and then their records are released. For a graceful shutdown without a time limit, abort the `signal`
+   * option instead.
    */
   close(): Promise<void> {
     return this.#lifetime.close()

@@ -3,7 +3,7 @@ import { backoffMs } from '../../common/backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { isTransient, ResponseError } from '../errors.ts'
 
-/** Errors of a member that has not learned its new epoch yet. */
+/** The errors that a member receives while it does not know its new epoch yet. */
 const epochErrors: ReadonlySet<string> = new Set(['STALE_MEMBER_EPOCH', 'REBALANCE_IN_PROGRESS'])
 
 /** Like `isTransient`, but also true for errors that the next heartbeat resolves. */
@@ -23,7 +23,8 @@ export async function retryForMember<T>(
     try {
       return await work()
     } catch (error) {
-      // The next heartbeat finds out that the member was evicted, which ends this work and makes the member rejoin.
+      // After an eviction, keep retrying: the next heartbeat detects the eviction, ends this work and rejoins the
+      // group.
       const isEvicted = error instanceof ResponseError && error.error === 'UNKNOWN_MEMBER_ID'
       if (!isEvicted && !isTransientForMember(error)) throw error
       report(error)

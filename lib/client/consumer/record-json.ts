@@ -7,7 +7,7 @@ import type { ConsumedRecord } from './fetched-batches.ts'
 /** Bytes as a string, or in base64 if they are not valid UTF-8. */
 export type BytesJson = string | null | { readonly base64: string }
 
-/** A key or a value that names a schema: its JSON text, or the reason why it cannot be decoded. */
+/** A key or value that has a schema id: either its JSON text, or the reason why it cannot be decoded. */
 export type DecodedJson =
   | {
       readonly schemaId: number | string
@@ -31,7 +31,7 @@ export interface RecordJson {
   readonly key: BytesJson
   readonly value: BytesJson
   readonly headers: readonly { readonly key: string; readonly value: BytesJson }[]
-  /** Present if the record was decoded and its key names a schema. `key` always has the stored bytes. */
+  /** Present if the record was decoded and its key has a schema id. `key` always has the stored bytes. */
   readonly decodedKey?: DecodedJson | undefined
   readonly decodedValue?: DecodedJson | undefined
 }

@@ -2,15 +2,18 @@
 import type { Millis, Timestamp } from '../../common/ids.ts'
 import type { Commit, GroupEvidence, GroupHistory, PartitionEvidence } from './group-evidence.ts'
 
-/** No commit is late before this, because the default auto-commit interval is 5 seconds. */
+/** A commit is never considered late before this time, because the default auto-commit interval is 5 seconds. */
 export const minLateMs: Millis = 7000
-/** The default commit interval of Kafka Streams. A group without a history gets this long to commit. */
+/** The default commit interval of Kafka Streams. It is assumed for a group that has no commit history. */
 const slowIntervalMs: Millis = 30_000
-/** No partition is stuck before this, because a single record may be slow to process. */
+/** A partition is never considered stuck before this time, because a single record may be slow to process. */
 const minStuckMs: Millis = 35_000
-/** The shortest watch that confirms a stuck partition. Record timestamps alone cannot, since producers choose them. */
+/**
+ * The minimum observation time that confirms a stuck partition. Record timestamps alone are not proof, because
+ * producers can set them freely.
+ */
 export const minWatchMs: Millis = 6000
-/** The history that counts as recent. */
+/** The length of the period that counts as recent history. */
 export const recentMs: Millis = 600_000
 const comparedPauses = 4
 
@@ -34,7 +37,10 @@ export function stepsOf(commits: readonly Commit[]): readonly Step[] {
   })
 }
 
-/** Returns the longest recent pauses between two advances. A pause with a rebalance in it is not the group's rhythm. */
+/**
+ * Returns the longest recent pauses between commits that advanced the offset. Pauses that include a rebalance are
+ * ignored, because they do not reflect the group's usual commit interval.
+ */
 export function longestPauses(commits: readonly Commit[], history: GroupHistory | null): readonly Step[] {
   const lastAt = commits.at(-1)?.at ?? 0
   return stepsOf(commits)
@@ -54,7 +60,7 @@ function commitIntervalOf({ commits, arrivals }: PartitionEvidence, history: Gro
       return to.at - (arrival > to.at ? from.at : Math.max(from.at, arrival))
     })
     .sort((a, b) => b - a)
-  // The longest wait may have been an incident, so it is ignored if there are enough others.
+  // The longest wait may have been caused by an incident, so it is ignored if there are enough other samples.
   return waits[waits.length < comparedPauses ? 0 : 1]
 }
 
@@ -67,9 +73,12 @@ export interface Progress {
   readonly since: Timestamp
   /** How long records usually wait for a commit, or undefined if the group has not committed often enough. */
   readonly intervalMs: Millis | undefined
-  /** How long to watch before a missing commit means something. */
+  /** How long the partition must be observed before a missing commit indicates a problem. */
   readonly patienceMs: Millis
-  /** A commit is `late` after the group's own interval, and `stuck` once watching has confirmed a much longer wait. */
+  /**
+   * The state is `late` once the group's usual commit interval has passed, and `stuck` once observation has confirmed a
+   * much longer wait.
+   */
   readonly state: 'onTime' | 'late' | 'stuck'
 }
 
@@ -88,7 +97,7 @@ export function progressOf({ at, watchedSince, partitions, history }: GroupEvide
     const progress = { partition, movedAt, since, intervalMs, patienceMs }
     if (unread === null) return { ...progress, state: 'onTime' }
     const lateMs = intervalMs === undefined ? minLateMs : Math.max(minLateMs, expectedMs)
-    // If the record appeared during the watch, its arrival is known without trusting its timestamp.
+    // If the record appeared while the group was being observed, its arrival time is known without its timestamp.
     const waitedMs = at - (unread.seenAt > watchedSince ? Math.max(since, unread.seenAt) : since)
     if (waitedMs <= lateMs) return { ...progress, state: 'onTime' }
     const isConfirmed = at - unread.seenAt >= Math.min(patienceMs, slowIntervalMs + 3000)

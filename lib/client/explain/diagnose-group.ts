@@ -19,7 +19,7 @@ export interface Diagnosis {
 }
 
 const severity: Readonly<Record<Health, number>> = { unhealthy: 0, uncertain: 1, healthy: 2 }
-/** How often a rule may apply, each time to other partitions, such as another member's partitions. */
+/** The maximum number of findings per rule. Each covers different partitions, such as those of a different member. */
 const maxRepeats = 3
 
 /** Diagnoses a group. */
@@ -47,7 +47,8 @@ export function diagnoseGroup(evidence: GroupEvidence): Diagnosis {
   verdicts.sort((a, b) => severity[a.health] - severity[b.health])
   const isHealthy = verdicts.every(({ health }) => health === 'healthy')
   const isCertain = verdicts.some(({ health, isProvisional }) => health === 'unhealthy' && isProvisional !== true)
-  // The watch ends at the first certain problem, so other verdicts may not have been confirmed.
+  // Observation stops at the first confirmed problem. Omit the other verdicts in that case if they are still
+  // provisional.
   const shown = verdicts.filter(({ isProvisional }) => !isCertain || isProvisional !== true)
   return {
     findings: [...(isHealthy ? [healthy(group)] : []), ...shown].map(findingOf),

@@ -59,7 +59,7 @@ export class GroupObserver {
     this.#hasActivity ??= clients !== null
     const subscribed = subscribedTopics(group)
     const isSettled = group.state === 'Stable' || group.state === 'Empty'
-    // A group describes no subscriptions while it is empty or rebalancing.
+    // Brokers report no subscriptions while a group is empty or rebalancing, so fall back to the topics in its history.
     const earlier = group.state !== 'Stable' && committed.length === 0 ? this.#log.topics : []
     const names = new Set([...subscribed, ...committed.map(({ topic }) => topic), ...earlier])
     const offsets = new Map(committed.map((commit) => [partitionKey(commit), commit.offset]))

@@ -46,7 +46,8 @@ export function trendOf(partitions: readonly PartitionEvidence[], intervalMs: Mi
   const consumption = consumptionOf(partitions)
   const [first, last] = [consumption[0], consumption.at(-1)]
   if (first === undefined || last === undefined) return undefined
-  // The size of a partition's first commit is unknown, so the period starts after any that may have been large.
+  // It is unknown how many records a partition's first commit covered, so the measurement period starts after every
+  // first commit that may have been large.
   const negligible = 0.05 * lagOf(partitions)
   const firstCommits = partitions.map(({ commits: [commit], start }) =>
     commit !== undefined && commit.offset - (start ?? 0) > negligible ? commit.at : 0,
@@ -54,7 +55,7 @@ export function trendOf(partitions: readonly PartitionEvidence[], intervalMs: Mi
   const knownFrom = Math.max(first.at, ...firstCommits, ...partitions.map(({ ends }) => ends[0]?.at ?? Infinity))
   // The period ends at the last commit. Afterward the lag rises until the next commit, even in a healthy group.
   const wantedFrom = Math.max(knownFrom, last.at - Math.max(windowMs, 6 * intervalMs))
-  // It starts at a known end offset, because interpolation would spread an earlier burst into the period.
+  // The period starts at a known end offset, because interpolation would spread an earlier burst into the period.
   const periodMs = last.at - (partitions[0]?.ends.find(({ at }) => at >= wantedFrom)?.at ?? last.at)
   if (periodMs < minWindowMs) return undefined
   const now = Math.max(...partitions.map(({ ends }) => ends.at(-1)?.at ?? 0))

@@ -1,4 +1,4 @@
-/** Derives from a group's history how its former members ended, and when the group was running. */
+/** Derives from a group's history why its former members left, and when the group was running. */
 import type { Millis, Timestamp } from '../../common/ids.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { movesOf } from './commit-rhythm.ts'
@@ -56,7 +56,7 @@ function endingOf(
   if (seen !== undefined) return fitsPoll ? 'pollTimeout' : 'left'
   const sessionMs = sessionTimeoutMs ?? defaultSessionMs
   const fitsSession = livedMs >= 0.95 * sessionMs && idleMs > sessionMs - 3000
-  // If both timeouts fit, only an exact match distinguishes them.
+  // If the idle time is consistent with both timeouts, report a poll timeout only if it matches almost exactly.
   const isExact = Math.abs(idleMs - rebalanceTimeoutMs) < 500 && Math.abs(sessionMs - rebalanceTimeoutMs) > 1000
   if (fitsPoll && (isExact || !fitsSession || idleMs > sessionMs + commitSlackMs)) return 'pollTimeout'
   return fitsSession ? 'silent' : 'unknown'

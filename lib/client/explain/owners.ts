@@ -41,7 +41,7 @@ export function withOwners(evidence: GroupEvidence, progress: readonly Progress[
   const fetches = fetchesOf(evidence, owners)
   const ownerOf = ({ partition }: Progress): GroupMember | undefined => owners.get(partitionKey(partition))
   const isEmpty = group.members.length === 0
-  // Between the runs of a job, the partitions that advanced in the last runs count as being worked on.
+  // If the group is a scheduled job between two runs, partitions that advanced in its last runs count as active.
   const lastRunsAt = (isEmpty ? history?.lives.at(-2)?.from : undefined) ?? Infinity
   const backlogs = new Map<GroupMember | undefined, Timestamp[]>()
   for (const entry of progress) {
@@ -54,7 +54,8 @@ export function withOwners(evidence: GroupEvidence, progress: readonly Progress[
     const { unusual, unread } = entry.partition
     const isSuspect =
       own?.isSeekingBack === true || (unusual?.isMalformed === true && unusual.offset === unread?.offset)
-    // A consumer takes its partitions in turn. It has passed one over if it is at much newer records in the others.
+    // A consumer processes its partitions in turn. If it has reached much newer records in its other partitions, it has
+    // skipped this partition's turn.
     const isNextInTurn = (timestamp: Timestamp): boolean =>
       timestamp - entry.since <= Math.max(minTurnMs, 3 * (entry.intervalMs ?? 0), 2 * (evidence.at - timestamp))
     const isQueued = entry.state !== 'onTime' && !isSuspect && (backlogs.get(ownerOf(entry)) ?? []).some(isNextInTurn)

@@ -183,7 +183,10 @@ async function findEndsAtFirstJoin(cluster: Cluster, drafts: readonly Draft[], s
   }
 }
 
-/** Finds out when the records arrived that ended the longest pauses, because a topic may simply have been idle. */
+/**
+ * Looks up the timestamp of the first record that waited during each of the longest pauses between commits, because a
+ * pause may only mean that the topic was idle.
+ */
 async function findArrivals(cluster: Cluster, drafts: readonly Draft[], snapshot: Snapshot): Promise<void> {
   const wanted = drafts.map((draft) =>
     longestPauses(draft.commits, snapshot.history)

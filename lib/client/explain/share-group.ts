@@ -10,7 +10,7 @@ import type { Finding } from './finding.ts'
 
 const deadLetterConfig = 'errors.deadletterqueue.topic.name'
 
-/** Returns a finding for the lag, and one for the records that the group has given up on. */
+/** Returns one finding for the lag, and another for the records that the group finished without accepting them. */
 export async function explainShareGroup(
   cluster: Cluster,
   { groupId, members }: GroupDescription,

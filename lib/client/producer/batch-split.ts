@@ -69,7 +69,10 @@ function splitContent(content: BatchContent, limitBytes: number): readonly Batch
   }))
 }
 
-/** Removes the waiters of `count` records from `waiting`, which is in descending order, and makes them relative. */
+/**
+ * Removes from `waiting`, which is in descending order, the waiters for `count` records starting at index `first`.
+ * Returns them with indexes relative to `first`.
+ */
 function takeWaiters(waiting: Waiter[], first: number, count: number): Waiter[] {
   const end = first + count
   const taken: Waiter[] = []

@@ -33,7 +33,7 @@ export async function openCodec(settings: CodecSettings) {
     throw new TypeError('The options "schema" and "version" require "subject".')
   const registry = registryOf(settings)
   const decoder = new SchemaDecoder(registry, systemClock)
-  // The connections do not keep the process alive, so pending requests have to.
+  // The connections do not keep the process alive, so a `Lifetime` does that while requests are pending.
   const lifetime = new Lifetime(undefined, () => Promise.resolve())
   const register =
     schema === undefined
@@ -82,7 +82,10 @@ function registryOf({ url, bootstrapServers, ssl, sasl }: CodecSettings): Regist
   )
 }
 
-/** The tables of stream programs decode rows from their local state, for which no fetch has loaded the schemas. */
+/**
+ * Returns the schema ids of a subject's newest versions, so that they can be preloaded. Stream programs need this,
+ * because their tables decode rows from local state without a fetch that would load the schemas.
+ */
 async function versionIds(registry: RegistryClient, subject: string): Promise<number[]> {
   const path = `${subjectPath(subject)}/versions`
   const versions = (await registry.request<number[]>('GET', `${path}?deleted=true`)).slice(-maxPreloadedVersions)

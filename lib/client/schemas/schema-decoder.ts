@@ -25,13 +25,16 @@ const entryOverheadBytes = 200
 const problemLifetimeMs: Millis = 10_000
 
 /**
- * One of 256 random keys, such as UUIDs, starts with a zero byte and seems to name a schema with a very high id. After
- * a few such ids have turned out to be unknown, no more of them are looked up.
+ * One in 256 random keys, such as UUIDs, starts with a zero byte and looks like a reference to a schema with a very
+ * high id. After a few lookups of ids above this limit have failed, such ids are no longer looked up.
  */
 const highestPlausibleId = 2 ** 24
 const maxImplausibleLookups = 20
 
-/** One call may produce this much JSON, plus a multiple of its input. A few bytes can describe a huge value. */
+/**
+ * The output limit of one call is this many bytes of JSON plus a multiple of the input size, because a few bytes of
+ * input can decode to a huge value.
+ */
 const baseOutputBytes = 64 * 1024 * 1024
 const maxExpansion = 20
 
@@ -43,7 +46,7 @@ export type DecodedPart =
 /** A record whose key and value are JSON text if they could be decoded, and otherwise their original bytes. */
 export interface DecodedRecord extends ConsumedRecord {
   readonly raw: ConsumedRecord
-  /** Undefined if the key does not name a schema. */
+  /** Undefined if the key has no schema id. */
   readonly decodedKey: DecodedPart | undefined
   readonly decodedValue: DecodedPart | undefined
 }
@@ -94,7 +97,7 @@ export class SchemaDecoder {
     })
   }
 
-  /** Returns the schemas that records name and that are not cached. `subject` selects the context of the ids. */
+  /** Returns the uncached schema ids that the records refer to. `subject` selects the context of the ids. */
   missing(records: readonly RecordBytes[], part: RecordPart, subject: string): SchemaId[] {
     const ids = new Set(records.map((record) => partSchemaId(record, part, framedPart(record, part))))
     return [...ids].filter((id): id is SchemaId => id !== undefined && this.#cached(id, subject) === undefined)
@@ -110,7 +113,7 @@ export class SchemaDecoder {
     await loading
   }
 
-  /** Decodes a key or a value without waiting. Returns undefined if it does not name a schema. */
+  /** Decodes a key or a value synchronously, using loaded schemas. Returns undefined if it has no schema id. */
   decodeLoaded(record: RecordBytes, part: RecordPart, subject: string): DecodedPart | undefined {
     const bytes = framedPart(record, part)
     const id = partSchemaId(record, part, bytes)
@@ -192,7 +195,9 @@ export class SchemaDecoder {
   }
 }
 
-/** Returns a record in which each key or value that names a schema says why that schema cannot be loaded. */
+/**
+ * Returns a record in which each key or value that has a schema id carries the reason why the schema failed to load.
+ */
 export function undecodedRecord(raw: ConsumedRecord, reason: string): DecodedRecord {
   const [decodedKey, decodedValue] = (['key', 'value'] as const).map((part) => {
     const id = partSchemaId(raw, part, framedPart(raw, part))

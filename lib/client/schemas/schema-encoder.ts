@@ -31,7 +31,7 @@ export class SchemaEncoder {
     this.#message = message
   }
 
-  /** Throws ValueError. */
+  /** Encodes a value. Throws ValueError. */
   encode(value: Json): Buffer {
     return withPrefix(this.id, this.schema.encode(value, this.#message))
   }

@@ -10,7 +10,7 @@ import type { RecordBytes, RecordPart } from './wire-format.ts'
 export interface SchemaReader {
   /** Loads the schemas that are not cached yet. Returns undefined if there are none. */
   load(records: readonly RecordBytes[], part: RecordPart): Promise<void> | undefined
-  /** Decodes a part that is not null. Its schema may be named in a header. */
+  /** Decodes a key or value that is not null. Its schema id may be in a record header. */
   decode(record: RecordBytes, part: RecordPart): unknown
 }
 

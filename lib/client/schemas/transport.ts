@@ -68,7 +68,10 @@ class ClusterTransport {
     return this.#cluster.retry(this.#timeoutMs, attempt, isTransient)
   }
 
-  /** Returns a random broker. A broker that has just closed the connection is preferred, to find out why it did. */
+  /**
+   * Returns a random broker, but prefers one that has just closed the connection, so that a second attempt can
+   * determine why it did so.
+   */
   async #chooseBroker(closedBy: ReadonlySet<NodeId>): Promise<NodeId> {
     const ids = (await this.#cluster.metadata([])).brokers.map(({ id }) => id)
     if (ids.length === 0) throw new ClientError('connect', 'No broker is available.')

@@ -17,7 +17,7 @@ const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as co
 const idPrefixBytes = 5
 const guidPrefixBytes = 17
 
-/** Returns a key or a value with its prefix in front, whether the prefix is there already or in a header. */
+/** Returns a key or value that starts with its prefix. If the prefix is in a record header, it is prepended. */
 export function framedPart(record: RecordBytes, part: RecordPart): Buffer | null {
   const bytes = record[part]
   if (bytes === null || record.headers.length === 0) return bytes

@@ -4,7 +4,7 @@ import { addTo } from '../../common/lists.ts'
 import { acknowledgeTypes } from '../../common/share-groups.ts'
 import type { Delivery, SharedPartition } from './delivery.ts'
 
-/** Verdicts or lock renewals for one request. They are never mixed, because a group can refuse all renewals. */
+/** Verdicts or lock renewals for one request. The two are never mixed, because a group can have renewals disabled. */
 export interface Acknowledgements {
   readonly isRenewal: boolean
   /** The deliveries of each partition in offset order, keyed by `sharedKey`. */

@@ -39,7 +39,8 @@ export function planFetches<S extends FetchSource>(sources: readonly S[], demand
     .filter(({ isReady }) => isReady)
     .filter(({ isProductive, fetchedAt }) => isProductive || productive === 0 || now - fetchedAt >= probeIntervalMs)
     .sort((a, b) => a.fetchedAt - b.fetchedAt)
-  // The longer nothing has arrived, the less a wait matters, and the more requests it saves.
+  // The wait grows with the time since the last record: latency matters less for an idle consumer, and longer waits
+  // save requests.
   const patienceMs = Math.max(minWaitMs, (now - receivedAt) / 4)
   const waitOf = (source: S): Millis => {
     if (productive > Number(source.isProductive)) return 0

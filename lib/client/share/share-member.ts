@@ -107,7 +107,10 @@ export class ShareMember {
     }
   }
 
-  /** Every heartbeat names the topics, so that every response has the assignment and a lost response does no harm. */
+  /**
+   * Sends a heartbeat. Each one lists the topics, so that every response contains the assignment and a lost response
+   * does no harm.
+   */
   async #send(memberEpoch: number): Promise<ResponseOf<typeof shareGroupHeartbeat>> {
     const { groupId, memberId, topics, rackId = null } = this.#deps
     const connection = await this.#coordinator.connection()

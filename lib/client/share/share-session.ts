@@ -98,7 +98,8 @@ export class ShareSession {
     const connection = this.#connection
     if (connection === undefined) return undefined
     const acks = this.queue.take()
-    // A ShareFetch that renews locks cannot fetch, and one that names a partition adds it to the session.
+    // A ShareFetch cannot both renew locks and fetch. It also adds every partition that it lists to the session, so
+    // acknowledgements for unassigned partitions need a ShareAcknowledge.
     const canFetch = !acks.isRenewal && [...acks.partitions.keys()].every((key) => this.wanted.has(key))
     if (limits !== undefined && canFetch) return this.#fetch(connection, acks, limits)
     if (acks.partitions.size > 0) await this.#acknowledge(connection, acks, this.#nextEpoch())
@@ -210,7 +211,7 @@ export class ShareSession {
       }
       if (!isRenewal) this.queue.settle(deliveries, error === 'NONE')
       if (error === 'NONE') continue
-      // The verdict is still worth sending, because the group may only have disabled renewals.
+      // Stop renewing, but still send the verdict later, because the error may only mean that renewals are disabled.
       if (isRenewal) for (const delivery of deliveries) delivery.renewUntil = 0
       const action = isRenewal ? 'renew the lock of' : 'acknowledge'
       const detail = `Could not ${action} ${describe(deliveries)} (${errorMessage ?? error}), so it may be delivered again.`

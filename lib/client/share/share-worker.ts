@@ -84,7 +84,10 @@ export class ShareWorker {
     if (this.#failure !== undefined) throw this.#failure.error
   }
 
-  /** Stops fetching. Records that are already acquired are processed, because a release would use up an attempt. */
+  /**
+   * Stops fetching. Records that are already acquired are still processed, because releasing them would use up one of
+   * their delivery attempts.
+   */
   drain(): void {
     if (this.#phase === 'running') this.#phase = 'draining'
     this.#schedule()

@@ -115,7 +115,7 @@ export function decompress(codec: CodecName, bytes: Buffer, maxOutputBytes: numb
   }
 }
 
-/** The package's own buffers would be retained until the next garbage collection. */
+/** Copy the output, because the package's own buffers would be retained until the next garbage collection. */
 const copyOptions = { copyOutputData: true }
 
 /** Uncompressed size of a block, as in the Java client. */

@@ -100,8 +100,8 @@ function decompressScanned(
     const output = zstd.decompressFrame(frame, Math.min(boundBytes, left))
     if (output.length <= left) return output
   } catch (error) {
-    // If the estimate is within the limit, the data must be invalid. Otherwise it may be too large instead; the
-    // libraries report both cases the same way.
+    // If the upper bound is within the limit, the error means that the data is invalid. Otherwise, the output may be
+    // too large, and the libraries report both cases with the same error.
     if (boundBytes <= left) throw error
   }
   throw tooLarge(maxOutputBytes)

@@ -99,7 +99,10 @@ class JsonComparison {
     return this.#pairs.once(reader, writer, () => firstFindings(this.#combined(reader, writer, path)))
   }
 
-  /** `backwardFix` applies if the reader is the new schema. Otherwise, the new schema must not allow more. */
+  /**
+   * Creates an incompatibility. Its advice is `backwardFix` if the reader is the new schema, and `forwardFix`
+   * otherwise.
+   */
   #error(path: string, problem: string, backwardFix: string, forwardFix = 'Keep the previous restriction.'): Finding {
     return incompatible(`${subjectOf(path)} ${problem}. ${this.#sides.isReaderNew ? backwardFix : forwardFix}`)
   }

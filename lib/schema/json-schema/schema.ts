@@ -46,7 +46,7 @@ export class JsonSchema implements Schema {
     return formatExactJson(withSortedKeys(parseExactJson(this.#source.text)))
   }
 
-  /** The constructor has made all checks. */
+  /** Does nothing, because the constructor has already validated the schema. */
   validate(): void {}
 
   compareWithWriter(writer: Schema, comparison: Comparison): Finding[] {
@@ -58,7 +58,7 @@ export class JsonSchema implements Schema {
     }
   }
 
-  /** Like Confluent's deserializers by default, it does not validate the value against the schema. */
+  /** Decodes a value without validating it against the schema, as Confluent's deserializers do by default. */
   decode(bytes: Buffer, start: number, output: JsonOutput): void {
     const payload = bytes.subarray(start)
     if (!isUtf8(payload)) throw new ValueError('The value is not UTF-8 text.')

@@ -17,7 +17,10 @@ export type Structure =
 const constraint =
   /^(?:type|enum|const|not|if|pattern|multipleOf|required|contains|propertyNames|dependen\w+|(?:min|max|exclusiveM)\w+|\w*(?:[pP]roperties|[iI]tems))$/
 
-/** The structures of the subschemas of two documents. Parts keep their identity, which comparisons are cached by. */
+/**
+ * Caches the structure of each subschema of two documents. The same objects are returned each time, because comparison
+ * results are cached by object identity.
+ */
 export class Structures {
   readonly #documents: readonly SchemaDocument[]
   readonly #cache = new Map<Keywords, Structure>()

@@ -24,7 +24,7 @@ export function compareProtobuf(reader: DescFile, writer: DescFile, sides: Compa
     ]
   const readable = new Map(messagesOf(reader).map((message) => [message.typeName, message]))
   const findings: Finding[] = []
-  // The loop below also visits the imported messages that it adds.
+  // The loop below also visits the imported messages that are added to this map during the iteration.
   const pairs = new Map<DescMessage, DescMessage>()
   for (const written of messagesOf(writer)) {
     const read = readable.get(written.typeName)

@@ -21,14 +21,18 @@ export function readMessageIndexes(
   const count = next()
   let message = count < 0 ? undefined : file.messages[count === 0 ? 0 : next()]
   for (let depth = 1; depth < count && message !== undefined; depth++) message = nestedMessage(message, next())
-  // The registry client for kafkajs writes no indexes. Its data is empty, or starts with a tag of 8 or more.
+  // The schema registry client for kafkajs writes no indexes. Its payload is empty or starts with a field tag, which is
+  // at least 8.
   const first = (bytes[start] ?? 8) >= 8 ? file.messages[0] : undefined
   if (message === undefined && first !== undefined) return { message: first, end: start }
   if (message === undefined) throw new ValueError('The message indexes do not identify a message of the schema.')
   return { message, end }
 }
 
-/** Descriptors count the entry messages of maps, but some serializers do not. An entry is never a record's message. */
+/**
+ * Returns the nested message at an index. Descriptors count the synthetic entry messages of map fields, but some
+ * serializers do not. A record never contains a map entry as its top-level message.
+ */
 function nestedMessage({ proto, nestedMessages }: DescMessage, index: number): DescMessage | undefined {
   return nestedMessages.find((nested) => nested.proto === proto.nestedType[index]) ?? nestedMessages[index]
 }

@@ -70,7 +70,7 @@ export class ProtobufSchema implements Schema {
     return Buffer.from(toBinary(FileDescriptorProtoSchema, this.#loaded.proto)).toString('base64')
   }
 
-  /** The constructor has made all checks. */
+  /** Does nothing, because the constructor has already validated the schema. */
   validate(): void {}
 
   compareWithWriter(writer: Schema, comparison: Comparison): Finding[] {

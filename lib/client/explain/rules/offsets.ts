@@ -101,8 +101,8 @@ function retentionRemedy(topic: string): Remedy {
 }
 
 /**
- * Detects that records may have been deleted unread, although the group has moved on since: a recent commit passed over
- * deleted offsets, and over about as many offsets as the partition retains.
+ * Detects that records may have been deleted before they were read, although the group's offset is valid again. The
+ * sign is a recent commit that jumped over deleted offsets, by about as many offsets as the partition retains.
  */
 export const retentionTooShort: Rule = ({ name, at, open }) => {
   const jumpOf = ({ partition: { commits, start, end } }: Assigned) => {
@@ -132,7 +132,7 @@ export const retentionTooShort: Rule = ({ name, at, open }) => {
       'The group read the records just before they were deleted. Then any further delay would lose records.',
     ],
     remedies: [retentionRemedy(topic)],
-    // If the group is losing records, the start of the partition will soon pass its committed offset again.
+    // If the group is losing records, the log start offset will soon overtake the committed offset again.
     isProvisional: true,
   }
 }
@@ -265,7 +265,7 @@ export const noOffsetYet: Rule = (group) => {
   }
 }
 
-/** Notes that a new group may have started at the end, if its first commit is all that shows where it started. */
+/** Notes that a new group may have started at the end of the log, when its first commit is the only evidence. */
 export const mayHaveBegunAtEnd: Rule = (group) => {
   const joinedAt = group.history?.lives[0]?.from ?? Infinity
   const affected = group.open.filter((entry) => {

@@ -69,13 +69,13 @@ function tooSlow(group: Case, exits: readonly Exit[], entries: readonly Assigned
   }
 }
 
-/** Returns the owners of a stuck partition that ended without getting past its next record. */
+/** Returns the former owners of a stuck partition that left the group without committing its next record. */
 function failedOwners(group: Case, entry: Assigned): readonly Exit[] {
   const exits = group.exits.filter((exit) => exit.to > entry.since && owned(exit, entry))
   const last = exits.at(-1)
   // When a group shuts down, its partitions pass from member to member within seconds.
   if (last === undefined || last.to - entry.since < minLateMs) return []
-  // An owner that has outlived its predecessors by far is hung rather than restarting.
+  // If the current owner has run much longer than its predecessors, it is hung rather than in a restart loop.
   const longestMs = Math.max(...exits.map(({ from, to }) => to - from))
   const current = group.history?.lives.findLast(({ memberId, to }) => to === null && memberId === entry.owner?.memberId)
   const hasOutlived =
@@ -85,7 +85,7 @@ function failedOwners(group: Case, entry: Assigned): readonly Exit[] {
   return exits.every(wasEvicted) || exits.length >= (isOver ? minRestarts : 2) ? exits : []
 }
 
-/** Detects a stuck partition whose owners keep ending, and decides whether the evidence points to a record. */
+/** Detects a stuck partition whose owners keep failing, and decides whether a specific record is the likely cause. */
 export const restartLoop: Rule = (group) => {
   const suspicion = ({ partition: { unusual, unread } }: Assigned): number =>
     unusual === null || unread === null || unusual.offset < unread.offset
@@ -98,7 +98,7 @@ export const restartLoop: Rule = (group) => {
   if (first === undefined) return undefined
   const exits = failedOwners(group, first)
   const summary = `${group.name} is stuck on ${where(affected)}`
-  // A consumer that keeps ending also holds up the other partitions that it is assigned.
+  // A consumer that keeps failing also blocks the other partitions that are assigned to it.
   const partitions = partitionsOf([...new Set([...affected, ...group.stuck])])
   if (exits.filter(wasEvicted).length > exits.length / 2)
     return { ...tooSlow(group, exits, affected, summary), partitions }

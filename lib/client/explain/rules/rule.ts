@@ -104,12 +104,12 @@ const endings: Readonly<Record<Ending, string>> = {
   unknown: 'left or was removed',
 }
 
-/** Describes how a former member ended. */
+/** Describes how a former member left the group. */
 export function observeExit({ at }: Case, exit: Exit): string {
   return `At ${formatTime(exit.to, at)}, after ${duration(exit.to - exit.from)} as a member, ${formatClient(exit)} ${endings[exit.ending]}.`
 }
 
-/** Returns whether a former member owned the partition when it ended. */
+/** Returns whether a former member owned the partition when it left the group. */
 export function owned(exit: Exit, { partition }: Progress): boolean {
   return exit.partitions.includes(partitionKey(partition))
 }

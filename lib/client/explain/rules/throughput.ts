@@ -101,7 +101,7 @@ export const throttled: Rule = (group) => {
   }
 }
 
-/** Adds a quota to the possible causes of a verdict, on clusters that do not report whom they throttle. */
+/** Adds a quota to the possible causes of a verdict if the cluster does not report which clients it throttles. */
 export function withQuota(rule: Rule): Rule {
   return (group) => {
     const verdict = rule(group)
@@ -207,7 +207,8 @@ export const backlog: Rule = (group) => {
   const rank = ({ trend }: Share): number =>
     trend === undefined ? 1 : { growing: 0, rising: 1, steady: 2, shrinking: trend.isTurning ? 1 : 3 }[trend.direction]
   const all = sharesWithBacklog(group)
-  // Rates are derived from record timestamps, and only watching shows whether those are arrival times.
+  // Rates are derived from record timestamps. Only observing the group for a while shows whether those timestamps
+  // reflect when the records arrived.
   const isVerified = group.at - group.watchedSince >= minWatchMs
   const notable = all.filter((share) => !isNormal(share)).sort((a, b) => rank(a) - rank(b))
   const [worst] = notable
