@@ -9,7 +9,10 @@ import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 
-/** The cache is next to the code. It contains executable code, so it must be no more writable than that code. */
+/**
+ * The cache is stored next to the code. It contains executable code, so its permissions must be at least as strict as
+ * those of the code.
+ */
 const folder = join(__dirname, '../compiled')
 /** A long-running command saves the cache after this time. */
 const startMs = 2000
@@ -78,7 +81,7 @@ function compile(path: string): Script {
   const sourceChecksum = crc32(source)
   const cache = join(folder, `${basename(path, '.js')}-${tag}`)
   const cachedData = readCache(cache, sourceChecksum)
-  // Buffers are concatenated instead of strings, because a second large string would stay until the next full GC.
+  // Concatenate buffers instead of strings, because a second large string would stay in memory until the next full GC.
   const text = Buffer.concat([Buffer.from('(function (module, require, __filename) {'), source, Buffer.from('\n})')])
   const script = new Script(text.toString(), { filename: path, cachedData })
   if (cachedData === undefined || script.cachedDataRejected === true) unsaved.push({ cache, sourceChecksum, script })
@@ -93,8 +96,8 @@ function load(name: string): unknown {
     const module = { exports: {} }
     const run = compile(path).runInThisContext() as (...given: unknown[]) => void
     run(module, load, path)
-    // Copying replaces esbuild's getters, which would slow down calls between chunks. A lint rule keeps exports
-    // constant.
+    // The copy replaces esbuild's getters with plain properties, which makes calls between chunks faster. This is safe
+    // because a lint rule forbids mutable exports.
     loaded.set(name, { __esModule: true, ...module.exports })
   }
   return loaded.get(name)

@@ -7,8 +7,8 @@ import { isMacOs, isWindows } from './system.ts'
 const bootTimePattern = /^booted at (\d+)$/
 
 /**
- * How far two estimates of one boot time may differ. A machine needs longer than this to start a node, lose power and
- * boot again. A larger adjustment of the clock looks like a reboot, which is the safe error.
+ * The maximum difference between two estimates of the same boot time. A machine needs longer than this to start a node,
+ * lose power and boot again. A larger clock adjustment is mistaken for a reboot, which errs on the safe side.
  */
 const bootTimeToleranceMs = 5000
 

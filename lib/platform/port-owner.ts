@@ -28,7 +28,7 @@ export async function ownerOfPort(port: number): Promise<PortOwner | undefined> 
     }
     return inodes.size === 0 ? undefined : await holderOf(inodes)
   } catch {
-    // The caller is reporting another error, which matters more.
+    // Ignore the error, so that it does not hide the bind error that the caller is reporting.
     return undefined
   }
 }

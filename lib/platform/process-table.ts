@@ -12,7 +12,7 @@ export interface ProcessEntry {
   /** Whether a signal has suspended the process. */
   readonly isSuspended: boolean
   readonly residentBytes: number | null
-  /** The working directory, if the system reveals it. `link` leads there even from another container. */
+  /** The working directory, if it is available. `link` is a path to it that also works from another container. */
   readonly directory?: { readonly path: string; readonly link: string }
 }
 

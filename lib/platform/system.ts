@@ -1,6 +1,6 @@
 /**
- * Identifies the operating system. Only the files in this folder may import this one: all other code calls their
- * functions, and therefore reads the same on every system.
+ * Identifies the operating system. Only the files in this folder may import this module. All other code calls their
+ * functions, and therefore contains no platform checks.
  */
 
 export const isWindows = process.platform === 'win32'

@@ -20,7 +20,7 @@ export interface Resource {
   readonly name: string
 }
 
-/** `noAcls`: no principal has an ACL for the resource. */
+/** The result of an ACL check. `noAcls` means that no principal has an ACL for the resource. */
 export type Verdict = 'allowed' | 'denied' | 'noAcls'
 
 /** The ACLs of one pattern, by principal. */

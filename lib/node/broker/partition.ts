@@ -119,7 +119,8 @@ export class Partition implements ReplicaOwner {
     const { role } = this
     if (role === 'leader') return true
     if (choice === 'anyReplica') return role === 'follower'
-    // A leader whose log never opened is still chosen, so that it responds with a storage error.
+    // If the metadata names this node as leader but the log failed to open, accept the request so that the client gets
+    // a storage error.
     return role === undefined && this.#image?.leader === this.#deps.nodeId
   }
 
@@ -471,7 +472,7 @@ export class Partition implements ReplicaOwner {
   logTruncated(): void {
     const { logEndOffset } = this.log
     this.#lowestTruncation = Math.min(this.#lowestTruncation, logEndOffset)
-    // After a failed write, other records reuse these offsets. Replicating them must not acknowledge the lost records.
+    // Fail the waits for lost records, or replicating other records at the same offsets would acknowledge them.
     this.#ackWaits.endAbove('KAFKA_STORAGE_ERROR', logEndOffset)
     this.#readers.truncatedTo(logEndOffset)
     this.#resetLastStable()

@@ -79,7 +79,7 @@ function liveReplicas(rules: LeaderRules, { replicas }: PartitionImage): readonl
 
 function needsComparison(rules: LeaderRules, topic: string, partition: PartitionImage): boolean {
   const { leader, isr, elr, replicas } = partition
-  // A partition whose only replica has lost its disk waits for an operator, who may be able to restore that disk.
+  // If the only replica of a partition has lost its disk, wait for an operator, who may be able to restore the disk.
   if (leader !== -1 || replicas.length === 1 || liveReplicas(rules, partition).length === 0) return false
   return isr.length + elr.length === 0 || rules.isUnclean(topic)
 }

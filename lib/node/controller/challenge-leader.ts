@@ -39,7 +39,8 @@ export function challengeLeader(
     atomic: true,
     response: { failed: undefined },
   })
-  // Replicas join the ISR by copying the leader's log, so they are missing the same records.
+  // The other ISR members replicated the leader's log, so they are missing the same records, unless the challenger is
+  // itself in the ISR.
   if (challenge.isCommitted)
     return change({ incomplete: isr.includes(brokerId) ? [leader] : isr }, 'leaderLackedRecords')
   if (isr.length > 1 || isr.length >= minInSyncOf(rules, topic.name, partition))

@@ -115,8 +115,8 @@ interface NextState extends Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr' 
 function nextState(rules: LeaderRules, topic: string, partition: PartitionImage, target: PartitionTarget): NextState {
   const { replicas = partition.replicas, lost, incomplete = noNodes } = target
   const isWiped = (id: NodeId): boolean => incomplete.includes(id) || (id === lost?.id && lost.isWiped)
-  // Without ELR, a partition waits for the last ISR member even if it has lost records, unless it has lost all its
-  // data.
+  // Without ELR, the partition waits for its last ISR member even if that member has lost some records. It stops
+  // waiting only if the member has lost all its data.
   const isLost = (id: NodeId): boolean => isWiped(id) || (id === lost?.id && rules.hasElr)
   const isr = inSync(
     rules,

@@ -42,9 +42,11 @@ function changeFor(
   const target = { isr: partition.isr.filter((other) => other !== id), lost: { id, isWiped: false } }
   const change = partitionChange(rules, topic, partition, target, { reason: 'brokerLostLog', because: id })
   const { leader = partition.leader, isr = partition.isr } = change
-  // If no complete replica can lead, the intact part of this log is the best available copy.
+  // If no complete replica can lead, ignore the resignation, because the intact part of this log is the best copy
+  // available.
   if (leader === -1 || leader === id) return undefined
-  // One unreadable batch does not justify rejecting all writes, or relying on fewer copies than the topic requires.
+  // If only some batches are unreadable, ignore the resignation unless enough other replicas are in sync. That is
+  // better than rejecting all writes, or relying on fewer copies than the topic requires.
   const hasEnoughCopies = hasSpareCopies(isr) && isr.length >= minInSyncOf(rules, topic.name, partition)
   if (resignation.isWritable && !hasEnoughCopies) return undefined
   return change

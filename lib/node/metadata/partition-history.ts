@@ -259,7 +259,7 @@ export class PartitionHistory {
     if (record.leader !== undefined) counted.leaderEpoch++
     if (record.leader !== undefined && record.leader !== before.leader) this.#leaderSince.set(partition, position)
     if (record.isr !== undefined && !sameNodes(record.isr, before.isr)) this.#isrSince.set(partition, position)
-    // An unchanged ISR is written only to invalidate older requests.
+    // Skip a record that changes nothing. The controller writes such records only to invalidate older requests.
     if (record.leader === undefined && isSame(before, after)) return
     const brokerStatus = because === undefined ? undefined : this.#brokers.get(because)
     const fencing = reason === 'brokerFenced' && brokerStatus?.state === 'fenced' ? brokerStatus.reason : undefined

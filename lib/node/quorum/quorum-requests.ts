@@ -128,7 +128,7 @@ export class QuorumRequests {
       const left = voters.filter((voter) => !sameReplica(voter, leaving))
       if (role !== 'leader' || left.length === voters.length || left.length === 0) return undefined
       const now = this.#clock.monotonic()
-      // Ticks do not count the time that this process was suspended.
+      // Restart the wait if this process was suspended, because the voters' tick counts do not include that time.
       if (now - checkedAt > maxGapMs) since = now
       checkedAt = now
       const silent = left.filter((voter) => {

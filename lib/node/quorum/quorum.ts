@@ -433,7 +433,8 @@ export class ClusterQuorum implements NodeQuorum {
     if (!isAllowed(from, request)) return notOwnBroker
     if (request.kind !== 'removeVoter' || from.nodeId !== request.id || from.directoryId === request.directoryId)
       return undefined
-    // The node has lost its directory and wants to replace its previous voter. That voter must have stopped fetching.
+    // The requesting node has lost its data directory and wants to remove the voter entry of that directory. Allow this
+    // only if the old voter has stopped fetching.
     const { replica } = this.#deps
     const voter = replica.status().replicas.find(({ key }) => sameReplica(key, request))
     return voter === undefined || voter.silentTicks * replica.tickMs >= deadVoterMs

@@ -28,7 +28,7 @@ export class Catalog {
   /** The fingerprints of each version's canonical and normalized text, once a lookup has needed them. */
   readonly #forms = new WeakMap<StoredVersion, readonly string[]>()
 
-  /** Returns the version that a reference of `subject` names. Version -1 means the latest version. */
+  /** Returns the version that a schema reference in `subject` points to. Version -1 means the latest version. */
   referenced({ subject: target, version }: SchemaReference, subject: string): StoredVersion | undefined {
     const name = qualified(target, contextOf(subject))
     return version === -1 ? this.state.liveVersions(name).at(-1) : this.state.version(name, version)
@@ -78,7 +78,7 @@ export class Catalog {
     return size
   }
 
-  /** Returns those of `entries` that have the candidate's text and references, however they were spelled. */
+  /** Returns the entries that have the same schema text and references as the candidate, ignoring formatting. */
   withSameText(entries: readonly StoredVersion[], candidate: Candidate): StoredVersion[] {
     const wanted = textFingerprint(candidate, candidate.text)
     return entries.filter(
@@ -88,7 +88,7 @@ export class Catalog {
     )
   }
 
-  /** Returns those of `entries` that are the candidate, including its metadata and rules. */
+  /** Returns the entries that are identical to the candidate, including their metadata and rules. */
   identical(entries: readonly StoredVersion[], candidate: Candidate): StoredVersion[] {
     const contract = contractText(candidate)
     return this.withSameText(entries, candidate).filter((entry) => contractText(entry) === contract)

@@ -6,7 +6,10 @@ import { requireWritable } from './settings.ts'
 import type { StoredVersion } from './state.ts'
 import { contextOf } from './subjects.ts'
 
-/** A soft-deleted schema can still be read by its id, so it prevents the hard delete of what it refers to. */
+/**
+ * Throws if another schema refers to these versions. A soft-deleted schema can still be read by its id, so its
+ * references also prevent a hard delete.
+ */
 function requireUnreferenced(call: Call, subject: string, entries: readonly StoredVersion[]): void {
   const referrers = call.catalog
     .referrers(entries)
@@ -19,7 +22,7 @@ function requireUnreferenced(call: Call, subject: string, entries: readonly Stor
   )
 }
 
-/** Saves the highest id before the tombstones, so that no id is given out again after compaction. */
+/** Stores the highest schema id before the tombstones, so that no id is reused after compaction. */
 function hardDelete(call: Call, subject: string, entries: readonly StoredVersion[]): StoredRecord[] {
   const context = contextOf(subject)
   return [highestIdRecord(context, call.state.highestId(context)), ...tombstones(entries.flatMap(({ keys }) => keys))]
@@ -46,7 +49,7 @@ function deleteSubject(call: Call, name: string): Outcome {
   const settings = (['CONFIG', 'MODE'] as const).flatMap((kind) => state.setting(kind, subject)?.keys ?? [])
   const records = isPermanent
     ? [...hardDelete(call, subject, all), deleteSubjectRecord(subject, null)]
-    : // The record covers all versions, because compaction replaces an earlier record of this subject with it.
+    : // The record must cover all versions, because compaction drops the subject's earlier delete record.
       [deleteSubjectRecord(subject, all.at(-1)?.version ?? 0)]
   return respond(
     entries.map(({ version }) => version),

@@ -44,7 +44,7 @@ function selectedSubjects(call: Call, defaultPrefix: string): string[] {
   })
 }
 
-/** Returns those of a schema's versions that the caller may see. At least one must exist. */
+/** Returns the versions of a schema that the caller may see. Throws if there are none. */
 function visible(call: Call, entries: readonly StoredVersion[], name: string): [StoredVersion, ...StoredVersion[]] {
   const [first] = entries
   if (first === undefined) throw new RegistryError('schemaNotFound', `Schema ${name} not found.`)
@@ -63,7 +63,8 @@ function withId(call: Call, id: string): [StoredVersion, ...StoredVersion[]] {
   const subject = qualified(given, call.context)
   const all = /^\d+$/.test(id) ? call.state.withId(Number(id)) : []
   const inContext = all.filter((entry) => contextOf(entry.subject) === contextOf(subject))
-  // An unqualified subject also finds its namesake in another context, unless the default context has that subject.
+  // An unqualified subject also matches a subject of the same name in another context, unless the default context has
+  // that subject.
   const namesake =
     subject.startsWith(':') || inContext.some((entry) => entry.subject === subject)
       ? undefined

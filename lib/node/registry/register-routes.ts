@@ -77,7 +77,10 @@ function withInheritedContract(call: Call, subject: string, candidate: Candidate
   }
 }
 
-/** Returns the newest of `entries` that a request names. Without metadata and rules, it matches any of those. */
+/**
+ * Returns the newest entry that matches a request. A request without metadata and rules matches an entry regardless of
+ * the entry's metadata and rules.
+ */
 function findVersion(call: Call, entries: readonly StoredVersion[], candidate: Candidate): StoredVersion | undefined {
   const hasContract = candidate.metadata !== undefined || candidate.ruleSet !== undefined
   const matching = hasContract
@@ -183,7 +186,7 @@ function requireValid(call: Call, subject: string, candidate: Candidate): void {
     throw new RegistryError('invalidSchema', `Invalid schema. The reference "${deleted.name}" names a deleted version.`)
 }
 
-/** Stores a schema with the id and the version that another registry gave to it. Compatibility is not checked. */
+/** Stores a schema with the id and version that another registry assigned to it. Compatibility is not checked. */
 function importVersion(call: Call, subject: string, candidate: Candidate, request: SchemaRequest): Outcome {
   const { id } = request
   if (id <= 0)

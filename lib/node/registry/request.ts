@@ -27,7 +27,7 @@ export interface Outcome {
   /** A value to send as JSON, or the bare text of a schema. */
   readonly response: { readonly json: unknown } | { readonly text: string }
   readonly records?: readonly StoredRecord[]
-  /** Whether the records may be written although another registry wrote the last record. */
+  /** Whether the records may be written even if another registry wrote the last record of `_schemas`. */
   readonly takesOver?: boolean
 }
 
@@ -79,7 +79,7 @@ export class Call {
   body<Shape extends v.GenericSchema>(shape: Shape): v.InferOutput<Shape> {
     const text = this.#request.body.replace(/^\uFEFF/, '')
     try {
-      // This parser limits the nesting, which JSON.parse does not.
+      // Check the body with this parser first, because it limits the nesting depth and JSON.parse does not.
       parseExactJson(text)
     } catch (error) {
       throw new RegistryError('badRequest', `The body is not valid JSON: ${messageOf(error)}.`)
@@ -137,7 +137,7 @@ export class Call {
     return entries
   }
 
-  /** Returns the version that a path names: a number, `latest` or -1. */
+  /** Returns the version that a request path specifies as a number, `latest` or -1. */
   version(subject: string, text: string, includes?: (entry: StoredVersion) => boolean): StoredVersion {
     const number = versionNumber(text)
     const entries = this.versions(subject, includes)

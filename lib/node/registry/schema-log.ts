@@ -60,7 +60,7 @@ export class SchemaLog {
 
   /**
    * Appends records as one batch, and waits until they are committed. The broker rejects the batch unless the log ends
-   * at `position`. That fences every writer that has not seen the whole log, so an id is never given out twice.
+   * at `position`. That fences every writer that has not seen the whole log, so an id is never assigned twice.
    */
   async append(records: readonly StoredRecord[], position: Offset): Promise<void> {
     const timestamp = this.#deps.clock.now()
@@ -106,7 +106,10 @@ export class SchemaLog {
     }
   }
 
-  /** Like other registries, it reads uncommitted data, so that all of them agree on the contents of the topic. */
+  /**
+   * Fetches the next batches. It uses read_uncommitted isolation, as other registries do, so that all registries see
+   * the same contents of the topic.
+   */
   async #fetch(): Promise<readonly Buffer[]> {
     const { topicPartition, leaderEpoch: currentLeaderEpoch } = this
     const partitions = [

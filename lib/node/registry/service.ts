@@ -40,7 +40,7 @@ export class RegistryService {
 
   constructor(deps: RegistryDeps) {
     this.#deps = deps
-    // A broker that is no longer the leader releases the memory. The subscription lasts as long as the node.
+    // Free the catalog when this broker loses the leadership. The subscription lasts for the lifetime of the node.
     deps.quorum.subscribe(() => this.#dropStaleLog())
   }
 
@@ -86,7 +86,7 @@ export class RegistryService {
     }
   }
 
-  /** Returns why schemas would not be safe in the topic, which a user or a client may have created. */
+  /** Returns the reason why the existing topic is unsafe for schemas, if any. A user or client may have created it. */
   #topicProblem(): string | undefined {
     const policy = this.#topicPolicy()
     if (policy !== 'compact')
@@ -103,7 +103,10 @@ export class RegistryService {
     ].join()
   }
 
-  /** The rule is the same as for committed offsets. If this node is a voter, all voters are expected as brokers. */
+  /**
+   * Returns the replication factor of `_schemas`, by the same rule as for `__consumer_offsets`. If this node is a
+   * voter, all voters are assumed to be brokers too.
+   */
   #replicationFactor(): number {
     const { quorum, config } = this.#deps
     const { brokers, voters } = quorum.image

@@ -76,7 +76,10 @@ function putConfig(call: Call, name = ''): Outcome {
   return respond(given, [settingRecord('CONFIG', scope, config)])
 }
 
-/** An import chooses ids, which all subjects share, so modes need a permission on the cluster. */
+/**
+ * Sets a mode. This requires a permission on the cluster, because IMPORT mode lets the caller choose schema ids, which
+ * all subjects share.
+ */
 function putMode(call: Call, name = ''): Outcome {
   const { state } = call
   const scope = call.scope(name)
@@ -99,7 +102,10 @@ function putMode(call: Call, name = ''): Outcome {
   return respond({ mode }, [settingRecord('MODE', scope, { mode })])
 }
 
-/** Writes a record of Samsa's own, which ends the read-only state that another registry's last record causes. */
+/**
+ * Takes over `_schemas` from another registry by appending a record. The registry is read-only for as long as the last
+ * record in the topic was written by another registry.
+ */
 function takeOver(call: Call): Outcome {
   call.require('alterConfigs', '')
   const { hasForeignOwner, highestIds } = call.state

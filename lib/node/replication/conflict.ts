@@ -24,7 +24,10 @@ export interface Conflict {
   readonly from: Offset
   /** Whether some of the records are below the follower's high watermark. If not, they may or may not be committed. */
   readonly isCommitted: boolean
-  /** The leader's partition epoch, if the follower has everything that the leader has committed. */
+  /**
+   * The leader's partition epoch if the follower has all records that the leader has committed, and could therefore
+   * replace the leader. Otherwise undefined.
+   */
   readonly replaceableIn: PartitionEpoch | undefined
 }
 
@@ -71,8 +74,9 @@ function firstMissingOffset(log: GuardedLog, result: TruncatingResult, from: Off
 }
 
 /**
- * Whether the log with which an unverified leader was elected is a prefix of this log. The follower is then at least as
- * complete as the leader. This covers committed records above a high watermark that was not saved before a crash.
+ * Whether the log that the leader had at its election is a prefix of this log. The check applies only to a leader whose
+ * disk may be outdated. If it holds, the follower is at least as complete as the leader. This protects committed
+ * records above a high watermark that was not saved before a crash.
  */
 function continuesLeader(log: GuardedLog, result: TruncatingResult, leader: LeaderLog): boolean {
   // A follower with a lower log start would resurrect deleted records.

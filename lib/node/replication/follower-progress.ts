@@ -17,8 +17,8 @@ export interface FollowerProgress {
   /** The log start that the follower has flushed; -1 before the first fetch. */
   logStartOffset: Offset
   /**
-   * The broker epoch of the process that fetched with an empty log, and therefore has all its records from this leader,
-   * or -1.
+   * The broker epoch in which the follower fetched with an empty log, or -1. In that epoch, all its records have come
+   * from this leader.
    */
   emptyInEpoch: BrokerEpoch
   /** The last time at which the follower had all records that the leader had. */

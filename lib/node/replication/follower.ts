@@ -89,8 +89,8 @@ function truncate(state: State, kind: 'truncate' | 'reset', to: Offset, effects:
 }
 
 /**
- * Empties a log so that it is copied again. The leader has all its records or has compacted them, so nothing committed
- * is lost.
+ * Empties a log so that it is replicated again from the start. No committed data is lost, because the leader has all
+ * the records or has compacted them.
  */
 function copyAgain(state: State, from: Offset, effects: Effect[]): void {
   state.truncating = 'reset'

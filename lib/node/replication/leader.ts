@@ -154,7 +154,8 @@ function checkPosition(
   const comparison = compare(state.log, fetchOffset, lastFetchedEpoch)
   if (comparison === 'agrees') {
     const isCopying = lastFetchedEpoch < 0 || role.followers.get(from)?.emptyInEpoch === brokerEpoch
-    // An older log that ends below removed tombstones and markers would keep deleted values and aborted records.
+    // If the follower's log ends before tombstones or markers that compaction has removed here, the follower would keep
+    // deleted values and aborted records. It must start over, unless it is already copying this log from the start.
     return fetchOffset >= purgedTo || isCopying
       ? 'agrees'
       : { kind: 'outOfRange', logStartOffset, missedTombstones: true }
@@ -177,8 +178,9 @@ function updateCommitted(state: State, role: Leader, now: Millis, effects: Effec
 }
 
 /**
- * Completes a deletion by an earlier leader that reached an in-sync follower but not this replica. That follower may be
- * elected at any time, so the records would otherwise disappear and reappear with every election.
+ * Raises the log start offset to the highest one among the in-sync followers. This completes a deletion by an earlier
+ * leader that reached a follower but not this replica. That follower may be elected at any time, so the records would
+ * otherwise disappear and reappear with every election.
  */
 function maybeAdoptLogStart({ log, highWatermark }: State, role: Leader, effects: Effect[]): void {
   let highest = 0

@@ -15,9 +15,7 @@ import {
 
 interface SessionPartition {
   position: FetchPosition
-  /**
-   * The sequence number of the response that changes the follower's position, or undefined while `position` is current.
-   */
+  /** The sequence number of the sent response that makes `position` outdated, or undefined while it is current. */
   sentIn: number | undefined
 }
 

@@ -58,7 +58,7 @@ export class Dialer {
   failed(): void {
     this.#dial = undefined
     this.#backOff(this.#failures + 1)
-    // An attempt that has timed out has already waited for long enough.
+    // Skip the backoff after a timeout, because the attempt itself has already taken long enough.
     if (this.#deps.clock.monotonic() - this.#dialledAt >= this.#limits.connectTimeoutMs) this.#notBefore = 0
   }
 

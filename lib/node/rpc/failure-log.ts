@@ -59,7 +59,7 @@ export class FailureLog {
     this.#failing.delete(address)
   }
 
-  /** Forgets the failures of a node that has connected for the first time since they happened. */
+  /** Clears the recorded failures of a node once it has connected again. */
   reconnected(nodeId: NodeId): void {
     for (const [address, failing] of this.#failing) if (failing.nodeId === nodeId) this.#failing.delete(address)
   }

@@ -52,7 +52,8 @@ class Generator {
         break
       }
       case 'oneOf':
-        // Treat it as a message whose only fields are the alternatives. Its value is the alternative that is present.
+        // Generate a `oneOf` as a message whose only fields are the alternatives. Its value is the alternative that is
+        // present.
         this.#addMessage(id, { one: { shape, isOptional: false } }, () => 'v', 'f_one')
         break
       case 'mapped': {

@@ -24,7 +24,7 @@ export class MalformedMessageError extends Error {
 /** Encodes and decodes one type of message. */
 export interface MessageCodec<T> {
   encode(value: T): Uint8Array
-  /** Throws MalformedMessageError. */
+  /** Decodes a message. Throws MalformedMessageError. */
   decode(bytes: Uint8Array): T
 }
 

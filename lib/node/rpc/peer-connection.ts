@@ -170,7 +170,8 @@ export class PeerConnection {
     if (this.#isFull() || this.#pending.size >= this.#owner.limits.maxRequests) {
       return Promise.reject(new PeerError('busy', `too many requests to node ${this.#name()} are in flight`))
     }
-    // A fetch that timed out while records were arriving would request them again, and a slow link would never deliver.
+    // Do not time out a replica fetch while a response is arriving. The retry would request the same records again, so
+    // a slow link would never deliver them.
     const timedOut = (): PeerError | undefined =>
       service === 'replica' && this.#splitter.pendingBytes > 0
         ? undefined
@@ -282,7 +283,7 @@ export class PeerConnection {
       this.#contain(() => {
         if (this.#ended) return
         this.#keepAlive.received()
-        // The peer is undefined if the hello was dropped.
+        // `#peer` is undefined if an injected fault dropped the hello.
         if (this.#peer !== undefined) this.#handle(this.#peer, frame)
       }),
     )

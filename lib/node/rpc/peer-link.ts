@@ -28,9 +28,9 @@ interface ChannelState {
   readonly channel: Channel
   readonly dialer: Dialer
   readonly queue: SendQueue
-  /** Whether the node was connected through the other channel when the last dial started. */
+  /** Whether the node was connected through the other channel when the last connection attempt started. */
   dialledWhileConnected: boolean
-  /** Whether such a dial has failed, so that the channel borrows a connection until a dial succeeds. */
+  /** Whether such an attempt has failed. If so, this channel uses the other channel's connection until it connects. */
   borrows: boolean
 }
 

@@ -220,7 +220,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   lost(link: PeerLink, { reason }: Ending): void {
     const aliases = [...this.#realIds].filter(([, real]) => real === link.nodeId).map(([alias]) => alias)
     for (const alias of aliases) this.#realIds.delete(alias)
-    // Links without an address only exist while connected: ids of unknown peers must not accumulate.
+    // Remove a link without an address once it is disconnected, so that the ids of unknown peers do not accumulate.
     if (!link.isReachable) this.#links.delete(link.nodeId)
     if (this.#stopped) return
     for (const nodeId of [link.nodeId, ...aliases]) this.#owner?.handlers.disconnected(nodeId, reason)
@@ -253,7 +253,8 @@ class PeerConnections implements PeerNode, LinkOwner {
     const { clock } = this.deps
     const { handshakeTimeoutMs } = this.limits
     if (this.#owner === undefined) {
-      // The peer will have timed out by then, but the disconnect is not detected while its hello is unread.
+      // Close the socket after the handshake timeout. The peer will have given up by then, but its disconnect cannot be
+      // detected while its hello is unread.
       const timer = clock.after(handshakeTimeoutMs, () => socket.destroy())
       socket.on('error', () => undefined)
       socket.on('close', () => {
@@ -283,7 +284,8 @@ class PeerConnections implements PeerNode, LinkOwner {
         sendIntroduction(socket, own())
       },
       helloReceived: ({ clusterId, wantedNodeId }) => {
-        // A new broker with a configured cluster id also connects, but it knows only the address and not the node id.
+        // Count only peers that expect this node's id. A new broker with a configured cluster id also connects, but it
+        // knows only the address.
         if (wantedNodeId === own().nodeId && this.#callingClusters.size < maxCallingClusters)
           this.#callingClusters.add(clusterId)
       },

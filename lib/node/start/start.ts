@@ -178,7 +178,7 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
     voters: identity.initialVoters,
     isBrokerOnly: !settings.isController,
   }))
-  // Directory ids from --initial-voters are the same at every bootstrap, so they do not identify one.
+  // With --initial-voters, the directory ids are the same at every bootstrap, so they cannot serve as the origin.
   const origin = isNew && initialVoters.length === 0 ? originOf(identity) : undefined
   const directoryCheck = await beginRun(
     { ...settings, identity, incarnationId: context.incarnationId, origin },

@@ -58,7 +58,7 @@ export class TlsAcceptor {
       socket.on('error', () => undefined).destroy()
     })
     this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, { remoteAddress: remote }) => {
-      // Health checks and port scans disconnect like this.
+      // This is how health checks and port scans disconnect, so it is not worth a warning.
       if (error.code === 'ECONNRESET') return logger.debug({ remote }, 'connection closed before its TLS handshake')
       const reason = error.message
       const fields = limit.admit({ remote, reason }, error.code ?? reason, clock.monotonic())

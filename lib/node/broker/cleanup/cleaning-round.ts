@@ -227,7 +227,8 @@ export class CleaningRound {
     const last =
       this.#lastProducerOffsets.get(id) ??
       state.batches.findLast(({ lastOffset }) => lastOffset < this.#plan.to)?.lastOffset
-    // If the producer state contains only later batches, an earlier round kept this batch for its sequence number.
+    // If the producer state lists only later batches, keep this batch: an earlier round retained it for its sequence
+    // number.
     return last === undefined || last === recordBatch.lastOffset(batch)
   }
 

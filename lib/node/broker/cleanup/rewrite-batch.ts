@@ -66,7 +66,8 @@ export function* cleanBatch(batch: Buffer, rules: CleaningRules): Generator<void
   if (recordBatch.baseOffset(batch) >= rules.mapEnd) return batch
   if (recordBatch.isControl(batch)) return cleanMarker(batch, rules)
   const cleaned = yield* cleanData(batch, rules)
-  // This includes empty batches, because a follower that copies one considers the transaction open until the marker.
+  // An empty batch also keeps the transaction's marker in the log, because a follower that replicates the batch
+  // considers the transaction open until it sees the marker.
   if (cleaned !== undefined && recordBatch.isTransactional(batch)) rules.unfinished.add(recordBatch.producerId(batch))
   return cleaned
 }

@@ -18,8 +18,8 @@ export function endOfEpoch(
   const newest = hasNewest ? log.logEndOffset : Math.min(role.epochStartOffset, log.logEndOffset)
   const end = log.epochs.endOffsetFor(epoch, newest)
   if (end !== undefined) return end
-  // Epochs start at 1 in Samsa, but at 0 in Kafka. A client that sends 0 got its offset from a source without epochs,
-  // so only the log's end can be compared.
+  // Epochs start at 1 in Samsa, but at 0 in Kafka. If a client sends 0, its offset came from a source without epochs,
+  // so it can only be checked against the end of the log.
   if (epoch === 0) return { epoch, endOffset: newest }
   // All epochs in the log are newer, so any records of the client's epoch are below the log start.
   return { epoch, endOffset: log.epochs.entries[0]?.startOffset ?? newest }

@@ -133,8 +133,8 @@ export class FetchPass {
   #add(slot: number, part: FetchPartition, partition: Partition, endOffset: Offset, slice: LogSlice): void {
     const { sizeBytes } = slice
     const hasMore = slice.nextOffset < endOffset
-    // Records beyond the partition's limit count up to that limit. If the request's limit cut them off instead, the
-    // response is full, which satisfies any `minBytes`.
+    // If more records are available, count the partition's full limit toward `minBytes`. This is also correct if the
+    // request's size limit truncated the read, because a full response satisfies any `minBytes`.
     this.countedBytes += hasMore ? Math.max(part.maxBytes, sizeBytes) : sizeBytes
     this.#remainingBytes = Math.max(0, this.#remainingBytes - sizeBytes)
     this.waitable.push({ partition, endOffset, room: hasMore ? 0 : Math.max(0, part.maxBytes - sizeBytes) })

@@ -71,7 +71,8 @@ async function append(
     const message = logs.state === 'full' ? `the disk of node ${nodeId} is full` : null
     return refused(part, rejectBatch('KAFKA_STORAGE_ERROR', message), partition)
   }
-  // A node with a stalled disk hands over its partitions, but cannot store the metadata about their new leaders.
+  // A node with a stalled disk gives up its leaderships, but cannot store the metadata that names the new leaders. It
+  // therefore applies the stricter leadership check.
   const ackError = partition.servingError('leader', acks === -1 ? 'acksAll' : logs.isStalled ? 'wait' : 'now')
   if (ackError === 'NOT_ENOUGH_REPLICAS') return refused(part, rejectAtLog(ackError), partition)
   if (ackError !== 'NONE') return refused(part, rejectBatch(ackError), undefined)

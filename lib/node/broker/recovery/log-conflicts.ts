@@ -40,8 +40,8 @@ export class LogConflicts {
     try {
       return await this.#resolve(replica, conflict)
     } catch (error) {
-      // An active controller that runs an earlier release cannot replace the leader because of records that may be
-      // uncommitted.
+      // A controller that runs an earlier release does not support leader challenges. In that case, truncate unless the
+      // records are known to be committed.
       if (error instanceof ApiError && error.error === 'UNSUPPORTED_VERSION' && !conflict.isCommitted) return 'truncate'
       this.#deps.logger.warn(
         { ...fieldsOf(replica, conflict), err: error },

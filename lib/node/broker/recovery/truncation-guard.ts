@@ -31,7 +31,10 @@ export class TruncationGuard {
   /** Whether `cleanup.policy` includes compact. */
   isCompacted: boolean
   readonly #replica: GuardedReplica
-  /** True once this process has been in an ISR with another replica, which proves that its log was complete. */
+  /**
+   * True once this replica has shared an ISR with another replica since the process started, which proves that its log
+   * was complete.
+   */
   #isVerified = false
   #partitionEpoch: PartitionEpoch = -1
   #isResolving = false

@@ -196,7 +196,7 @@ export class FollowerSession {
   /** Returns the result for one partition, with as many records as fit into the response. */
   readonly #resultFor = (key: SessionPartition, position: FetchPosition): FetchResult | undefined => {
     const replica = this.#deps.findReplica(key.topicPartition)
-    // Updating the follower below may wake a partition that is already in this response.
+    // Skip a partition that is already in this response. The update of the follower's position below can wake it again.
     if (replica === undefined || key.slice !== undefined) return undefined
     const { brokerEpoch } = this.#session
     // The request may have arrived before this node learned that it is the leader. It was ignored then, so apply it

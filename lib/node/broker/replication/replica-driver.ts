@@ -132,7 +132,8 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   /** Returns whether further ticks are needed. */
   tick(): boolean {
     if (this.#closed || this.role.kind !== 'leader') return false
-    // Followers lag when this node's disk has stalled, and they must stay in sync so that one of them can take over.
+    // Do not shrink the ISR while this node's disk is stalled. The followers lag only because of the stall, and must
+    // stay in the ISR so that one of them can take over.
     if (this.#busy || this.#deps.logs.isStalled) return true
     this.#perform(() => this.#core.tick(this.#now()))
     return !this.#core.isSettled
@@ -351,7 +352,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
     // Writes are stored in order, so once this empty truncation is stored, the earlier resets are stored too.
     for (; this.#unstoredResets > 0; this.#unstoredResets--)
       this.#awaitReset(this.log.truncateTo(this.log.logEndOffset))
-    // The store may have rejected a new log start, which the leader does not send again.
+    // The full disk may have rejected a new log start offset. Retry it here, because the leader does not send it again.
     if (!this.#busy) this.#perform(() => this.#core.stored(this.#now()))
     this.#deps.replicator.scheduleFetch(this)
   }

@@ -135,7 +135,8 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
   }
 
   metadataChanged(deletedTopics: readonly string[]): void {
-    // A load that starts later sees the current topics. Topic deletions during a load must be applied once it finishes.
+    // An idle partition needs no update, because a later load sees the current topics. Topic deletions that happen
+    // during a load must be applied once the load finishes.
     if (this.#state.kind === 'idle') return
     this.#hasNewMetadata = true
     if (deletedTopics.length > 0) this.#deletedTopics = [...this.#deletedTopics, ...deletedTopics]

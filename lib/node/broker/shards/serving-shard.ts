@@ -385,8 +385,8 @@ export class ServingShard<T extends ShardTypes> {
         wait.replies.map(({ token }) => token),
       )
       if (this.#ended || wait.events.length === 0) return
-      // After a timeout, keep waiting, because the records may still be replicated. After a loss of leadership, only a
-      // reload emits the events again.
+      // After a timeout, keep waiting, because the records may still be replicated. After any other error, such as a
+      // loss of leadership, reload the shard, because only a reload emits the events again.
       if (error === 'REQUEST_TIMED_OUT') this.#waitForCommit({ ...wait, replies: [] })
       else this.#owner.diverged(this, 'NOT_COORDINATOR')
     })

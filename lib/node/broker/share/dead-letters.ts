@@ -43,9 +43,9 @@ const [batchOverheadBytes, recordOverheadBytes, headerOverheadBytes] = [61, 36, 
 const failuresBeforeWarning = 12
 
 /**
- * Writes a dead letter for each record, and archives the record once its letter is replicated. Retriable errors are
- * retried for as long as the source is open. If no letter can be written, the records are archived as discarded, so
- * that a wrong config does not block the group.
+ * Writes a dead letter for each record, and archives the record once its dead letter is replicated. Retriable errors
+ * are retried for as long as the source is open. If no dead letter can be written, the records are archived as
+ * discarded, so that a wrong config does not block the group.
  */
 export async function writeDeadLetters(
   source: DeadLetterSource,
@@ -82,7 +82,7 @@ export async function writeDeadLetters(
     )
 }
 
-/** Writes the letters that are not in `done`. Returns why any remaining offsets have no letter. */
+/** Writes the dead letters that are not in `done`. If some offsets are left without one, returns the reason. */
 async function attempt(
   source: DeadLetterSource,
   ranges: readonly ArchivingRange[],
@@ -118,7 +118,7 @@ async function append(key: TopicPartition, letters: readonly Letter[], { router,
   return (await router.call({ kind: 'append', key, batch })).error
 }
 
-/** Yields the letters in groups that fit into one batch of the dead-letter topic. */
+/** Yields the dead letters in groups that fit into one batch of the dead-letter topic. */
 async function* batchesOfLetters(
   source: DeadLetterSource,
   ranges: readonly ArchivingRange[],
@@ -135,7 +135,7 @@ async function* batchesOfLetters(
     const ownHeaders = original.headers.filter(({ key }) => !key.startsWith(deadLetterHeaderPrefix))
     const copy = { key: original.key, value: original.value, headers: [...ownHeaders, ...headers] }
     const isCopied = copiesRecords && sizeOf(copy) + copiedHeaderBytes <= maxBytes
-    // A letter without a copy still says where the record is.
+    // If the record is too large to copy, the headers of the dead letter still identify the original record.
     const record = isCopied
       ? { ...copy, headers: [...copy.headers, copiedHeader] }
       : { key: null, value: null, headers }

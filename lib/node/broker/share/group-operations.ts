@@ -29,7 +29,10 @@ export interface GroupOperationDeps {
 const broker: Caller = { clientId: '', clientHost: '', randomId: zeroUuid }
 /** Requests for share groups never wait for other clients, so there is nothing to abandon. */
 const neverAborted = new AbortController().signal
-/** The first state epoch is random, so that a leader can tell a deleted and recreated state from the one it loaded. */
+/**
+ * The range of the first state epoch. The epoch is random, so that a partition leader can detect that the state was
+ * deleted and recreated after it was loaded.
+ */
 const firstEpochs = 2 ** 30
 
 /** Implements `ShareGroupOperations` for the groups that this broker coordinates. */
@@ -50,7 +53,8 @@ export class GroupOperations implements ShareGroupOperations {
       this.#creations.get(creation) ??
       this.#createStates(request.groupId, creation).finally(() => this.#creations.delete(creation))
     this.#creations.set(creation, created)
-    // Only a response with an assignment has to wait. A joining member retries; other members keep their partitions.
+    // Only a response that contains an assignment waits for the state to be created. If the creation fails, a joining
+    // member must retry, and existing members keep their partitions.
     if (response.assignment === undefined) created.catch(() => undefined)
     else if (!(await created) && request.memberEpoch === 0) throw new ApiError('COORDINATOR_LOAD_IN_PROGRESS')
     return response

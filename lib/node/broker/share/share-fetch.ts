@@ -132,7 +132,8 @@ class ShareFetch implements Waiter {
   /** Returns the open share partition and watches it, or records the partition's error. */
   #shareOf(partition: SessionPartition): SharePartition | undefined {
     const { topicPartition, share: previous } = partition
-    // An error that this fetch has waited for is reported. An older error may no longer apply.
+    // Report the error of a share partition that was closed while this fetch was waiting on it. Errors from before this
+    // fetch may no longer apply, so they are ignored.
     const failure = previous !== undefined && this.#watched.has(previous) ? (previous.closeError ?? 'NONE') : 'NONE'
     const share = failure === 'NONE' ? this.#deps.open(this.#session.groupId, topicPartition) : failure
     if (typeof share === 'string') return void this.#results.push(withoutRecords(topicPartition, share))

@@ -31,7 +31,10 @@ const minTrimmedBytes = 4096
 /** The log of a share partition. */
 export class ShareLog {
   readonly #partition: Partition
-  /** The average size of a record in the last read. It keeps a fetch of a few records from reading a whole megabyte. */
+  /**
+   * The average size of a record in the last read. It is used to size reads, so that a fetch of a few records does not
+   * read a whole megabyte.
+   */
   #bytesPerOffset = Infinity
 
   constructor(partition: Partition) {

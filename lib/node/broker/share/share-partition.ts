@@ -112,7 +112,8 @@ export class SharePartition {
     if (this.closeError !== undefined) return false
     const { partition } = this
     const error = partition.servingError('leader', 'now')
-    // If only one epoch has passed and this broker still leads, no other broker can have delivered records.
+    // If the leader epoch has advanced by at most one and this broker is still the leader, no other broker can have
+    // delivered records in between.
     if (error === 'NONE' && partition.leaderEpoch <= this.#leaderEpoch + 1) {
       this.#leaderEpoch = partition.leaderEpoch
       return true
@@ -200,7 +201,10 @@ export class SharePartition {
     this.#storeChanges()
   }
 
-  /** Returns the first offset that can be acquired now. While writes fail, nothing could be acknowledged anyway. */
+  /**
+   * Returns the first offset that can be acquired now. Returns undefined while state writes are failing, because the
+   * records could not be acknowledged.
+   */
   #fetchOffset(settings: ShareSettings): Offset | undefined {
     if (this.#loaded === undefined || this.#loaded.writer.isFailing) return undefined
     const { delivery } = this.#loaded
@@ -260,7 +264,7 @@ export class SharePartition {
     const source = { groupId: this.key.groupId, partition: this.partition, isOpen: () => this.isOpen() }
     await writeDeadLetters(source, ranges, this.#deps, (offsets, outcome) => delivery.archive(offsets, outcome))
     this.#isWritingDeadLetters = false
-    // The next write also picks up the records that were given up in the meantime.
+    // Store the new state. That write also starts the dead letters of any records that failed in the meantime.
     this.#loaded?.writer.changed()
     this.#storeChanges()
   }

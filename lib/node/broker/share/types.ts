@@ -63,7 +63,7 @@ export interface FetchedPartition {
   readonly acquired: readonly AcquiredRange[]
 }
 
-/** The result of the acknowledgements for one partition. Without a refusal, they are replicated. */
+/** The result of the acknowledgements for one partition. If `refusal` is undefined, they have been replicated. */
 export interface AcknowledgedPartition {
   readonly topicPartition: TopicPartition
   readonly refusal: Refusal | undefined

@@ -164,7 +164,8 @@ export class MarkerSender {
       case 'NONE':
         this.#failures = 0
         return this.#written(pending, marker)
-      // The partition has a later transaction of this producer, so the marker was written before.
+      // The partition already has a later transaction from this producer, so this marker must have been written
+      // earlier.
       case 'INVALID_PRODUCER_EPOCH':
         return this.#written(pending, marker)
       // A newer coordinator has taken over and will write the markers.

@@ -176,8 +176,8 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
     const checks = others.map(({ brokerId, fenced }) =>
       this.#ask(brokerId, ping, pingTimeoutMs).then(
         () => true,
-        // A broker that is down can be ignored, because the controller readmits it only with a release that supports
-        // transactions.
+        // Ignore a fenced broker that is unreachable, because the controller unfences it only if it runs a release that
+        // supports transactions.
         (error: unknown) => fenced && error instanceof PeerError && error.kind === 'unreachable',
       ),
     )

@@ -36,7 +36,7 @@ function deleteGroup(op: Operation, group: Group): void {
 
 /** Schedules the next periodic deletion of expired offsets and unused groups. */
 export function scheduleCleanup(op: Operation): void {
-  // offsets.retention.check.interval.ms exists for brokers only, not for groups.
+  // offsets.retention.check.interval.ms is a broker config with no per-group override, so any group id will do.
   const intervalMs = Math.max(1, op.settingsOf('').offsetsRetentionCheckIntervalMs)
   op.timers.start(op.now.monotonicMs + intervalMs, (later) => cleanUp(later, later.groups.ids(), 0))
 }

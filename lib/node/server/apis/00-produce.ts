@@ -86,7 +86,7 @@ function planProduce(request: Request, image: MetadataImage, context: RequestCon
       } else if (isInternalTopic(topic.found.name) && context.clientId !== adminClientId) {
         slots.push({ index, error: 'INVALID_TOPIC_EXCEPTION', at: -1 })
       } else if (records === null) {
-        // Kafka never responds to such a request.
+        // Kafka sends no response at all if the records are null. Samsa returns an error instead.
         slots.push({ index, error: 'INVALID_RECORD', at: -1 })
       } else if (context.apiVersion < 7 && isZstd(records)) {
         slots.push({ index, error: 'UNSUPPORTED_COMPRESSION_TYPE', at: -1 })

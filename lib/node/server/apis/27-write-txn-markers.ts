@@ -27,7 +27,7 @@ export function writeTxnMarkersApi({ broker, quorum }: Services): ApiHandler {
         const topics = marker.topics.map(async ({ name, partitionIndexes }) => {
           const topic = quorum.image.topicsByName.get(name)
           if (topic === undefined) return topicResponse(name, partitionIndexes, () => 'UNKNOWN_TOPIC_OR_PARTITION')
-          // Such an id is never assigned to a producer, and a marker could not store it exactly.
+          // Producers are never assigned an id above 2^53, and a marker could not store such an id exactly.
           if (!Number.isSafeInteger(marker.producerId))
             return topicResponse(name, partitionIndexes, () => 'INVALID_PRODUCER_ID_MAPPING')
           const errors = await write(

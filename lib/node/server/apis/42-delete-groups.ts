@@ -32,7 +32,8 @@ async function deleteGroup({ broker, random }: Services, groupId: string, contex
   const attempt = () =>
     broker.groups.handle('deleteGroup', { kind: 'deleteGroup', groupId }, callerOf(context, random), context.signal)
   const { error } = await attempt()
-  // A share group also counts as not empty while the share coordinators have state for it.
+  // NON_EMPTY_GROUP is also returned while a share group has state in the share coordinators. Delete that state, and
+  // then retry.
   if (error !== 'NON_EMPTY_GROUP' || (await broker.share.groups.statePartitions(groupId)).length === 0) return error
   const errors = await broker.share.groups.deleteOffsets(groupId, 'all')
   return [...errors.values()].find((topicError) => topicError !== 'NONE') ?? (await attempt()).error

@@ -37,7 +37,7 @@ export interface DirectoryCheckDeps {
 
 type CheckedQuorum = Pick<NodeQuorum, 'raftStatus' | 'onStatus' | 'markUnverified'>
 
-/** The maximum number of controller runs that are kept in case those controllers turn out to be voters. */
+/** The maximum number of controllers whose runs are remembered, in case those controllers turn out to be voters. */
 const maxControllerRuns = 64
 
 /** Records this run in the directory history, and returns the check. */
@@ -85,7 +85,8 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   }
 
   /**
-   * Records that the node has caught up with the active controller. From now on, an unknown run must belong to a clone.
+   * Records that the node has caught up with the active controller. If a peer reports an unknown run of this node after
+   * that, the run must belong to a clone.
    */
   joined(): void {
     this.#hasJoined = true
@@ -129,8 +130,8 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   }
 
   connected({ nodeId, directoryId, incarnationId }: PeerIdentity, { runNumber, origin }: PeerHistory): void {
-    // A node with metadata may belong to the earlier of two clusters with one id, so only an empty node adopts an
-    // origin.
+    // Only a node without metadata adopts its peer's origin. A node with metadata may belong to an earlier cluster that
+    // had the same cluster id.
     if (origin !== undefined && this.#history.origin === null && this.#deps.store.metadata.endOffset === 0)
       void this.#save({ ...this.#history, origin })
     if (runNumber === 0 || (this.#controllerRuns.size >= maxControllerRuns && !this.#controllerRuns.has(nodeId))) return

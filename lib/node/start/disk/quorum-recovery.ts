@@ -85,7 +85,7 @@ export async function planRecovery(store: Store, source: Store): Promise<QuorumR
     partitions: partitions.length,
     atRisk: partitions.filter(({ complete }) => !complete.includes(nodeId) || !hasOwnLogs(image, identity)),
   }
-  // A voter corrects its address when it starts.
+  // The address may be outdated or empty. The voter updates it when it starts.
   const voter = { id: nodeId, directoryId, address: voters.find(({ id }) => id === nodeId)?.address ?? '' }
   return { plan, execute: () => writeQuorum(store, source, image, voter) }
 }

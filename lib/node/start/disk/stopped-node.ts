@@ -111,7 +111,7 @@ function repairs(store: Store): Omit<StoppedNode, 'nodeId' | 'logs' | 'read' | '
       return transactions.aborted.filter(({ firstOffset, lastOffset }) => lastOffset >= from && firstOffset < to)
     },
     async quarantined() {
-      // Entries after a corrupt entry may assign logs that would look unassigned here.
+      // The metadata cannot be replayed past a corrupt entry, so logs that later entries assign would look quarantined.
       if (store.metadata.lostEntries)
         throw new StartError(
           'the metadata log of this directory is corrupt.\n  Start the node, so that it fetches the log again.',

@@ -46,7 +46,7 @@ export class PeerRouter implements PeerHandlers {
   }
 
   message(from: PeerIdentity, service: PeerService, payload: Payload): void {
-    // Brokers send requests only.
+    // Brokers send only requests, so one-way messages are always for the quorum.
     if (service === 'raft' || service === 'controller') this.#quorum.message(from, service, payload)
   }
 

@@ -109,7 +109,7 @@ export class BrokerRegistration {
             directoryId,
             endpoints,
             rack,
-            // A controller on an earlier release reads only this field.
+            // Include `isOutdated` here, because a controller that runs an earlier release reads only `keptLogs`.
             keptLogs: store.keptLogs && !isOutdated,
             isOutdated,
           },
@@ -209,7 +209,7 @@ export class BrokerRegistration {
     try {
       await store.lossReported()
     } catch (error) {
-      // Reporting the loss twice does no harm.
+      // If this write fails, the next startup reports the loss again, which is harmless.
       if (!(error instanceof StorageError)) throw error
       logger.warn({ brokerId, err: error }, 'could not record that the data loss was reported')
     }
@@ -259,7 +259,7 @@ export class BrokerRegistration {
     const { clock } = this.#deps
     const { sessionTimeoutMs, heartbeatMs } = this.#options
     const leftMs = sessionTimeoutMs - (clock.monotonic() - sentAt)
-    // The session would expire before the next heartbeat is sent.
+    // Do not restore contact after a slow response, because the session would expire before the next heartbeat.
     if (this.#stopping || leftMs < heartbeatMs) return
     this.#sessionTimer?.cancel()
     this.#setContactLost(isDiskFull)

@@ -70,8 +70,8 @@ export async function bootstrapWithVoters(
     const peers = introductions.flatMap((introduction) => introduction ?? [])
     const clusterIds = new Set([self, ...peers].flatMap(({ clusterId }) => clusterId ?? []))
     if (clusterIds.size > 1) return { clusterIds: [...clusterIds] }
-    // All voters are empty. Once they have exchanged their lists, a connecting node may just be a voter that finished
-    // first.
+    // All voters have empty directories. Look for an existing cluster only until they have exchanged their voter lists,
+    // because after that a connecting node may just be a voter that finished the bootstrap first.
     const calling = agreed.length === 0 ? callingCluster(self, deps) : undefined
     if (calling !== undefined) return calling
     agreed = voters.map(({ id, address }) => ({
@@ -123,8 +123,8 @@ export async function bootstrapAlone(self: NewNode, own: InitialVoter, deps: Boo
 }
 
 /**
- * Returns this node's identity in the cluster whose nodes are connecting to it, if any. A configured cluster id selects
- * among several.
+ * Returns this node's identity in the cluster whose nodes are connecting to it, if any. A configured cluster id decides
+ * if nodes of several clusters are connecting.
  */
 function callingCluster(self: NewNode, { callingClusters, logger }: BootstrapDeps): Identity | undefined {
   const clusterIds = callingClusters().filter((clusterId) => (self.clusterId ?? clusterId) === clusterId)

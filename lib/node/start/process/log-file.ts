@@ -85,6 +85,6 @@ function discard(path: string): void {
   try {
     rmSync(path, { force: true })
   } catch {
-    // The next rotation overwrites it.
+    // Ignore the error, because the next rotation overwrites the file.
   }
 }

@@ -190,7 +190,8 @@ function heartbeatAsClassic(op: Operation, group: ConsumerGroup, request: Heartb
   const { memberEpoch, state } = group.currentOf(memberId)
   if (request.generationId !== memberEpoch) return { error: 'ILLEGAL_GENERATION' }
   restartSession(op, group, memberId)
-  // A consumer group has no leader member that would notice topic changes, so the coordinator checks for them.
+  // Unlike a classic group, a consumer group has no leader that detects topic changes, so the coordinator checks for
+  // them.
   maybeBumpEpoch(op, group, refreshRegexes(op, group))
   const mustRejoin =
     isBehind(op, group, memberId) ||

@@ -10,7 +10,10 @@ import type { StateCreation } from './requests.ts'
 
 const noAssignment: ShareAssignment = { memberEpoch: 0, previousMemberEpoch: 0, assigned: noPartitions }
 
-/** The target assignment of a group epoch. It is not stored: a new coordinator derives it from the assignments. */
+/**
+ * The target assignment for a group epoch. It is not stored, because a new coordinator can derive it from the members'
+ * current assignments.
+ */
 export interface ShareTarget {
   readonly epoch: number
   readonly computedMs: Millis
@@ -34,7 +37,7 @@ export class ShareGroup implements GroupKind {
   target: ShareTarget | undefined = undefined
   /** A partition is listed here before its state is created, so that deleting the group finds all its state. */
   statePartitions: PartitionSet = noPartitions
-  /** Whether the subscribed partitions have state in the share coordinator, or the creation that is in progress. */
+  /** The status of the subscribed partitions' state in the share coordinator: unknown, complete, or being created. */
   stateCreation: 'unknown' | 'complete' | StateCreation = 'unknown'
 
   constructor(groupId: string) {

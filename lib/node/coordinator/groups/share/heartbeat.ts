@@ -45,7 +45,7 @@ export function heartbeatShareGroup(
     removeMember(op, group, memberId)
     return { ...emptyHeartbeat, memberEpoch }
   }
-  // The state of an empty group may have been deleted, so the first member checks it again.
+  // The share state may have been deleted while the group was empty, so check it again when the first member joins.
   if (group.isEmpty) group.stateCreation = 'unknown'
   const hasNewSubscription = updateMember(op, group, request, caller)
   refreshEpoch(op, group, hasNewSubscription ? 'members' : 'unknown')
@@ -54,7 +54,7 @@ export function heartbeatShareGroup(
   updateAssignment(op, group, memberId, hasNewSubscription)
   restartSession(op, group, memberId)
   const current = group.assignmentOf(memberId)
-  // A member that names its topics may have lost the previous response, so it gets its assignment again.
+  // A member that sends its subscription may have missed the previous response, so send its assignment again.
   const isSent = request.subscribedTopicNames !== null || !isSameSet(before.assigned, current.assigned)
   return {
     ...emptyHeartbeat,

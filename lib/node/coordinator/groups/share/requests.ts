@@ -32,7 +32,10 @@ export interface ShareHeartbeatResponse extends ShareResponse {
   readonly heartbeatIntervalMs: Millis
   /** Undefined if the assignment is unchanged. */
   readonly assignment: readonly TopicPartitions[] | undefined
-  /** Every heartbeat returns the same object until the broker reports that it has created the state. */
+  /**
+   * The share state that the broker must create. Every heartbeat returns the same object until the broker reports that
+   * the state exists.
+   */
   readonly creation: StateCreation | undefined
 }
 

@@ -28,7 +28,10 @@ export interface AcquireRequest {
   readonly maxRecords: number
   /** If false, `maxRecords` and `maxLocks` are rounded up to the end of a record batch. */
   readonly isExact: boolean
-  /** True if the response already has records from another partition, so that it cannot isolate a suspect record. */
+  /**
+   * True if the response already has records from another partition. Records that have failed repeatedly must be
+   * delivered alone, so they cannot be added to such a response.
+   */
   readonly hasOtherRecords: boolean
   /** The offset at which the read began. Offsets from there on that no batch covers were removed by compaction. */
   readonly from: Offset
@@ -70,7 +73,7 @@ export function planAcquisition(ranges: DeliveryRanges, request: AcquireRequest,
 class Plan {
   readonly acquired: AcquiredRange[] = []
   readonly skipped: OffsetRange[] = []
-  /** The range of suspect records from which the acquisition takes a portion. */
+  /** The range of repeatedly failing records that this acquisition delivers separately from all other records. */
   isolated: DeliveryRange | undefined
   readonly #ranges: DeliveryRanges
   readonly #request: AcquireRequest
@@ -122,7 +125,10 @@ class Plan {
     return lastOffset < endOffset ? available : [...available, undelivered(endOffset, lastOffset)]
   }
 
-  /** Whether records of this range may be added to those acquired so far. Starts an isolation if necessary. */
+  /**
+   * Whether records of this range may be added to the records acquired so far. Sets `isolated` if the range must be
+   * delivered separately.
+   */
   #admits(range: DeliveryRange): boolean {
     if (this.isolated !== undefined) return range === this.isolated
     const portion = isolationPortion(range, this.#rules.deliveryLimit)

@@ -30,7 +30,7 @@ export interface Refusal {
   readonly message: string
 }
 
-/** Records that the group has given up on, and that wait for their dead letters. */
+/** Records that will not be delivered again, and whose dead letters have not been written yet. */
 export interface ArchivingRange extends OffsetRange {
   readonly deliveryCount: number
   readonly reason: string

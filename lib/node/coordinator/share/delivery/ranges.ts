@@ -12,7 +12,9 @@ export interface Lock {
 export interface DeliveryRange extends StateBatch {
   /** Defined exactly while the range is acquired. */
   readonly lock: Lock | undefined
-  /** Why an archiving range was given up. The reason is not stored, so a new leader does not know it. */
+  /**
+   * The reason why an archiving range will not be delivered again. It is not stored, so a new leader does not know it.
+   */
   readonly reason: string | undefined
 }
 

@@ -49,8 +49,8 @@ export function createStateShard(): CoordinatorShard<StateShardTypes> {
     for (const record of records) replay(record)
     return { records, replies, events: [] }
   }
-  // A state is created only for a partition in the coordinator's metadata, and a later coordinator has newer metadata.
-  // A partition that is unknown here has therefore been deleted.
+  // Delete the state of unknown partitions. State is only created for partitions in the coordinator's metadata, and
+  // later coordinators have newer metadata, so an unknown partition must have been deleted.
   const deleteOrphans = ({ partitionExists }: StateContext): ShardResult<StateShardTypes> =>
     apply([...stored.values()].filter(({ key }) => !partitionExists(key)).map(({ key }) => ({ key, value: null })))
   return {

@@ -18,7 +18,7 @@ type Batch = Request['topics'][number]['partitions'][number]['acknowledgementBat
 
 /** The maximum number of ranges with different acknowledgement types in one request. */
 const maxAcknowledgements = 100_000
-/** The group id of a session is kept in memory, and no longer id can join a share group. */
+/** Sessions keep their group id in memory, so its length is limited. Longer ids cannot join a share group anyway. */
 const maxGroupIdLength = 10_000
 
 /** Returns NONE if the partition exists and the client may read it. */
