@@ -127,7 +127,7 @@ export class Processor {
       const next = (this.#upcoming ??= this.#consumer?.next())
       const chunk = await (late === undefined ? next : Promise.race([next, late]))
       if (chunk === 'late') {
-        // The pending read is awaited by the next transaction, if there is one.
+        // Prevent an unhandled rejection. The next transaction, if there is one, awaits the pending read.
         next?.catch(() => undefined)
         return chunks
       }
@@ -170,7 +170,7 @@ export class Processor {
     try {
       await this.#transactions.commit()
     } catch (error) {
-      // The transaction is still open, so it will never be committed.
+      // The remedy `abort` means that the transaction is still open and will never be committed.
       if (error instanceof TransactionError && error.remedy === 'abort') this.#recordState(id, 'aborted')
       throw error
     }

@@ -191,7 +191,8 @@ export function checkConfig(config: Config, environment: Environment): CheckedCo
     const { topics, 'topics.regex': regex } = values as ConfigValues<typeof sinkSettings>
     if ((topics.length === 0) === (regex === '')) problems.set('topics', 'Must configure one of topics or topics.regex')
   }
-  // Quotes are part of a value in a properties file, and no topic name can contain them.
+  // Reject quotes in topic names. A properties file keeps them as part of the value, and no topic name can contain
+  // them.
   for (const key of ['topic', 'topics', 'topic.prefix', 'errors.deadletterqueue.topic.name'])
     if (key in settings && /["']/.test(texts.get(key) ?? ''))
       problems.set(key, `A topic name cannot contain quotes. Remove them from "${key}".`)

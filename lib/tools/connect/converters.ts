@@ -16,7 +16,7 @@ export interface Converter {
 export function makeConverter(name: string, texts: ReadonlyMap<string, string>): Converter | RegistryConverter {
   const className = texts.get(name) ?? ''
   const shortName = className.slice(className.lastIndexOf('.') + 1)
-  // Other vendors have converters of the same names, which use other wire formats.
+  // Match only Confluent's classes, because other vendors have converters with the same names but other wire formats.
   const schemaType = /^(?:io\.confluent\.|\w+$)/.test(className) ? registryConverters.get(shortName) : undefined
   if (schemaType !== undefined) return new RegistryConverter(name, schemaType, texts)
   switch (shortName) {

@@ -25,9 +25,9 @@ const retryMs = { first: 500, max: 60_000 }
 /** After this time, the task's status reports that a write is not completing. */
 const slowWriteMs = 10_000
 /**
- * How long records that violate a constraint wait for the records they depend on: `next` per additional batch, and
- * `max` in total. A task with a single partition uses `alone`, because those records follow within the source's next
- * transaction.
+ * How long records that violate a constraint wait for the records that they depend on: `next` for each additional
+ * batch, and `max` in total. A task with a single partition waits only for `alone`, because the missing records arrive
+ * with the source's next transaction.
  */
 const orderMs = { next: 1000, alone: 2000, max: 10_000 }
 const orderRecords = 20_000

@@ -81,7 +81,8 @@ function exchange(name: string, request: ControlRequest, signal?: AbortSignal): 
       response += chunk
       if (response.endsWith('\n')) end(JSON.parse(response) as NodeStatus)
     })
-    // Only these two errors prove that nothing listens. Others come from a full backlog, or from another user's node.
+    // Only these two errors prove that nothing is listening. Other errors may be caused by a full listen backlog, or by
+    // a node that belongs to another user.
     socket.on('error', ({ code }: NodeJS.ErrnoException) =>
       end(code === 'ENOENT' || code === 'ECONNREFUSED' ? undefined : {}),
     )
@@ -148,7 +149,8 @@ async function pauseUntilResumed(channel: ChannelName): Promise<void> {
   // The worker must not load the modules that NODE_OPTIONS names, because they may wait for the blocked main thread.
   const worker = new Worker(pausedServer, { eval: true, workerData, env: {}, execArgv: [] })
   worker.on('error', () => undefined)
-  // If the worker never listens, nothing could resume the node, so the node continues and the command reports that.
+  // If the worker never starts listening, nothing could resume the node. The node then keeps running after this
+  // timeout, and the command reports that the pause failed.
   Atomics.wait(state, 0, starting, 30_000)
   while (Atomics.load(state, 0) === listening) Atomics.wait(state, 0, listening)
   unregisterSocket(pausedNameOf(channel))

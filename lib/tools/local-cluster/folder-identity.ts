@@ -30,7 +30,7 @@ export async function isOriginalFolder(original: FolderIdentity, path: string): 
   return before === undefined || before.ino !== ino || before.dev === dev
 }
 
-/** Returns a short word that distinguishes a folder from all others that exist at the same time. */
+/** Returns a short key that distinguishes a folder from all other folders that exist at the same time. */
 export function folderKeyOf({ dev, ino }: BigIntStats): string {
   return [dev, ino].map((number) => BigInt.asUintN(64, number).toString(36)).join('_')
 }

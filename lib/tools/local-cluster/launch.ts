@@ -73,7 +73,7 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
       configPath(state.dir, node.id),
       '--background',
       ...voters,
-      // The node ignores this flag. It identifies the cluster in the output of `ps`, whatever happens to the path.
+      // The node ignores this flag. It identifies the cluster in the output of `ps`, even if the directory is renamed.
       '--folder-key',
       folderKey,
     ]

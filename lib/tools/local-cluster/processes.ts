@@ -116,7 +116,7 @@ export async function waitForExit(node: NodeRef, timeoutMs: number): Promise<boo
   if (pid === null) return true
   const hasExited = async (): Promise<boolean> => (await findProcess(node)) === undefined && !(await isExiting(pid))
   if (!(await waitUntil(timeoutMs, hasExited))) return false
-  // This wait is short and cannot fail, because the pid may belong to another program by now.
+  // Wait only briefly and ignore a timeout, because the pid may belong to another program by now.
   await waitUntil(2000, async () => !(await holdsResources(pid)))
   return true
 }
@@ -142,7 +142,8 @@ export async function waitUntil(timeoutMs: number, condition: () => Promise<bool
  */
 export async function control(node: ChannelName, action: ProcessAction): Promise<void> {
   const signal = signalFor(action)
-  // Without a process table, a node that a signal has suspended could not be told from one that hangs.
+  // Without a process table, use the control channel, because a node that was suspended by a signal would be
+  // indistinguishable from a hung node.
   if (action !== 'kill' && (signal === undefined || !hasProcessTable())) return void (await askNode(node, action))
   try {
     process.kill(node.pid, signal)

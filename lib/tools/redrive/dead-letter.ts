@@ -1,18 +1,24 @@
-/** Reads the origin of a dead letter from the headers that share groups, Connect, Streams and Spring write. */
+/**
+ * Reads the origin of a dead letter from the error headers that share groups, Kafka Connect, Kafka Streams and Spring
+ * write.
+ */
 import type { ConsumedRecord } from '../../client/consumer/fetched-batches.ts'
 import type { Offset } from '../../common/ids.ts'
 import { deadLetterCopiedHeader, deadLetterHeaderPrefix } from '../../common/share-groups.ts'
 
 type Headers = ConsumedRecord['headers']
 
-/** What the headers of a dead letter say. */
+/** The information in the headers of a dead letter. */
 export interface DeadLetter {
-  /** Undefined if the headers do not name a record that was read from a topic. */
+  /** The original record's location, or undefined if the headers do not identify one. */
   readonly source: { readonly topic: string; readonly partition: number; readonly offset: Offset } | undefined
   readonly reason: string | null
   /** The headers of the original record. */
   readonly headers: Headers
-  /** Whether parts of the record may be missing. Kafka's share groups copy no headers, and by default nothing. */
+  /**
+   * Whether parts of the original record may be missing. Kafka's share groups never copy its headers, and by default do
+   * not copy its key and value either.
+   */
   readonly isPartial: boolean
 }
 
@@ -34,7 +40,10 @@ const textConvention = (prefix: string, reason: string): Convention => ({
 })
 
 const shareGroups = textConvention(deadLetterHeaderPrefix, 'message')
-/** Spring's non-blocking retries add these. A redriven record must start again with its first attempt. */
+/**
+ * The headers that Spring's non-blocking retries add. They are removed, because a redriven record must start again with
+ * its first attempt.
+ */
 const springRetries = ['kafka_original-', 'kafka_exception-', 'kafka_key-exception-', 'kafka_dlt-', 'retry_topic-']
 
 const conventions: readonly Convention[] = [
@@ -45,7 +54,10 @@ const conventions: readonly Convention[] = [
   { origin: 'kafka_original-', reason: 'kafka_exception-message', added: springRetries, isBinary: true },
 ]
 
-/** If a record has failed in several places, its last headers describe the failure that has put it into this topic. */
+/**
+ * Parses the headers of a dead letter. If a record has failed several times, its last headers describe the failure that
+ * sent it to this topic.
+ */
 export function readDeadLetter({ headers }: Pick<ConsumedRecord, 'headers'>): DeadLetter {
   const topicHeader = headers.findLast(({ key }) => conventions.some(({ origin }) => key === `${origin}topic`))
   const convention = conventions.find(({ origin }) => topicHeader?.key === `${origin}topic`)

@@ -1,6 +1,6 @@
 /**
- * Remembers which dead letters have been redriven, in a compacted topic. A committed offset would not do, because a
- * filter selects letters out of order, and because the same record can have several letters.
+ * The ledger: a compacted topic that records which dead letters have been redriven. A committed offset would not be
+ * enough, because a filter selects dead letters out of order, and one record can have several dead letters.
  */
 import { createHash } from 'node:crypto'
 import { createTopics } from '../../client/admin/topics.ts'
@@ -48,7 +48,7 @@ export async function readLedger(cluster: Cluster, name: string, timeoutMs: Mill
   return entries
 }
 
-/** Throws KafkaError, for example if the user may not describe the topic. */
+/** Returns whether a topic exists. Throws KafkaError, for example if the user may not describe the topic. */
 export async function exists(cluster: Cluster, name: string, timeoutMs: Millis): Promise<boolean> {
   try {
     await cluster.retry(timeoutMs, () => cluster.topic(name))

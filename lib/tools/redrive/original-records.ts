@@ -14,7 +14,7 @@ import type { DeadLetter } from './dead-letter.ts'
 
 const goneErrors: ReadonlySet<string> = new Set(['OFFSET_OUT_OF_RANGE', 'UNKNOWN_TOPIC_OR_PARTITION'])
 
-/** Keeps the last batch, because consecutive letters often come from the same one. */
+/** Caches the last batch, because consecutive dead letters often refer to the same batch. */
 export class OriginalRecords {
   readonly #cluster: Cluster
   readonly #timeoutMs: Millis

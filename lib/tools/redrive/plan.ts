@@ -7,11 +7,11 @@ import { type DeadLetter, readDeadLetter } from './dead-letter.ts'
 import { digest, exists } from './ledger.ts'
 import { OriginalRecords } from './original-records.ts'
 
-/** Which letters to send, and where. */
+/** Which dead letters to send, and where. */
 export interface Selection {
-  /** Receives the letter with the key and value that would be sent. */
+  /** The filter. It receives each dead letter with the key and value that would be sent. */
   readonly matches: (record: ConsumedRecord, chunk: RecordChunk, letter: DeadLetter) => boolean
-  /** The topic for all letters, instead of their source topics. */
+  /** The topic to send all dead letters to, instead of their source topics. */
   readonly to: string | undefined
 }
 
@@ -22,16 +22,16 @@ interface Position {
   readonly letter: DeadLetter
 }
 
-/** A letter that can be sent. */
+/** A dead letter that can be sent. */
 export interface Sendable extends Position {
   readonly outcome: 'send'
   readonly target: { readonly topic: string; readonly partition: number | undefined }
   readonly content: Pick<ConsumedRecord, 'key' | 'value' | 'headers'>
-  /** The ledger entry. Its key identifies the original record, and its value identifies the letter. */
+  /** The ledger entry. Its key identifies the original record, and its value identifies the dead letter. */
   readonly entry: { readonly key: string; readonly value: string }
 }
 
-/** The decision for one letter. */
+/** The decision for one dead letter. */
 export type Planned =
   | Sendable
   | (Position & { readonly outcome: 'alreadySent' | 'notSelected' })
@@ -40,12 +40,12 @@ export type Planned =
 /** A limit for the cache of target topics, whose names come from untrusted headers. */
 const maxCachedTopics = 1000
 
-/** Plans the letters that a dead-letter topic contains now. */
+/** Plans the redrive of the records that a dead-letter topic currently contains. */
 export class RedrivePlanner {
   readonly #cluster: Cluster
   readonly #topic: TopicInfo
   readonly #selection: Selection
-  /** The entries of the ledger, and of the letters that were planned so far. */
+  /** The entries of the ledger, plus those of the dead letters that have been planned so far. */
   readonly #sent: Set<string>
   readonly #timeoutMs: Millis
   readonly #originals: OriginalRecords
@@ -60,7 +60,7 @@ export class RedrivePlanner {
     this.#originals = new OriginalRecords(cluster, timeoutMs)
   }
 
-  /** Throws KafkaError. */
+  /** Yields the decision for each dead letter. Throws KafkaError. */
   async *letters(): AsyncGenerator<Planned> {
     const { name: topic, partitions } = this.#topic
     const places = partitions.map(({ partition }) => ({ topic, partition }))

@@ -7,14 +7,17 @@ import type { Millis } from '../../common/ids.ts'
 import type { Sendable } from './plan.ts'
 
 const transactionTimeoutMs: Millis = 60_000
-/** A transaction ends at either limit. */
+/** A transaction is committed when it reaches either of these limits. */
 const [maxRecords, maxBytes] = [1000, 8 * 1024 * 1024]
-/** The topic's `max.message.bytes` is the only limit that matters, since the record has been in that topic before. */
+/**
+ * The request size limit is high, so that only the topic's `max.message.bytes` applies. The record has already been in
+ * that topic, so it should fit.
+ */
 const maxRequestBytes = 100 * 1024 * 1024
 
 /** One run of a redrive. A newer run for the same ledger fences it. All methods throw KafkaError. */
 export class RedriveSender {
-  /** The number of letters whose transaction is committed. */
+  /** The number of dead letters whose transaction has been committed. */
   sent = 0
   readonly #transactions: TransactionalProducer
   readonly #ledger: string
@@ -44,7 +47,7 @@ export class RedriveSender {
     this.#pendingBytes = 0
     if (letters.length === 0) return
     const producer = await this.#transactions.begin()
-    // The ledger comes first. Consumers that read uncommitted records then see none if it cannot be written.
+    // Write the ledger entries first. If that fails, even read_uncommitted consumers see no redriven records.
     const entries = letters.map(({ entry }) => ({ key: Buffer.from(entry.key), value: Buffer.from(entry.value) }))
     await producer.sendAll(this.#ledger, entries)
     await sendLetters(producer, letters)
@@ -58,7 +61,10 @@ export class RedriveSender {
   }
 }
 
-/** The records get the current time, because retention could otherwise delete them at once. */
+/**
+ * Sends dead letters with the current time as their timestamp, because retention could otherwise delete them
+ * immediately.
+ */
 async function sendLetters(producer: BatchingProducer, letters: readonly Sendable[]): Promise<void> {
   const records = letters.map(({ target: { topic, partition }, content: { key, value, headers } }) => ({
     topic,

@@ -115,14 +115,17 @@ export class Program {
 
 type Timing = (value: unknown) => Date | number | string
 
-/** A class that no stream can be combined with, because its private member has the name of a stream's method. */
+/**
+ * A type on which no stream method can be called. Its private member conflicts with the streams' `to` method, so
+ * intersecting it with a stream type produces a compile error.
+ */
 declare class AsyncCallbacksAreNotSupported {
   private readonly to: never
 }
 
 /**
- * The type `Result`, or a type that cannot be used at all if a callback's result `W` can be a promise. A constraint on
- * `W` would give a more direct error, but would also reject every generic function that passes a callback on.
+ * Evaluates to `Result`, or to an unusable type if the callback's return type `W` can be a promise. A constraint on `W`
+ * would give a clearer error, but would also reject every generic function that forwards a callback.
  */
 type UnlessPromise<W, Result> = Result &
   (0 extends 1 & W

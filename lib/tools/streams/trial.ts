@@ -113,7 +113,7 @@ export class Trial {
   }
 
   #timeOf(at: Date | number | string): number {
-    // A record's timestamp can be any number, even one that the program must reject.
+    // Accept any number as a timestamp, so that tests can also send one that the program must reject.
     if (typeof at === 'number' && Number.isFinite(at)) return at
     if (typeof at !== 'string') return toEventTime(at, 'The option "at"')
     const day = new Date(this.#clock).toISOString().slice(0, 10)
@@ -141,7 +141,7 @@ export class Trial {
   /** Advances the simulated clock without sending records, so that windows close. */
   advance(duration: Duration): void {
     this.#settle()
-    // An event time that the program has extracted from a value moves the clock, just as a record's timestamp does.
+    // Event times that the program extracts from values advance the simulated clock, just as record timestamps do.
     this.#clock = Math.max(this.#clock, ...this.#tasks.map(({ task }) => task.time)) + milliseconds(duration)
     const { idleAfterMs } = this.#plan
     if (idleAfterMs !== undefined) for (const { task } of this.#tasks) task.advance(this.#clock - idleAfterMs)

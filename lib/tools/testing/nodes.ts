@@ -34,7 +34,7 @@ const maxStarts = 5
 /** A placeholder for the data directory. Nothing is written there. */
 const directory = 'memory'
 
-/** To its peers, a hung node looks like an isolated node. */
+/** The faults that simulate a hung node. To its peers, a hung node looks the same as an isolated node. */
 const hanging: Fault = { kind: 'cut', peers: 'all', direction: 'both' }
 
 /** Broker configs by name. */
@@ -269,7 +269,7 @@ function asText([key, value]: readonly [string, string]): string {
   return `${key}=${value}`
 }
 
-/** Nodes are silent unless the test sets a level. */
+/** Returns a node's logger, which is silent unless the test sets a log level. */
 async function loggerOf(config: BrokerConfig): Promise<Logger> {
   if (!config[explicit].has('samsa.log.level')) return silentLogger
   const level = config['samsa.log.level'] === 'trace' ? 'debug' : (config['samsa.log.level'] as LogLevel)

@@ -40,7 +40,7 @@ export async function executeSteps(
   await execution.create(of('create'))
   await execution.addPartitions(of('partitions'))
   await execution.changeConfigs(of('config'))
-  // This comes last, so that the new replication factor also applies to new partitions.
+  // Change the replicas last, so that the new replication factor also applies to new partitions.
   await execution.changeReplicas(of('replicas'))
   return execution.failed
 }

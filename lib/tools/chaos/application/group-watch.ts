@@ -134,7 +134,10 @@ export class GroupWatch {
     return new Set([...this.#committed.values()].flatMap((offsets) => [...offsets.keys()]))
   }
 
-  /** Returns the lowest offset of the groups that own a partition, or else the offset that was committed last. */
+  /**
+   * Returns the lowest committed offset among the groups that are assigned the partition. If no group is, returns the
+   * most recently committed offset.
+   */
   committedOf(partitionName: string): Offset | undefined {
     const offsets = this.#committed.get(partitionName) ?? new Map<string, Offset>()
     const owners = [...this.#groups].filter(([, { members }]) =>

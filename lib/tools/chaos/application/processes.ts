@@ -26,7 +26,7 @@ export class WatchedProcesses implements ApplicationProcesses {
   #hasStopped = false
   /** The unexpected exits of processes. */
   ended: ProcessEvent[] = []
-  /** Delays a kill until a suitable moment. */
+  /** A hook that is awaited before each kill, so that the caller can choose the moment of the kill. */
   beforeKill: () => Promise<void> = () => Promise.resolve()
 
   constructor(processes: ApplicationProcesses, groups: GroupWatch, recorder: ApplicationRecorder, clock: Clock) {

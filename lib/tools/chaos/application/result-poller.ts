@@ -42,7 +42,7 @@ export class ResultPoller {
       while (!this.#hasStopped) {
         const startedAt = this.#recorder.now()
         await this.#poll().catch((error: unknown) => this.#recorder.trouble('--result', error))
-        // A slow command must not keep the database busy.
+        // Pause longer after a slow run, so that the command does not keep the database busy.
         const pauseMs = Math.min(2 * intervalMs, Math.max(intervalMs, 2 * (this.#recorder.now() - startedAt)))
         await delay(this.#clock, pauseMs)
       }

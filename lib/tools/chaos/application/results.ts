@@ -19,7 +19,7 @@ interface SentRecord {
 /** The maximum number of locations of ids that are remembered for suggestions. */
 const maxPlaces = 5
 
-/** Collects the inputs and results of one run. Output for the records of other runs belongs to no input. */
+/** Collects the inputs and results of one run. Output that stems from an earlier run is not linked to any input. */
 export class Results {
   readonly #workload: Workload
   readonly #recorder: ApplicationRecorder
@@ -29,7 +29,7 @@ export class Results {
   /** The first records that were sent. */
   readonly examples: MadeRecord[] = []
   readonly links: ReadonlyMap<string, Links>
-  /** The time at which the last result was read, and the time of the last result that was the first of its record. */
+  /** The time at which the last result was read, and the last time that an input record got its first result. */
   lastAt: Millis = 0
   lastNewAt: Millis = 0
 
@@ -84,7 +84,8 @@ export class Results {
       }
       const producer = { transactional: isTransactional(batch.bytes), idempotent: producerId(batch.bytes) >= 0 }
       for (const { id, timestamp } of this.#recordsOf(found.get(place) ?? [])) {
-        // Kafka Streams and some other applications copy the timestamp of the input, or use an event time.
+        // Use the timestamp as the send time only if it is plausible. Kafka Streams and some other applications copy
+        // the input's timestamp, or use an event time.
         const isOwnTime = record.timestamp > timestamp && record.timestamp - this.#wallClock <= t + 1
         const sent = isOwnTime ? Math.min(record.timestamp - this.#wallClock, t - 0.1) : t
         this.#count(links, t, !this.#recorder.seen.results.has(id))

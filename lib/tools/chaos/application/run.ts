@@ -121,15 +121,20 @@ interface Watchers {
 }
 
 /**
- * The run without faults ends with a burst of records on few keys. That shows output that depends on earlier records
- * of a key, and whether the application preserves the order of a key when it has a backlog.
+ * The run without faults ends with a burst of records with few distinct keys. The burst reveals output that depends on
+ * earlier records with the same key, and whether the application preserves per-key order when it has a backlog.
  */
 const baseline = { seconds: 2, minRecords: 20, passes: 3, burst: 30, keys: 10 } as const
 
-/** How long an application without any sign of life gets after the last record of the run without faults. */
+/**
+ * How long the run without faults waits after its last record if the application shows no sign of reading its input.
+ */
 const unreadMs: Millis = 4000
 
-/** How long an open transaction may take to time out: the default `transaction.timeout.ms`, and the broker's check. */
+/**
+ * How long an open transaction may take to be aborted: the default `transaction.timeout.ms` plus the interval at which
+ * brokers check for timeouts.
+ */
 const transactionMs: Millis = 75_000
 
 /** One run against an application. An instance cannot be reused. */
@@ -199,7 +204,7 @@ export class ApplicationRun {
     return this.#options.firstSerial + this.#results.sent
   }
 
-  /** Returns what a completed run without faults has shown. */
+  /** Returns the observations of a completed run without faults. */
   baseline(): Baseline {
     const { links, examples } = this.#results
     return { seen: this.seen, workload: this.#options.workload, learned: learn(this.seen), sent: examples, links }
@@ -262,7 +267,8 @@ export class ApplicationRun {
     this.#schemas = schemas
     if (faults === undefined) await fill(cluster, lookups, schemas.encode)
     this.#initialEnds = await endsOfTopics(cluster)
-    // The first FindCoordinator request creates the offsets topic, and clients get errors until that topic is ready.
+    // Create the offsets topic now with a FindCoordinator request, so that the application does not get errors while
+    // that topic is being created.
     const coordinator = new GroupCoordinator(cluster, `samsa-chaos-${seed}`)
     await cluster.retry(10_000, () => committedOffsets(coordinator, 10_000))
   }
@@ -295,7 +301,10 @@ export class ApplicationRun {
     return true
   }
 
-  /** Each member that joins takes partitions from the others, so the application is ready when the last has joined. */
+  /**
+   * Returns whether all expected members have joined and all input partitions are assigned. Each join causes a
+   * rebalance, so the application is ready only after the last one.
+   */
   #isReading({ groups, processes }: Watchers): boolean {
     const [inputs, { assigned, members }] = [this.#inputs(), groups]
     return (

@@ -28,7 +28,7 @@ export class TopicSchemas {
   async open(topics: readonly string[], given: ReadonlyMap<string, SchemaJson> = new Map()): Promise<void> {
     const registry = openRegistry(this.#cluster)
     for (const [topic, schema] of given) await registry.register(`${topic}-value`, schema)
-    // Most clusters have no schemas, and then no node has to load the registry.
+    // Check the metadata first, so that a cluster without schemas does not have to load its registry.
     const { topics: existing } = await this.#cluster.retry(10_000, () => this.#cluster.metadata(null))
     if (given.size === 0 && !existing.some(({ name }) => name === schemasTopic)) return
     for (const subject of topics.flatMap((topic) => [`${topic}-key`, `${topic}-value`])) {

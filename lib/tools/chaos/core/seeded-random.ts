@@ -6,7 +6,7 @@ export class SeededRandom {
 
   constructor(seed: number) {
     this.#state = seed >>> 0
-    // Otherwise neighbouring seeds would start with similar numbers.
+    // Discard the first values, because neighbouring seeds would otherwise start with similar numbers.
     for (let i = 0; i < 4; i++) this.#next()
   }
 

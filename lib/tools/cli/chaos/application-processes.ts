@@ -70,7 +70,8 @@ export class CommandProcesses implements ApplicationProcesses {
       child,
       state: 'running',
       ended: exited.then(async (code) => {
-        // A start script dies of SIGTERM at once, while the application that it started is still shutting down.
+        // Wait for the whole group. A start script exits on SIGTERM immediately, while the application that it started
+        // is still shutting down.
         while (running.state === 'stopping' && (await hasLiveProcesses(child))) await delay(25)
         signalTree(child, 'SIGKILL')
         this.#running.delete(instance)

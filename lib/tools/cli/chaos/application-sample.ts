@@ -71,9 +71,10 @@ function parseRecords(text: string, path: string, needsFields: boolean): readonl
   const lines = text.split(/\r\n?|\n/)
   const isComment = (line: string): boolean => /^\s*(#|\/\/)/.test(line)
   const first = lines.find((line) => line.trim() !== '' && !isComment(line)) ?? ''
-  // A placeholder in the first line rules out a table header, and without quotes it is not valid JSON.
+  // A first line with the id placeholder is not a table header. Treat it as plain text unless it is valid JSON, which
+  // requires the placeholder to be quoted.
   const isText = first.includes(idPlaceholder) && parseDocument(first) === undefined
-  // A line of a log file may also start with a bracket.
+  // A leading bracket alone does not mean JSON, because a log line may also start with one.
   if (!isText && /^\s*(\{|\[\s*(\{|\]?\s*$))/.test(first))
     return jsonRecords(lines.map((line) => (isComment(line) ? '' : line)).join('\n'))
   const isTable = /^\.(csv|tsv|tab)$/i.test(extname(path)) || (needsFields && /[,;\t|]/.test(text))

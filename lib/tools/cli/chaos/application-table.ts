@@ -20,7 +20,8 @@ export function tableObjects(content: string, warn: (note: string) => void): rea
     const rows = rowsOf(text, delimiter).slice(declared === undefined ? 0 : 1)
     return { delimiter, rows, width: usualWidth(rows) }
   })
-  // A decimal comma splits the rows but not the header, so the delimiter must fit both.
+  // Score each delimiter by the number of rows of equal width. A decimal comma splits the rows but not the header, so
+  // it scores lower than the real delimiter.
   const score = ({ rows, width }: (typeof tables)[number]): number =>
     width < 2 ? 0 : rows.filter(({ cells }) => cells.length === width).length + width / 1000
   const { delimiter, rows, width } = tables.reduce((best, table) => (score(table) > score(best) ? table : best))
@@ -89,7 +90,8 @@ function jsonValues(cells: readonly string[], delimiter: string): readonly strin
   const typed = (convert: (cell: string) => string) => cells.map((cell) => (cell === '' ? 'null' : convert(cell)))
   if (all(/^-?(0|[1-9]\d*)(\.\d+)?(e[-+]\d+)?$/i)) return typed((cell) => cell)
   if (all(/^(true|false)$/i)) return typed((cell) => cell.toLowerCase())
-  // A comma before exactly three digits may separate thousands, so it needs another cell that shows a decimal comma.
+  // A comma before exactly three digits may be a thousands separator. Treat commas as decimal points only if some cell
+  // has a different number of digits after its comma.
   const hasDecimalComma = delimiter !== ',' && filled.some((cell) => /,(\d\d?|\d{4,})$/.test(cell))
   if (hasDecimalComma && all(/^-?(0|[1-9]\d*)(,\d+)?$/)) return typed((cell) => cell.replace(',', '.'))
   return cells.map((cell) => JSON.stringify(cell))

@@ -46,7 +46,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
       `${flags.seconds} s are too short for a fault.`,
       'Increase --seconds, or reduce --pause-between.',
     )
-  // Fails early where fault injection is disabled.
+  // `heal` fails if fault injection is disabled, so calling it here reports that problem before the run starts.
   if (options.kinds.some((kind) => !['kill', 'kill-all', 'pause', 'stop'].includes(kind))) await actions.heal()
   if (options.kinds.some(isDiskLoss)) await requireRedundancy(state, options)
   const screen = new ChaosScreen()

@@ -85,7 +85,7 @@ export async function configDescribe(words: readonly string[], flags: ConfigDesc
   })
 }
 
-/** Returns a note for each config whose shown value is that of a broker, although the controller's value applies. */
+/** Returns a note for each config that is shown with a broker's value, although only the controller's value applies. */
 async function controllerNotes(
   cluster: Cluster,
   resource: ConfigResource,

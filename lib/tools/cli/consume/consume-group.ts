@@ -137,7 +137,7 @@ async function closeAtEnd(
           return await consumer.close()
       }
     } catch {
-      // The consumer reports the problem.
+      // Ignore the error, because the consumer reports problems with the cluster itself.
     }
     await delay(checkMs)
   }

@@ -11,6 +11,6 @@ export function decoderFor(cluster: Cluster, flags: ConsumeFlags, timeoutMs: num
   const decode = chunkDecoder(cluster, flags.registry, timeoutMs)
   if (isRequested) return decode
   if (flags.raw === true || flags.json === true || !process.stdout.isTTY) return undefined
-  // The user did not ask for decoding, so an unavailable registry must not keep records from being printed.
+  // The user did not ask for decoding, so print the raw records if the registry is unavailable.
   return withRawFallback(decode, () => true)
 }

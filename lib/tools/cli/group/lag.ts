@@ -75,7 +75,7 @@ async function takeSnapshot(
   return { rows: lags.flatMap((groupLag) => lagRows(groupLag, reasons.get(groupLag.group.groupId))), failures, reasons }
 }
 
-/** All groups that have a lag. */
+/** Returns the ids of all groups of the types for which lag can be computed. */
 async function readableGroups(cluster: Cluster, timeoutMs: number): Promise<readonly string[]> {
   const groups = await listGroups(cluster, timeoutMs)
   return groups.filter(({ type }) => ['classic', 'consumer', 'share'].includes(type)).map(({ groupId }) => groupId)

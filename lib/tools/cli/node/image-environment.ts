@@ -77,11 +77,11 @@ export function readImageEnvironment(
         'list all of them in KAFKA_CONTROLLER_QUORUM_VOTERS, with an unused port, such as 1@kafka1:9099,2@kafka2:9099,3@kafka3:9099',
     )
   if (problems.length > 0) throw new ConfigError(problems)
-  // Only the Apache image advertises localhost by default, and only a single node can work with that.
+  // Only Apache's image advertises localhost by default, and that default works only for a single node.
   deriveListeners(entries, legacy, isBitnami || listsQuorum(entries) ? '' : 'localhost')
   addPeerListener(entries)
   translateValues(entries)
-  // Existing volumes are mounted at the data directory of the replaced image.
+  // Default to the data directory of the image that Samsa replaces, because existing volumes are mounted there.
   const dataDir = isBitnami ? '/bitnami/kafka/data' : '/var/lib/kafka/data'
   if (!entries.has('log.dir')) entries.set('log.dir', imageDefault(dataDir))
   if (isBitnami && !entries.has('ssl.client.auth')) entries.set('ssl.client.auth', imageDefault('required'))
@@ -116,8 +116,9 @@ function nodeIdIn(entries: Entries): number | undefined {
 }
 
 /**
- * Whether a broker of a ZooKeeper cluster appears to have peers, which it could not find. Each of them would otherwise
- * become a separate cluster. `offsetsReplicas` is the image's default for the replicas of `__consumer_offsets`.
+ * Whether the config looks like that of one of several brokers in a ZooKeeper cluster. Without ZooKeeper, these brokers
+ * cannot find each other, and each would become a separate cluster. `offsetsReplicas` is the image's default
+ * replication factor for `__consumer_offsets`.
  */
 function isOneOfSeveralBrokers(entries: Entries, offsetsReplicas: number): boolean {
   if (listsQuorum(entries)) return false
@@ -147,7 +148,10 @@ function deriveListeners(entries: Entries, legacy: Entries, defaultHost: string)
   })
 }
 
-/** Gives a listed voter the peer listener that its entry implies, so that a ZooKeeper broker needs only the list. */
+/**
+ * Adds a peer listener at the node's address in `controller.quorum.voters`, so that the config of a ZooKeeper broker
+ * needs no change other than that list.
+ */
 function addPeerListener(entries: Entries): void {
   const listeners = entries.get('listeners')
   const listed = parseVoters(splitList(entries.get('controller.quorum.voters')?.value ?? ''))
@@ -165,7 +169,8 @@ function translateValues(entries: Entries): void {
   if (authorizer !== undefined && zooKeeperAuthorizers.includes(authorizer.value.trim()))
     entries.set('authorizer.class.name', { ...authorizer, value: standardAuthorizer })
   const clusterId = entries.get('cluster.id')
-  // Kafka accepts any text. A hash gives all nodes of the cluster the same valid id, so it must never change.
+  // Kafka accepts any string as a cluster id. Hashing it gives all nodes the same valid id, so the hash function must
+  // never change.
   if (clusterId !== undefined && !isClusterId(clusterId.value.trim())) {
     const hash = createHash('sha256').update(clusterId.value.trim()).digest().subarray(0, 16)
     entries.set('cluster.id', { ...clusterId, value: hash.toString('base64url') })

@@ -69,7 +69,7 @@ export function classifyVariable(name: string, value: string): ImageVariable | u
   if (suffix === undefined) return undefined
   const listener = /^TLS_(\w+)_CLIENT_AUTH$/.exec(suffix)?.[1]
   if (listener !== undefined) return { kind: 'config', key: `listener.name.${listener.toLowerCase()}.ssl.client.auth` }
-  // The configs of Confluent Server resemble Kafka's, but a suggestion would be misleading.
+  // Give no hint for Confluent Server configs. They resemble Kafka's, but suggesting a similar name would mislead.
   if (suffix.startsWith('CONFLUENT_')) return { kind: 'unknown', hint: '' }
   const key = keyOf(suffix)
   const isKnown = isBrokerConfig(key) || overriddenConfig(key) !== undefined || unlistedKey(key) !== undefined

@@ -162,7 +162,10 @@ async function readConfigFile(path: string | undefined): Promise<{ entries: Entr
   return { entries: new Map(entries), encoding }
 }
 
-/** Handles the variables of Kafka's images. Those in the shell that runs "samsa up" are not meant for its nodes. */
+/**
+ * Handles the environment variables of Kafka's container images. A background node ignores them, because it only
+ * inherits them from the shell that ran "samsa up".
+ */
 async function environmentOf(flags: StartFlags, file: Entries): Promise<AppliedEnvironment | undefined> {
   if (flags.kafkaEnv === true) return (await import('./environment.ts')).applyEnvironment(file)
   if (flags.background === true || !Object.keys(process.env).some((name) => name.startsWith('KAFKA_'))) return undefined
@@ -185,7 +188,8 @@ function configSources(flags: StartFlags, file: Entries): readonly Entries[] {
     flags.background === true ? basename(dataPath('.', Number(file.get('node.id')?.value))) : undefined
   const data = backgroundData ?? (flags.data === undefined ? undefined : resolve(flags.data))
   if (data !== undefined) {
-    // log.dirs would override log.dir, and split the path at a comma.
+    // Remove log.dirs, which would override log.dir. It cannot hold the path itself, because a path may contain a
+    // comma.
     file.delete('log.dirs')
     options.set('log.dir', { value: data, where: '--data' })
   }
@@ -220,7 +224,7 @@ async function listenForStop({ background, config = '' }: StartFlags): Promise<{
   if (background !== true) return { cause }
   const nodeId = Number(/(\d+)\.properties$/.exec(config)?.[1])
   await openControlChannel(nodeId, () => stop('control channel')).catch((error: unknown) => {
-    // With a process table, commands can find and stop the node without its channel.
+    // The error is harmless on systems with a process table, where commands can find and stop the node without it.
     if (hasProcessTable()) return
     throw new Failure(exit.failed, `cannot open the control channel: ${messageOf(error)}.`, { cause: error })
   })

@@ -15,7 +15,7 @@ import { printJson, Progress, say } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { RedriveReport } from './report.ts'
 
-/** Exits with an error if a selected letter cannot be sent. */
+/** Runs `samsa redrive`. Exits with an error if a selected dead letter cannot be sent. */
 export async function redrive(topic: string, flags: RedriveFlags): Promise<number> {
   rejectDryRunWithExecute(flags)
   if (flags.to === topic) throw usageFailure('--to names the dead-letter topic itself.')
@@ -50,7 +50,10 @@ function conditionOf(topic: string, where: string | undefined): RecordCondition 
   }
 }
 
-/** Returns false if it was interrupted. The letters that the report counts as sent are sent even then. */
+/**
+ * Runs the redrive, and returns false if it was interrupted. Even then, all dead letters that the report counts as sent
+ * have been sent.
+ */
 async function run(
   cluster: Cluster,
   topic: TopicInfo,

@@ -1,4 +1,4 @@
-/** Counts the letters of a redrive, and prints the result. */
+/** Counts the dead letters of a redrive, and prints the result. */
 import { count, plural } from '../../../common/quantities.ts'
 import { visible } from '../../common/visible-text.ts'
 import type { Planned, Sendable } from '../../redrive/plan.ts'
@@ -15,7 +15,7 @@ interface Counted {
   count: number
 }
 
-/** Collects a summary whose size does not depend on the number of letters. */
+/** Collects a summary whose size does not depend on the number of dead letters. */
 export class RedriveReport {
   readonly counts = { send: 0, alreadySent: 0, notSelected: 0, impossible: 0 }
   readonly #groups = new Map<string, Counted>()

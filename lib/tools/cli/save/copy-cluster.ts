@@ -16,7 +16,7 @@ export async function copyCluster(from: ClusterState, dir: string): Promise<void
     ...node,
     dataDir: dataPath(dir, node.id),
     pid: null,
-    // The original may still be using this port, so "up" assigns a new one.
+    // The original cluster may still be using the HTTP port, so let "samsa up" assign a new one.
     httpPort: null,
     stopped: true,
   }))

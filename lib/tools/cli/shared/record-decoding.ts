@@ -30,7 +30,7 @@ export function withRawFallback(decode: ChunkDecoder, isTolerable: (error: unkno
   }
 }
 
-/** Returns a decoder that loads its code and contacts the registry only when a record names a schema. */
+/** Returns a decoder that loads its code and contacts the registry only when a record has a schema id. */
 export function chunkDecoder(cluster: Cluster, registryUrl: string | undefined, timeoutMs: number): ChunkDecoder {
   let decoder: SchemaDecoder | undefined
   const reported = new Set<SchemaId>()

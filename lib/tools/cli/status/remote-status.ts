@@ -51,7 +51,8 @@ export async function remoteStatus(flags: StatusFlags): Promise<number> {
 
 async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<RemoteView> {
   const health = await quorumHealth(cluster, 'new', timeoutMs)
-  // Without permission, nothing shows whether the metadata is current. A cluster with ZooKeeper has no quorum.
+  // Fail if the user may not describe the quorum, because there is then no way to tell whether the metadata is current.
+  // Other errors are tolerated, because a ZooKeeper cluster has no quorum.
   if (health.kind === 'unknown' && health.error instanceof ResponseError) throw health.error
   const { clusterId, brokers } = await describeCluster(cluster, timeoutMs)
   const isCurrent = health.kind !== 'noLeader'

@@ -20,7 +20,7 @@ import { describeDownNode } from '../../local-cluster/readiness.ts'
 /** Shows every node. The exit code is 3 unless all are running and the quorum has a leader. */
 export async function status(flags: StatusFlags): Promise<number> {
   const environment = process.env['SAMSA_BOOTSTRAP'] ?? ''
-  // SAMSA_BOOTSTRAP does not override a local cluster, which this command has always shown regardless of that variable.
+  // For backward compatibility, a local cluster takes precedence over SAMSA_BOOTSTRAP in this command.
   const isRemote =
     (flags.bootstrap ?? flags.bootstrapServer) !== undefined ||
     (environment !== '' && (await readState(flags.dir)) === undefined)

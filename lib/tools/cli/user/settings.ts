@@ -35,7 +35,7 @@ export async function userSettings(user: string, flags: SettingsFlags): Promise<
   if (page === undefined && ['page', 'curl'].includes(flags.for))
     throw new Failure(exit.notFound, `no node of the cluster in ${flags.dir} serves the web UI.`)
   const place = { bootstrap, user, authorityPath: authorityPath(state.dir), page: page ?? '' }
-  // The URL of the web UI encodes the password, so it cannot contain a placeholder.
+  // The web UI's URL contains the encoded password, so a placeholder cannot be used here.
   const asksForLogin = flags.for === 'page' && password === undefined
   const text = asksForLogin ? place.page : settings({ ...place, password: password ?? 'PASSWORD' })
   if (flags.json === true) printJson({ user, bootstrap, authority: authorityPath(state.dir) })

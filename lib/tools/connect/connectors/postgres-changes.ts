@@ -92,7 +92,7 @@ class PostgresChanges implements Source {
   #offset: Offset | undefined
   #stored: Offset | undefined
   #stream: ReplicationStream | undefined
-  /** The subjects of the warnings about publications, which are withdrawn once their cause is gone. */
+  /** The subjects of the current warnings about publications. Each warning is removed once its cause is gone. */
   #planned: readonly string[] = []
   #hasCreatedSlot = false
 

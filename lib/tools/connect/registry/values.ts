@@ -20,7 +20,7 @@ type Members = Readonly<Record<string, unknown>>
 export function dataOf(json: unknown, schema: Schema | undefined): Data {
   if (json === null || json === undefined || schema === undefined) return (json ?? null) as Data
   const { type, name, fields } = schema
-  // The marker tells a value that has to become text from a string that already is JSON text.
+  // The `jsonText` schema parameters distinguish a value that must be serialized as JSON from an ordinary string.
   if (schema.parameters === jsonText.parameters) return formatJson(json)
   if (name === decimalName) return typeof json === 'string' ? json : formatJson(json)
   if (name === logicalTypes.date.name || name === logicalTypes.timestamp.name || name === logicalTypes.time.name)

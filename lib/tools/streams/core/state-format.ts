@@ -57,7 +57,7 @@ function classOf(value: object): string {
   if (prototype === Object.prototype) return 'Object'
   if (prototype === null) return 'Dictionary'
   const name = Object.hasOwn(prototype, 'constructor') ? (prototype.constructor?.name ?? '') : ''
-  // Libraries also have classes with names such as Map.
+  // Check the built-in type tag too, because libraries may define their own classes with names such as Map.
   const tag = name === 'Buffer' ? 'Uint8Array' : name
   return Object.prototype.toString.call(value) === `[object ${tag}]` ? name : `class ${name}`
 }

@@ -99,7 +99,7 @@ const latestTime = Date.UTC(10_000, 0) - 1
 export function toEventTime(given: unknown, subject: string): number {
   const isNumeric =
     typeof given === 'number' || typeof given === 'bigint' || Object.prototype.toString.call(given) === '[object Date]'
-  // Without a current time, `parseTime` accepts no durations.
+  // Passing NaN as the current time makes `parseTime` reject relative times such as "5m".
   const time = Math.floor(typeof given === 'string' ? (parseTime(given, NaN) ?? NaN) : isNumeric ? Number(given) : NaN)
   if (time >= 0 && time <= latestTime) return time
   const isObject = typeof given === 'object' && given !== null && !isNumeric

@@ -62,7 +62,7 @@ function decodeRows(shape: StateShape, bytes: Buffer, value: Buffer): readonly S
     const { waiting } = parseState(value) as { readonly waiting: readonly { time: number; value: unknown }[] }
     return waiting.map((record) => ({ key: joinKey(key), value: json(record.value), time: record.time }))
   }
-  // The other buckets only index due times.
+  // For `every`, only bucket 0 holds rows. The other buckets only index due times.
   if (shape.by === 'every') return bucket === 0 ? [{ key, value: noPrefix, time: Number(String(value)) }] : []
   const { windows } = shape
   if (windows === undefined) return [{ key, value: bufferOf(readableState(value)) }]

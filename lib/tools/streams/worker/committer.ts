@@ -70,7 +70,7 @@ export class Committer {
       const producer = await writer.begin()
       for (const { task, records, changes } of commits) {
         for (const record of records) {
-          // Awaited only if the buffer is full: a promise for each record would be slow.
+          // Await only if the buffer is full, because creating a promise for each record would be slow.
           const room = producer.append(record.topic, toProducerRecord(record))
           if (room !== undefined) await room
         }

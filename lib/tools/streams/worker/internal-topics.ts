@@ -8,7 +8,7 @@ import type { InternalTopic } from '../core/types.ts'
 const timeoutMs: Millis = 30_000
 
 const configs = {
-  // Records are deleted once they are processed.
+  // Repartition topics have no time-based retention, because their records are deleted once they are processed.
   repartition: { 'cleanup.policy': 'delete', 'retention.ms': '-1' },
   changelog: { 'cleanup.policy': 'compact' },
 } as const

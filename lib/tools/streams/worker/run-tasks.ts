@@ -34,7 +34,10 @@ export interface RunSettings {
 }
 
 const requestMs: Millis = 30_000
-/** This exceeds the session timeout of a crashed process. A process that still has no tasks by then is a spare. */
+/**
+ * The longest wait for a task assignment. It exceeds the session timeout of a crashed process, so a process that still
+ * has no tasks by then is a spare.
+ */
 const longestWaitMs: Millis = 15_000
 
 /** Resolves when `signal` is aborted. Throws KafkaError, StorageError, and errors from the program's own code. */

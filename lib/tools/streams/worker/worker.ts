@@ -139,10 +139,11 @@ export class Worker {
     const { cluster, plan, database, onRetry } = this.#deps
     const members = new GroupConsumer(cluster, {
       groupId: plan.program,
-      // A different task count gives a different instance id, which makes the group reassign all partitions.
+      // Include the task count, so that a new count changes the instance id and the group reassigns all partitions.
       instanceId: `${database.id}-${taskCount(plan)}`,
       topics: [...new Set(plan.parts.flatMap(({ inputs }) => inputs.map(({ topic }) => topic)))],
-      // With the consumer protocol, a static member that was killed cannot rejoin until its session has expired.
+      // Use the classic protocol. With the consumer protocol, a static member that was killed cannot rejoin until its
+      // session has expired.
       protocol: 'classic',
       classicAssignor: taskAssignor(plan.parts),
       sessionTimeoutMs,

@@ -1,4 +1,4 @@
-/** Describes what the run without faults has shown, or why the application cannot be checked. */
+/** Describes the observations of the run without faults, or why the application cannot be checked. */
 import { enumeration } from '../../../../common/enumeration.ts'
 import { addTo } from '../../../../common/lists.ts'
 import { count, plural, ranges } from '../../../../common/quantities.ts'

@@ -14,7 +14,10 @@ export interface Counted {
   readonly counts: OutputCounts
 }
 
-/** Two records of one kind, of which one has fewer outputs. Lost or duplicate output cannot be told from normal. */
+/**
+ * Two records of the same kind, one of which has fewer outputs even without faults. Lost or duplicate output then
+ * cannot be distinguished from normal behaviour.
+ */
 export interface Irregularity {
   readonly fewer: Counted
   readonly more: Counted
@@ -35,8 +38,9 @@ export function countOutputs(seen: Observation, outputs: readonly Output[]): Out
 export function learn(seen: Observation): Learned {
   const { expect = 'exactly-once', requiresOrder = false } = seen.begun ?? {}
   const kinds = processedByKind(seen)
-  // Identical outputs are duplicates, unless their number depends on the content of the input. The lines of a command
-  // show only ids, so they may be different rows, such as the two entries of a transfer.
+  // Identical outputs count as duplicates, unless their number depends on the content of the input. The `--result`
+  // command prints only ids, so its identical lines may stand for different rows, such as the two entries of a
+  // transfer.
   const mayRepeat =
     seen.destinations.includes(commandDestination) ||
     kinds.flat().some((input) => {
@@ -68,7 +72,8 @@ function processedByKind(seen: Observation): readonly (readonly InputEvent[])[] 
     }
   }
   const length = [...all.keys()].reduce((highest, kind) => Math.max(highest, kind + 1), 0)
-  // A filtered kind looks unprocessed if it is last in its partitions and the application commits rarely.
+  // If no record of a kind looks processed, use all of them. The application may filter out that kind, and may not have
+  // committed those records yet because they are last in their partitions.
   return Array.from({ length }, (_, kind) => processed.get(kind) ?? all.get(kind) ?? [])
 }
 
@@ -89,7 +94,10 @@ function distinctCounts(
   return distinct
 }
 
-/** Routing to one of several topics is regular, because no alternative is a subset of another. */
+/**
+ * Finds a record whose outputs are a subset of another record's outputs. Routing records to one of several topics is
+ * therefore not reported.
+ */
 function findIrregularity(alternatives: readonly Counted[], expect: Expectation): Irregularity | undefined {
   const matters = (count: number): boolean => expect !== (count === 0 ? 'at-most-once' : 'at-least-once')
   for (const fewer of alternatives)

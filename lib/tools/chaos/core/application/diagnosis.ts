@@ -1,6 +1,7 @@
 /**
- * Finds the causes that fit the observations of a record with wrong output. Each rule lists every cause with the
- * condition under which it fits. A cause is certain only if it is the only one that fits and the history shows it.
+ * Finds the possible causes of a record's wrong output. Each rule lists every cause with the condition under which it
+ * is consistent with the observations. A cause is certain only if no other cause is consistent and the history contains
+ * direct evidence for it.
  */
 import type { Millis } from '../../../../common/ids.ts'
 import type { Cause } from './advice.ts'
@@ -10,7 +11,7 @@ import { type Observation, type Output, placeName, recordName, sentAt } from './
 import type { PartitionHistory, Tenure } from './partition-history.ts'
 import { nodeFaultsDuring, type Period } from './story.ts'
 
-/** The causes that fit, and the period whose events support them. */
+/** The possible causes, and the period that contains the evidence for them. */
 export interface Diagnosis {
   readonly causes: readonly Cause[]
   readonly isCertain: boolean
@@ -26,13 +27,13 @@ export interface Habits {
   readonly hasStages: boolean
   /** Whether most outputs were sent after the commit of their input. */
   readonly commitsFirst: boolean
-  /** Whether the final commit of every partition is one record short. */
+  /** Whether the final committed offset of every partition is one record behind the end. */
   readonly commitsOneShort: boolean
   /** The time of the last output, or 0 if there was none. */
   readonly lastOutputAt: Millis
 }
 
-/** A record and its surroundings. */
+/** An input record to diagnose, with its partition's history and the other observations of the run. */
 export interface Case {
   readonly seen: Observation
   readonly habits: Habits
@@ -66,7 +67,10 @@ export function habitsOf(seen: Observation, partitions: readonly PartitionHistor
   }
 }
 
-/** `shown` marks a cause whose condition is direct evidence, and `true` one that merely cannot be ruled out. */
+/**
+ * Whether each cause is possible. `shown` means that there is direct evidence for the cause, and `true` means only that
+ * it cannot be ruled out.
+ */
 type Fits = Partial<Record<Cause, boolean | 'shown'>>
 
 const shownIf = (condition: boolean): 'shown' | false => condition && 'shown'
@@ -77,7 +81,7 @@ function conclude(fits: Fits, fallback: Cause, period: Period): Diagnosis {
   return { causes: fitting.length === 0 ? [fallback] : fitting, isCertain, period }
 }
 
-/** Diagnoses a record that the application has passed without writing all of its output. */
+/** Diagnoses a record that the application has moved past without writing all of its output. */
 export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>): Diagnosis {
   const { seen, habits, partition, input } = subject
   const from = sentAt(input)
@@ -89,7 +93,8 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
   }
   const commit = partition.commits.find(({ offset }) => offset > input.offset)
   const tenures = partition.tenures.filter((each) => each.to > from && each.from <= (commit?.t ?? Infinity))
-  // The record was lost by the first owner that started after it, or else by the owner that committed past it.
+  // Attribute the loss to the first owner that started reading after this record, or else to the owner that committed
+  // past it.
   const skipping = tenures.find((each) => skippedBacklog(subject, each, each === tenures.at(-1)))
   const tenure = skipping ?? tenures.at(-1)
   if (tenure === undefined || partition.concurrentGroups.length > 0) return diagnoseUnattributed(subject)
@@ -146,7 +151,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
   return conclude(fits, 'dropped', { from: Math.min(start, nodeFaults.at(-1)?.healedAt ?? start), to, moments })
 }
 
-/** All records of a gap have the same tenure, so the result of `processedDuring` is reused. */
+/** Caches the result of `processedDuring`, because consecutive missing records usually fall into the same tenure. */
 const processedByTenure = new WeakMap<Tenure, readonly InputEvent[]>()
 
 /** Returns the records for which output was written during a tenure, in offset order. */
@@ -248,7 +253,7 @@ function slownessOf(seen: Observation, tenure: Tenure | undefined): boolean | 's
   return gone?.how === 'expired' || /poll/i.test(gone?.reason ?? '') ? 'shown' : gone?.how === 'left'
 }
 
-/** Diagnoses a record that the application has neither committed nor passed. */
+/** Diagnoses a record that the application has neither committed nor moved past. */
 export function diagnoseUnfinished({ seen, habits, partition, input }: Case): Diagnosis {
   const to = seen.judged?.t ?? Infinity
   const tenure = partition.tenures.at(-1)

@@ -6,7 +6,10 @@ import type { Observation } from './observation.ts'
 
 /** The state of the application after the last record was sent. */
 export interface Progress {
-  /** `plausible` means that some records have no output, which the run without faults cannot tell from a delay. */
+  /**
+   * How complete the output is. `plausible` means that some records have no output yet in the run without faults, which
+   * may be either normal behaviour or a delay.
+   */
   readonly output: 'complete' | 'plausible' | 'incomplete'
   /** Whether the offsets of all records are committed. */
   readonly isCommitted: boolean
@@ -14,7 +17,7 @@ export interface Progress {
   readonly isRejoining: boolean
   /** The time since the last output, commit or assignment. */
   readonly quietMs: Millis
-  /** The time since a record got its first output. An application can repeat other output forever. */
+  /** The time since any record got its first output. Repeated output is ignored, because it could continue forever. */
   readonly stagnantMs: Millis
   /** Whether a dead group member may still hold partitions, because its session has not expired. */
   readonly mayHaveDeadMember: boolean

@@ -15,7 +15,7 @@ export type Expectation = (typeof expectations)[number]
 /** The number of outputs of one record in each output topic, followed by its number of `--result` lines. */
 export type OutputCounts = readonly number[]
 
-/** The normal behaviour of an application, as the run without faults has shown it. */
+/** The normal behaviour of an application, as observed in the run without faults. */
 export interface Behaviour {
   /** The output counts that occurred for each kind of input record. */
   readonly outputs: readonly (readonly OutputCounts[])[]

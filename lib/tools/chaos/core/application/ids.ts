@@ -8,12 +8,13 @@ import type { Timestamp } from '../../../../common/ids.ts'
 const [lowestSerial, serialCount] = [1_000_000_000, 700_000_000]
 
 /**
- * Returns the first serial number of a run. The numbers follow the clock at 100 per second, so that separate runs do
- * not overlap. A faster run gets ahead of the clock, so `unused` is the number after the last one that it sent.
+ * Returns the first serial number of a run. Serial numbers are derived from the clock, at 100 per second, so that
+ * separate runs do not overlap. A run that sends faster gets ahead of the clock, so `unused` is the first number that
+ * the previous run did not use.
  */
 export function firstSerial(now: Timestamp, unused: number | undefined): number {
   const byClock = lowestSerial + (Math.floor(now / 10) % serialCount)
-  // A number that is far ahead dates from before the clock's numbers wrapped around.
+  // Ignore `unused` if it is far ahead, which means that the clock-based numbers have wrapped around since.
   return unused !== undefined && unused > byClock && unused - byClock < serialCount / 2 ? unused : byClock
 }
 

@@ -53,7 +53,10 @@ export function partitionHistories(seen: Observation): readonly PartitionHistory
   })
 }
 
-/** Groups follow one another only if a process has started between their periods of activity. */
+/**
+ * Returns whether several groups read a partition at the same time. Groups count as successive only if a process
+ * started between their periods of activity.
+ */
 function areConcurrent(seen: Observation, activity: readonly (CommitEvent | MembersEvent)[]): boolean {
   return activity.some((event, index) => {
     const before = activity[index - 1]
@@ -77,7 +80,8 @@ function memberTenures(
         later.group === group && later.t > from && later.t <= to && !later.members.some(({ id }) => id === member.id),
     )?.t
     const events = seen.processes.filter(({ t }) => t >= from && t <= to)
-    // Members cannot be traced to processes, so with several processes the owner is the last one that was disrupted.
+    // Group members cannot be mapped to processes. With several processes, assume that the owner is the last process
+    // that went down or was paused.
     const suspect =
       seen.begun?.processes === 1
         ? events.find(isDown)
@@ -113,8 +117,8 @@ export function byTime(a: { readonly t: Millis }, b: { readonly t: Millis }): nu
 }
 
 /**
- * Returns the offset from which nothing shows that the application has processed the partition: it has neither
- * committed these records nor written output for any of them.
+ * Returns the first offset for which there is no evidence of processing: the application has neither committed the
+ * records from this offset on, nor written output for any of them.
  */
 export function firstUnprocessed(seen: Observation, { inputs, commits }: PartitionHistory): Offset {
   const last = inputs.findLast(({ id }) => seen.results.has(id) || seen.rows.has(id))

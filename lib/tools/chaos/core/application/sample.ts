@@ -104,7 +104,7 @@ export function recordMaker(workload: Workload, firstSerial: number): (number: n
   return (number) => {
     const kind = number % kindCount(workload)
     const serial = firstSerial + number
-    // Keys are drawn independently of the kind, so that output that depends on the key shows as irregular.
+    // Choose the key independently of the kind, so that output that depends on the key is detected as an irregularity.
     const key = keys === 0 ? null : encoder.encode(`key-${new SeededRandom(number).below(keys)}`)
     const make = makers[Math.floor(kind / topics.length)] as (typeof makers)[number]
     return { key, ...make(serial), serial, kind, topic: topics[kind % topics.length] ?? '' }

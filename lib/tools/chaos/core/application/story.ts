@@ -11,7 +11,7 @@ export interface Moment {
   readonly text: string
 }
 
-/** The period that matters for a diagnosis, and observations in it that concern other records. */
+/** The period that is relevant to a diagnosis, and the observations about other records during that period. */
 export interface Period {
   readonly from: Millis
   readonly to: Millis

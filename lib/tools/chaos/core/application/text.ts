@@ -74,7 +74,7 @@ function observationLines({ begun }: ApplicationVerdict, { id, counts, story }: 
 function diagnosisLines({ cause, possibleCauses }: Finding): readonly string[] {
   if (cause !== null) {
     const { cause: text, check, fix } = advice[cause]
-    // Several mistakes lead to an early commit, and they cannot be told apart from outside the process.
+    // Several mistakes can cause an early commit, and they look the same from outside, so also print how to check.
     return [`Cause: ${text}`, ...(cause === 'committed-before-stored' ? [`Check: ${check}`] : []), `Fix: ${fix}`]
   }
   return [

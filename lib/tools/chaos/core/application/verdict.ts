@@ -32,7 +32,7 @@ export interface Finding {
   readonly counts: readonly { readonly destination: string; readonly actual: number; readonly normal: number }[]
   /** The observed events. */
   readonly story: readonly Moment[]
-  /** The cause, or null if the observations do not single one out. */
+  /** The cause, or null if the observations fit more than one cause or do not prove any. */
   readonly cause: Cause | null
   /** All causes that fit the observations. */
   readonly possibleCauses: readonly Cause[]
@@ -155,7 +155,7 @@ function summarize(problems: readonly Problem[]): readonly Finding[] {
   }
   return [...groups.values()]
     .flatMap((same): readonly Finding[] => {
-      // The example is a record with the most frequent diagnosis.
+      // Choose the example from the records with the most frequent diagnosis.
       const byCauses = new Map<string, typeof same>()
       for (const each of same) if (each.diagnosis !== undefined) addTo(byCauses, each.diagnosis.causes.join(), each)
       const example = [...byCauses.values()].sort((a, b) => b.length - a.length)[0]?.[0] ?? same[0]

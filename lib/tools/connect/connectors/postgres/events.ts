@@ -220,7 +220,8 @@ export class TableEvents {
   }
 
   #read({ name, read, schema }: IndexedColumn, cell: Cell): Data {
-    // If the type has no placeholder either, the row has since been deleted, and a later event reports that.
+    // Use null if the column's type has no placeholder. That happens only if the row has since been deleted, which a
+    // later event reports.
     if (cell === undefined) return unavailableValue(schema) ?? null
     if (cell === null) return null
     if (schema.name === decimalName && !/\d$/.test(cell))

@@ -48,7 +48,8 @@ export async function findLossReason(
   if (slot === undefined) return 'the slot no longer exists'
   if (lsn > server.end)
     return "the server's WAL ends before the last captured change, for example because a backup was restored"
-  // Earlier versions let slots run ahead of their offsets.
+  // Offsets from earlier versions have no server id. Skip the remaining checks for them, because those versions allowed
+  // a slot to advance past the stored offset.
   if (id === undefined) return undefined
   if (id !== server.id) return 'this is a different server than before'
   if (timeline !== server.timeline && lsn > (await endOfTimeline(replication, timeline, server.timeline)))

@@ -81,7 +81,7 @@ class StepWriter {
       await this.#database.run(release)
       // A key that the column's character set cannot represent is not in the table, so there is nothing to delete.
       if (second === undefined && first.row === undefined && lacksCharacters(error)) return
-      // This is a problem of the table, so skipping records would skip all of them.
+      // A missing unique index affects every record, so fail the task instead of skipping this record.
       if (second === undefined && lacksUpsertKey(error)) throw explainError(error as Error, first.table)
       if (second === undefined)
         return this.#failed({ step: first, error: explainError(error as Error, first.table) }, fault)

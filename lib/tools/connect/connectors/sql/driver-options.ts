@@ -50,7 +50,7 @@ export function postgresOptions(parameters: UrlParameters, form: 'jdbc' | 'nativ
   parameters.oneOf(utf8, 'client_encoding', 'charSet', 'characterEncoding')
   parameters.oneOf(['false'], 'readOnly')
   parameters.oneOf(['disable', 'allow'], 'gssEncMode')
-  // With a single host, these values only reject a read-only server, which the sink does too.
+  // Accept these values, because with a single host they only reject a read-only server, as the sink does anyway.
   parameters.oneOf(['any', 'primary', 'master', 'preferPrimary'], 'targetServerType')
   parameters.oneOf(['any', 'primary', 'read-write'], 'target_session_attrs')
   const ca = parameters.text('sslrootcert')

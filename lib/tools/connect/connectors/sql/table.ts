@@ -137,7 +137,7 @@ export class Table {
         const change = columns.has(this.#fold(name))
           ? (this.#dialect.widen?.(this.#quote(name), sqlType(type, this.#database.kind)) ?? '')
           : `add ${definitions[index]}`
-        // MySQL connections always have this timeout, which applies only to table locks there.
+        // Only PostgreSQL needs the lock timeout here. On MySQL it applies only to table locks, so it is always set.
         const timeout =
           this.#database.kind === 'postgresql' ? `set local lock_timeout = '${lockTimeoutSeconds}s'; ` : ''
         await this.#database.run(`${timeout}alter table ${this.name} ${change}`)

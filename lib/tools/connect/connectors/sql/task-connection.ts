@@ -1,6 +1,7 @@
 /**
  * A task's connection to a database. A server allows only about a hundred connections for all of its clients, so the
- * tasks of a worker connect on demand, disconnect when they are idle, and take turns if there are many of them.
+ * tasks of a worker connect on demand, disconnect when they are idle, and wait for a free slot if there are many of
+ * them.
  */
 import type { Clock, Timer } from '../../../../common/deps.ts'
 import type { DatabaseAddress } from './address.ts'
@@ -8,7 +9,7 @@ import { type Database, openDatabase } from './database.ts'
 
 /** The maximum number of connections from this process to one server. */
 export const maxConnections = 20
-/** An idle connection is closed after this time, or as soon as another task needs its turn. */
+/** An idle connection is closed after this time, or as soon as another task is waiting for a connection slot. */
 const idleMs = 5000
 
 /** The connections of this process to one server. */
@@ -61,7 +62,7 @@ export class TaskConnection {
     this.#leaveIdle()
     const database = await connecting?.catch(() => undefined)
     if (database === undefined) return
-    // The turn ends first, because closing can take long if the server does not respond.
+    // Release the connection slot first, because closing can take a long time if the server does not respond.
     this.#endTurn()
     await database.close().catch(() => undefined)
   }

@@ -15,7 +15,7 @@ export type Convert = (cell: Part, unit?: bigint) => SqlValue
 const kinds = [
   [/^(timestamp|datetime)/, 'timestamp'],
   [/^date$/, 'date'],
-  // The offset is part of the value, so it is passed through as text.
+  // The UTC offset is part of the value, so the value is passed through as text.
   [/^time(\(\d\))? with time zone/, 'text'],
   [/^time\b/, 'time'],
   [/^interval/, 'interval'],
