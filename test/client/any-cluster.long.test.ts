@@ -220,7 +220,7 @@ for (const groupProtocol of protocols) {
         await transaction.sendOffsets(batch, evicted.groupMetadata)
       })
     const stale = await take(evicted.batches(), 1)
-    // Leaving in the member's name has the same effect as an expired session.
+    // Send LeaveGroup on behalf of the member, which has the same effect as an expired session.
     const { groupId, memberId } = evicted.groupMetadata
     const coordinator = new GroupCoordinator(client, groupId)
     const errorOf = ({ errorCode }: { readonly errorCode: number }) => ({ code: errorCode })

@@ -38,7 +38,8 @@ t.test(
     const readers = new Map<string, Reader>()
     for (const groupProtocol of ['classic', 'consumer'] as const)
       for (const autoOffsetReset of ['earliest', 'latest'] as const) {
-        // Processes start slowly, and with `latest`, the Java client may miss the first records of a recreated topic.
+        // Skip `latest` in timed runs. The Java client starts slowly, and may miss the first records of a recreated
+        // topic.
         if (minutes > 0 && autoOffsetReset === 'latest') continue
         const name = `${groupProtocol} ${autoOffsetReset}`
         const options = { bootstrapServers: cluster.bootstrap, topic: 't', groupProtocol, autoOffsetReset }

@@ -215,7 +215,8 @@ export class SimulatedCluster {
     this.#trace(node.machine.name, `ends: ${String(error)}`)
     this.kill(node)
     const hasTwin = [...this.clones].some(({ id }) => id === node.id)
-    // A process that is rejected for its duplicate node id is expected to exit. The operator decides which one stays.
+    // A process that is rejected for a duplicate node id is expected to exit. The operator decides which process
+    // remains.
     if (!hasTwin || !String(error).includes('another running node has node.id')) this.#trouble.ended(node, error)
   }
 

@@ -47,7 +47,7 @@ async function hasRepairedItself({ id: nodeId, running }: SimulatedNode, { newCl
       .filter(({ replicas }) => replicas.includes(nodeId))
       .map(({ partition }) => ({ nodeId, topic, partition })),
   )
-  // An error does not call for a repair. If it persists, the following checks report it.
+  // A failed request does not count as corruption. If the failure persists, the later checks report it.
   const results = await Promise.allSettled(places.map((place) => verifyStored(cluster, place, 5000)))
   cluster.close()
   return results.every((result) => result.status === 'rejected' || result.value.faults.length === 0)
@@ -58,7 +58,7 @@ async function readFromLastReplica(progress: Progress, scene: Scene, deps: JobDe
   const { cluster } = scene
   const brokers = cluster.nodes.filter(({ isBroker }) => isBroker)
   const last = deps.choice.pick(brokers)
-  // Followers learn the high watermark with a delay.
+  // Wait for the followers, which learn the high watermark with a delay.
   await delay(deps.clock, 3000)
   for (const node of [...brokers.filter((broker) => broker !== last), last]) await stopAndWait(node, scene, deps)
   cluster.start(last)

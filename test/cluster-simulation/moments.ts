@@ -1,5 +1,5 @@
 /**
- * Chooses the moments at which clients are active. A steady load on a healthy cluster would use most of the CPU time
+ * Chooses the moments at which clients send requests. A steady load on a healthy cluster would use most of the CPU time
  * and expose few bugs, so clients write when a fault begins, while it lasts, and after it ends.
  */
 import type { Millis } from '../../lib/common/ids.ts'
@@ -16,7 +16,8 @@ const burst = [-150, -100, -50, 50, 100, 150]
 /** Returns random moments around the faults, in ascending order. */
 export function drawMoments(choice: Seeded, faults: readonly PlannedFault[], isBusy: boolean): readonly Millis[] {
   const around = ({ atMs, holdMs, afterWriteMs }: PlannedFault): readonly Millis[] => {
-    // Write just after the start of a fault that waits for a write. Otherwise write just before, so it is in flight.
+    // If the fault is triggered by a write, write just after it is armed. Otherwise, write just before the fault, so
+    // that the write is in flight when the fault begins.
     const first = afterWriteMs === undefined ? atMs - choice.below(choice.pick([5, 50, 500])) : atMs + 1
     const during = atMs + choice.below(choice.pick([Math.min(holdMs, soonMs), holdMs]))
     const after = atMs + holdMs + choice.below(soonMs)

@@ -13,7 +13,10 @@ import type { World } from './world/world.ts'
 
 const topics = [mainTopic, 'keys', 'queue', 'ledger', 'sequences', '__consumer_offsets', '__transaction_state']
 const lookMs: Millis = 2500
-/** Polls without a pending move before a reassignment counts as done. A node may still forward a timed-out request. */
+/**
+ * The number of consecutive polls without a pending move after which a reassignment counts as done. One poll is not
+ * enough, because a node may still forward a request that has timed out.
+ */
 const mostCalmLooks = 4
 /** How long a rolling restart waits for a node to start before it continues with the next one. */
 const longestStartMs: Millis = 20_000

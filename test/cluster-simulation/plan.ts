@@ -111,7 +111,7 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     partitions: choice.pick([1, 1, 2]),
     /** Records per moment, for each producer and partition. Below 1, some moments are skipped. */
     recordsPerMoment: choice.pick([0.6, 1, 3]),
-    // Together with the ledger, half of the histories have transactions.
+    // Including the histories with the ledger job, about half of all histories have transactions.
     workload: isOneIn(4) ? ('transactions' as const) : ('records' as const),
     reading: choice.pick(['follow', 'random'] as const),
     jobs: jobNames.filter((name) => isOneIn(name === 'ledger' ? 3 : 4)),

@@ -107,7 +107,8 @@ export function mayLosePower(node: number, limits: Omit<FaultLimits, 'beginMs' |
 
 /** Whether a complete replica of each partition survives any number of such faults. */
 function isSurvivable(kind: FaultKind, limits: FaultLimits): boolean {
-  // Such a voter cannot detect that it has lost data, so the fault is safe only if the others have all the metadata.
+  // A voter that is restored from a snapshot cannot detect its data loss, so this fault is safe only if the other
+  // voters have all the metadata.
   if (kind === 'restored-snapshot') return false
   if (lossyKinds.has(kind) || clusterKinds.has(kind)) return limits.shape.replicas > 1
   if (volatileKinds.has(kind)) return mayLosePower(limits.fragileNode, limits)

@@ -32,7 +32,7 @@ export function waitUntilWhole({ cluster, operator }: Scene, deps: JobDeps): Pro
 
 /** Stops a node gracefully. */
 export async function stopAndWait(node: SimulatedNode, { cluster }: Scene, { clock }: JobDeps): Promise<void> {
-  // The callback runs on the node's machine, and the clients must continue on theirs.
+  // Poll a flag, because the callback runs on the node's machine and this code must continue on the clients' machine.
   let hasStopped = false
   cluster.stop(node, () => (hasStopped = true))
   while (!hasStopped) await delay(clock, 200)

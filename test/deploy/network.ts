@@ -65,7 +65,7 @@ export class Network {
 
   static async create(folder: string): Promise<Network> {
     const network = new Network(folder)
-    // Names that are not in /etc/hosts fail immediately, because no name server runs on the host.
+    // No name server runs on this host, so lookups of names that are not in /etc/hosts fail immediately.
     writeFileSync(join(folder, 'resolv.conf'), 'nameserver 127.0.0.1\n')
     const client = await network.#newHost({ hostname: 'client', names: [] })
     // Without a fixed address, the bridge would change its MAC address whenever a host is added or removed.
@@ -140,7 +140,7 @@ export class Network {
   #writeHostsFiles(): void {
     const shared = [...this.#hosts].flatMap(({ ip, names }) => names.map((name) => `${ip} ${name}\n`)).join('')
     for (const { ip, hostname, hostsFile } of this.#hosts) {
-      // Overwriting with a fixed length keeps concurrent lookups from seeing an empty file.
+      // Overwrite the file in place with a fixed length, so that a concurrent lookup never sees an empty file.
       writeFileSync(hostsFile, `127.0.0.1 localhost\n${ip} ${hostname}\n${shared}`.padEnd(4096, '\n'), { flag: 'r+' })
     }
   }

@@ -10,7 +10,10 @@ import { until } from '../support/waiting.ts'
 
 t.setTimeout(480_000)
 
-/** Timeouts under which a loaded machine causes neither fencing nor elections. Stopped nodes are still noticed. */
+/**
+ * Timeouts that are long enough for a loaded machine not to cause fencing or elections. Stopped nodes are still
+ * detected.
+ */
 const patient = { 'broker.session.timeout.ms': '30000', 'controller.quorum.fetch.timeout.ms': '10000' }
 
 /** Returns functions that run commands against the first broker. */

@@ -19,8 +19,8 @@ import { until } from '../support/waiting.ts'
 /** The maximum number of records in flight per partition. */
 const mostUnanswered = 60
 /**
- * The delay between a response and the next records while no test waits for `more`. At full speed, waiting for nodes
- * would take minutes.
+ * The delay between a response and the next records, unless a test is waiting in `more`. Writing at full speed would
+ * slow the nodes down so much that waiting for them would take minutes.
  */
 const calmMs = 50
 

@@ -43,7 +43,7 @@ const { values: options } = parseArgs({
 const listFiles = (folder: string): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((path) => `${folder}/${path}`)
 
-/** The simulator finds some code by its text, which must therefore stay as it is. */
+/** Whether a mutant overlaps code that the cluster simulator finds by its exact text. Such code must not be mutated. */
 function overlapsSimulatorEdit({ file, start, end }: Mutant, text: string): boolean {
   return usualEdits.some((edit) => {
     const position = edit.file === file ? text.indexOf(edit.find) : -1
@@ -51,7 +51,10 @@ function overlapsSimulatorEdit({ file, start, end }: Mutant, text: string): bool
   })
 }
 
-/** Mutants are ordered by a hash of their text, so that most of a sample survives unrelated changes of the sources. */
+/**
+ * Draws the sample. Mutants are ordered by a hash of their text, so that unrelated source changes leave most of the
+ * sample unchanged.
+ */
 function drawSample(): Mutant[] {
   const files = [...listFiles('lib/node'), ...listFiles('storage')].filter((file) => mutatedCode.test(file))
   const all = files.flatMap((file) => {

@@ -24,7 +24,7 @@ const operators: Readonly<Record<string, string>> = {
   '-': '+',
 }
 
-/** Matches code that only logs, asserts or builds an error, and therefore decides nothing. */
+/** Matches code that only logs, asserts or builds an error, and therefore does not affect behaviour. */
 const isReport = (node: ts.Node): boolean =>
   ts.isThrowStatement(node) ||
   ts.isTemplateExpression(node) ||
@@ -51,7 +51,8 @@ export function findMutants(file: string, text: string): Mutant[] {
   const visit = (node: ts.Node, statementStart: number): void => {
     if (isReport(node)) return
     const start = node.getStart()
-    // Without semicolons, a parenthesis at the start of a statement would continue the previous line.
+    // Skip an expression at the start of a statement. Its mutant would begin with a parenthesis, which continues the
+    // previous line in code without semicolons.
     if (start !== statementStart || ts.isExpressionStatement(node.parent)) {
       const line = source.getLineAndCharacterOfPosition(start).line + 1
       for (const replacement of findReplacements(node))

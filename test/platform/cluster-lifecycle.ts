@@ -60,7 +60,7 @@ export async function testClusterLifecycle(t: Test, [program = '', ...before]: r
   assertExcludes(t, await samsa('explain orders/0'), /may (have|be)( been)? lost/i, 'a kill is not a power loss')
 
   await samsa('chaos pause 2')
-  // Windows ignores the case of letters, and other systems have symbolic links.
+  // Refer to the directory by another path: in another letter case on Windows, and through a symbolic link elsewhere.
   const alias = process.platform === 'win32' ? '.SAMSA' : 'alias'
   if (process.platform !== 'win32') await symlink('.samsa', join(project, alias))
   const stopped = await json(`down --grace 60 --dir ${alias}`)

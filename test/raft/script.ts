@@ -278,7 +278,7 @@ export class ScriptCluster {
     }
     this.#flying = []
     const candidate = this.#node(id)
-    // The first attempt may only teach the candidate a later epoch.
+    // Try several times, because the first attempt may only inform the candidate of a higher epoch.
     const is = (...kinds: string[]): boolean => kinds.includes(candidate.raft?.role.kind ?? '')
     for (let attempt = 0; attempt < 3 && !is('leader'); attempt++) {
       for (let i = 0; i < 100 && !is('prospective', 'leader'); i++) this.#tick(String(id), 1)

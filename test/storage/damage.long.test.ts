@@ -16,7 +16,7 @@ import { openTestStore, temporaryDirectory } from './stores.ts'
 
 const seed = chooseSeed()
 const flips = rounds(120)
-// Every flip copies and opens a store.
+// The timeout is long, because every bit flip copies and opens a store.
 t.setTimeout(480_000)
 
 /**

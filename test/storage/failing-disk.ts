@@ -69,7 +69,9 @@ export interface Process {
 
 const dead = new Promise<never>(() => undefined)
 
-/** Kills the process at this sync, because it may wait for the sync and never write again. */
+/**
+ * Kills the process at this sync instead of at a later write, because it may wait for the sync and never write again.
+ */
 function withholdSync(process: Process): Promise<never> {
   process.writesLeft = -1
   return dead

@@ -30,7 +30,7 @@ import {
   temporaryDirectory,
 } from './stores.ts'
 
-// Many processes are started and killed.
+// The timeout is long, because many processes are started and killed.
 t.setTimeout(480_000)
 const seed = chooseSeed()
 

@@ -12,7 +12,7 @@ import { tinyBatch } from '../support/tiny-batch.ts'
 import { until } from '../support/waiting.ts'
 import { openTestStore, partition, readAll, small, temporaryDirectory } from './stores.ts'
 
-// Each test fills a store and waits for the disk.
+// The timeout is long, because each test fills a store and waits for the disk.
 t.setTimeout(90_000)
 
 /** Shortens all waits. */

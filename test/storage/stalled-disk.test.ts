@@ -51,8 +51,8 @@ t.test('a slow flush is reported as a stall only if it was explicitly requested'
   t.strictSame(await stalls(), [false, true, false])
 })
 
-// Otherwise a leader that cannot read for its followers would remove them from the ISR, and then could not hand over
-// its leadership.
+// If slow reads were not reported, a leader that cannot read for its followers would remove them from the ISR, and then
+// could not hand over its leadership.
 t.test('a slow read is reported as a stall until it completes', async (t) => {
   const { log, disk, clock, stalls } = await slowStore(t)
   await appendOne(log)

@@ -62,7 +62,8 @@ done
 let watchdog: Writable | undefined
 
 function tellWatchdog(change: '+' | '-' | 'in', what: number | string): void {
-  // Windows has no shell for the script. It kills the direct children of Node.js itself, but not detached processes.
+  // Windows has no shell to run the watchdog script. Windows itself kills the direct children of a Node.js process when
+  // it exits, but not detached processes.
   if (process.platform === 'win32') return
   if (watchdog === undefined) {
     const dog = spawn('/bin/sh', ['-c', watchdogScript], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })

@@ -76,7 +76,7 @@ class Shell {
       const { code, stdout, stderr } = await runCommand(command.split(' ').slice(1), { cwd: this.#folder, env })
       return { code, output: (stdout + stderr).replaceAll(this.#folder, '/tmp/tour') }
     }
-    // A background command that writes to a file may report on stderr at any time that it is waiting.
+    // Discard the stderr of a background command that writes to a file, because it may print a notice at any time.
     const errors = / > \w+ &$/.test(command) ? '2> /dev/null' : '2>&1'
     this.#child.process.stdin?.write(`{ ${command}\n} < /dev/null ${errors}; echo "[ended: $?]"\n`)
     const [all, output = '', code] = await until(

@@ -11,7 +11,7 @@ export function resolveBoth(t: Test, found: () => void = () => undefined): void 
         { address: '127.0.0.1', family: 4 },
         { address: '::1', family: 6 },
       ])
-      // The caller may pass the addresses on in a promise.
+      // Defer the callback, because the caller may pass the addresses on through a promise.
       queueMicrotask(() => process.nextTick(found))
     })
   replaceLookup(t, lookup)

@@ -17,7 +17,10 @@ import { numbers } from './queue-fixture.ts'
 
 const records = Number(process.env['SHARE_RECORDS'] ?? 20_000)
 const workerCount = Number(process.env['SHARE_WORKERS'] ?? 8)
-/** A worker is killed at each step of the progress, and a node at every tenth. */
+/**
+ * The number of equal steps in which progress is measured. A worker is killed after each step, and a node after every
+ * tenth step.
+ */
 const steps = 50
 const limitMs = 300_000
 t.setTimeout(0)

@@ -149,7 +149,7 @@ t.test('an expired lock does not fail the acknowledgements that are sent with it
   const otherStop = new AbortController()
   const other = consumer('mixed', { signal: otherStop.signal }).forEach(async (record) => {
     otherStop.abort()
-    // This consumer keeps the expired record locked until the first one has sent its late verdict.
+    // Keep holding the redelivered record until the first consumer has sent its late acknowledgement.
     await queues.producer.send('mixed', { value: 'fresh' })
     expired.open()
     await running

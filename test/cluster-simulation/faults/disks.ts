@@ -30,7 +30,7 @@ export const diskFaults = {
     disk.isFull = true
     return () => void (disk.isFull = false)
   },
-  // The node recovers before the controller notices, so retries reach the same replica that rolled their batch back.
+  // The disk has space again before the controller notices, so retries reach the replica that rolled back their batch.
   'briefly-full-disk'({ machine: { disk } }) {
     disk.isFullOnce = true
     return () => void (disk.isFullOnce = false)

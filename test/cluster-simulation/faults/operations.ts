@@ -17,7 +17,7 @@ function drain(node: SimulatedNode, { cluster, operator, replicas }: Scene): () 
  */
 function startFrom(copy: Disk | undefined, node: SimulatedNode, { size }: PlannedFault, scene: Scene): void {
   const { cluster, world, later } = scene
-  // Do not restore a corrupt copy, because that would undo the repair that the corrupting fault has scheduled.
+  // Do not restore a corrupt copy, because that would undo the repair that the disk corruption fault has scheduled.
   if (copy?.isDamaged === true) return cluster.start(node)
   cluster.replaceDisk(node, copy)
   for (const restarted of size < 0.5 || copy?.isSnapshot === true ? [node] : cluster.nodes) {

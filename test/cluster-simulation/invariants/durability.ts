@@ -74,7 +74,8 @@ export class Durability implements Invariants {
     if (log.logEndOffset >= committed.end) return
     const { id, machine } = this.#internals.node
     const problem = `node ${id} leads ${name} with a log that ends at ${log.logEndOffset}, but the records below ${committed.end} are committed`
-    // A restored snapshot is undetectable until a follower compares logs. The leader must not commit before that.
+    // A node that was restored from a disk snapshot cannot be detected until a follower compares logs. Such a leader
+    // violates the invariant only if it commits records before then.
     if (machine.disk.isSnapshot) this.#incompleteLeaders.set(partition, { end: log.logEndOffset, problem })
     else this.#fail(problem)
   }

@@ -77,7 +77,8 @@ const derived: Readonly<Record<string, (log: StoredLog, from: Offset) => unknown
       }))
       .filter(({ batches }) => from === 0 || batches.length > 0)
       .sort((a, b) => a.producerId - b.producerId),
-  // No replica compacts an open transaction, and no topic with transactions has retention.
+  // Open transactions are compared in full, because compaction never touches them and no transactional topic has
+  // retention.
   'open transactions': ({ producers }) =>
     [...producers.all()].flatMap(({ currentTransactionFirstOffset: first }) => first ?? []).sort((a, b) => a - b),
   'aborted transactions': ({ transactions }, from) =>

@@ -1,6 +1,7 @@
 /**
  * A read-process-write application on the public client API. Its processes are paused, killed, and evicted from their
- * group while they hold records. Each input record must be in the committed output exactly once, and in order.
+ * group while they are processing records. Each input record must be in the committed output exactly once, and in
+ * order.
  */
 import { Consumer } from '../../../lib/client/api/consumer.ts'
 import { Producer } from '../../../lib/client/api/producer.ts'
@@ -12,7 +13,9 @@ import type { Process } from '../world/process.ts'
 import { currentWorld } from '../world/world.ts'
 import { createTopic, eventually, type Job, type JobDeps, patientProducer, readTopic, repeat } from './job.ts'
 
-/** Two topics of one partition, so that records have a fixed partition and the group has something to divide. */
+/**
+ * Two single-partition topics, so that each record has a fixed partition and the group has two partitions to assign.
+ */
 const inputs = ['requests-a', 'requests-b']
 const output = 'responses'
 const instances = ['copier-1', 'copier-2']

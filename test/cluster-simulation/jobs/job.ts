@@ -51,7 +51,8 @@ export type Job = (deps: JobDeps) => Promise<Finish>
 export const metadataKnownMs: Millis = 1000
 
 /**
- * Repeats a step at one in `every` moments on average, and only traces its errors. Returns a function that stops it.
+ * Repeats a step at a random subset of the moments, one in `every` on average. Errors are only traced. Returns a
+ * function that stops the repetition.
  */
 export function repeat(deps: JobDeps, name: string, every: number, step: () => Promise<void>): () => Promise<void> {
   const { clock, choice, trace, untilNextMoment } = deps

@@ -27,7 +27,7 @@ interface Value {
   readonly name: string
   /** When the value is read. Reads come before writes, because a write would hide a lost value. */
   readonly reads: 'each time' | 'at times' | 'finally'
-  /** The value is written at one in this many moments, on average. */
+  /** The value is written once in this many moments, on average. */
   readonly every: number
   /** Writes the value, and returns how many times the request was sent. */
   readonly write: (value: number) => Promise<number>

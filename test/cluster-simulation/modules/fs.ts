@@ -143,7 +143,9 @@ export function accessSync(path: string): void {
 
 export const constants = { R_OK: 4, W_OK: 2, X_OK: 1 }
 
-/** Stands for a function that the simulated nodes import, but call only on other systems or in commands. */
+/**
+ * A stub for functions that the simulated nodes import, but that are called only on other systems or by CLI commands.
+ */
 export function notSimulated(): never {
   throw new Error('this call is not simulated')
 }

@@ -150,7 +150,7 @@ export class Socket extends Duplex {
     // The receiver owns `bytes`, and may change them.
     const written = Buffer.from(bytes)
     this.#unblock = () => {
-      // A real socket would only now copy the bytes that did not fit into its send buffer.
+      // A real socket copies the bytes that did not fit into its send buffer only now, so they must still be unchanged.
       if (!written.equals(Buffer.concat(chunks)))
         throw new Error('a buffer changed while a socket was still sending it')
       done()

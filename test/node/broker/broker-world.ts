@@ -307,7 +307,8 @@ export class World implements MemoryNetwork {
       async *history() {
         yield { offset: 0, epoch: 1, timestamp: -1, records }
       },
-      // No disk is replaced here, so no leader can be missing committed records.
+      // Leader challenges need no handling, because no disk is replaced here and no leader can be missing committed
+      // records.
       request: (request) => {
         if (request.kind === 'resignReplicas') {
           this.resignations.push(...request.replicas.map(({ isWritable }) => ({ id, isWritable })))

@@ -30,7 +30,7 @@ export function assign(
     const owner = owners.get(place)
     if (owner === undefined || !isFor(owner, topic)) least(plan, (memberId) => isFor(memberId, topic))?.push(place)
   }
-  // With different subscriptions this simple loop might not end.
+  // Balance only if all subscriptions are equal, because the simple loop in `balance` might otherwise not terminate.
   if (new Set(Array.from(members.values(), (subscription) => subscription?.topics.join())).size === 1) balance(plan)
   if (assignor === 'eager') return plan
   return new Map(

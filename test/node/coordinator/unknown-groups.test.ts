@@ -114,7 +114,7 @@ const requests: { readonly [K in RequestKind]: (groupId: string) => readonly Gro
   ],
 }
 
-/** A shard without the bookkeeping of ShardWorld, which would count as its memory. */
+/** A shard without the bookkeeping of ShardWorld, which would distort the memory measurement. */
 class Plain {
   readonly shard: Shard = createShard({ protocol: consumerProtocol, matchTopics: () => ({ error: 'none' }) })
   records = 0

@@ -91,13 +91,14 @@ export class Checker {
       this.#undecided = false
       this.#forgive(log.logStartOffset, log.durable(node.options.flushMessages === 1))
     }
-    // A leader that starts late may already have successors, which have acknowledged more records.
+    // Check only the records committed before this epoch. A leader that starts late may already have successors, which
+    // have acknowledged more records.
     this.#expectPrefix('P1', `node ${node.id}, which leads epoch ${epoch},`, log.logStartOffset, log.entries, epoch)
   }
 
   /** Accepts the loss of records that the new leader does not durably hold. */
   #forgive(logStart: number, { start, entries }: ReturnType<ModelLog['durable']>): void {
-    // Records below its log start are deleted everywhere.
+    // Records below the new leader's log start are deleted on all replicas.
     for (let offset = 0; offset < logStart; offset++) this.committed[offset] = undefined
     const lost = this.committed.findIndex(
       (entry, offset) => offset >= start && entry !== undefined && entry !== entries[offset - start],
@@ -159,7 +160,7 @@ export class Checker {
     if (this.#undecided) return
     for (const id of [...this.#controller.partition(this.#p).isr, ...this.#controller.eligible(this.#p)]) {
       const node = this.#nodes.get(id)
-      // The controller learns of the loss when the node registers.
+      // Skip a node with unreported data loss, because the controller learns of it only when the node registers.
       if (node?.loss !== undefined) continue
       const durable = node?.logs.get(this.#p)?.durable(node.options.flushMessages === 1)
       if (durable !== undefined)

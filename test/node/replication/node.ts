@@ -147,7 +147,7 @@ export class ModelNode {
     const marks = new Map<PartitionReplica, FlushMark>()
     for (const [p, replica] of this.replicas) {
       const mark = replica.flushMark()
-      // A real flush first waits for the write of a new log start; this one covers only what is written already.
+      // A real flush first waits until a new log start is written. This model flushes only what is already written.
       marks.set(replica, { ...mark, startOffset: Math.min(mark.startOffset, this.logs.get(p)?.disk.start ?? 0) })
     }
     this.flushes.push({ marks, images: new Map([...this.logs].map(([p, log]) => [p, log.disk])) })

@@ -87,7 +87,7 @@ function reassign(random: SeededRandom, world: World): string | undefined {
   const going = replicas.filter((id) => id !== leader && !(isr.length === 1 && isr[0] === id))
   if (leader === -1 || going.length === 0) return undefined
   const chosen = random.pick(going)
-  // A proper reassignment never leaves fewer in-sync replicas than the minimum.
+  // Skip the reassignment if it would leave fewer in-sync replicas than the minimum, which a real one never does.
   if (isr.includes(chosen) && isr.length <= world.options.replication.minInSyncReplicas) return undefined
   world.checkers[p]?.mark('reassign')
   world.controller.reassign(

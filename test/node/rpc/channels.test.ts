@@ -65,7 +65,7 @@ t.test('a replica fetch does not time out while its response, or an earlier one,
   const secondTimesOut = assertRejects(t, second, { kind: 'timeout' }, 'the timeout applies again afterwards')
   const { correlationId } = await leader.next('request')
   const response = Buffer.concat(encodeFrame(frameKinds.response, undefined, correlationId, text('records')))
-  // The message is in the same write, so its arrival shows that the first part of the response has been read.
+  // Send a message in the same write. Its arrival shows that the first part of the response has been read.
   const message = encodeFrame(frameKinds.message, 'raft', 0, text('marker'))
   leader.socket.write(Buffer.concat([...message, response.subarray(0, 10)]))
   await until('the first part arrives', () => follower.events.length === 2)

@@ -30,7 +30,7 @@ export class Checker {
   readonly #leaders = new Map<Epoch, { readonly name: string; readonly incarnation: number }>()
   readonly #votes = new Map<string, ReplicaKey>()
   readonly #epochs = new Map<string, Epoch>()
-  /** Replicas that have lost data. What they acknowledged before still counts. */
+  /** Replicas that have lost data. Their earlier acknowledgements still count. */
   readonly #lossy = new Set<string>()
 
   constructor(nodes: readonly SimulatedNode[]) {

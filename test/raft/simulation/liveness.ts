@@ -53,7 +53,7 @@ function hasConverged(
   for (const node of core) {
     const raft = node.raft
     if (raft === undefined) return false
-    // A replica that was removed, and has a higher epoch than the others, cannot follow their leader.
+    // Skip a removed replica whose epoch is higher than the leader's, because it cannot follow that leader.
     if (raft.epoch > leader.raft.epoch && !leader.raft.log.voters.some((voter) => sameReplica(voter, node.self)))
       continue
     if (raft.log.highWatermark <= accepted.offset || raft.status().isRecovering) return false

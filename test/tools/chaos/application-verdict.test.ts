@@ -38,7 +38,7 @@ t.test('each application bug fails the check, and only its actual cause is repor
     for (let one = seed; one < seed + tries; one++) {
       const { passed, findings } = verdictOn(manner, expect, one)
       if (!passed) t.equal(findings[0]?.cause, cause, `${manner}, seed ${one}: ${again}`)
-      // The cause is unknown for some records.
+      // All other findings are for records whose cause is unknown.
       for (const each of findings.slice(1)) t.equal(each.cause, null, `${manner}, seed ${one}: ${again}`)
     }
     // The seeds are fixed, because in a few histories no kill exposes the mistake, and 30 histories are too few to

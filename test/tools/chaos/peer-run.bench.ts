@@ -45,7 +45,8 @@ const act = (action: string, state: ProcessState) => async (node: number) => {
   await run('/bin/sh', ['-c', command])
 }
 /**
- * Kafka may take a minute. Injecting a fault into the next node any earlier would leave the cluster without a majority.
+ * Starts a node and waits until it is ready, which may take Kafka a minute. Injecting a fault into the next node any
+ * earlier would leave the cluster without a majority.
  */
 const start = async (node: number): Promise<void> => {
   await act('start', 'running')(node)

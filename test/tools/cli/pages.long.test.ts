@@ -24,7 +24,8 @@ const pages: Readonly<Record<string, PageRun>> = {
     instead: {
       'samsa up': 'samsa up --set log.cleaner.backoff.ms=500',
       'kill %1 %2': 'kill %1 %2; wait',
-      // Without a majority, "another" may still have been created, and would be counted.
+      // Delete the topic "another", which may have been created despite the missing majority and would change the
+      // counts.
       'samsa up --nodes 4': 'samsa topic delete another; samsa up --nodes 4',
       'sleep 20; samsa storage dump prices/0': 'samsa storage dump prices/0',
     },

@@ -11,7 +11,8 @@ const skip = process.platform === 'win32' && 'the commands of README.md need a U
 
 t.test('the commands in README.md work on a three-node cluster', { skip }, (t) => runPage(t, 'README.md', readmeRun))
 
-// On Linux, the long tier covers these operations, and runs this scenario in emulations of the other systems.
+// On Linux, the long tier already covers these operations, and also runs this scenario in emulations of the other
+// systems.
 if (process.platform !== 'linux')
   t.test('a cluster can be paused, saved, killed, stopped and restarted', (t) =>
     testClusterLifecycle(t, [process.execPath, program]),

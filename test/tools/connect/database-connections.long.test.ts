@@ -274,7 +274,7 @@ for (const [name, server, options] of [
     const sinks = await Promise.all(Array.from({ length: 3 }, () => openSink(server.url, {}, { clock })))
     expire()
     await until('tasks without records have closed their connections', isAlone)
-    // The second time can be read as milliseconds only if the sink remembers the unit of the first.
+    // The second timestamp is ambiguous. The sink reads it as milliseconds only if it remembers the unit of the first.
     for (const at of [1_800_000_000_000, 1_000_000_000]) {
       await write(sinks[0] as Sink, 'quiet', [{ at }])
       t.equal(await isAlone(), false)

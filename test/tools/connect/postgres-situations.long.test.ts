@@ -314,7 +314,7 @@ situation(
     await task.start(all, 1)
     await task.has(1)
     await task.stop()
-    // PostgreSQL does not resend the unchanged note, and the task has never read it.
+    // PostgreSQL does not resend the unchanged `note` column, and the new task has never read its value.
     await run('update gone_b set n = 1', 'delete from gone_b where id = 2', 'update gone_b set id = 5 where id = 3')
     const next = new SourceTask(server)
     next.offset = task.offset

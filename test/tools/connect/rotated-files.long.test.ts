@@ -87,7 +87,10 @@ for (let run = 0; run < 3; run++)
       for (const name of (await readdir(own)).sort((a, b) => b.localeCompare(a, 'en', { numeric: true })))
         if (name !== 'app.log') await rename(join(own, name), `${path}.${Number(name.slice(8)) + 1}`)
     }
-    /** Lets the source read from the file first, because a file that it has never seen looks like its successor. */
+    /**
+     * Lets the source read from the file first, because it cannot tell a file that it has never read from that file's
+     * successor.
+     */
     const beSeen = async (): Promise<void> => {
       if (!isRunning) return
       await appendFile(path, lines(1))

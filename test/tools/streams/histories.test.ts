@@ -29,7 +29,8 @@ t.test(
       const table = new Map<string, number>()
       const expected: [number, number][] = []
       /**
-       * Records whose key had no row when they were sent. Their result is determined when the program processes them.
+       * Records whose key had no table row when they were sent. Their result is determined when the program processes
+       * them.
        */
       let without: { readonly key: string; readonly result: [number, number] }[] = []
       const read = (): readonly [number, number][] => {

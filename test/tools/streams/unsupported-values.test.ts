@@ -99,7 +99,8 @@ t.test('every supported value is read back unchanged', async (t) => {
   const preserved = fc.property(fc.anything({ ...types, key, values: leaves }), (value) => {
     const stored = serializeState(value)
     const read = parseState(Buffer.from(stored))
-    // Invalid dates are never deeply equal.
+    // Compare only the serialized form if the value contains an invalid date, because invalid dates are never deeply
+    // equal.
     return serializeState(read) === stored && (stored.includes('["Date",["number"') || isDeepStrictEqual(read, value))
   })
   t.equal(fc.check(preserved, { seed: chooseSeed(), numRuns: 1000 }).counterexample, null)

@@ -264,7 +264,8 @@ t.test(
 )
 
 /**
- * Stops nodes 2 and 3, lets node 1 compact records in favour of newer records that only it has, and then stops node 1.
+ * Makes the replicas diverge: stops nodes 2 and 3, lets node 1 compact away records that are superseded by records that
+ * only it has, and then stops node 1.
  */
 async function fallenApart(
   t: Test,

@@ -102,7 +102,7 @@ class History {
     }
     if (w.partition(tp).leader === before) return
     this.elections++
-    // The first records of the next leader are compacted soon.
+    // Produce a burst, so that the first records of the new leader are compacted soon.
     for (let i = random.below(12); i > 0; i--) {
       this.produce()
       await turns(5)
@@ -228,7 +228,7 @@ t.test('the last value of every key is the same on all replicas', async (t) => {
     }
   }
   t.comment(`seeds from ${first}: ${JSON.stringify(sums)}`)
-  // A single history may not lose a directory, or may end with all replicas compacted to the same offset.
+  // Require less of a single history, which may include no data loss, or may end with all replicas compacted equally.
   const needed: readonly (keyof typeof sums)[] =
     histories === 1 ? ['acknowledged', 'compacted'] : ['acknowledged', 'compacted', 'elections', 'losses', 'uneven']
   t.strictSame(

@@ -45,7 +45,8 @@ t.test(
     await put(w, topic, 'alice', 'deleted later')
     w.kill(3)
     w.fence(3)
-    // The copy needs several fetches below the removed tombstone, and must not restart with each fetch.
+    // These large values make the replica need several fetches to reach the removed tombstone. It must not restart the
+    // copy with each fetch.
     for (const key of ['bob', 'carol', 'dave']) await put(w, topic, key, 'x'.repeat(6000))
     await put(w, topic, 'alice', null)
     w.change(topic, { replicas: [1, 2] })

@@ -32,7 +32,7 @@ t.test('a corrupt follower keeps its log until a new partition epoch shows that 
   w.change(topic, { isr: [1, 2] })
   w.log(3, topic).broken = true
   t.equal((await w.fetch(3, topic, 0)).error, 'KAFKA_STORAGE_ERROR')
-  // This applies the same partition epoch again, in which the leader may already be adding node 3 to the ISR.
+  // Unfencing reapplies the same partition epoch, in which the leader may already be adding node 3 to the ISR.
   w.unfence(3)
   await advance(w, 100)
   t.equal(w.log(3, topic).logEndOffset, 1)

@@ -223,7 +223,8 @@ t.test('a follower fetches from a new leader immediately, even if the old leader
   world.cut.add('3>1').add('2>1')
   world.disconnect(1)
   await world.clock.pass(3000)
-  // The follower fetches before the new leader learns of its election. Its position counts from the election on.
+  // The follower fetches before the new leader learns of its election. The leader must use that fetch position as soon
+  // as it is elected.
   world.replica(3).follow(2, 8)
   await world.clock.pass(100)
   const before = world.clock.monotonic()

@@ -119,7 +119,7 @@ t.test('a producer whose transactional id has expired reports that it must be re
   const idle = new Producer(options)
   await commit(idle, 'orders', 'first')
   await until('the id is forgotten', () => isForgotten(small.bootstrap, 'idle'))
-  // Continuing could repeat the work of a successor, whose state has expired too.
+  // The producer must not continue, because it could repeat the work of a successor whose state has also expired.
   await assertRejects(t, commit(idle, 'orders', 'late'), { code: 'INVALID_PRODUCER_ID_MAPPING' })
   t.equal(await remedyOf(idle.beginTransaction()), 'close')
   const successor = new Producer(options)

@@ -70,8 +70,8 @@ export class Model {
     const windowEnd = Math.max(this.end, this.start + this.rules.maxLocks)
     const [taken, skipped]: [[number, number][], number[]] = [[], []]
     let [limit, isolatedUntil] = [request.maxRecords, -1]
-    // A stretch is a batch or a hole. Limits are checked at the start of a stretch, and also inside it if they are
-    // exact.
+    // A stretch is either a batch or a gap between batches. Limits are checked at the start of each stretch, and also
+    // at every offset if the request has exact limits.
     let stretch: unknown
     for (let offset = Math.max(from, this.start); offset <= (batches.at(-1)?.lastOffset ?? -1); offset++) {
       const next = batches.find(({ lastOffset }) => lastOffset >= offset)

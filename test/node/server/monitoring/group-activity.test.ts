@@ -113,7 +113,7 @@ t.test('tracking 10,000 groups uses less than 20 MB', (t) => {
     return process.memoryUsage().heapUsed
   }
   const node = new Node()
-  // Each connection of a node has a listener anyway.
+  // Add the abort listeners before measuring, because every connection of a real node already has one.
   const connections = Array.from({ length: 10_000 }, () => new AbortController())
   for (const { signal } of connections) signal.addEventListener('abort', () => undefined)
   const before = usedBytes()

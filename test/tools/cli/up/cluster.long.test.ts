@@ -204,7 +204,7 @@ t.test('without a quorum majority, commands list the nodes that are down', async
   await must('chaos start 2')
   // The first request may have taken effect even though it failed.
   await must('topic create orders --if-not-exists')
-  // Otherwise the topic's only replicas would be lost with the disk in the next test.
+  // Delete the topic, because the next test destroys the disk that holds its only replicas.
   await must('topic delete spread')
 })
 
