@@ -6,9 +6,24 @@ const slabBytes = 64 * 1024
 const maxValueBytes = 64 * 1024 * 1024
 const quote = 0x22
 
+/** JSON text that is written for many values, such as the name of a field. */
+export interface Fragment {
+  /** The UTF-8 bytes in little-endian order, padded with zeros. */
+  readonly words: readonly number[]
+  readonly length: number
+}
+
+/** Prepares JSON text for `JsonOutput.fragment`. */
+export function fragmentOf(text: string): Fragment {
+  const length = Buffer.byteLength(text)
+  const bytes = Buffer.from(`${text}\0\0\0`)
+  return { length, words: Array.from({ length: Math.ceil(length / 4) }, (_, index) => bytes.readInt32LE(4 * index)) }
+}
+
 /** A buffer for one value at a time. Values share slabs, which are never overwritten. */
 export class JsonOutput {
   #bytes = Buffer.allocUnsafe(0)
+  #view = new DataView(new ArrayBuffer(0))
   #start = 0
   #at = 0
 
@@ -34,15 +49,12 @@ export class JsonOutput {
     this.#bytes[this.#at++] = code
   }
 
-  /** Writes bytes that already are JSON text. */
-  raw(text: Uint8Array): void {
-    const { length } = text
-    this.#reserve(length)
-    const bytes = this.#bytes
+  /** Writes a fragment four bytes at a time. For short text, that is faster than a call into the runtime. */
+  fragment({ words, length }: Fragment): void {
+    this.#reserve(length + 3)
+    const view = this.#view
     const at = this.#at
-    // A loop is faster than a call into the runtime for short text.
-    if (length > 32) bytes.set(text, at)
-    else for (let index = 0; index < length; index++) bytes[at + index] = text[index] as number
+    for (let index = 0; index < words.length; index++) view.setInt32(at + 4 * index, words[index] as number, true)
     this.#at = at + length
   }
 
@@ -75,6 +87,23 @@ export class JsonOutput {
     let width = 1
     for (let limit = 10; limit <= value; limit *= 10) width++
     this.digits(value, width)
+  }
+
+  /** Writes a floating-point number. JSON has no numbers for NaN and the infinities, so they become strings. */
+  number(value: number): void {
+    // Most numbers, such as prices, have few decimal places, and are written faster as two integers.
+    const magnitude = Math.abs(value)
+    const scaled = Math.round(magnitude * 1e4)
+    if (magnitude >= 1e9 || scaled / 1e4 !== magnitude) return this.ascii(numberText(value))
+    if (value < 0 || Object.is(value, -0)) this.byte(0x2d)
+    const whole = Math.floor(magnitude)
+    this.integer(whole)
+    let fraction = (scaled - whole * 1e4) | 0
+    let places = 4
+    if (fraction === 0) return
+    for (; fraction % 10 === 0; places--) fraction = (fraction / 10) | 0
+    this.byte(0x2e)
+    this.digits(fraction, places)
   }
 
   /** Writes a non-negative 31-bit integer with leading zeros. */
@@ -116,7 +145,14 @@ export class JsonOutput {
     const bytes = Buffer.allocUnsafe(Math.min(maxValueBytes, Math.max(slabBytes, 2 * (used + count))))
     this.#bytes.copy(bytes, 0, this.#start, this.#at)
     this.#bytes = bytes
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
     this.#start = 0
     this.#at = used
   }
+}
+
+function numberText(value: number): string {
+  if (!Number.isFinite(value)) return `"${value}"`
+  // Without the exponent, readers that keep large integers exact would take the number for an integer.
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value)
 }

@@ -44,7 +44,8 @@ function generate(random: Seeded, depth: number, names: { count: number }, mayBe
     () => plain('int', 'number', () => twice(Number(randomInteger(random, 32)))),
     () => plain('long', 'number', () => twice(randomInteger(random, 64))),
     () => plain('float', 'number', () => twice((random.below(2000) - 1000) / 8)),
-    () => plain('double', 'number', () => twice((random.below(2e9) - 1e9) / 977)),
+    () =>
+      plain('double', 'number', () => twice((random.below(2e9) - 1e9) / random.pick([1, 100, 10_000, 100_000, 977]))),
     () => plain('string', 'string', () => twice(randomText(random))),
     () => plain('bytes', 'string', () => bytes(random.below(50))),
     () => ({ schema: { type: 'fixed', name, size: 3 }, branch: name, kind: 'string', sample: () => bytes(3) }),

@@ -1,6 +1,6 @@
 /** Decodes Avro's binary encoding to JSON text. A schema becomes a tree of closures, and is never compiled to code. */
 import { decimalText } from '../decimal.ts'
-import type { JsonOutput } from '../json-output.ts'
+import { type Fragment, fragmentOf, type JsonOutput } from '../json-output.ts'
 import { maxNesting } from '../limits.ts'
 import { ValueError } from '../errors.ts'
 import { isAmbiguous, logicalTypeOf } from './logical-types.ts'
@@ -99,17 +99,17 @@ function decoderOf(type: AvroType, records: RecordDecoders): Decode {
     case 'long':
       return integerDecoder(type)
     case 'float':
-      return (input, output) => output.ascii(numberText(shortestFloat(input.bytes.readFloatLE(input.skip(4)))))
+      return (input, output) => output.number(shortestFloat(input.bytes.readFloatLE(input.skip(4))))
     case 'double':
-      return (input, output) => output.ascii(numberText(input.bytes.readDoubleLE(input.skip(8))))
+      return (input, output) => output.number(input.bytes.readDoubleLE(input.skip(8)))
     case 'string':
       return decodeString
     case 'bytes':
     case 'fixed':
       return bytesDecoder(type)
     case 'enum': {
-      const symbols = type.symbols.map((symbol) => Buffer.from(JSON.stringify(symbol)))
-      return (input, output) => output.raw(select(symbols, input, 'An enum'))
+      const symbols = type.symbols.map((symbol) => fragmentOf(JSON.stringify(symbol)))
+      return (input, output) => output.fragment(select(symbols, input, 'An enum'))
     }
     case 'array':
     case 'map':
@@ -164,13 +164,6 @@ function shortestFloat(value: number): number {
   return value
 }
 
-function numberText(value: number): string {
-  if (!Number.isFinite(value)) return `"${value}"`
-  if (Object.is(value, -0)) return '-0'
-  // Without the exponent, readers that keep large integers exact would take the number for an integer.
-  return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value)
-}
-
 function collectionDecoder(type: CollectionType, records: RecordDecoders): Decode {
   const decodeItem = decoderOf(type.items, records)
   const isMap = type.kind === 'map'
@@ -202,10 +195,10 @@ function unionDecoder(type: UnionType, records: RecordDecoders): Decode {
   const branches = type.branches.map((branch): Decode => {
     const decode = decoderOf(branch, records)
     if (!isWrapped || branch.kind === 'null') return decode
-    const prefix = Buffer.from(`{${JSON.stringify(typeName(branch))}:`)
+    const prefix = fragmentOf(`{${JSON.stringify(typeName(branch))}:`)
     return (input, output) => {
       input.enter()
-      output.raw(prefix)
+      output.fragment(prefix)
       decode(input, output)
       output.byte(0x7d)
       input.depth--
@@ -216,17 +209,17 @@ function unionDecoder(type: UnionType, records: RecordDecoders): Decode {
 
 function recordDecoder(type: RecordType, records: RecordDecoders): Decode {
   // The fields are prepared on first use, because a long chain of named types would otherwise overflow the stack.
-  let fields: readonly { readonly prefix: Buffer; readonly decode: Decode }[] | undefined
+  let fields: readonly { readonly prefix: Fragment; readonly decode: Decode }[] | undefined
   const decode: Decode = (input, output) => {
     fields ??= type.fields.map((field, index) => ({
-      prefix: Buffer.from(`${index === 0 ? '{' : ','}${JSON.stringify(field.name)}:`),
+      prefix: fragmentOf(`${index === 0 ? '{' : ','}${JSON.stringify(field.name)}:`),
       decode: decoderOf(field.type, records),
     }))
     input.enter()
     input.countItems(1)
     if (fields.length === 0) output.byte(0x7b)
     for (const field of fields) {
-      output.raw(field.prefix)
+      output.fragment(field.prefix)
       field.decode(input, output)
     }
     output.byte(0x7d)

@@ -79,7 +79,7 @@ export class AvroEncoder {
       case 'fixed':
         return this.#binary(type, value, notation)
       case 'enum': {
-        const index = typeof value === 'string' ? type.symbols.indexOf(value) : -1
+        const index = typeof value === 'string' ? (type.indexes.get(value) ?? -1) : -1
         return index < 0 ? expected(`one of ${type.symbols.slice(0, 20).join(', ')}`, value) : this.#long(index)
       }
       case 'array':
@@ -93,6 +93,7 @@ export class AvroEncoder {
   }
 
   #integer(type: AvroType, value: Json, notation: Notation): Outcome {
+    if (value instanceof JsonNumber && /^-?\d{1,9}$/.test(value.text)) return this.#int(Number(value.text))
     const logical = notation === 'value' ? logicalTypeOf(type) : undefined
     const time = logical?.kind === 'decimal' ? undefined : logical
     // Many JSON libraries write 64-bit integers as strings.
@@ -175,6 +176,7 @@ export class AvroEncoder {
     this.#steps += type.branches.length
     let first: Outcome
     for (const [branch, content] of candidates) {
+      this.#steps += type.branches.length >> 4
       this.#long(type.branches.indexOf(branch))
       const mismatch = this.#write(branch, content, notation)
       if (mismatch === undefined) return undefined
@@ -186,12 +188,22 @@ export class AvroEncoder {
   }
 
   #long(value: number | bigint): undefined {
-    const signed = BigInt(value)
-    let rest = (signed << 1n) ^ (signed >> 63n)
+    if (typeof value === 'number') return this.#int(value)
+    let rest = (value << 1n) ^ (value >> 63n)
     const bytes: number[] = []
     for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80)
     bytes.push(Number(rest))
     return this.#append(bytes)
+  }
+
+  /** Writes a 32-bit integer, which needs no bigint. */
+  #int(value: number): undefined {
+    let at = this.#reserve(5)
+    let rest = ((value << 1) ^ (value >> 31)) >>> 0
+    for (; rest >= 0x80; rest >>>= 7) this.#bytes[at++] = (rest & 0x7f) | 0x80
+    this.#bytes[at] = rest
+    this.#at = at + 1
+    return undefined
   }
 
   #sized(bytes: Buffer): undefined {

@@ -111,7 +111,8 @@ class AvroParser {
     const fallback = optionalText(json, 'default')
     if (fallback !== undefined && !symbols.includes(fallback))
       throw new SchemaError(`The default "${fallback}" of enum "${named.name}" is not one of its symbols.`)
-    return this.#define({ kind: 'enum', ...named, symbols, default: fallback })
+    const indexes = new Map(symbols.map((symbol, index) => [symbol, index]))
+    return this.#define({ kind: 'enum', ...named, symbols, indexes, default: fallback })
   }
 
   #fixed(json: JsonObject, enclosing: string): AvroType {

@@ -1,5 +1,5 @@
 /** Converts Avro's dates, times and timestamps to and from ISO 8601 text, without rounding. */
-import type { JsonOutput } from '../json-output.ts'
+import { fragmentOf, type JsonOutput } from '../json-output.ts'
 import type { TimeType } from './logical-types.ts'
 
 const secondsPerDay = 86_400
@@ -12,25 +12,26 @@ export function timeWriter({ kind, digits }: TimeType): (value: number | bigint,
   const unitsPerSecond = 10 ** digits
   // Consecutive records usually have the same date.
   let cachedDay = Number.NaN
-  let cachedDate = Buffer.alloc(0)
+  let cachedDate = fragmentOf('')
   return (value, output) => {
-    const remainder = typeof value === 'number' ? value % unitsPerSecond : Number(value % BigInt(unitsPerSecond))
-    const truncated =
-      typeof value === 'number' ? (value - remainder) / unitsPerSecond : Number(value / BigInt(unitsPerSecond))
-    const seconds = remainder < 0 ? truncated - 1 : truncated
+    const whole =
+      typeof value === 'number' ? Math.trunc(value / unitsPerSecond) : Number(value / BigInt(unitsPerSecond))
+    const remainder =
+      typeof value === 'number' ? value - whole * unitsPerSecond : Number(value % BigInt(unitsPerSecond))
+    const seconds = remainder < 0 ? whole - 1 : whole
     const day = kind === 'date' ? seconds : Math.floor(seconds / secondsPerDay)
     if (kind === 'time' ? day !== 0 : day < firstDay || day > lastDay) return output.ascii(String(value))
     if (day !== cachedDay) {
       const date = new Date(day * secondsPerDay * 1000).toISOString()
-      cachedDate = Buffer.from(`"${date.slice(0, kind === 'time' ? 0 : kind === 'date' ? 10 : 11)}`)
+      cachedDate = fragmentOf(`"${date.slice(0, kind === 'time' ? 0 : kind === 'date' ? 10 : 11)}`)
       cachedDay = day
     }
-    output.raw(cachedDate)
+    output.fragment(cachedDate)
     if (kind !== 'date') {
-      const ofDay = seconds - day * secondsPerDay
+      const ofDay = (seconds - day * secondsPerDay) | 0
       output.digits(ofDay / 3600, 2)
       output.byte(0x3a)
-      output.digits((ofDay / 60) % 60, 2)
+      output.digits(((ofDay / 60) | 0) % 60, 2)
       output.byte(0x3a)
       output.digits(ofDay % 60, 2)
       output.byte(0x2e)

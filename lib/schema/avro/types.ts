@@ -38,6 +38,8 @@ export interface RecordType extends Named {
 export interface EnumType extends Named {
   readonly kind: 'enum'
   readonly symbols: readonly string[]
+  /** The position of each symbol. */
+  readonly indexes: ReadonlyMap<string, number>
   readonly default: string | undefined
 }
 
