@@ -24,7 +24,7 @@ export interface ConnectionOptions {
   readonly connectTimeoutMs: Millis
   /** How long to wait for a response, unless the request sets its own timeout. */
   readonly requestTimeoutMs: Millis
-  /** A connection that has been idle for this long is not used again. By default, there is no limit. */
+  /** A connection that has been idle for this long is not reused. By default, there is no limit. */
   readonly connectionsMaxIdleMs?: Millis
 }
 

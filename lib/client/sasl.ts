@@ -93,7 +93,7 @@ export function loginOf(sasl: SaslOptions, random: Random): Login {
 }
 
 /**
- * Creates an OAUTHBEARER login (RFC 7628). While the token provider is failing, connections use the last token that it
+ * Creates an OAUTHBEARER client (RFC 7628). While the token provider is failing, connections use the last token that it
  * returned. Once the brokers reject that token, the provider's failure is reported as a retriable error.
  */
 function bearerLogin({ token: provider, extensions = {} }: Extract<SaslOptions, { mechanism: 'OAUTHBEARER' }>): Login {

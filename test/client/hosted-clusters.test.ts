@@ -85,7 +85,7 @@ t.test('TLS connections have TCP keep-alive', { skip: withoutOpenssl }, async (t
 })
 
 t.test(
-  'a corrupt TLS record fails the request at once, with a retriable error',
+  'a corrupt TLS record fails the request immediately, with a retriable error',
   { skip: withoutOpenssl },
   async (t) => {
     const router = await startRouter(t)

@@ -29,7 +29,7 @@ export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
    */
   readonly lingerMs?: number
   /**
-   * Maximum size of a batch in bytes, before compression. A larger record gets a batch of its own, and a batch that is
+   * Maximum size of a batch in bytes, before compression. A larger record gets its own batch, and a batch that is
    * too large for its topic is split. Defaults to 262,144, or to Kafka's default of 16,384 with `acks: 0`.
    */
   readonly batchSize?: number

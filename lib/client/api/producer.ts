@@ -204,7 +204,7 @@ export class Producer<
   }
 }
 
-/** Applies a codec. Throws the codec's own errors, and adds the field's name to those of `text` and `bytes`. */
+/** Applies a codec. Throws the codec's own errors, and adds the field's name to errors of `text` and `bytes`. */
 function encodeField<Input>(field: string, encoder: Encoder<Input>, input: Input): Uint8Array {
   let encoded
   try {

@@ -19,7 +19,7 @@ export function logicalTime(): number {
 
 /** One uninterrupted period during which the member owns a partition. */
 export interface OwnershipPeriod extends NamedPartition {
-  /** The records that were delivered in this period lie between `from` (inclusive) and `to` (exclusive). */
+  /** The records that were delivered in this period are in the range from `from` to `to` (exclusive). */
   from: Offset
   to: Offset
   /** The highest offset that a transaction has committed in this period, or -1. */

@@ -45,7 +45,7 @@ export interface ProducerOptions {
   readonly codec: Compression
   /** The compression level for gzip and zstd, or undefined for the codec's default. */
   readonly codecLevel: number | undefined
-  /** The maximum size of a batch before compression. A larger record gets a batch of its own. */
+  /** The maximum size of a batch before compression. A larger record gets its own batch. */
   readonly batchBytes: number
   readonly lingerMs: Millis
   /** When more than this many bytes are buffered, `append` returns a promise to apply backpressure. */
