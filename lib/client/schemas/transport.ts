@@ -87,7 +87,8 @@ class ClusterTransport {
 
   /**
    * Sends the request to one broker. A broker that does not know the request closes the connection, but so does a
-   * broker that dies. The second attempt tells them apart by whether another connection to that broker survives.
+   * broker that dies. The second attempt distinguishes the two cases by checking whether another connection to that
+   * broker stays open.
    */
   async #send(brokerId: NodeId, { method, path, body = Buffer.alloc(0) }: RegistryRequest, closedBy: Set<NodeId>) {
     const cluster = this.#cluster

@@ -1,4 +1,4 @@
-/** The offsets that a share consumer has acquired, and its verdicts on them. */
+/** The offsets that a share consumer has acquired, and its verdict (accept, release or reject) on each of them. */
 import { messageOf } from '../../common/errors.ts'
 import type { Millis, Offset, TopicId } from '../../common/ids.ts'
 import type { AcknowledgeType } from '../../common/share-groups.ts'
@@ -18,7 +18,7 @@ export interface AcquiredOffsets {
   readonly deliveryCount: number
 }
 
-/** What to do with acquired offsets. Only Samsa's brokers read the reason. */
+/** The acknowledgement to send for acquired offsets. Only Samsa's brokers read the reason. */
 export interface Verdict {
   readonly type: Exclude<AcknowledgeType, 'renew'>
   readonly reason?: string | undefined

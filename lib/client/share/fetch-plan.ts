@@ -5,7 +5,7 @@
 import type { Millis } from '../../common/ids.ts'
 import type { FetchLimits } from './share-session.ts'
 
-/** What the plan needs to know about a broker that leads assigned partitions. */
+/** The state of a broker that leads assigned partitions, as far as it affects the fetch plan. */
 export interface FetchSource {
   /** Whether a fetch can be sent now. */
   readonly isReady: boolean

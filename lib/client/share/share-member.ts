@@ -1,6 +1,6 @@
 /**
- * A member of a share group. Its assignment only says where to fetch: other members read the same partitions, and
- * nothing has to be revoked.
+ * A member of a share group. Its assignment only determines which partitions it fetches from. Other members read the
+ * same partitions, so nothing has to be revoked.
  */
 import { backoffMs } from '../../common/backoff.ts'
 import type { Millis, NodeId, TopicId } from '../../common/ids.ts'
