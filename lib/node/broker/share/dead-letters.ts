@@ -30,7 +30,7 @@ export interface DeadLetterSource {
   readonly isOpen: () => boolean
 }
 
-/** Archives those of the given offsets that are still waiting for a dead letter. */
+/** Archives the given offsets if they are still waiting for a dead letter. */
 export type Archive = (offsets: OffsetRange, outcome: 'deadLettered' | 'discarded') => void
 
 interface Letter {

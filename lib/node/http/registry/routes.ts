@@ -27,7 +27,10 @@ export function registryRoutes(options: HttpOptions, kafka: Kafka): Hono {
   })
 }
 
-/** Forwards a request. A deletion of the latest version gets its number first, or a retry would delete another one. */
+/**
+ * Forwards a request. A request to delete the latest version is first resolved to a version number, because a retry
+ * would otherwise delete a second version.
+ */
 async function forward({ registryTransport: send }: Kafka, request: RegistryRequest): Promise<RegistryResponse> {
   const [, versions, query = ''] =
     /^([^?]*\/subjects\/[^/?]+\/versions)\/(?:latest|-1)\/?(\?.*)?$/i.exec(request.path) ?? []
