@@ -26,7 +26,7 @@ interface Expected {
   acknowledged: number
 }
 
-/** What happened since the last process ended. */
+/** The events between the exit of the last process and the start of the next. */
 type Pause = 'nothing' | 'some memory needed' | 'all memory needed' | 'power loss'
 
 const pauses: readonly Pause[] = ['nothing', 'some memory needed', 'all memory needed', 'power loss']

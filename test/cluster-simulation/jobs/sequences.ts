@@ -1,6 +1,6 @@
 /**
  * An idempotent producer that also sends batches out of sequence, as pipelining clients do after a failed request.
- * Whichever replica leads, it rejects a batch after a gap, and answers a duplicate with the offset of the original.
+ * Whichever replica leads, it rejects a batch after a gap, and responds to a duplicate with the offset of the original.
  */
 import { checkCode } from '../../../lib/client/errors.ts'
 import { errorName } from '../../../lib/common/errors.ts'

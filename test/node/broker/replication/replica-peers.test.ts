@@ -1,4 +1,4 @@
-/** Replication over real loopback connections, also after restarts. */
+/** Tests replication over real loopback connections, including after restarts. */
 import t, { type Test } from 'tap'
 import { ReplicationService } from '../../../../lib/node/broker/replication/replication-service.ts'
 import { PeerRouter } from '../../../../lib/node/start/listeners/peer-router.ts'

@@ -85,7 +85,7 @@ t.test('a node enforces every type of quota', async (t) => {
       clientSoftwareVersion: '1',
     })
     t.equal(throttleTimeMs, 1000, 'the throttle time is at most one window')
-    // Remove the quota, because it throttles this test's own connection too.
+    // The admin connection has the same client id, so this request is throttled too.
     await set('request_percentage', undefined)
   })
 
