@@ -24,9 +24,7 @@ const replaced: Readonly<Record<string, string>> = {
 
 /** Node.js modules that perform no I/O and need no replacement. */
 const pure: ReadonlySet<string> = new Set(
-  ['buffer', 'diagnostics_channel', 'events', 'module', 'path', 'stream', 'url', 'util', 'zlib'].map(
-    (name) => `node:${name}`,
-  ),
+  ['buffer', 'diagnostics_channel', 'events', 'module', 'stream', 'url', 'util', 'zlib'].map((name) => `node:${name}`),
 )
 
 const load = createRequire(import.meta.url)
@@ -45,6 +43,8 @@ const simulatedMachine: Plugin = {
   setup(bundler) {
     const modules = resolve(folder, 'modules')
     bundler.onResolve({ filter: /^(node:.*|level)$/ }, ({ path, importer }) => {
+      // The simulated disk has the paths of Linux, whichever system runs the test.
+      if (path === 'node:path') return { path: 'node:path/posix', external: true }
       const module = replaced[path]
       if (pure.has(path) || importer.startsWith(modules)) return { path, external: true }
       return module === undefined ? { path, namespace: 'absent' } : { path: join(modules, `${module}.ts`) }

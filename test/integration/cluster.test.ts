@@ -4,9 +4,9 @@
  */
 import t, { type Test } from 'tap'
 import { assertMatch } from '../support/assertions.ts'
+import { withoutSignals } from '../support/children.ts'
 import { type ClusterNode, type Creation, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
-import { withoutSignals } from '../support/children.ts'
 
 const three = await startCluster()
 t.teardown(() => three.end())

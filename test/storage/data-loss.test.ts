@@ -1,11 +1,11 @@
 /** Tests the detection of lost writes at startup: after a clean shutdown, a kill, and a restart of the machine. */
-import { appendFileSync, cpSync, readdirSync, rmSync } from 'node:fs'
+import { appendFileSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import type { StoreOptions } from '../../storage/open.ts'
 import type { Store } from '../../storage/types.ts'
-import { appendOne, openTestStore, partition, temporaryDirectory } from './stores.ts'
+import { appendOne, copyStore, openTestStore, partition, temporaryDirectory } from './stores.ts'
 
 const [monday, tuesday] = ['0d0c1c3e-6a7f-4a0e-9f5e-3c5a2f1b7a10', '7e2b9d64-1c58-4b7d-8a59-b0f1d2c3e4f5']
 
@@ -23,7 +23,7 @@ async function killed(bootId: string | undefined, options: Partial<StoreOptions>
   const [directory, copy] = [newDirectory(), newDirectory()]
   const store = await opened(directory, bootId, options)
   await appendOne(await store.logs.open(partition(0)))
-  cpSync(directory, copy, { recursive: true, filter: (source) => !source.endsWith('LOCK') })
+  copyStore(directory, copy)
   await store.close()
   return copy
 }
@@ -53,7 +53,7 @@ t.test('a power loss soon after startup is detected, even if the previous shutdo
   await first.close()
   const store = await opened(directory, monday)
   await appendOne(await store.logs.open(partition(0)))
-  cpSync(directory, copy, { recursive: true, filter: (source) => !source.endsWith('LOCK') })
+  copyStore(directory, copy)
   await store.close()
   // The second process has not synced its journal file.
   rmSync(join(copy, 'journal', readdirSync(join(copy, 'journal')).sort().at(-1) ?? ''))
@@ -89,7 +89,7 @@ t.test('data loss is reported at every startup until `lossReported` is called', 
 t.test('a loss is still reported if the process is killed before reporting it', async (t) => {
   const [directory, copy] = [await killed(monday), newDirectory()]
   const store = await opened(directory, tuesday)
-  cpSync(directory, copy, { recursive: true, filter: (source) => !source.endsWith('LOCK') })
+  copyStore(directory, copy)
   await store.close()
   t.notOk(await keeps(copy, tuesday), 'though the machine has not restarted since')
 })

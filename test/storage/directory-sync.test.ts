@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import t from 'tap'
 import { openTestStore, temporaryDirectory } from './stores.ts'
 
-t.test('a new store syncs its directory, and the directories that were created for it', async (t) => {
+const skip = process.platform === 'win32' && 'Windows cannot sync a directory'
+
+t.test('a new store syncs its directory, and the directories that were created for it', { skip }, async (t) => {
   /** The entries of each directory at the time of its last sync. */
   const synced = new Map<string, readonly string[]>()
   const { open } = fs.promises

@@ -1,12 +1,12 @@
 /** A copy of a directory that was not closed is treated as having lost data. */
-import { cpSync, renameSync } from 'node:fs'
+import { renameSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { emptyHistory } from '../../lib/node/start/disk/history-rules.ts'
-import { openTestStore, temporaryDirectory } from './stores.ts'
+import { copyStore, openTestStore, temporaryDirectory } from './stores.ts'
 
 const root = temporaryDirectory()
-const copy = (from, to) => cpSync(join(root, from), join(root, to), { recursive: true })
+const copy = (from, to) => copyStore(join(root, from), join(root, to))
 
 async function stateOf(name) {
   const store = await openTestStore(join(root, name), { flushesBeforeAck: true })

@@ -2,7 +2,7 @@
  * The log features that replication needs: high watermarks that survive a restart, logs that start inside a batch, and
  * producer state after a truncation.
  */
-import { cpSync, readdirSync, rmSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { baseOffset } from '../../lib/common/record-batch.ts'
@@ -14,14 +14,14 @@ import type { PartitionLog, Store } from '../../storage/types.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { Disk } from './failing-disk.ts'
-import { appendOne, openTestStore, partition, readAll, small, temporaryDirectory } from './stores.ts'
+import { appendOne, copyStore, openTestStore, partition, readAll, small, temporaryDirectory } from './stores.ts'
 
 const [a, b] = [partition(1), partition(2)]
 
 /** Returns a copy of the directory as a killed process would leave it. */
 function copyOf(directory: string): string {
   const copy = temporaryDirectory()
-  cpSync(directory, copy, { recursive: true })
+  copyStore(directory, copy)
   return copy
 }
 

@@ -1,7 +1,6 @@
 /**
  * Leader epochs and producer state of a log follow Kafka's rules, and are restored after a restart and a truncation.
  */
-import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { type Database, openLevel } from '../../storage/database.ts'
@@ -12,7 +11,7 @@ import { ProducerStates } from '../../storage/log/producer-states.ts'
 import type { MetadataEntry, PartitionLog, Store } from '../../storage/types.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
-import { appendMetadata, appendOne, openTestStore, partition, small, temporaryDirectory } from './stores.ts'
+import { appendMetadata, appendOne, copyStore, openTestStore, partition, small, temporaryDirectory } from './stores.ts'
 
 t.test('a log tracks the start and end offsets of its leader epochs', async (t) => {
   const epochs = new LeaderEpochs()
@@ -73,7 +72,7 @@ t.test('leader epochs with an offset gap between them keep their end offsets acr
   ]
   t.strictSame(seen(log), ends, 'for readers of the first epoch, and for replicas with its records')
   const copy = temporaryDirectory()
-  cpSync(directory, copy, { recursive: true })
+  copyStore(directory, copy)
   const killed = await openTestStore(copy, small)
   t.strictSame(seen(await killed.logs.open(partition(1))), ends, 'after a kill')
   await killed.close()

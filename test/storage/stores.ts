@@ -32,7 +32,14 @@ export function keepingLogger(): Logger & { readonly lines: { level: string; mes
 /** A temporary directory, removed when the process exits. */
 export function temporaryDirectory(): string {
   const path = mkdtempSync(join(tmpdir(), 'samsa-storage-'))
-  process.on('exit', () => rmSync(path, { recursive: true, force: true }))
+  process.on('exit', () => {
+    try {
+      rmSync(path, { recursive: true, force: true })
+    } catch (error) {
+      // Windows may not delete the files of a store that a test has left open to simulate a kill.
+      if (process.platform !== 'win32') throw error
+    }
+  })
   return path
 }
 
@@ -52,7 +59,7 @@ export function copyRunningStore(directory: string, copy: string, copyMore: () =
     const before = listing()
     try {
       rmSync(copy, { recursive: true, force: true })
-      cpSync(directory, copy, { recursive: true, filter: (source) => !source.endsWith('LOCK') })
+      copyStore(directory, copy)
       copyMore()
     } catch (error) {
       if ((error as { code?: string }).code !== 'ENOENT') throw error
@@ -126,4 +133,9 @@ export async function readAll(
 /** Appends to the metadata log. */
 export function appendMetadata(store: Store, append: readonly MetadataEntry[]): Promise<void> {
   return store.metadata.write({ quorumState: undefined, install: undefined, truncateTo: undefined, append })
+}
+
+/** Copies the directory of a store, which may be open. Windows cannot read the lock file of an open store. */
+export function copyStore(directory: string, copy: string): void {
+  cpSync(directory, copy, { recursive: true, filter: (source) => !source.endsWith('LOCK') })
 }

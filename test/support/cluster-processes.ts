@@ -8,7 +8,7 @@ import { nodeFlags } from '../../lib/node/start/process/garbage-collection.ts'
 import { systemRandom } from '../../lib/common/system-deps.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
-import { type Child, type Ending, startChild } from './children.ts'
+import { type Child, type Ending, startChild, withoutSignals } from './children.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { escapeProperty } from '../../lib/config/parse.ts'
 import { program, removeFolder, temporaryFolder } from './node-process.ts'
@@ -224,7 +224,7 @@ export class ClusterProcesses {
 
   /** Kills all nodes and removes the folder. */
   async end(): Promise<void> {
-    for (const node of this.nodes) node.signal('SIGCONT')
+    if (!withoutSignals) for (const node of this.nodes) node.signal('SIGCONT')
     await Promise.all(this.nodes.map((node) => node.kill()))
     await removeFolder(this.folder)
   }
