@@ -33,6 +33,7 @@ interface Held {
 class SlowDisk {
   readonly faults: Faults = { ...sound }
   readonly #disk: Disk
+  #currentIndex: Database | undefined
   #heldRead: (Held & { readonly key: Buffer }) | undefined
   #heldWrite: (Held & { readonly type: Operation['type']; readonly key: Buffer }) | undefined
 
@@ -42,6 +43,7 @@ class SlowDisk {
 
   /** Opens the store for the next process. The previous one counts as killed unless it closed its store. */
   open(): Promise<Store> {
+    this.#currentIndex = undefined
     return openTestStore(undefined, {
       clock,
       journalFileBytes: 64 << 10,
@@ -52,7 +54,7 @@ class SlowDisk {
   }
 
   #holding(index: Database): Database {
-    return {
+    const holding: Database = {
       ...index,
       get: async (key) => {
         const held = this.#heldRead
@@ -63,6 +65,8 @@ class SlowDisk {
         return index.get(key)
       },
       write: async (operations, sync) => {
+        // A killed process writes nothing more.
+        if (this.#currentIndex !== holding) await new Promise(() => undefined)
         const held = this.#heldWrite
         const isHeld = operations.some(({ type, key }) => type === held?.type && key.equals(held.key))
         await index.write(operations, sync)
@@ -71,6 +75,7 @@ class SlowDisk {
         await held?.released.promise
       },
     }
+    return (this.#currentIndex = holding)
   }
 
   /** Pauses reads of this index page until `released` is resolved. */

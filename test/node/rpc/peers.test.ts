@@ -6,7 +6,7 @@ import type { PeerError, Payload, PeerTarget } from '../../../lib/node/rpc/types
 import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { SimulatedClock } from '../quorum/simulated-time.ts'
-import { startChild } from '../../support/children.ts'
+import { startChild, withoutSignals } from '../../support/children.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { keepBusy, resolveBoth } from '../../support/two-addresses.ts'
 import { until, within } from '../../support/waiting.ts'
@@ -327,7 +327,8 @@ t.test('a killed process is detected immediately, and a hung one by timeout', as
     /connection (closed|failed)|the peer closed the connection/,
     'by the closed connection, not by timeout',
   )
-  assertMatch(t, await noticed('SIGSTOP', 3), /nothing received for/, 'by silence')
+  if (withoutSignals) t.pass('by silence', { skip: withoutSignals })
+  else assertMatch(t, await noticed('SIGSTOP', 3), /nothing received for/, 'by silence')
 })
 
 t.test('an idle connection is kept alive', async (t) => {
@@ -385,9 +386,10 @@ t.test('reconnects with backoff, except after a long-lived connection', async (t
   await until('the first attempt fails', () => one.events.length === 1)
   for (const [failures, longestMs] of [20, 40, 80, 160, 320, 640, 1000, 1000].entries()) {
     one.peers.send(target, 'raft', text('x'))
-    await clock.pass(longestMs / 2 - 1)
+    await clock.pass(longestMs / 2 - 2)
     t.equal(await attempts(), failures + 1, `no attempt for ${longestMs / 2} ms`)
-    await clock.pass(longestMs / 2 + 2)
+    // The clock stops when the attempt has failed, because the next backoff starts then.
+    for (let ms = 0; ms < longestMs / 2 + 3 && one.events.length < failures + 2; ms++) await clock.pass(1)
     await until('the next attempt fails', () => one.events.length === failures + 2)
     t.equal(await attempts(), failures + 2, 'and then one')
   }

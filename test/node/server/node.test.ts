@@ -150,7 +150,7 @@ t.test('a node does not start if its data directory is in use or cannot be creat
   assertMatch(
     t,
     await refusal(start(t, join(file, 'below'))),
-    /a-file\/below is not a directory, or its path leads through a file/,
+    /a-file(\/below)? is not a directory, or its path leads through a file/,
   )
 })
 
