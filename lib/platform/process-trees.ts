@@ -10,7 +10,8 @@ import { isWindows, windowsProgram } from './system.ts'
 export const hasProcessGroups = !isWindows
 
 /** Returns the file that a shell would run for a program, or undefined if there is none. */
-export function findProgram(program: string, path = process.env['PATH'] ?? ''): string | undefined {
+export function findProgram(program: string): string | undefined {
+  const path = process.env['PATH'] ?? '/usr/bin:/bin'
   const folders = [...(isWindows ? ['.'] : []), ...path.split(delimiter).map((folder) => folder.replaceAll('"', ''))]
   const bases = basename(program) === program ? folders.map((folder) => join(folder, program)) : [program]
   const extensions = isWindows ? (process.env['PATHEXT'] ?? '.COM;.EXE;.BAT;.CMD').split(';') : []
@@ -19,16 +20,23 @@ export function findProgram(program: string, path = process.env['PATH'] ?? ''): 
 
 /**
  * Returns the first argument that a batch file, such as npm.cmd or mvn.cmd, cannot pass on intact. cmd.exe ends a
- * command at a line break, and an embedded quote exposes the operators that follow it when the file expands `%*`.
+ * command at a line break, may expand `%NAME%`, and runs the operators after an embedded quote when it expands `%*`.
  */
 export function unpassableArgument([program = '', ...args]: readonly string[]): string | undefined {
   if (!isWindows || !/^\.(cmd|bat)$/i.test(extname(findProgram(program) ?? ''))) return undefined
   let isExposed = false
-  return args.find((argument) =>
-    [...argument].some((character) => {
-      if (character === '"') isExposed = !isExposed
-      return /[\r\n]/.test(character) || (isExposed && /[&|<>^]/.test(character))
-    }),
+  const hasVariable = (argument: string): boolean =>
+    argument
+      .split('%')
+      .slice(1, -1)
+      .some((name) => process.env[name] !== undefined)
+  return args.find(
+    (argument) =>
+      hasVariable(argument) ||
+      [...argument].some((character) => {
+        if (character === '"') isExposed = !isExposed
+        return /[\r\n]/.test(character) || (isExposed && /[&|<>^]/.test(character))
+      }),
   )
 }
 

@@ -2,7 +2,13 @@
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import t from 'tap'
-import { findProgram, signalTree, spawnCleanup, spawnCommand } from '../../lib/platform/process-trees.ts'
+import {
+  findProgram,
+  signalTree,
+  spawnCleanup,
+  spawnCommand,
+  unpassableArgument,
+} from '../../lib/platform/process-trees.ts'
 import { isRunning } from '../support/children.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
@@ -21,6 +27,14 @@ async function startTree(folder: string) {
 t.test('a program is found without its extension', async (t) => {
   t.ok(findProgram('npm'))
   t.equal(findProgram('no-such-program'), undefined)
+})
+
+t.test('only a batch file on Windows rejects arguments that cmd.exe would change', async (t) => {
+  const changed = ['two\nlines', '%PATH%', '{"a":"b&c"}']
+  const rejectedBy = (program: string) =>
+    ['a&b', '{"a":"b"}', '50% of 10%', ...changed].filter((argument) => unpassableArgument([program, argument]))
+  t.strictSame(rejectedBy('npm'), process.platform === 'win32' ? changed : [])
+  t.strictSame(rejectedBy(process.execPath), [])
 })
 
 t.test('a killed command takes its child with it', async (t) => {

@@ -55,20 +55,15 @@ export async function runCommand(
   }
 }
 
-/** Throws Failure if the command cannot be run, so that no cluster is started for it. */
+/** Throws Failure if the command does not exist, or would not receive its arguments intact. */
 export function requireCommand(command: readonly string[]): void {
   const [program = ''] = command
   if (findProgram(program) === undefined)
     throw startFailure(program, Object.assign(new Error('not found'), { code: 'ENOENT' }))
-  requirePassableArguments(command)
-}
-
-/** Throws Failure if the command would not receive its arguments intact. */
-export function requirePassableArguments(command: readonly string[]): void {
   const argument = unpassableArgument(command)
   if (argument === undefined) return
   throw usageFailure(
-    `"${command[0]}" is a batch file, which cannot receive the argument ${JSON.stringify(argument)} intact.`,
+    `"${program}" is a batch file, which cannot receive the argument ${JSON.stringify(argument)} intact.`,
     'Pass that value in an environment variable or in a file.',
   )
 }

@@ -12,7 +12,7 @@ import { nodeFaults } from '../chaos/fault-words.ts'
 import { say } from '../shared/output.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { exitWithSignal } from '../../../platform/signals.ts'
-import { type CommandEnding, requirePassableArguments, runCommand } from './command-process.ts'
+import { type CommandEnding, requireCommand, runCommand } from './command-process.ts'
 import {
   emptyFolder,
   environment,
@@ -26,7 +26,7 @@ import { Watchdog } from './watchdog.ts'
 /** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */
 export async function exec(command: readonly string[], flags: ExecFlags): Promise<number> {
   rejectReservedKeys(flags.set ?? [])
-  requirePassableArguments(command)
+  requireCommand(command)
   if (flags.faults !== undefined) nodeFaults(flags.faults, flags.nodes ?? 1)
   const applyTopics =
     flags.topics === undefined ? undefined : await (await import('../topic/apply.ts')).prepareTopics(flags.topics)
