@@ -16,8 +16,9 @@ function original<Name extends GlobalName>(name: Name): (typeof globalThis)[Name
 const { now } = globalThis.Date
 const isNative = Function.prototype.toString.call(now).includes('[native code]')
 const wallClock = isNative ? now : (runInNewContext('Date.now') as () => number)
-// Fake timers mark the objects that they replace with their clock.
-const monotonicClock = 'clock' in performance ? () => process.uptime() * 1000 : performance.now.bind(performance)
+// Fake timers shadow the inherited `now` with a property of the object itself. In Bun, `now` is not inherited.
+const inherited = Object.getPrototypeOf(performance) as Partial<typeof performance>
+const monotonicClock = (inherited.now ?? performance.now).bind(performance)
 
 export const setTimeout = original('setTimeout')
 export const setInterval = original('setInterval')
@@ -26,4 +27,5 @@ export const clearTimeout = original('clearTimeout')
 export const clearInterval = original('clearInterval')
 export const clearImmediate = original('clearImmediate')
 export const queueMicrotask = original('queueMicrotask')
-export { wallClock as 'Date.now', monotonicClock as 'performance.now' }
+// memory-level uses `global.setImmediate`.
+export { setImmediate as 'global.setImmediate', wallClock as 'Date.now', monotonicClock as 'performance.now' }

@@ -49,7 +49,7 @@ export function unregisterSocket(name: string): void {
   }
 }
 
-/** Lists the names of this user's sockets, including those of processes that were killed. */
+/** Lists the names of this user's sockets, including the sockets of killed processes. */
 export function socketNames(): readonly string[] {
   return isPrivate(socketDirectory()) ? readdirSync(socketDirectory()) : []
 }

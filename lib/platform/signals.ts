@@ -2,7 +2,7 @@
 import { basename } from 'node:path'
 import { isWindows } from './system.ts'
 
-/** What one process can do to another. */
+/** An action that one process performs on another. */
 export type ProcessAction = 'stop' | 'kill' | 'pause' | 'resume'
 
 const signalNames = { stop: 'SIGTERM', kill: 'SIGKILL', pause: 'SIGSTOP', resume: 'SIGCONT' } as const

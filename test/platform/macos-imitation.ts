@@ -1,6 +1,6 @@
 /**
  * Imitates macOS on Linux, with a copy of the build that takes the code paths of macOS. The kernel, `ps` and the native
- * binaries are still those of Linux, so this shows only that Samsa's own code for macOS works.
+ * binaries still come from Linux, so this shows only that Samsa's own code for macOS works.
  */
 import { cp, readdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'

@@ -54,7 +54,7 @@ export async function copyDataDirectory(from: string, to: string): Promise<void>
   }
 }
 
-/** Returns a text that changes whenever a file of the directory is created, deleted or written to. */
+/** Returns a string that changes whenever a file of the directory is created, deleted or written to. */
 async function fingerprint(directory: string): Promise<string> {
   const names = (await readdir(directory, { recursive: true }).catch(() => [])).sort()
   const files = names.map(async (name) => {

@@ -8,7 +8,7 @@ const suspensionMs = 5000
 
 /**
  * Wraps a clock so that its monotonic time skips suspensions. Linux does that for sleep, but macOS and Windows do not,
- * so every deadline would expire at once when the machine wakes up.
+ * so every deadline would expire immediately when the machine wakes up.
  */
 export function withoutSuspensions(clock: Clock): Clock {
   let [lastReading, skippedMs] = [clock.monotonic(), 0]

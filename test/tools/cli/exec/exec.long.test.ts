@@ -52,7 +52,8 @@ t.test(
 t.test('forwards signals to the command, with two instances running concurrently', async (t) => {
   const [trapping, other] = await Promise.all([
     startExec([], 'trap "echo trapped; exit 3" TERM; echo "$KAFKA_BROKERS"; while :; do sleep 0.05; done'),
-    startExec(['--'], 'echo "$KAFKA_BROKERS"; sleep 1000'),
+    // A shell acts on SIGINT only after its current command, which may have started too late to receive the signal.
+    startExec(['--'], 'echo "$KAFKA_BROKERS"; while :; do sleep 0.05; done'),
   ])
   t.not(await lineOf(trapping), await lineOf(other))
   trapping.process.kill('SIGTERM')
