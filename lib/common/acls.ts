@@ -108,3 +108,14 @@ function matchesPattern({ patternType, resourceName: filterName }: AclFilter, ac
   if (patternType !== 'match') return false
   return acl.patternType === 'prefixed' ? filterName.startsWith(acl.resourceName) : acl.resourceName === anyName
 }
+
+/** A filter that matches all ACLs. */
+export const everyAcl: AclFilter = {
+  resourceType: undefined,
+  patternType: undefined,
+  resourceName: undefined,
+  principal: undefined,
+  host: undefined,
+  operation: undefined,
+  permission: undefined,
+}

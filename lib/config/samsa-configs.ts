@@ -103,6 +103,12 @@ export const samsaConfigs = {
     'Origins of other web pages that can call the HTTP listener from a browser (CORS), such as the development server `http://localhost:5173`. Such a page acts with all permissions of the authenticated user.',
     { importance: 'low' },
   ),
+  'samsa.http.connect.url': define(
+    'string',
+    null,
+    "URL of a Connect worker's REST API, such as `http://127.0.0.1:8083`. The web UI shows the connectors of this worker to users who may describe the cluster. Users who may alter the cluster can pause, resume and restart them.",
+    { importance: 'low' },
+  ),
   'samsa.schema.registry.listener': define(
     'string',
     null,

@@ -114,7 +114,13 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/http/guard.ts',
     'lib/node/http/input.ts',
   ],
-  'lib/node/page': ['lib/node/http', 'lib/client'], // types of the API responses
+  'lib/node/page': [
+    'lib/node/http', // types of the API responses
+    'lib/client',
+    'lib/common/acls.ts',
+    'lib/common/quantities.ts',
+    'lib/common/traffic.ts',
+  ],
   'lib/tools/sql': [
     'lib/common',
     'lib/sql',
@@ -270,6 +276,8 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   '@cfworker/json-schema': ['lib/schema/json-schema'],
   valibot: ['lib/node/http', 'lib/node/registry', 'lib/tools/connect'],
   preact: ['lib/node/page'],
+  uplot: ['lib/node/page'],
+  diff: ['lib/node/page'],
   '@peculiar/x509': ['lib/tools/cli/cert'],
   'reflect-metadata': ['lib/tools/cli/cert'],
 }

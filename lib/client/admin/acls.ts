@@ -12,6 +12,7 @@ import type { Millis } from '../../common/ids.ts'
 import { describeAcls } from '../../protocol/schemas/29-describe-acls.ts'
 import { createAcls as createAclsApi } from '../../protocol/schemas/30-create-acls.ts'
 import { deleteAcls as deleteAclsApi } from '../../protocol/schemas/31-delete-acls.ts'
+import { describeCluster } from '../../protocol/schemas/60-describe-cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { checkCode } from '../errors.ts'
 import { retryChange } from './changes.ts'
@@ -90,5 +91,15 @@ export async function deleteAcls(
     for (const { errorCode, errorMessage } of filterResults)
       checkCode(errorCode, connection.address, errorMessage, { operation: 'alter' })
     return filterResults.flatMap(({ matchingAcls }) => matchingAcls.flatMap((acl) => aclOf(acl) ?? []))
+  })
+}
+
+/** Returns the operations that the client may perform on the cluster, as a bit field of `operationCodes`. */
+export async function allowedClusterOperations(cluster: Cluster, timeoutMs: Millis): Promise<number> {
+  return cluster.retry(timeoutMs, async () => {
+    const connection = await cluster.anyBroker()
+    const response = await connection.request(describeCluster, { includeClusterAuthorizedOperations: true })
+    checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'describe' })
+    return response.clusterAuthorizedOperations
   })
 }

@@ -3,7 +3,7 @@ import type { Millis, NodeId } from '../../common/ids.ts'
 import { describeLogDirs as describeLogDirsApi } from '../../protocol/schemas/35-describe-log-dirs.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
-import { checkCode } from '../errors.ts'
+import { checkCode, isTransient } from '../errors.ts'
 import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
 
 /** Returns whether a broker's disk is full. Brokers older than Kafka 3.3 do not report this, so the result is false. */
@@ -80,4 +80,22 @@ export async function replicaSizes(
       )
     })
   })
+}
+
+/** The timeout for a broker to report the sizes of its replicas. */
+const maxSizesMs = 3000
+
+/** Returns the sizes of the partitions' replicas on one broker, or an empty list if it does not respond. */
+export async function sizesOnBroker(
+  cluster: Cluster,
+  broker: number,
+  partitions: readonly NamedPartition[],
+  timeoutMs: number,
+): Promise<readonly ReplicaSize[]> {
+  try {
+    return await replicaSizes(cluster, broker, partitions, Math.min(timeoutMs, maxSizesMs))
+  } catch (error) {
+    if (!isTransient(error)) throw error
+    return []
+  }
 }

@@ -3,11 +3,15 @@ import { Hono } from 'hono'
 import { chaosRoutes } from './api/chaos.ts'
 import { clusterRoutes } from './api/cluster.ts'
 import { configRoutes } from './api/configs.ts'
+import { connectorRoutes } from './api/connectors.ts'
 import { groupRoutes } from './api/groups.ts'
+import { operationRoutes } from './api/operations.ts'
+import { recordSearchRoutes } from './api/record-search.ts'
 import { recordStreamRoutes } from './api/record-stream.ts'
 import { recordRoutes } from './api/records.ts'
 import { schemaRoutes } from './api/schemas.ts'
 import { topicRoutes } from './api/topics.ts'
+import { trafficRoutes } from './api/traffic.ts'
 import { createApp } from './guard.ts'
 import { Kafka } from './kafka.ts'
 import { liveRoutes } from './live/routes.ts'
@@ -50,9 +54,13 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   app.route('/api', clusterRoutes(options, kafka))
   app.route('/api', topicRoutes(kafka, topology))
   app.route('/api', recordRoutes(kafka, stopped))
+  app.route('/api', recordSearchRoutes(kafka, streams))
   app.route('/api', schemaRoutes(kafka))
   app.route('/api', groupRoutes(kafka))
   app.route('/api', configRoutes(kafka))
+  app.route('/api', trafficRoutes(kafka))
+  app.route('/api', operationRoutes(kafka))
+  app.route('/api', connectorRoutes(options, kafka))
   app.route('/api', liveRoutes(options, kafka, topology, streams))
   app.route('/api', chaosRoutes(options, token))
   app.route('/', registryRoutes(options, kafka))

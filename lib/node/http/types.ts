@@ -1,5 +1,5 @@
 /** The options and dependencies of the HTTP server. */
-import type { TopicDescription } from '../../client/admin/partitions.ts'
+import type { PartitionDescription, TopicDescription } from '../../client/admin/partitions.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Address } from '../../common/address.ts'
 import type { NodeId, Timestamp } from '../../common/ids.ts'
@@ -19,6 +19,8 @@ export interface HttpOptions {
   readonly isRegistryOnly?: boolean
   /** The node that this server is part of; undefined for `samsa http`. */
   readonly node: LocalNode | undefined
+  /** The URL of a Connect worker's REST API, whose connectors the web UI shows. */
+  readonly connectUrl?: string | undefined
   /** The authenticator. If undefined, there is no authentication, and all requests use the server's own credentials. */
   readonly logIn?: LogIn | undefined
 }
@@ -41,10 +43,15 @@ export interface HttpDeps extends ClientDeps {
   readonly logger: Logger
 }
 
+/** A topic whose partitions name the replicas that a reassignment is adding, if those are known. */
+export interface TopicWithAdding extends Omit<TopicDescription, 'partitions'> {
+  readonly partitions: readonly (PartitionDescription & { readonly adding?: readonly NodeId[] })[]
+}
+
 /** The node's in-memory view of the cluster's topics. */
 export interface NodeTopics {
   /** Describes the named topics, or all topics for null. Throws ClientError while the node is starting. */
-  describe(names: readonly string[] | null): readonly TopicDescription[]
+  describe(names: readonly string[] | null): readonly TopicWithAdding[]
   /** Calls back with the names of changed and deleted topics, until the returned function is called. */
   onChange(listener: (names: readonly string[]) => void): () => void
 }

@@ -12,6 +12,8 @@ import type { FetchSessions } from './apis/shared/fetch-sessions.ts'
 import type { Client, KnownActivity } from './monitoring/group-activity-types.ts'
 import type { RequestUsage } from './throttling/throttling.ts'
 import type { ThrottledClients } from './throttling/throttled-clients.ts'
+import type { ClusterEvents } from './monitoring/cluster-events.ts'
+import type { TrafficHistory } from './monitoring/traffic-history.ts'
 
 /** The client that sent a request, and its connection. */
 export interface RequestContext {
@@ -39,6 +41,12 @@ export interface DiskSpace {
   readonly usableBytes: number
 }
 
+/** The recent traffic and events that a node records. */
+export interface RecentHistory {
+  readonly traffic: TrafficHistory
+  readonly events: ClusterEvents
+}
+
 /** The parts of a node that handlers use. */
 export interface Services {
   readonly nodeId: NodeId
@@ -50,6 +58,8 @@ export interface Services {
   /** Returns the tracked activity of a group and of the given clients. */
   readonly groupActivity: { describe(groupId: string, others: readonly Client[], caller: AbortSignal): KnownActivity }
   readonly throttledClients: Pick<ThrottledClients, 'current'>
+  /** Undefined unless the node has an HTTP listener. */
+  readonly history?: RecentHistory | undefined
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger

@@ -1,6 +1,5 @@
 /** The view of this node that its HTTP listener serves. Each startup phase adds the components that it has started. */
 import type { Broker } from '../broker/types.ts'
-import type { TopicDescription } from '../../client/admin/partitions.ts'
 import { ClientError } from '../../client/errors.ts'
 import { type Address, formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
@@ -9,7 +8,7 @@ import type { StopVerdict } from '../../common/stop-safety.ts'
 import { isInternalTopic } from '../../config/internal-topics.ts'
 import { isHttpListener } from '../../config/listeners.ts'
 import { type BrokerConfig, dataDirOf, authenticationListener, nodeIdOf } from '../../config/resolve.ts'
-import type { LocalNode, NodeTopics } from '../http/types.ts'
+import type { LocalNode, NodeTopics, TopicWithAdding } from '../http/types.ts'
 import type { MetricFamily } from '../http/metrics/families.ts'
 import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
@@ -133,7 +132,7 @@ export class LocalNodeView implements LocalNode {
     return [...(await this.counters.families(quorum, broker)), ...(certificates ? [certificates.metric()] : [])]
   }
 
-  #describe(names: readonly string[] | null): readonly TopicDescription[] {
+  #describe(names: readonly string[] | null): readonly TopicWithAdding[] {
     const { quorum } = this.#parts
     if (quorum === undefined) throw new ClientError('connect', 'The node is starting.')
     const { topicsByName, brokers } = quorum.image
@@ -143,17 +142,20 @@ export class LocalNodeView implements LocalNode {
       id: topic.topicId,
       error: 'NONE',
       internal: isInternalTopic(topic.name),
-      partitions: topic.partitions.map(({ partition, leader, leaderEpoch, replicas, isr, elr, lastKnownElr }) => ({
-        partition,
-        error: leader < 0 ? 'LEADER_NOT_AVAILABLE' : 'NONE',
-        leader,
-        leaderEpoch,
-        replicas,
-        isr,
-        offline: replicas.filter(isDown),
-        elr,
-        lastKnownElr,
-      })),
+      partitions: topic.partitions.map(
+        ({ partition, leader, leaderEpoch, replicas, isr, elr, lastKnownElr, addingReplicas }) => ({
+          partition,
+          error: leader < 0 ? 'LEADER_NOT_AVAILABLE' : 'NONE',
+          leader,
+          leaderEpoch,
+          replicas,
+          isr,
+          offline: replicas.filter(isDown),
+          elr,
+          lastKnownElr,
+          adding: addingReplicas,
+        }),
+      ),
     }))
   }
 

@@ -197,6 +197,7 @@ function apiServices(context: BrokerContext, broker: Broker, groupActivity: Grou
     fetchSessions: new FetchSessions(config['max.incremental.fetch.session.cache.slots'], sessionEvictionMs, random),
     groupActivity,
     throttledClients: context.view.counters.throttledClients,
+    history: context.view.counters.history,
     clock,
     random,
     logger,

@@ -1,11 +1,10 @@
 /** Builds a reassignment plan from command-line flags, and validates the flags against the cluster. */
 import { describeCluster } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { isTransient } from '../../client/errors.ts'
-import { cordonedBrokers, type ReplicaSize, replicaSizes } from '../../client/admin/log-dirs.ts'
+import { cordonedBrokers, type ReplicaSize, sizesOnBroker } from '../../client/admin/log-dirs.ts'
 import { existingTopics } from '../common/existing-topics.ts'
 import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
-import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
+import { partitionKey } from '../../client/topic-partition.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
 import { plural } from '../../common/quantities.ts'
 import type { PlanBroker } from './placement.ts'
@@ -20,9 +19,6 @@ export interface PlanFlags {
   /** Whether to plan as if the reassignments in progress had completed, so that their copies are not wasted. */
   readonly resumes?: true
 }
-
-/** The timeout for a broker to report the sizes of its replicas. */
-const maxSizesMs = 3000
 
 /** Whether any flag requests a plan. */
 export function requestsPlan({ topics, brokers, drain, replicationFactor }: PlanFlags): boolean {
@@ -106,21 +102,6 @@ export async function sizesOnBrokers(
   const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
   const sizes = brokers.map(({ id }) => sizesOnBroker(cluster, id, partitions, timeoutMs))
   return (await Promise.all(sizes)).flat()
-}
-
-/** Returns the sizes of the partitions' replicas on one broker, or an empty list if it does not respond. */
-export async function sizesOnBroker(
-  cluster: Cluster,
-  broker: number,
-  partitions: readonly NamedPartition[],
-  timeoutMs: number,
-): Promise<readonly ReplicaSize[]> {
-  try {
-    return await replicaSizes(cluster, broker, partitions, Math.min(timeoutMs, maxSizesMs))
-  } catch (error) {
-    if (!isTransient(error)) throw error
-    return []
-  }
 }
 
 function describeBrokers(brokers: readonly PlanBroker[]): string {

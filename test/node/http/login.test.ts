@@ -45,6 +45,8 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
       'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
       'authorizer.class.name': standardAuthorizer,
       'super.users': 'User:admin',
+      // No worker runs at this address, so only a request that passes the permission check gets status 503.
+      'samsa.http.connect.url': `http://127.0.0.1:${await freePort()}`,
       'samsa.initial.security': JSON.stringify([...users, ...acls]),
     },
   })
@@ -113,6 +115,10 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
     )
   })
 
+  await t.test('shows the administration views only to users with permissions on the cluster', (t) =>
+    administration(t, url, admin, app),
+  )
+
   await t.test('the standalone samsa http server also authenticates users and applies their ACLs', async (t) => {
     const bootstrap = parseAddresses(cluster.bootstrap)
     const logIn = clusterLogin(bootstrap, clientDeps())
@@ -134,6 +140,26 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
     t.equal((await app('GET', '/consumers/g/instances/one/subscription')).status, 404)
   })
 })
+
+async function administration(t, url: string, admin: Ask, app: Ask): Promise<void> {
+  const statuses = (who: Ask) =>
+    Promise.all([
+      ...['users', 'acls', 'quotas', 'reassignments', 'traffic', 'connectors'].map((name) =>
+        who('GET', `/api/${name}`),
+      ),
+      who('POST', '/api/connectors/log/pause'),
+    ]).then((responses) => responses.map(({ status }) => status))
+  t.strictSame(await statuses(admin), [200, 200, 200, 200, 200, 503, 503])
+  t.strictSame(await statuses(app), [403, 403, 403, 403, 403, 403, 403])
+  t.equal((await app('GET', '/api/topics/secrets/search?search=tea')).status, 403)
+  const health = (user) =>
+    eventsUntil(
+      `${url}/api/live?health=`,
+      (event, data) => (event === 'health' ? data['topics'] : undefined),
+      headersOf(user),
+    )
+  t.strictSame([await health('admin'), await health('app')], [2, 1], 'the health counts only visible topics')
+}
 
 t.test('serves HTTPS', { skip: withoutOpenssl }, async (t) => {
   const folder = await temporaryFolder()

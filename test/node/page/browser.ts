@@ -1,7 +1,8 @@
 /** Starts a headless Chromium for tests of the web UI. */
-import { accessSync, constants } from 'node:fs'
+import { accessSync, constants, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { delimiter, join } from 'node:path'
-import { type Browser, chromium } from 'playwright-core'
+import { type Browser, chromium, type Page } from 'playwright-core'
 
 const names = ['chromium', 'chromium-browser', 'google-chrome']
 
@@ -27,4 +28,30 @@ export function startChromium(executablePath: string): Promise<Browser> {
     executablePath,
     args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update'],
   })
+}
+
+/** Opens a view through its link in the sidebar. */
+export function navigate(page: Page, name: string): Promise<void> {
+  return page.getByRole('navigation', { name: 'Samsa' }).getByRole('link', { name }).click()
+}
+
+/** Returns the contents of some cells, identified by their row's text and their columns' titles. */
+export function cells(page: Page, row: string, titles: readonly string[]): Promise<readonly string[]> {
+  const found = page.getByRole('row').filter({ hasText: row })
+  return Promise.all(titles.map((title) => found.locator(`[data-title="${title}"]`).innerText()))
+}
+
+/** Returns the value of the statistic with this label. */
+export function figure(page: Page, label: string) {
+  return page.locator(`[data-stat="${label}"] .figure`)
+}
+
+/** Runs axe-core, and returns its serious and critical violations. */
+export async function accessibilityViolations(page: Page): Promise<readonly string[]> {
+  if (await page.evaluate('typeof axe === "undefined"'))
+    await page.evaluate(readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'))
+  const { violations } = await page.evaluate('axe.run({ resultTypes: ["violations"], preload: false })')
+  return violations
+    .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+    .map(({ id, nodes: [first] }) => `${id}: ${first.html} ${first.failureSummary}`)
 }

@@ -8,7 +8,7 @@ import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, samsa, startNodeProcess } from '../../support/node-process.ts'
 import { askAt } from '../http/node-http.ts'
-import { findChromium, startChromium } from './browser.ts'
+import { cells, figure, findChromium, navigate, startChromium } from './browser.ts'
 
 const chromium = findChromium()
 /** Parsing this JSON would round the id, drop a zero and a duplicate field, and lose the line break. */
@@ -39,6 +39,7 @@ t.test(
     const errors: string[] = []
     page.on('pageerror', (error) => errors.push(String(error)))
     await page.goto(url)
+    await navigate(page, 'Live')
     await page.locator('[data-partition="orders/0"]').waitFor()
     t.equal(await page.title(), 'Live – Samsa', 'the live view opens the topic that has records')
     const slow = await openWithSlowResponses(browser, url)
@@ -104,10 +105,6 @@ function cell(page: Page, row: string, title: string): Promise<string> {
   return page.getByRole('row').filter({ hasText: row }).locator(`[data-title="${title}"]`).innerText()
 }
 
-function cells(page: Page, row: string, titles: readonly string[]): Promise<readonly string[]> {
-  return Promise.all(titles.map((title) => cell(page, row, title)))
-}
-
 interface GroupJson {
   readonly lag: number
   readonly members: number
@@ -137,10 +134,10 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
     inTerminal<{ readonly topics: readonly [TopicJson] }>(bootstrap, ['topic', 'describe', 'orders', '--sizes']),
   ])
   const [[group], [topic]] = [groups, topics]
-  await page.getByRole('link', { name: 'Groups' }).click()
+  await navigate(page, 'Groups')
   await page.getByRole('cell', { name: '202', exact: true }).waitFor()
   t.strictSame(
-    await cells(page, 'billing', ['Lag', 'Members', 'State', 'Protocol']),
+    await cells(page, 'billing', ['Lag', 'Members', 'State', 'Type']),
     [count(group.lag), count(group.members), group.state, group.type],
     'the group matches the command line',
   )
@@ -149,12 +146,13 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
   t.equal(await cell(page, 'billing', 'Topics'), 'orders')
   await page.getByRole('link', { name: 'billing' }).click()
   await page.getByText(`The group is up to ${plural(group.lag, 'record')} behind`).waitFor()
-  await page
-    .getByRole('listitem')
-    .filter({ hasText: `3 partitions, lag ${count(group.lag)}` })
-    .waitFor()
+  const member = page.getByRole('table', { name: 'Members' })
+  t.strictSame(await member.locator('[data-title=Partitions], [data-title=Lag]').allInnerTexts(), [
+    '3',
+    count(group.lag),
+  ])
 
-  await page.getByRole('link', { name: 'Topics' }).click()
+  await navigate(page, 'Topics')
   await page.getByRole('cell', { name: '≤ 302', exact: true }).waitFor()
   const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0)
   const kept = sum(topic.partitionList.map(({ startOffset, endOffset }) => endOffset - startOffset))
@@ -172,8 +170,12 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
   )
   t.equal(await cell(page, 'orders', 'Retention'), '3 days')
   await page.getByRole('link', { name: 'orders' }).click()
-  await page.getByText(`3 partitions, up to ${plural(kept, 'record')} retained, ${size} on disk`).waitFor()
+  await figure(page, 'Records')
+    .getByText(`≤ ${count(kept)}`)
+    .waitFor()
+  t.strictSame([await figure(page, 'Size').innerText(), await figure(page, 'On disk').innerText()], [size, size])
   await page.goBack()
+  await page.getByRole('cell', { name: '≤ 302', exact: true }).waitFor()
   await page.getByRole('button', { name: 'Records' }).click()
   assertMatch(
     t,
@@ -188,17 +190,19 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
   await page.getByLabel('Search topics').press('Enter')
   await page.getByText('No records yet.').waitFor()
   t.equal(await page.title(), 'a-first – Samsa', 'a reload keeps the search, and Enter opens the first match')
-  await page.getByRole('link', { name: 'Clone' }).click()
+  await page.getByRole('button', { name: 'Topic actions' }).click()
+  await page.getByRole('menuitem', { name: 'Clone' }).click()
   await page.getByLabel('Configs').fill('retention.ms=2d')
   await page.getByLabel('Name').fill('orders-2')
   await page.keyboard.press('Enter')
-  await page.getByText('1 partition, 0 records retained').waitFor()
-  await page.getByRole('link', { name: 'Topics' }).click()
+  await page.getByRole('heading', { name: 'orders-2' }).waitFor()
+  await figure(page, 'Records').getByText('0').waitFor()
+  await navigate(page, 'Topics')
   await page.getByRole('cell', { name: '2 days' }).waitFor()
   await page.keyboard.press('/')
   await page.keyboard.type('orders')
   await page.keyboard.press('Enter')
-  await page.getByText('3 partitions').waitFor()
+  await page.locator('[data-stat=Partitions]').getByText('3').waitFor()
   t.equal(await page.title(), 'orders – Samsa', 'Enter opens the topic with exactly that name')
 }
 
@@ -273,6 +277,7 @@ async function sendAgain(t: Test, page: Page): Promise<void> {
   await page.getByLabel('Headers').fill('lines: a\\nb')
   await page.getByRole('button', { name: 'Send', exact: true }).click()
   await page.getByText(/^Stored in partition/).waitFor()
+  await page.keyboard.press('Escape')
   await page.getByTitle('Show the whole record').nth(1).waitFor()
   const origin = new URL(page.url()).origin
   const response = await fetch(`${origin}/topics/orders/records?until=end&search=odd&in=key`)

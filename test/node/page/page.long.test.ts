@@ -9,7 +9,8 @@ import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { Consumer, Producer } from '../../../lib/client/index.ts'
 import { assertExcludes, assertMatch, containing } from '../../support/assertions.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
-import { findChromium, startChromium } from './browser.ts'
+import { until } from '../../support/waiting.ts'
+import { findChromium, navigate, startChromium } from './browser.ts'
 
 const chromium = findChromium()
 /** This changes the title if the web UI ever interprets user data as HTML. */
@@ -59,6 +60,7 @@ t.test(
     await page.getByRole('button', { name: 'explain' }).click()
     const times = [await failover(t, page, leader)]
     await page.getByText(`node ${leader} was fenced`).first().waitFor()
+    await followQuorum(t, page, leader, dir)
     await repair(t, page, leader)
     const second = await leaderOn(page)
     times.push(await failover(t, page, second))
@@ -73,9 +75,8 @@ t.test(
     await committed
     await resetGroup(t, page)
     await sendRecord(t, page)
-    await page.getByRole('link', { name: 'Nodes' }).click()
+    await navigate(page, 'Nodes')
     await page.getByText('All brokers').waitFor()
-    t.equal(await page.getByText(/, leads/).count(), 0, 'leader counts are shown only for watched partitions')
     await page.goBack()
     await rejectedConfig(t, page)
     t.equal(await page.title(), 'orders – Samsa', 'no user data ran as script')
@@ -133,6 +134,22 @@ async function unknownEnd(t: Test, page: Page, down: number): Promise<void> {
   t.equal(await all.filter(ofDown).locator('.log.unknown').count(), 1, 'the log is not drawn as empty')
 }
 
+/** The quorum must show that the killed voter is out, and the same leader and epoch as the command line. */
+async function followQuorum(t: Test, page: Page, killed: number, dir: readonly string[]): Promise<void> {
+  const quorum = page.getByRole('region', { name: 'Raft quorum' })
+  await quorum
+    .locator('.lane.out[data-state="follower"]')
+    .filter({ hasText: `node ${killed}` })
+    .waitFor()
+  await until('the quorum matches the command line', async () => {
+    const { leaderId, leaderEpoch } = JSON.parse((await samsa(['quorum', 'describe', '--json', ...dir])).stdout || '{}')
+    const badges = await quorum.locator('.badge').allInnerTexts()
+    return badges.join() === `node ${leaderId} leads,epoch ${leaderEpoch}`
+  })
+  await page.getByRole('status', { name: 'Cluster health' }).getByText(`Node ${killed} is down`).waitFor()
+  t.pass('the quorum and the health indicator show the failure')
+}
+
 async function repair(t: Test, page: Page, id: number): Promise<void> {
   const card = page.locator(`[data-node="${id}"]`)
   await card.getByRole('button', { name: 'Repair' }).click()
@@ -149,25 +166,27 @@ async function save(page: Page, path: string): Promise<string> {
 }
 
 async function resetGroup(t: Test, page: Page): Promise<void> {
-  await page.getByRole('link', { name: 'Groups' }).click()
+  await navigate(page, 'Groups')
   await page.getByRole('link', { name: evil }).click()
   await page.getByText('Reset offsets').click()
-  await page.getByLabel('To').selectOption('the end')
+  await page.getByLabel('Position').selectOption('the end')
   await page.getByRole('button', { name: 'Preview' }).click()
   await page.getByRole('button', { name: 'Reset', exact: true }).click()
   await page.getByText('The offsets have been reset.').waitFor()
+  await page.keyboard.press('Escape')
   t.pass('the group is reset')
 }
 
 async function sendRecord(t: Test, page: Page): Promise<void> {
-  await page.getByRole('link', { name: 'Topics' }).click()
+  await navigate(page, 'Topics')
   await page.getByRole('link', { name: 'orders' }).click()
   await page.getByText('Send a record').click()
-  await page.getByLabel('Key').fill(evil)
+  await page.getByRole('dialog').getByLabel('Key').fill(evil)
   await page.getByLabel('Value').fill(evil)
   await page.getByLabel('Headers').fill(`${evil}: ${evil}`)
-  await page.getByRole('button', { name: 'Send' }).click()
+  await page.getByRole('button', { name: 'Send', exact: true }).click()
   await page.getByText(/Stored in partition 0/).waitFor()
+  await page.keyboard.press('Escape')
   await page.getByLabel('Search records').fill('onerror')
   await page.keyboard.press('Enter')
   await page.getByText('1 found').waitFor()
@@ -183,7 +202,7 @@ async function rejectedConfig(t: Test, page: Page): Promise<void> {
   await page.getByRole('link', { name: 'Configs' }).click()
   await page.getByLabel('Search configs').fill('cleanup.policy')
   await page.getByRole('button', { name: 'change' }).click()
-  await page.getByLabel('cleanup.policy').fill(evil)
+  await page.getByLabel('cleanup.policy', { exact: true }).fill(evil)
   await page.keyboard.press('Enter')
   assertMatch(t, await page.getByRole('alert').textContent(), containing(evil))
 }
@@ -193,7 +212,7 @@ async function playSaved(t: Test, page: Page, path: string, leader: number): Pro
   t.ok((await stat(path)).size < 1_000_000, 'the file is smaller than 1 MB')
   assertExcludes(t, await readFile(path, 'utf8'), '<img')
   await page.goto(pathToFileURL(path).href)
-  const slider = page.getByLabel('Time')
+  const slider = page.getByLabel('Time', { exact: true })
   await slider.focus()
   await page.keyboard.press('End')
   await page.getByText(`Node ${leader} is back.`).first().waitFor()

@@ -1,5 +1,5 @@
 /** Tests the web UI's status messages, its display of binary data, and its contrast in light and dark mode. */
-import { readFile } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import t from 'tap'
 import { statusOf } from '../../../lib/node/page/records/list-status.ts'
 import { lineOf } from '../../../lib/node/page/records/values.ts'
@@ -31,10 +31,13 @@ t.test('shows binary keys and values in a distinguishable form', (t) => {
 /** WCAG 2.2, success criterion 1.4.3, level AA, for small text. */
 const leastContrast = 4.5
 /** The background colours on which text appears. */
-const backgrounds = ['ground', 'card']
+const backgrounds = ['ground', 'card', 'well', 'accent-soft', 'good-soft', 'warn-soft', 'bad-soft']
+/** The background colours of filled buttons, whose text has the colour `--on-fill`. */
+const fills = ['accent', 'bad']
 
 t.test('all text colours have enough contrast', async (t) => {
-  const css = await readFile('lib/node/page/page.css', 'utf8')
+  const folder = 'lib/node/page/styles'
+  const css = (await Promise.all((await readdir(folder)).map((name) => readFile(`${folder}/${name}`, 'utf8')))).join('')
   const all = (pattern: RegExp): readonly (readonly string[])[] =>
     Array.from(css.matchAll(pattern), ([, ...groups]) => groups)
   const schemes = new Map(
@@ -42,9 +45,11 @@ t.test('all text colours have enough contrast', async (t) => {
   )
   const colors = new Set(all(/(?<![\w-])color: ([^;]+);/g).map(([value]) => value))
   colors.delete('inherit')
+  colors.delete('var(--tone)')
+  for (const [value] of all(/--tone: ([^;]+);/g)) colors.add(value)
   t.ok(colors.size > 5)
   const low = [...colors].flatMap((value = '') =>
-    backgrounds.flatMap((ground) =>
+    (value === 'var(--on-fill)' ? fills : backgrounds).flatMap((ground) =>
       (['light', 'dark'] as const).flatMap((scheme) => {
         const text = schemes.get(/^var\(--(.+)\)$/.exec(value)?.[1])?.[scheme]
         const ratio = contrast(text, schemes.get(ground)?.[scheme])
@@ -54,7 +59,7 @@ t.test('all text colours have enough contrast', async (t) => {
   )
   t.strictSame(low, [])
   const faded = all(/([^{}]+)\{[^{}]*opacity: 0?\./g).map(([selector]) => selector?.trim())
-  t.strictSame(faded, ['button:disabled', '.lane.out .log'], 'only disabled buttons and bars without text are faded')
+  t.strictSame(faded, ['button:disabled'], 'only disabled buttons are faded')
 })
 
 /** Returns the contrast ratio from 1 to 21, or NaN for an unknown colour. */

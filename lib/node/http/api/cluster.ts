@@ -4,6 +4,7 @@ import { describeFaults } from '../../../client/admin/faults.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { isTransient } from '../../../client/errors.ts'
 import type { Fault } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
@@ -37,6 +38,8 @@ export interface ClusterView {
   readonly nodes: readonly NodeView[]
   /** The status of `samsa chaos run`, or null if there has been no recent run. */
   readonly chaosRun?: ChaosNews | null
+  /** Whether the quorum is null because no active controller responded. */
+  readonly isQuorumUnavailable?: boolean
   /** The controller quorum, or null if the cluster cannot describe it, as with ZooKeeper. */
   readonly quorum:
     | (Pick<QuorumDescription, 'leaderId' | 'leaderEpoch' | 'highWatermark'> & {
@@ -49,9 +52,12 @@ export interface ClusterView {
 /** Reads the cluster's state. Throws ResponseError and ClientError. */
 export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<ClusterView> {
   const { cluster } = kafka
+  let isQuorumUnavailable = false
   const [{ clusterId, brokers }, quorum] = await Promise.all([
     kafka.hedged(() => describeCluster(cluster, timeoutMs)),
-    kafka.hedged(() => describeQuorum(cluster, quorumMs)).catch(() => undefined),
+    kafka
+      .hedged(() => describeQuorum(cluster, quorumMs))
+      .catch((error: unknown) => void (isQuorumUnavailable = isTransient(error))),
   ])
   const pages = node?.pages()
   const faults =
@@ -71,6 +77,7 @@ export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<
       faults: faults[index] ?? [],
     })),
     chaosRun: (await node?.chaosNews()) ?? null,
+    isQuorumUnavailable,
     quorum:
       quorum === undefined
         ? null

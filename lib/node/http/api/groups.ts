@@ -14,11 +14,10 @@ import { ResponseError } from '../../../client/errors.ts'
 import { explainGroup } from '../../../client/explain/explain-group.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { HttpFailure } from '../failure.ts'
-import { body, whole } from '../input.ts'
+import { body, query, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { GroupProgress } from '../live/group-progress.ts'
-import { readLags } from '../live/lags.ts'
-import { UnreadTimes } from '../live/unread-times.ts'
+import { Lags } from '../live/lags.ts'
 
 const target = v.variant('kind', [
   v.strictObject({ kind: v.picklist(['earliest', 'latest']) }),
@@ -40,10 +39,13 @@ export function groupRoutes(kafka: Kafka): Hono {
   routes.get('/groups', async (context) =>
     context.json({ at: kafka.deps.clock.now(), groups: await listGroups(kafka.cluster, timeoutMs) }),
   )
-  const times = new UnreadTimes(kafka)
-  routes.get('/lags', async (context) =>
-    context.json({ at: kafka.deps.clock.now(), groups: await readLags(kafka, times) }),
-  )
+  const lags = new Lags(kafka)
+  routes.get('/lags', async (context) => context.json(await lags.read()))
+  routes.get('/lags/history', async (context) => {
+    const scope = query(context, v.object({ group: v.optional(v.string()), topic: v.optional(v.string()) }))
+    await lags.read()
+    return context.json({ at: kafka.deps.clock.now(), points: lags.history.points(scope) })
+  })
   routes.get('/groups/:group/explanation', async (context) =>
     context.json({ findings: await explainGroup(kafka.cluster, context.req.param('group'), timeoutMs) }),
   )
@@ -52,6 +54,7 @@ export function groupRoutes(kafka: Kafka): Hono {
   )
   routes.delete('/groups/:group', async (context) => {
     throwError(await deleteGroups(kafka.cluster, [context.req.param('group')], timeoutMs))
+    lags.invalidate()
     return context.body(null, 204)
   })
   routes.post('/groups/:group/reset', async (context) => {
@@ -68,6 +71,7 @@ export function groupRoutes(kafka: Kafka): Hono {
         )
       const changed = offsets.map(({ topic, partition, after }) => ({ topic, partition, offset: after }))
       await setGroupPositions(kafka.cluster, group, changed, timeoutMs)
+      lags.invalidate()
     }
     return context.json({ group: groupId, executed: request.execute, members, offsets })
   })

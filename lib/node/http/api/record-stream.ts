@@ -150,7 +150,7 @@ async function streamRecords(
 }
 
 /** Decodes a chunk on request. */
-async function readable(
+export async function readable(
   kafka: Kafka,
   chunk: RecordChunk,
   { decode, search = '', where }: Pick<StreamParams, 'decode' | 'search' | 'where'>,
@@ -165,7 +165,7 @@ async function readable(
 }
 
 /** Returns the records of a chunk that match. It yields to the event loop, because a batch may be very large. */
-async function matching(
+export async function matching(
   { deps: { clock } }: Kafka,
   chunk: RecordChunk,
   isMatch: (record: ConsumedRecord, chunk: RecordChunk) => boolean,

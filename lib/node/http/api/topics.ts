@@ -8,15 +8,18 @@ import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import { describeHistory, isHistoryUnsupported } from '../../../client/admin/history.ts'
 import { describeEvents, type EventText } from '../../../client/admin/history-text.ts'
 import { replicaSizes } from '../../../client/admin/log-dirs.ts'
-import { describeTopics, type TopicDescription } from '../../../client/admin/partitions.ts'
+import { describeTopics } from '../../../client/admin/partitions.ts'
 import { createPartitions, createTopics, deleteTopics, emptyTopic } from '../../../client/admin/topics.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import type { Timestamp } from '../../../common/ids.ts'
+import { problemsOf } from '../../../common/partition-problems.ts'
 import { HttpFailure } from '../failure.ts'
 import { body, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
+import { withAddingReplicas } from '../live/adding-replicas.ts'
 import { TopicUsage } from '../live/topic-usage.ts'
 import type { Topology } from '../live/topology.ts'
+import type { TopicWithAdding } from '../types.ts'
 
 /** A topic's entry in the topic list. */
 export interface TopicSummary {
@@ -24,20 +27,21 @@ export interface TopicSummary {
   readonly internal: boolean
   readonly partitions: number
   readonly replicas: number
-  /** The number of partitions that have fewer in-sync replicas than replicas. */
+  /** The number of partitions with a replica that is not in sync, other than one that a reassignment is adding. */
   readonly underReplicated: number
   /** The number of partitions without a leader. */
   readonly offline: number
 }
 
 /** Summarizes a topic for the topic list. */
-export function summaryOf({ name, internal, partitions }: TopicDescription): TopicSummary {
+export function summaryOf({ name, internal, partitions }: TopicWithAdding): TopicSummary {
   return {
     name,
     internal,
     partitions: partitions.length,
     replicas: partitions[0]?.replicas.length ?? 0,
-    underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+    underReplicated: partitions.filter((partition) => problemsOf({ adding: [], ...partition }, 1).underReplicated)
+      .length,
     offline: partitions.filter(({ leader }) => leader < 0).length,
   }
 }
@@ -120,7 +124,7 @@ function only<T>([outcome]: readonly Outcome<T>[]): T {
 
 /** Describes a topic with its offsets and replica sizes. A value is null if its node does not respond. */
 async function describe({ cluster }: Kafka, name: string) {
-  const [topic] = await describeTopics(cluster, [name], timeoutMs)
+  const [topic] = await withAddingReplicas(cluster, await describeTopics(cluster, [name], timeoutMs))
   if (topic === undefined || topic.error !== 'NONE')
     throw new ResponseError(topic?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${name}" does not exist.`)
   const named = topic.partitions.map(({ partition }) => ({ topic: name, partition }))

@@ -10,16 +10,19 @@ import type { Kafka } from '../kafka.ts'
 import type { HttpOptions } from '../types.ts'
 import { eventText, eventType, pause, streamed, type StreamDeps, type Write } from '../stream.ts'
 import { GroupProgress } from './group-progress.ts'
+import { PartitionHealthReader } from './partition-health.ts'
 import { PartitionMetricsReader, type WatchedTopic } from './partition-metrics.ts'
 import type { Topology } from './topology.ts'
 
 const parameters = v.object({
+  health: v.optional(v.string()),
   topics: v.optional(v.string()),
   partitions: v.optional(v.string()),
   group: v.optional(v.string()),
 })
 
 const clusterMs: Millis = 1000
+const healthMs: Millis = 500
 const topicsMs: Millis = 100
 const partitionsMs: Millis = 100
 const groupMs: Millis = 1000
@@ -32,6 +35,7 @@ const maxPartitions = 1000
 /** Creates the `/live` route. */
 export function liveRoutes(options: HttpOptions, kafka: Kafka, topology: Topology, streams: StreamDeps): Hono {
   const routes = new Hono()
+  const health = new PartitionHealthReader(topology, kafka.deps.clock)
   routes.get('/live', (context) => {
     const params = query(context, parameters)
     const watched = watchedTopics(params.partitions ?? '')
@@ -46,6 +50,10 @@ export function liveRoutes(options: HttpOptions, kafka: Kafka, topology: Topolog
           changes(kafka, write, 'cluster', () => clusterView(options, kafka)),
         ),
       ]
+      if (params.health !== undefined) {
+        const read = async () => ({ ...(await health.read()), at: kafka.deps.clock.now() })
+        parts.push(repeat('health', healthMs, changes(kafka, write, 'health', read, Infinity)))
+      }
       if (params.topics !== undefined)
         parts.push(repeat('topics', topicsMs, topicChanges(kafka, topology, params.topics, write, ended)))
       if (params.group !== undefined) {
@@ -101,19 +109,20 @@ async function sendPeriodically(
   }
 }
 
-/** Returns a function that sends a value if it has changed or a heartbeat is due. */
+/** Returns a function that sends a value if it has changed, or if it was last sent `repeatMs` ago. */
 function changes(
   { deps: { clock } }: Kafka,
   write: Write,
   event: string,
   read: () => Promise<{ readonly at: number }>,
+  repeatMs = heartbeatMs,
 ): () => Promise<void> {
   let sent = ''
   let sentAt: Millis = -Infinity
   return async () => {
     const value = await read()
     const text = JSON.stringify({ ...value, at: 0 })
-    if (text === sent && clock.monotonic() - sentAt < heartbeatMs) return
+    if (text === sent && clock.monotonic() - sentAt < repeatMs) return
     sent = text
     sentAt = clock.monotonic()
     await write(eventText(event, value))

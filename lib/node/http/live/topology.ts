@@ -2,10 +2,11 @@
  * A cache of all topics and their partitions, kept up to date while it has listeners. On a node, changes come from
  * its in-memory metadata. `samsa http` polls the cluster for all topics instead.
  */
-import { describeTopics, type TopicDescription } from '../../../client/admin/partitions.ts'
+import { describeTopics } from '../../../client/admin/partitions.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import type { NodeTopics } from '../types.ts'
+import type { NodeTopics, TopicWithAdding } from '../types.ts'
+import { withAddingReplicas } from './adding-replicas.ts'
 
 /** Changes within this time are coalesced into one read. */
 const settleMs: Millis = 30
@@ -25,7 +26,7 @@ export class Topology {
   readonly #kafka: Kafka
   readonly #node: NodeTopics | undefined
   readonly #listeners = new Set<TopologyListener>()
-  #topics = new Map<string, TopicDescription>()
+  #topics = new Map<string, TopicWithAdding>()
   /** The topics that have changed since they were last read, or undefined before the first full read. */
   #stale: Set<string> | undefined
   #readAt: Millis = -Infinity
@@ -49,6 +50,11 @@ export class Topology {
     return `${this.#id}.${this.#changes}`
   }
 
+  /** Whether each read requests all topics from the cluster, instead of the changes from the node's own metadata. */
+  get isPolled(): boolean {
+    return this.#node === undefined
+  }
+
   /** Returns the topics changed or deleted since a state token, or undefined if the token is from another history. */
   changedSince(state: string): Set<string> | undefined {
     const [id, change] = state.split('.')
@@ -57,7 +63,7 @@ export class Topology {
   }
 
   /** Returns all topics. When polling, the result may be slightly stale. Throws ResponseError and ClientError. */
-  async topics(): Promise<ReadonlyMap<string, TopicDescription>> {
+  async topics(): Promise<ReadonlyMap<string, TopicWithAdding>> {
     if (this.#reading !== undefined) await this.#reading
     if (this.#isStale()) await this.#read()
     return this.#topics
@@ -111,7 +117,8 @@ export class Topology {
     try {
       const requested = names === undefined ? null : [...names]
       const described =
-        this.#node?.describe(requested) ?? (await describeTopics(this.#kafka.cluster, requested, timeoutMs))
+        this.#node?.describe(requested) ??
+        (await withAddingReplicas(this.#kafka.cluster, await describeTopics(this.#kafka.cluster, requested, timeoutMs)))
       this.#apply(names ?? this.#topics.keys(), described)
     } catch (error) {
       if (names === undefined) this.#stale = undefined
@@ -122,7 +129,7 @@ export class Topology {
     this.#costMs = this.#readAt - startedAt
   }
 
-  #apply(requested: Iterable<string>, described: readonly TopicDescription[]): void {
+  #apply(requested: Iterable<string>, described: readonly TopicWithAdding[]): void {
     const changed = new Set<string>()
     const present = new Set<string>()
     for (const topic of described) {
@@ -144,6 +151,6 @@ export class Topology {
   }
 }
 
-function isSame(before: TopicDescription | undefined, now: TopicDescription): boolean {
+function isSame(before: TopicWithAdding | undefined, now: TopicWithAdding): boolean {
   return before !== undefined && JSON.stringify(before) === JSON.stringify(now)
 }

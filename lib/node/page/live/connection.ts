@@ -99,7 +99,7 @@ export class Connection {
 
   /** Changes the subscription, and reopens the stream if necessary. */
   watch({ topics = false, partitions = '', group }: Subscription): void {
-    const query = new URLSearchParams()
+    const query = new URLSearchParams({ health: '' })
     if (topics) query.set('topics', '')
     if (partitions !== '') query.set('partitions', partitions)
     if (group !== undefined) query.set('group', group)

@@ -2,10 +2,14 @@
 import type { ClusterView } from '../../http/api/cluster.ts'
 import type { PartitionHistory, TopicSummary } from '../../http/api/topics.ts'
 import type { GroupProgress } from '../../http/live/group-progress.ts'
+import type { PartitionHealth } from '../../http/live/partition-health.ts'
 import type { PartitionsEvent, PartitionMetrics } from '../../http/live/partition-metrics.ts'
 
 /** Lag and members of a group. */
 export type GroupView = Awaited<ReturnType<GroupProgress['read']>>
+
+/** The controller quorum. */
+export type Quorum = NonNullable<ClusterView['quorum']>
 
 /** Topics that have changed. */
 export interface TopicsEvent {
@@ -29,6 +33,7 @@ export interface FailureEvent {
 /** An event of the stream. */
 export type LiveEvent =
   | { readonly kind: 'cluster'; readonly data: ClusterView }
+  | { readonly kind: 'health'; readonly data: PartitionHealth & { readonly at: number } }
   | { readonly kind: 'topics'; readonly data: TopicsEvent }
   | { readonly kind: 'partitions'; readonly data: PartitionsEvent }
   | { readonly kind: 'group'; readonly data: GroupView }
@@ -41,6 +46,11 @@ export interface Picture {
   /** The server time of the newest event, or 0 before the first event. */
   readonly at: number
   readonly cluster: ClusterView | undefined
+  /** The latest description of the quorum, which is kept while no active controller responds. */
+  readonly lastQuorum: Quorum | undefined
+  /** The time since which no active controller has responded. */
+  readonly quorumLostAt: number | undefined
+  readonly health: PartitionHealth | undefined
   /** The topics, keyed by name. */
   readonly topics: ReadonlyMap<string, TopicSummary> | undefined
   /** The watched partitions, keyed by names such as "orders/0". */
@@ -56,6 +66,9 @@ export interface Picture {
 export const emptyPicture: Picture = {
   at: 0,
   cluster: undefined,
+  lastQuorum: undefined,
+  quorumLostAt: undefined,
+  health: undefined,
   topics: undefined,
   partitions: new Map(),
   heardAt: {},
@@ -86,8 +99,12 @@ export function nextPicture(before: Picture, { kind, data }: LiveEvent): Picture
   if (kind === 'failure') return { ...before, at, failures: { ...before.failures, [data.of]: data } }
   const picture = { ...before, at, failures: without(before.failures, kind) }
   switch (kind) {
-    case 'cluster':
-      return { ...picture, cluster: data }
+    case 'cluster': {
+      const quorumLostAt = data.isQuorumUnavailable === true ? (before.quorumLostAt ?? at) : undefined
+      return { ...picture, cluster: data, lastQuorum: data.quorum ?? before.lastQuorum, quorumLostAt }
+    }
+    case 'health':
+      return { ...picture, health: data }
     case 'topics':
       return { ...picture, topics: changedTopics(before.topics, data) }
     case 'partitions': {

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { RequestError } from '../live/connection.ts'
-import { store } from '../store.ts'
+import { store, useStore } from '../store.ts'
 
 /** Runs a user action. The caller should render `problem`, the error message, next to the button. */
 export function useAction(): {
@@ -15,7 +15,7 @@ export function useAction(): {
   const run = (action: () => Promise<unknown> | undefined): void => {
     setBusy(true)
     setMessage('')
-    Promise.resolve(action()).then(
+    new Promise((resolve) => resolve(action())).then(
       () => setBusy(false),
       (error: unknown) => {
         setBusy(false)
@@ -35,7 +35,8 @@ export function useAction(): {
   }
 }
 
-interface DataState<T> {
+/** The latest response, and the error message if the latest request failed. */
+export interface DataState<T> {
   readonly data?: T
   readonly problem?: string
 }
@@ -75,4 +76,10 @@ export function useData<T>(path: string, version: unknown = 0): DataState<T> {
   useEffect(() => void (reading.current?.path !== path && read({ path })), [path, version])
   useEffect(() => () => void (reading.current = undefined), [])
   return resultPath === path ? result : {}
+}
+
+/** Fetches `path` periodically while the tab is visible and receives events, and whenever `version` changes. */
+export function usePolled<T>(path: string, intervalMs: number, version: unknown = 0): DataState<T> {
+  const { at } = useStore().recording.picture
+  return useData<T>(path, JSON.stringify([version, Math.floor(at / intervalMs)]))
 }

@@ -3,7 +3,8 @@ import { useState } from 'preact/hooks'
 import type { ConfigEntry } from '../../../client/admin/configs.ts'
 import { store } from '../store.ts'
 import { useAction, useData } from './action.tsx'
-import { takeFocus } from './fold.tsx'
+import { Badge } from './badge.tsx'
+import { takeFocus } from './dialog.tsx'
 import { useSearch } from './search.tsx'
 import { bytes, duration, fieldOf } from './text.ts'
 
@@ -23,9 +24,9 @@ export function Configs({ type, name }: { readonly type: 'topic' | 'broker'; rea
     .toSorted((a, b) => Number(isSet(b)) - Number(isSet(a)) || a.name.localeCompare(b.name))
   return (
     <>
-      <p class="bar">{field}</p>
+      <div class="toolbar">{field}</div>
       {problem !== undefined && <p class="problem">{problem}</p>}
-      <dl class="configs">
+      <dl class="card configs">
         {configs.map((config) => (
           <Config config={config} path={path} changed={() => setVersion(version + 1)} key={config.name} />
         ))}
@@ -53,7 +54,9 @@ function Config({
     })
   return (
     <div data-source={source}>
-      <dt title={documentation ?? ''}>{name}</dt>
+      <dt title={documentation ?? ''}>
+        <code>{name}</code>
+      </dt>
       <dd>
         {isOpen ? (
           <form
@@ -63,7 +66,9 @@ function Config({
             }}
           >
             <input name="value" aria-label={name} defaultValue={value ?? ''} ref={takeFocus} />
-            <button disabled={isBusy}>Save</button>
+            <button class="primary" disabled={isBusy}>
+              Save
+            </button>
             {source !== 'default' && (
               <button type="button" disabled={isBusy} onClick={() => change(null)}>
                 Use the default
@@ -77,7 +82,7 @@ function Config({
           <>
             <code>{sensitive ? 'hidden' : (value ?? 'not set')}</code>{' '}
             <small>{humanReadable(name, Number(value))}</small>{' '}
-            {source !== 'default' && <small>source: {source}</small>}{' '}
+            {source !== 'default' && <Badge tone="accent">set for {source}</Badge>}{' '}
             {!readOnly && (
               <button
                 type="button"
@@ -86,7 +91,7 @@ function Config({
                 ref={isOpen === undefined ? null : takeFocus}
                 onClick={() => setOpen(true)}
               >
-                change
+                Change
               </button>
             )}
           </>

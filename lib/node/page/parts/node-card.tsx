@@ -6,6 +6,7 @@ import { faultText } from '../live/moments.ts'
 import { type Picture, silenceOf } from '../live/picture.ts'
 import { store } from '../store.ts'
 import { useAction } from './action.tsx'
+import { Badge } from './badge.tsx'
 import { plural } from './text.ts'
 
 interface FaultAction {
@@ -14,6 +15,8 @@ interface FaultAction {
   readonly title: string
   readonly more?: object | undefined
 }
+
+const tones = { well: 'good', hurt: 'warn', out: 'bad', unknown: 'plain' } as const
 
 const faultActions: readonly FaultAction[] = [
   { action: 'kill', text: 'Kill', title: 'Kills the process immediately, like kill -9' },
@@ -35,36 +38,33 @@ export function NodeCard({
   const { id, fenced, faults, host, port } = node
   const { run, isBusy, problem } = useAction()
   const canInjectFaults = store.connection?.canInjectFaults === true && store.shownAt === undefined
-  const led = shown.filter(({ leader }) => leader === id).length
+  const led = picture.health && (picture.health.leaders[id] ?? 0)
   const isOut = fenced || (shown.length > 0 && silenceOf(picture, id) !== undefined)
   const isKnown = store.connection?.isLost !== true || store.shownAt !== undefined
   const state = !isKnown ? 'unknown' : isOut ? 'out' : faults.length > 0 ? 'hurt' : 'well'
   return (
-    <article class="node" data-node={id} data-state={state}>
-      <h2>
-        Node {id}
-        {picture.cluster?.quorum?.leaderId === id && <b title="Elects the partition leaders">controller</b>}
-      </h2>
-      <p>
-        {!isKnown
-          ? 'unknown'
-          : fenced
-            ? 'down'
-            : isOut
-              ? 'not responding'
-              : faults.length > 0
-                ? faultText(faults)
-                : 'up'}
-        {led > 0 && <span title="Counts only the partitions shown">, leads {plural(led, 'partition')}</span>}
-      </p>
+    <article class="card node" data-node={id} data-state={state}>
+      <header>
+        <h2>Node {id}</h2>
+        <Badge tone={tones[state]}>
+          {!isKnown ? 'unknown' : fenced ? 'down' : isOut ? 'not responding' : faultText(faults) || 'up'}
+        </Badge>
+        {picture.cluster?.quorum?.leaderId === id && <Badge tone="accent">controller</Badge>}
+      </header>
       <p class="quiet">
-        {host}:{port}
+        <span>
+          {host}:{port}
+        </span>
+        {led !== undefined && (
+          <span title="Counts all topics, including internal ones">leads {plural(led, 'partition')}</span>
+        )}
       </p>
       {canInjectFaults && isKnown && (
         <p class="fault-actions">
           {state !== 'well' && (
             <button
               type="button"
+              class="primary"
               aria-label={`Repair node ${id}`}
               title="Restarts the node, or removes its faults"
               disabled={isBusy}

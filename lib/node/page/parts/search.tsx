@@ -18,7 +18,7 @@ export function useSearch(what: string, linkOf: (name: string) => string | undef
     field: (
       <input
         type="search"
-        placeholder="Search /"
+        placeholder={`Search ${what}`}
         aria-label={`Search ${what}`}
         value={search}
         onInput={({ currentTarget }) => setSearch(currentTarget.value)}

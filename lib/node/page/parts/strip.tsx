@@ -4,16 +4,19 @@
  */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { PartitionMetrics } from '../../http/live/partition-metrics.ts'
+import { drawnOffsets } from '../live/drawn-offsets.ts'
 import { partitionName, type Picture, silenceOf } from '../live/picture.ts'
 import { linkTo } from '../route.ts'
 import { store } from '../store.ts'
 import { useAction } from './action.tsx'
+import { Badge } from './badge.tsx'
+import { Lane, percentOf, type Scale, Watermark } from './lane.tsx'
 import { count, duration, plural } from './text.ts'
 
 /** The time span that the strip shows. */
 const shownMs = 8000
 const minRecords = 20
-const shownReaders = 5
+const shownReaders = 3
 
 interface Sample {
   readonly at: number
@@ -21,56 +24,68 @@ interface Sample {
 }
 
 /** The strip of one partition. */
-export function Strip({ metrics, picture }: { readonly metrics: PartitionMetrics; readonly picture: Picture }) {
-  const { replicas, ends, highWatermark, readers } = metrics
+export function Strip({
+  metrics: reported,
+  picture,
+}: {
+  readonly metrics: PartitionMetrics
+  readonly picture: Picture
+}) {
+  const metrics = drawnOffsets(reported)
+  const { leader, replicas, isr, ends, highWatermark, readers } = metrics
   const end = Math.max(0, ...Object.values(ends), highWatermark ?? 0)
-  const span = useSpan({ at: picture.at, end })
-  const percent = (offset: number): number => Math.min(100, Math.max(0, 100 - ((end - offset) / span) * 100))
-  const position = (offset: number): string => `${percent(offset)}%`
-  // Scroll the bar's pattern to the left as the log grows, so that growth is visible.
-  const shift = `${-((end / span) % 1000) * 100}cqw`
+  const scale = { end, span: useSpan({ at: picture.at, end }) }
   return (
-    <section class="strip" data-partition={partitionName(metrics)}>
+    <section class="card strip" data-partition={partitionName(metrics)}>
       <header>
-        <h2>{partitionName(metrics)}</h2>
+        <h3>{partitionName(metrics)}</h3>
+        {leader < 0 ? (
+          <Badge tone="bad">offline: no leader</Badge>
+        ) : (
+          <Badge tone={isr.length < replicas.length ? 'warn' : 'good'}>
+            {isr.length} of {replicas.length} in sync
+          </Badge>
+        )}
         <small title="Offset of the next record">{count(end)}</small>
         {store.connection !== undefined && <Explain metrics={metrics} />}
-        {metrics.leader < 0 && <b class="bad">No leader: the partition is offline.</b>}
       </header>
       <div class="lanes">
-        {replicas.map((id) => (
-          <Lane id={id} metrics={metrics} picture={picture} percent={percent} shift={shift} key={id} />
-        ))}
-        <div class="marks" aria-hidden="true">
-          {highWatermark !== null && (
-            <i
-              class="watermark"
-              style={{ left: position(highWatermark) }}
-              title={`High watermark ${count(highWatermark)}: earlier records are on all in-sync replicas and can be consumed`}
-            />
-          )}
-        </div>
-      </div>
-      <div class="readers">
-        {Object.entries(readers)
-          .slice(0, shownReaders)
-          .map(([group, offset]) => (
-            <div key={group}>
-              <a
-                class={`reader ${percent(offset) < 50 ? 'early' : ''}`}
-                href={linkTo('groups', group)}
-                style={{ left: position(offset) }}
-                title={`Group ${group} has read up to offset ${count(offset)}`}
-              >
-                <span>{group}</span>
-              </a>
-            </div>
+        {replicas
+          .toSorted((a, b) => a - b)
+          .map((id) => (
+            <Replica id={id} metrics={metrics} picture={picture} scale={scale} key={id} />
           ))}
-        {Object.keys(readers).length > shownReaders && (
-          <p class="quiet">and {plural(Object.keys(readers).length - shownReaders, 'more group')}</p>
-        )}
+        {highWatermark !== null && <Watermark scale={scale} offset={highWatermark} />}
       </div>
+      <Readers readers={Object.entries(readers)} scale={scale} />
     </section>
+  )
+}
+
+/** The markers at the committed offsets of the groups. */
+function Readers({
+  readers,
+  scale,
+}: {
+  readonly readers: readonly (readonly [string, number])[]
+  readonly scale: Scale
+}) {
+  return (
+    <div class="readers">
+      {readers.slice(0, shownReaders).map(([group, offset]) => (
+        <div key={group}>
+          <a
+            class={`reader ${percentOf(scale, offset) < 50 ? 'early' : ''}`}
+            href={linkTo('groups', group)}
+            style={{ left: `${percentOf(scale, offset)}%` }}
+            title={`Group ${group} has read up to offset ${count(offset)}`}
+          >
+            <span>{group}</span>
+          </a>
+        </div>
+      ))}
+      {readers.length > shownReaders && <p class="quiet">and {plural(readers.length - shownReaders, 'more group')}</p>}
+    </div>
   )
 }
 
@@ -91,60 +106,38 @@ function Explain({ metrics: { topic, partition, leaderEpoch, isr } }: { readonly
         disabled={isOn}
         onClick={() => setOn(true)}
       >
-        explain
+        Explain
       </button>
       {problem}
     </>
   )
 }
 
-/** The log of one replica. */
-function Lane({
+function Replica({
   id,
-  metrics: { leader, leaderEpoch, isr, ends },
+  metrics: { leader, isr, ends },
   picture,
-  percent,
-  shift,
+  scale,
 }: {
   readonly id: number
   readonly metrics: PartitionMetrics
   readonly picture: Picture
-  readonly percent: (offset: number) => number
-  readonly shift: string
+  readonly scale: Scale
 }) {
   const silence = silenceOf(picture, id)
   const isOut = silence !== undefined || picture.cluster?.nodes.some((node) => node.id === id && node.fenced) === true
   const state = id === leader ? 'leader' : isr.includes(id) ? 'in sync' : 'not in sync'
   const end = ends[id]
   // Nodes are polled at different instants, so small differences between in-sync replicas are meaningless.
-  const behind = state === 'not in sync' && end !== undefined ? Math.max(0, ...Object.values(ends)) - end : 0
+  const behind = state === 'not in sync' && end !== undefined ? scale.end - end : 0
   return (
-    <div class={`lane ${isOut ? 'out' : ''}`} data-state={state}>
-      <span class="who">
-        node {id} <b title={id === leader ? `Leader epoch ${leaderEpoch}` : undefined}>{state}</b>
-      </span>
-      {end === undefined ? (
-        <div class="log unknown" title="This node has not reported its log end offset since the web UI was opened" />
-      ) : (
-        <div class="log" title={`Ends at offset ${count(end)}`}>
-          <div
-            class="written"
-            style={{
-              marginLeft: `${percent(0)}%`,
-              width: `${percent(end) - percent(0)}%`,
-              backgroundPositionX: shift,
-            }}
-          />
-        </div>
-      )}
-      <span class="behind">{end === undefined ? 'end unknown' : lateness(silence, behind)}</span>
-    </div>
+    <Lane {...{ id, state, isOut, end, scale }} note={end === undefined ? 'end unknown' : lateness(silence, behind)} />
   )
 }
 
 function lateness(silence: number | undefined, behind: number): string {
-  if (silence !== undefined) return `stale for ${duration(silence)}`
-  return behind > 0 ? `${count(behind)} behind` : ''
+  if (behind > 0) return `${count(behind)} behind`
+  return silence === undefined ? '' : `stale for ${duration(silence)}`
 }
 
 /** Returns the width of the strip in records. It is a power of two, so that it rarely changes. */

@@ -1,6 +1,14 @@
 /** Formats numbers, sizes and times. */
+import { bytes as sizeText } from '../../../common/quantities.ts'
+
+const short = new Intl.NumberFormat(undefined, { notation: 'compact', maximumSignificantDigits: 3 })
 const whole = new Intl.NumberFormat()
-const clockTime = new Intl.DateTimeFormat(undefined, { hour: '2-digit', minute: '2-digit', second: '2-digit' })
+const clockTime = new Intl.DateTimeFormat(undefined, {
+  hour: '2-digit',
+  minute: '2-digit',
+  second: '2-digit',
+  hourCycle: 'h23',
+})
 const dateTime = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' })
 
 /** The latest time that a Date can represent. */
@@ -18,19 +26,27 @@ export function count(value: number | null | undefined): string {
   return value === null || value === undefined ? '–' : whole.format(value)
 }
 
+/** Formats a number as in "12.3K". */
+export function compact(value: number): string {
+  return short.format(value)
+}
+
+/** The display names of the schema formats. */
+export const formatNames = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' } as const
+
+/** Converts the first letter to upper case. */
+export function capitalized(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1)
+}
+
 /** Formats a count with its noun, as in "3 topics". An unknown count is a dash. */
 export function plural(value: number | null, noun: string): string {
   return `${count(value)} ${noun}${value === 1 ? '' : 's'}`
 }
 
-/** Formats a size as in "1.5 MB". */
+/** Formats a size as in "1.5 MB", in the same units as the command line. */
 export function bytes(value: number | null | undefined): string {
-  if (value === null || value === undefined) return '–'
-  const units = ['B', 'KB', 'MB', 'GB', 'TB']
-  let unit = 0
-  let rest = value
-  for (; rest >= 1000 && unit < units.length - 1; unit++) rest /= 1000
-  return `${unit === 0 || rest >= 100 ? Math.round(rest) : rest.toFixed(1)} ${units[unit]}`
+  return value === null || value === undefined ? '–' : sizeText(value)
 }
 
 /** Formats a rate as in "33" or "0.2", or a dash if it is unknown. */

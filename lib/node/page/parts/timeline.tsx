@@ -1,7 +1,11 @@
 /** The timeline of cluster events, with controls for rewinding the live view. */
-import type { Picture } from '../live/picture.ts'
+import type { TrafficJson } from '../../http/api/traffic.ts'
+import { momentsOf } from '../live/moments.ts'
 import { useStore } from '../store.ts'
 import { saveFile } from '../save.ts'
+import { useData } from './action.tsx'
+import { Events } from './events.tsx'
+import { Empty } from './layout.tsx'
 import { time } from './text.ts'
 
 const shownMoments = 100
@@ -12,21 +16,32 @@ const sliderStepMs = 200
 export function Timeline() {
   const { recording, moments, shownAt, connection, picture, show } = bound(useStore())
   const { from, to } = recording.range
-  const past = moments.filter(({ at }) => at <= (shownAt ?? to)).slice(-shownMoments)
+  // The nodes have recorded what happened before the web UI was opened.
+  const earlier = momentsOf(useData<TrafficJson>('/api/traffic').data?.events ?? []).filter(({ at }) => at < from)
+  // Leave out this tab's own entries for that time, which would repeat the nodes' events.
+  const seen = moments.filter(
+    ({ at, partition, mark }) => at >= from || earlier.length === 0 || (partition ?? mark) !== undefined,
+  )
+  const past = [...earlier, ...seen].filter(({ at }) => at <= (shownAt ?? to)).sort((a, b) => a.at - b.at)
+  // The slider can only take whole steps, so its end is rounded up.
+  const end = from + Math.ceil((to - from) / sliderStepMs) * sliderStepMs
   return (
-    <section class="timeline">
+    <section class="card timeline" aria-label="Timeline">
+      <header>
+        <h2>Timeline</h2>
+      </header>
       <div class="controls">
         <input
           type="range"
           aria-label="Time"
           min={from}
-          max={to}
+          max={end}
           step={sliderStepMs}
-          value={shownAt ?? to}
+          value={shownAt ?? end}
           aria-valuetext={time(shownAt ?? to)}
           onInput={({ currentTarget }) => {
             const position = Number(currentTarget.value)
-            show(position > to - sliderStepMs && connection !== undefined ? undefined : position)
+            show(position >= end && connection !== undefined ? undefined : Math.min(position, to))
           }}
         />
         <output aria-live="off">{picture.at === 0 ? '' : time(shownAt ?? to)}</output>
@@ -47,27 +62,14 @@ export function Timeline() {
           </>
         )}
       </div>
-      <ol aria-live="polite" aria-label="Events">
-        {past.toReversed().map(({ at, text, tone, partition }, index) => (
-          <li key={`${at} ${past.length - index}`} data-tone={tone}>
-            <button type="button" onClick={() => show(at)} title="Show this moment">
-              <time>{time(at)}</time>
-            </button>{' '}
-            {partition !== undefined && <b>{partition}: </b>}
-            {text}
-          </li>
-        ))}
-      </ol>
-      {past.length === 0 && <p class="quiet">{emptyTimelineText(picture, connection?.canInjectFaults === true)}</p>}
+      <Events moments={past.slice(-shownMoments)} rewindTo={(at) => (at < from ? undefined : () => show(at))} />
+      {past.length === 0 && (
+        <Empty icon="live" title="Nothing has happened yet">
+          {connection?.canInjectFaults === true ? 'Kill a node and see who takes over.' : undefined}
+        </Empty>
+      )}
     </section>
   )
-}
-
-/** Returns the text to show while the timeline is empty. */
-function emptyTimelineText({ cluster }: Picture, canInjectFaults: boolean): string {
-  const down = cluster?.nodes.filter(({ fenced }) => fenced).map(({ id }) => id) ?? []
-  if (down.length > 0) return `Node ${down.join(', ')} was already down when the web UI was opened.`
-  return `Nothing has happened yet.${canInjectFaults ? ' Kill a node and see who takes over.' : ''}`
 }
 
 function bound(store: ReturnType<typeof useStore>) {

@@ -5,14 +5,8 @@ import { useEffect, useRef } from 'preact/hooks'
 /** The first view does not move the focus, so that it is read from the top of the document. */
 let isFirst = true
 
-/** A heading that takes the focus on navigation, for keyboard and screen reader users. `isHidden` hides it visually. */
-export function Title({
-  isHidden = false,
-  children,
-}: {
-  readonly isHidden?: boolean
-  readonly children: ComponentChildren
-}) {
+/** A heading that takes the focus on navigation, for keyboard and screen reader users. */
+export function Title({ children }: { readonly children: ComponentChildren }) {
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     const isTaken = isFirst || document.activeElement?.closest('main') !== null
@@ -20,7 +14,7 @@ export function Title({
     if (!isTaken) heading.current?.focus({ preventScroll: true })
   }, [])
   return (
-    <h1 ref={heading} tabIndex={-1} aria-live="polite" class={isHidden ? 'hidden' : ''}>
+    <h1 ref={heading} tabIndex={-1} aria-live="polite">
       {children}
     </h1>
   )

@@ -12,6 +12,7 @@ export function DownloadLink({ criteria }: { readonly criteria: RecordQuery }) {
   const query = new URLSearchParams(params.filter(([, value]) => value !== ''))
   return (
     <a
+      class="button"
       href={connection?.address(`/topics/${encodeURIComponent(topic)}/records?${query.toString()}&decode=true`) ?? ''}
       download={`${topic}.jsonl`}
       title="Downloads all matching records as JSON lines"

@@ -34,16 +34,18 @@ function useUrlValue(form: RefObject<HTMLFormElement | null>, name: string, text
   }, [text])
 }
 
-/** The query form. `children` are shown in its collapsible section. */
+/** The query form. `action` is shown at its right, and `children` are shown in its collapsible section. */
 export function QueryForm({
   criteria,
   from,
   partitions,
+  action,
   children,
 }: {
   readonly criteria: RecordQuery
   readonly from: string
   readonly partitions: number
+  readonly action: ComponentChildren
   readonly children: ComponentChildren
 }) {
   const form = useRef<HTMLFormElement>(null)
@@ -61,30 +63,31 @@ export function QueryForm({
         submit(event.currentTarget)
       }}
     >
-      <div class="bar">
+      <div class="toolbar">
         <input
           type="search"
           name="search"
-          placeholder="Search keys, values and headers /"
+          placeholder="Search keys, values and headers"
           aria-label="Search records"
           defaultValue={criteria.search}
           onInput={(event) => void (event.currentTarget.value === '' && criteria.search !== '' && submitNow(event))}
         />
         <select name="partition" aria-label="Partition" value={criteria.partition} onChange={submitNow}>
-          <option value="">all partitions</option>
+          <option value="">All partitions</option>
           {Array.from({ length: partitions }, (_, index) => (
             <option value={index} key={index}>
-              partition {index}
+              Partition {index}
             </option>
           ))}
         </select>
         <StartField from={from} onChange={submitNow} />
         <button>Show</button>
         <label>
-          <input type="checkbox" name="follow" checked={criteria.follows} onChange={submitNow} /> follow
+          <input type="checkbox" name="follow" checked={criteria.follows} onChange={submitNow} /> Follow
         </label>
+        <span class="actions">{action}</span>
       </div>
-      <details class="new" open={criteria.where !== ''}>
+      <details open={criteria.where !== ''}>
         <summary>Filter, columns, download</summary>
         <label class="where">
           Where{' '}
@@ -109,7 +112,7 @@ function StartField({ from, onChange }: { readonly from: string; readonly onChan
         name="from"
         list="starts"
         size={14}
-        placeholder="from: newest"
+        placeholder="From: newest"
         aria-label="From: a time or an offset"
         title="10m (ten minutes ago), 14:05, 2026-01-31 12:00, an offset, 3/751 for offset 751 of partition 3, or beginning"
         defaultValue={from}

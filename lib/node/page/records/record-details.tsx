@@ -4,9 +4,12 @@
  */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { BytesJson, DecodedJson, RecordJson } from '../../../client/consumer/record-json.ts'
+import { Badge } from '../parts/badge.tsx'
 import { download } from '../parts/download.ts'
-import { bytes, count, moment, utc } from '../parts/text.ts'
+import { bytes, count, formatNames, moment, utc } from '../parts/text.ts'
+import { linkTo } from '../route.ts'
 import { store } from '../store.ts'
+import { JsonTree } from './json-tree.tsx'
 import { base64Of, bytesOf, formatOf, hexOf, indented, lineOf, numberOf, registryJson, textOf } from './values.ts'
 
 /** The partition and offset of a record. */
@@ -50,21 +53,23 @@ export function RecordDetails({
   })
   return (
     <dialog class="record" aria-label="Record" tabIndex={-1} ref={dialog} onClose={() => go(undefined)}>
-      <header class="bar">
-        <h2 aria-live="polite">
-          {record === undefined ? 'Record' : `${record.topic}/${record.partition} at ${count(record.offset)}`}
-        </h2>
-        <span class="quiet">
-          {record !== undefined &&
-            (record.timestamp < 0 ? 'no timestamp' : `${moment(record.timestamp)} (${utc(record.timestamp)})`)}
-        </span>
-        <span class="right">
+      <header>
+        <div>
+          <h2 aria-live="polite">
+            {record === undefined ? 'Record' : `${record.topic}/${record.partition} at ${count(record.offset)}`}
+          </h2>
+          <small>
+            {record !== undefined &&
+              (record.timestamp < 0 ? 'no timestamp' : `${moment(record.timestamp)} (${utc(record.timestamp)})`)}
+          </small>
+        </div>
+        <span class="actions">
           <button type="button" disabled={newer === undefined} onClick={() => go(newer)} title="Left arrow key">
             Newer
-          </button>{' '}
+          </button>
           <button type="button" disabled={older === undefined} onClick={() => go(older)} title="Right arrow key">
             Older
-          </button>{' '}
+          </button>
           <button type="button" onClick={() => dialog.current?.close()}>
             Close
           </button>
@@ -80,10 +85,22 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
   const { topic, partition, offset, key, headers, value } = record
   return (
     <>
-      <Part title="Value" value={value} decoded={record.decodedValue} file={`${topic}-${partition}-${offset}`} />
-      <Part title="Key" value={key} decoded={record.decodedKey} file={`${topic}-${partition}-${offset}-key`} />
+      <Part
+        title="Value"
+        subject={`${topic}-value`}
+        value={value}
+        decoded={record.decodedValue}
+        file={`${topic}-${partition}-${offset}`}
+      />
+      <Part
+        title="Key"
+        subject={`${topic}-key`}
+        value={key}
+        decoded={record.decodedKey}
+        file={`${topic}-${partition}-${offset}-key`}
+      />
       {headers.length > 0 && (
-        <>
+        <section>
           <h3>Headers</h3>
           <dl class="headers">
             {headers.map((header, index) => (
@@ -95,9 +112,9 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
               </div>
             ))}
           </dl>
-        </>
+        </section>
       )}
-      <p class="bar">
+      <p>
         <button type="button" onClick={again}>
           Resend …
         </button>
@@ -108,42 +125,38 @@ function Content({ record, again }: { readonly record: RecordJson; readonly agai
 
 type View = 'JSON' | 'Text' | 'Hex'
 
-const formatNames = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON' } as const
-
 /** Describes the size and the format of a key or a value. */
 function summaryOf(raw: Uint8Array<ArrayBuffer>, text: string | undefined, decoded: DecodedJson | undefined): string {
   const size = bytes(raw.length)
-  if (decoded?.schemaType !== undefined)
-    return `${size}, ${formatNames[decoded.schemaType]}, schema ${decoded.schemaId}`
+  if (decoded?.schemaType !== undefined) return size
   if (text !== undefined) return size
   const number = numberOf(raw)
   return `${size}, ${formatOf(raw) ?? 'binary'}${number === undefined ? '' : `, ${number} as a number`}`
 }
 
-/** Shows a key or a value. */
-function Part({
-  title,
-  value,
-  decoded,
-  file,
-}: {
+interface PartProps {
   readonly title: string
+  /** The subject under which serializers register the schema by default. */
+  readonly subject: string
   readonly value: BytesJson
   readonly decoded: DecodedJson | undefined
   readonly file: string
-}) {
+}
+
+/** Shows a key or a value. */
+function Part({ title, subject, value, decoded, file }: PartProps) {
   const [chosen, setChosen] = useState<View>()
   const [isCopied, setCopied] = useState(false)
   if (value === null)
     return (
-      <>
+      <section>
         <h3>{title}</h3>
         <p class="quiet">{title === 'Key' ? 'none' : 'none (tombstone)'}</p>
-      </>
+      </section>
     )
   const raw = bytesOf(value)
   const text = textOf(value)
-  const json = indented(decoded?.text ?? text ?? registryJson(raw) ?? '')
+  const json = indented(decoded?.text ?? text ?? registryJson(raw) ?? '') ?? decoded?.text
   const views: readonly View[] = [
     ...(json === undefined ? [] : (['JSON'] as const)),
     ...(text === undefined ? [] : (['Text'] as const)),
@@ -157,20 +170,20 @@ function Part({
   }
   return (
     <section aria-label={title}>
-      <div class="bar">
+      <div class="toolbar">
         <h3>{title}</h3>
-        {views.length > 1 &&
-          views.map((option) => (
-            <button
-              type="button"
-              class="link"
-              aria-pressed={option === view}
-              key={option}
-              onClick={() => setChosen(option)}
-            >
-              {option}
-            </button>
-          ))}
+        {views.length > 1 && (
+          <span class="segments">
+            {views.map((option) => (
+              <button type="button" aria-pressed={option === view} key={option} onClick={() => setChosen(option)}>
+                {option}
+              </button>
+            ))}
+          </span>
+        )}
+        {decoded?.schemaType !== undefined && (
+          <SchemaLink id={decoded.schemaId} format={formatNames[decoded.schemaType]} subject={subject} />
+        )}
         <span class="quiet">{summaryOf(raw, text, decoded)}</span>
         <button type="button" class="link" title="Copies the data exactly as it is stored" onClick={() => void copy()}>
           {isCopied ? 'Copied' : text === undefined ? 'Copy base64' : 'Copy'}
@@ -185,8 +198,34 @@ function Part({
         </button>
       </div>
       {decoded?.error !== undefined && <p class="quiet">{decoded.error}</p>}
-      <pre tabIndex={0}>{view === 'JSON' ? json : view === 'Hex' ? hexOf(raw) : copied}</pre>
+      {view === 'JSON' && json !== undefined ? (
+        <JsonTree json={json} key={file} />
+      ) : (
+        <pre class="code" tabIndex={0}>
+          {view === 'Hex' ? hexOf(raw) : copied}
+        </pre>
+      )}
     </section>
+  )
+}
+
+/** Links to the version that has the schema id. A record that names its schema by GUID links to the subject. */
+function SchemaLink({
+  id,
+  format,
+  subject,
+}: {
+  readonly id: number | string
+  readonly format: string
+  readonly subject: string
+}) {
+  const query = new URLSearchParams({ id: String(id), subject }).toString()
+  return (
+    <a href={typeof id === 'number' ? `${linkTo('schemas')}?${query}` : linkTo('schemas', subject)}>
+      <Badge tone="accent">
+        {format}, schema {id}
+      </Badge>
+    </a>
   )
 }
 

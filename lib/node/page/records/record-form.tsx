@@ -1,8 +1,8 @@
 /** The form for producing a new record or resending an existing one. */
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { BytesJson, RecordJson } from '../../../client/consumer/record-json.ts'
 import { useAction } from '../parts/action.tsx'
-import { Fold } from '../parts/fold.tsx'
+import { Dialog } from '../parts/dialog.tsx'
 import { count, fieldOf } from '../parts/text.ts'
 import { store } from '../store.ts'
 
@@ -17,27 +17,17 @@ interface Sent {
 export function RecordForm({
   topic,
   again,
-  isOpen,
+  close,
 }: {
   readonly topic: string
   readonly again: RecordJson | undefined
-  readonly isOpen: boolean
+  readonly close: () => void
 }) {
   const form = useRef<HTMLFormElement>(null)
   const [sent, setSent] = useState<Sent>()
   const { run, isBusy, problem } = useAction()
-  useEffect(() => {
-    if (again === undefined || form.current === null) return
-    const { elements } = form.current
-    const fill = (name: string, text: string): void => {
-      const field = elements.namedItem(name)
-      if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) field.value = text
-    }
-    fill('key', editable(again.key))
-    fill('value', editable(again.value))
-    fill('headers', again.headers.map(headerLine).join('\n'))
-    const tombstone = elements.namedItem('tombstone')
-    if (tombstone instanceof HTMLInputElement) tombstone.checked = again.value === null
+  useLayoutEffect(() => {
+    if (again !== undefined && form.current !== null) fillForm(form.current, again)
   }, [again])
   const send = (event: SubmitEvent): void => {
     event.preventDefault()
@@ -55,33 +45,50 @@ export function RecordForm({
     })
   }
   return (
-    <Fold title="Send a record" isOpen={isOpen}>
-      <form onSubmit={send} ref={form}>
-        <label>
+    <Dialog title="Send a record" close={close}>
+      <form class="fields" onSubmit={send} ref={form}>
+        <label class="full">
           Key{isBinary(again?.key) && ' (base64)'} <textarea name="key" rows={1} placeholder="none" />
         </label>
-        <label>
+        <label class="full">
           Value{isBinary(again?.value) && ' (base64)'} <textarea name="value" rows={5} />
         </label>
-        <label>
+        <label class="full">
           Headers <textarea name="headers" rows={2} placeholder="name: value" />
         </label>
         <label>
           Partition <input name="partition" type="number" min="0" placeholder="by key" />
         </label>
         <label title="A record with a null value, which makes compaction remove its key">
-          Tombstone <input name="tombstone" type="checkbox" />
+          <input name="tombstone" type="checkbox" /> Tombstone
         </label>
-        <button disabled={isBusy}>Send</button>
-        {sent !== undefined && (
-          <output>
-            Stored in partition {sent.partition} at offset {count(sent.offset)}.
-          </output>
-        )}
         {problem}
+        <footer>
+          {' '}
+          {sent !== undefined && (
+            <output>
+              Stored in partition {sent.partition} at offset {count(sent.offset)}.
+            </output>
+          )}
+          <button class="primary" disabled={isBusy}>
+            Send
+          </button>
+        </footer>
       </form>
-    </Fold>
+    </Dialog>
   )
+}
+
+function fillForm({ elements }: HTMLFormElement, again: RecordJson): void {
+  const fill = (name: string, text: string): void => {
+    const field = elements.namedItem(name)
+    if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) field.value = text
+  }
+  fill('key', editable(again.key))
+  fill('value', editable(again.value))
+  fill('headers', again.headers.map(headerLine).join('\n'))
+  const tombstone = elements.namedItem('tombstone')
+  if (tombstone instanceof HTMLInputElement) tombstone.checked = again.value === null
 }
 
 function isBinary(value: BytesJson | undefined): value is { readonly base64: string } {

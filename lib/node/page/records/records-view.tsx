@@ -1,11 +1,13 @@
 /** The records of a topic. The query is stored in the URL, so that it can be shared. */
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
+import type { RecordJson } from '../../../client/consumer/record-json.ts'
 import { Table } from '../parts/table.tsx'
 import { count, shortMoment, utc } from '../parts/text.ts'
 import { linkWith, useRoute } from '../route.ts'
 import { useStore } from '../store.ts'
 import { ColumnChoice, useColumns } from './columns.tsx'
 import { DownloadLink } from './download-link.tsx'
+import { highlighted } from './json-tree.tsx'
 import { type RecordPosition, RecordDetails, useRecord } from './record-details.tsx'
 import { RecordForm } from './record-form.tsx'
 import { QueryForm } from './query-form.tsx'
@@ -18,23 +20,13 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
   // Re-render when the web UI fails over to another node.
   useStore()
   const { query } = useRoute()
-  const param = (name: string): string => query.get(name) ?? ''
-  const criteria: RecordQuery = {
-    topic,
-    partition: param('partition'),
-    from: startText(param('from'), Date.now()),
-    search: param('search'),
-    where: param('where'),
-    follows: param('follow') !== 'no',
-  }
+  const criteria = criteriaOf(topic, query)
   const { records, status, problem, more } = useRecords(criteria)
   const [columns, setColumns] = useColumns(topic)
-  const position = parsePosition(param('at'))
+  const position = parsePosition(query.get('at') ?? '')
   const index = records.findIndex((row) => row.partition === position?.partition && row.offset === position.offset)
   const selected = useRecord(topic, position, records[index])
-  const [again, setAgain] = useState({ record: selected.record, isOpen: false })
-  if (selected.record !== undefined && selected.record !== again.record)
-    setAgain({ record: selected.record, isOpen: false })
+  const [sending, setSending] = useState<{ readonly again: RecordJson | undefined }>()
   const go = (to: RecordPosition | undefined): void => {
     location.hash = linkWith({ at: to === undefined ? '' : `${to.partition}/${to.offset}` })
   }
@@ -45,11 +37,16 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
         ? { ...position, offset: position.offset - step }
         : records[index + step]
   const isForward = criteria.from !== '' && criteria.search === '' && criteria.where === ''
+  const send = (
+    <button type="button" class="primary" onClick={() => setSending({ again: undefined })}>
+      Send a record
+    </button>
+  )
   return (
     <>
-      <QueryForm criteria={criteria} from={param('from')} partitions={partitions}>
+      <QueryForm criteria={criteria} from={query.get('from') ?? ''} partitions={partitions} action={send}>
         <ColumnChoice records={records} fields={columns} choose={setColumns} />
-        <p class="bar">
+        <p>
           <DownloadLink criteria={criteria} />
         </p>
       </QueryForm>
@@ -58,13 +55,15 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
           {problem}
         </p>
       )}
-      <RecordForm topic={topic} again={again.record} isOpen={again.isOpen} />
-      <p class="quiet" role="status">
+      {sending !== undefined && position === undefined && (
+        <RecordForm topic={topic} again={sending.again} close={() => setSending(undefined)} />
+      )}
+      <p class="quiet list-status" role="status">
         {status}
       </p>
       {records.length > 0 && <RecordTable records={records} columns={columns} />}
       {more !== undefined && (
-        <p class="bar">
+        <p>
           <button type="button" onClick={more}>
             {isForward ? 'Newer records' : 'Older records'}
           </button>
@@ -76,13 +75,25 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
           newer={neighbour(isForward && index >= 0 ? 1 : -1)}
           older={neighbour(isForward && index >= 0 ? -1 : 1)}
           again={() => {
-            setAgain({ record: selected.record, isOpen: true })
+            setSending({ again: selected.record })
             go(undefined)
           }}
         />
       )}
     </>
   )
+}
+
+function criteriaOf(topic: string, query: URLSearchParams): RecordQuery {
+  const param = (name: string): string => query.get(name) ?? ''
+  return {
+    topic,
+    partition: param('partition'),
+    from: startText(param('from'), Date.now()),
+    search: param('search'),
+    where: param('where'),
+    follows: param('follow') !== 'no',
+  }
 }
 
 /** Parses a record position such as "3/751". */
@@ -101,6 +112,7 @@ function RecordTable({
   return (
     <Table
       label="Records"
+      kind="records"
       rows={records}
       keyOf={({ partition, offset }) => `${partition}/${offset}`}
       columns={[
@@ -133,9 +145,19 @@ function RecordTable({
         {
           title: 'Value',
           isWide: true,
-          cell: ({ value, decodedValue }) => <code class="line">{lineOf(decodedValue?.text ?? value)}</code>,
+          cell: ({ value, decodedValue }) => <Value text={lineOf(decodedValue?.text ?? value)} />,
         },
       ]}
     />
+  )
+}
+
+/** More characters than this do not fit into a row, even on a very wide screen. */
+const maxShown = 400
+
+function Value({ text }: { readonly text: string }) {
+  return useMemo(
+    () => <code class="line">{/^\s*[[{]/.test(text) ? highlighted(text.slice(0, maxShown)) : text}</code>,
+    [text],
   )
 }

@@ -3,7 +3,7 @@
  */
 import { useEffect, useState } from 'preact/hooks'
 import type { RecordJson } from '../../../client/consumer/record-json.ts'
-import { readEvents, StreamRejection } from '../live/event-stream.ts'
+import { readEvents, type StreamListener, StreamRejection } from '../live/event-stream.ts'
 import { store } from '../store.ts'
 import { count } from '../parts/text.ts'
 import { type Listed, statusOf } from './list-status.ts'
@@ -45,6 +45,17 @@ interface Page extends Listed {
   readonly newer: string
 }
 
+/** The data of a `progress` or `end` event. */
+interface SearchProgress extends Partial<Pick<Listed, 'silent'>> {
+  readonly read: number
+  readonly found: number
+  readonly total: number
+  readonly done: boolean
+  readonly hint?: string
+  /** The cursor after the newest record that was searched. */
+  readonly newer?: string
+}
+
 /** The maximum number of records kept while tailing. */
 const keptRecords = 500
 const pageSize = '100'
@@ -61,6 +72,8 @@ class Reading {
   readonly #ended = new AbortController()
   #state = nothing
   #isScheduled = false
+  /** The result of the search through the existing records, to which the counts of new records are added. */
+  #searched: SearchProgress | undefined
 
   constructor(criteria: RecordQuery, onChange: (list: RecordList) => void) {
     this.#criteria = criteria
@@ -83,7 +96,7 @@ class Reading {
     })
   }
 
-  #pathOf(base: string, parameters: Readonly<Record<string, string>>): string {
+  #pathOf(base: string, parameters: Readonly<Record<string, string>>, resource = 'records'): string {
     const { topic, partition } = this.#criteria
     const query = new URLSearchParams({
       ...parameters,
@@ -91,7 +104,7 @@ class Reading {
       decode: 'true',
       ...(partition === '' ? {} : { partition }),
     })
-    return `${base}/topics/${encodeURIComponent(topic)}/records?${query.toString()}`
+    return `${base}/topics/${encodeURIComponent(topic)}/${resource}?${query.toString()}`
   }
 
   async #load(parameters: Readonly<Record<string, string>>): Promise<Page | undefined> {
@@ -137,12 +150,50 @@ class Reading {
   async #search(): Promise<void> {
     const { from, search, where, follows } = this.#criteria
     this.#show({ status: 'Searching …' })
-    await this.#follow({
-      from: from === '' ? 'beginning' : from,
-      ...(search === '' ? {} : { search }),
-      ...(where === '' ? {} : { where }),
-      ...(follows ? {} : { until: 'end' }),
-    })
+    const filter = { ...(search === '' ? {} : { search }), ...(where === '' ? {} : { where }) }
+    if (from !== '') return this.#follow({ ...filter, from, ...(follows ? {} : { until: 'end' }) })
+    const result = await this.#searchNewestFirst(filter)
+    this.#searched = result
+    if (result?.newer !== undefined && follows) await this.#follow({ ...filter, after: result.newer })
+  }
+
+  /** Searches the existing records. A search cannot be resumed, so it restarts if the node fails. */
+  async #searchNewestFirst(filter: Readonly<Record<string, string>>): Promise<SearchProgress | undefined> {
+    let result: SearchProgress | undefined
+    const onEvent = (name: string, data: string): void => {
+      this.#onEvent(name, data, !this.#criteria.follows)
+      if (name === 'end') result = JSON.parse(data) as SearchProgress
+    }
+    while (!this.#ended.signal.aborted) {
+      this.#state = { ...this.#state, records: [], isRead: false }
+      const isAccepted = await this.#readStream(this.#pathOf('/api', filter, 'search'), onEvent)
+      if (result !== undefined || !isAccepted) break
+      await new Promise((resolve) => setTimeout(resolve, retryMs))
+    }
+    return result
+  }
+
+  /** Reads a stream to its end. Returns false if the request was rejected, so that a retry would fail too. */
+  async #readStream(path: string, onEvent: StreamListener['onEvent']): Promise<boolean> {
+    const { connection } = store
+    try {
+      const listener = { onOpen: () => this.#show({ problem: '' }), onEvent }
+      await readEvents(connection?.address(path) ?? path, connection?.headers ?? {}, this.#ended.signal, listener)
+    } catch (error) {
+      const rejection = error instanceof StreamRejection ? error : undefined
+      this.#show({ problem: rejection?.message ?? 'The node is not responding.' })
+      if (rejection === undefined || rejection.status >= 500) return true
+      this.#show({ status: '' })
+      return false
+    }
+    return true
+  }
+
+  #onEvent(name: string, data: string, isEnding: boolean): void {
+    if (name === 'message') this.#add(JSON.parse(data) as ListedRecord)
+    else if (name === 'failure') this.#show({ problem: (JSON.parse(data) as { readonly message: string }).message })
+    else if (this.#criteria.search !== '' || this.#criteria.where !== '')
+      this.#showProgress(JSON.parse(data) as SearchProgress, isEnding)
   }
 
   /** Adds records as they arrive. If the node fails, the stream resumes on another node from the last event id. */
@@ -154,27 +205,18 @@ class Reading {
       const path = this.#pathOf('', id === '' ? parameters : { ...parameters, after: id })
       const onEvent = (name: string, data: string, eventId: string): void => {
         if (eventId !== '' && eventId !== 'end') id = eventId
-        if (name === 'message') this.#add(JSON.parse(data) as ListedRecord)
-        else if (name === 'failure') this.#show({ problem: (JSON.parse(data) as { readonly message: string }).message })
-        else if ('search' in parameters || 'where' in parameters) this.#showProgress(data, 'until' in parameters)
+        this.#onEvent(name, data, 'until' in parameters)
         if (name === 'end') isOver = true
       }
-      try {
-        await readEvents(store.connection?.address(path) ?? path, store.connection?.headers ?? {}, signal, {
-          onOpen: () => this.#show({ problem: '' }),
-          onEvent,
-        })
-      } catch (error) {
-        const rejection = error instanceof StreamRejection ? error : undefined
-        this.#show({ problem: rejection?.message ?? 'The node is not responding.' })
-        if (rejection !== undefined && rejection.status < 500) return this.#show({ status: '' })
-      }
+      if (!(await this.#readStream(path, onEvent))) return
       if (!isOver) await new Promise((resolve) => setTimeout(resolve, retryMs))
     }
   }
 
   #add(record: ListedRecord): void {
     const [newest] = this.#state.records
+    const oldest = this.#state.records.at(-1)
+    if (this.#state.records.length >= keptRecords && record.timestamp < (oldest?.timestamp ?? 0)) return
     const records =
       newest === undefined || record.timestamp >= newest.timestamp
         ? [record, ...this.#state.records]
@@ -182,10 +224,18 @@ class Reading {
     this.#show({ records: records.slice(0, Math.max(keptRecords, this.#state.records.length)), isRead: true })
   }
 
-  #showProgress(data: string, isEnding: boolean): void {
-    const { read, found, total, done, hint } = JSON.parse(data) as {
-      readonly [name in 'read' | 'found' | 'total']: number
-    } & { readonly done: boolean; readonly hint?: string }
+  #showProgress(progress: SearchProgress, isEnding: boolean): void {
+    const before = this.#searched
+    const [read, found] = [progress.read + (before?.read ?? 0), progress.found + (before?.found ?? 0)]
+    const total = progress.total + (before?.read ?? 0)
+    const { done } = progress
+    const { silent = [] } = before ?? progress
+    const hint =
+      silent.length > 0
+        ? `the leader of partition ${silent.map(({ partition }) => partition).join(', ')} did not respond`
+        : found === 0
+          ? (before ?? progress).hint
+          : undefined
     const after = done ? (isEnding ? '' : '; new matches appear here') : ` of up to ${count(Math.max(total, read))} …`
     const listed = Math.max(keptRecords, this.#state.records.length)
     const some = found > listed ? ` (the newest ${count(listed)} are listed)` : ''

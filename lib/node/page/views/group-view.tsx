@@ -1,16 +1,20 @@
 /** The view of one consumer group: its lag in records and in time, and a form for resetting its offsets. */
-import { useState } from 'preact/hooks'
 import type { Finding } from '../../../client/explain/finding.ts'
+import { LagChart } from '../charts/charts.tsx'
+import { useTraffic } from '../charts/use-traffic.ts'
 import type { GroupView as Group } from '../live/picture.ts'
-import { useAction, useData } from '../parts/action.tsx'
-import { DeleteButton } from '../parts/delete-button.tsx'
-import { Fold } from '../parts/fold.tsx'
-import { Table } from '../parts/table.tsx'
-import { count, duration, plural } from '../parts/text.ts'
-import { Title } from '../parts/title.tsx'
+import { useData } from '../parts/action.tsx'
+import { Badge } from '../parts/badge.tsx'
+import { DialogButton } from '../parts/dialog.tsx'
+import { Icon } from '../parts/icon.tsx'
+import { Card, Stat, View } from '../parts/layout.tsx'
+import { Menu } from '../parts/menu.tsx'
+import { type Column, Table } from '../parts/table.tsx'
+import { count, duration, perSecond, plural } from '../parts/text.ts'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
+import { ResetOffsets } from './reset-offsets.tsx'
 
 /** The diagnosis is refreshed at this interval, when the members change, and when records start or stop waiting. */
 const explainedAgainMs = 60_000
@@ -22,59 +26,114 @@ export function GroupView({ name }: { readonly name: string }) {
   useWatch({ group: name })
   const group = picture.group?.group === name ? picture.group : undefined
   const failure = picture.failures['group']
+  const traffic = useTraffic()
+  const remove = {
+    text: 'Delete group',
+    question: `Delete ${name} and all its offsets?`,
+    run: () =>
+      store.connection
+        ?.request('DELETE', `/api/groups/${encodeURIComponent(name)}`)
+        .then(() => (location.hash = linkTo('groups'))),
+  }
+  const actions = (
+    <>
+      <DialogButton title="Reset offsets">
+        <ResetOffsets group={name} topics={[...new Set(group?.partitions.map(({ topic }) => topic))]} />
+      </DialogButton>
+      <Menu label="Group actions" items={[remove]} />
+    </>
+  )
+  const summary = group && (
+    <>
+      <Badge>{group.state}</Badge> <Badge>{group.type} group</Badge>
+    </>
+  )
   return (
-    <main>
-      <header class="bar">
-        <Title>{name}</Title>
-        {group !== undefined && <span class="quiet">{group.state}</span>}
-        <DeleteButton kind="groups" name={name} what="offsets" />
-      </header>
-      {group === undefined && failure !== undefined && <p class="problem">{failure.message}</p>}
-      {group === undefined && failure === undefined && <Waiting />}
+    <View title={name} parent="groups" summary={summary} actions={actions}>
+      {group === undefined && (failure === undefined ? <Waiting /> : <p class="problem">{failure.message}</p>)}
       {group !== undefined && (
         <>
-          <p class="lead">{progress(group)}</p>
-          <Diagnosis group={group} at={picture.at} />
+          <Stats group={group} />
+          <div class="halves">
+            <Card title="Diagnosis">
+              <div class="diagnosis">
+                <p>{progress(group)}</p>
+                <Diagnosis group={group} at={picture.at} />
+              </div>
+            </Card>
+            <LagChart traffic={traffic} scope={{ group: name }} />
+          </div>
+          <Card title="Partitions">
+            <Table
+              label="Partitions"
+              rows={group.partitions}
+              keyOf={({ topic, partition }) => `${topic}/${partition}`}
+              columns={columnsOf(group)}
+            />
+          </Card>
           <Members group={group} />
-          <Table
-            label="Partitions"
-            rows={group.partitions}
-            keyOf={({ topic, partition }) => `${topic}/${partition}`}
-            columns={[
-              {
-                title: 'Partition',
-                cell: ({ topic, partition }) => <a href={linkTo('live', topic)}>{`${topic}/${partition}`}</a>,
-              },
-              {
-                title: group.type === 'share' ? 'Start' : 'Committed',
-                isNumber: true,
-                cell: ({ topic, partition, committed, lag }) =>
-                  committed === null || lag === 0 ? (
-                    count(committed)
-                  ) : (
-                    <a
-                      href={`${linkTo('topics', topic)}?partition=${partition}&from=${committed}`}
-                      title="Show the unread records"
-                    >
-                      {count(committed)}
-                    </a>
-                  ),
-              },
-              { title: 'End', isNumber: true, cell: ({ end }) => count(end) },
-              {
-                title: 'Lag',
-                isNumber: true,
-                cell: ({ lag, reason }) => <span title={reason ?? undefined}>{count(lag)}</span>,
-              },
-              { title: 'Oldest unread', cell: ({ lag, lagMs }) => (lag === 0 ? '' : `${duration(lagMs)} old`) },
-              ...(group.type === 'share' ? shareColumns : [consumerColumn(group)]),
-            ]}
-          />
-          <Reset name={name} />
         </>
       )}
-    </main>
+    </View>
   )
+}
+
+function Stats({ group }: { readonly group: Group }) {
+  const { lag, lagMs, members, consumedPerSecond, producedPerSecond, catchUpMs } = group
+  const rates =
+    producedPerSecond === null ? 'Measured over 30 s' : `${perSecond(producedPerSecond)} produced per second`
+  return (
+    <dl class="stats">
+      <Stat label="Lag" note="Unread records">
+        {count(lag)}
+      </Stat>
+      <Stat label="Oldest unread" note={catchUpMs !== null && catchUpMs > 0 && `Catches up in ${duration(catchUpMs)}`}>
+        {lag === 0 ? '–' : duration(lagMs)}
+      </Stat>
+      <Stat label="Consumed per second" note={rates}>
+        {perSecond(consumedPerSecond)}
+      </Stat>
+      <Stat label="Members" note={`Coordinated by node ${group.coordinator}`}>
+        {count(members.length)}
+      </Stat>
+    </dl>
+  )
+}
+
+function columnsOf(group: Group): readonly Column<Partition>[] {
+  return [
+    {
+      title: 'Partition',
+      cell: ({ topic, partition }) => <a href={linkTo('live', topic)}>{`${topic}/${partition}`}</a>,
+    },
+    {
+      title: group.type === 'share' ? 'Start' : 'Committed',
+      isNumber: true,
+      cell: ({ topic, partition, committed, lag }) =>
+        committed === null || lag === 0 ? (
+          count(committed)
+        ) : (
+          <a
+            href={`${linkTo('topics', topic)}?partition=${partition}&from=${committed}`}
+            title="Show the unread records"
+          >
+            {count(committed)}
+          </a>
+        ),
+    },
+    { title: 'End', isNumber: true, isMinor: true, cell: ({ end }) => count(end) },
+    {
+      title: 'Lag',
+      isNumber: true,
+      sortBy: ({ lag }) => lag,
+      cell: ({ lag, reason }) => <span title={reason ?? undefined}>{count(lag)}</span>,
+    },
+    {
+      title: 'Oldest unread',
+      cell: ({ lag, lagMs }) => (lag === 0 ? '' : lagMs === null ? '–' : `${duration(lagMs)} old`),
+    },
+    ...(group.type === 'share' ? shareColumns : [consumerColumn(group)]),
+  ]
 }
 
 type Partition = Group['partitions'][number]
@@ -102,7 +161,7 @@ function progress({ lag, lagMs, partitions }: Group): string {
   return `The group is up to ${plural(lag, 'record')} behind${lagMs === null ? '' : `, and the oldest unread record is ${duration(lagMs)} old`}.`
 }
 
-const healthClasses = { unhealthy: 'bad', uncertain: 'warn', healthy: undefined } as const
+const tones = { unhealthy: 'bad', uncertain: 'warn', healthy: 'good' } as const
 
 /** Shows the findings of `samsa explain group`. */
 function Diagnosis({ group: { group, members, lagMs }, at }: { readonly group: Group; readonly at: number }) {
@@ -112,11 +171,12 @@ function Diagnosis({ group: { group, members, lagMs }, at }: { readonly group: G
   if (problem !== undefined) return <p class="problem">{problem}</p>
   if (data === undefined) return <p class="quiet">Watching the group to diagnose it, which can take up to a minute …</p>
   return (
-    <section aria-label="Diagnosis">
+    <>
       {data.findings.map(({ health, sentences: [first, ...others], observations, possibleCauses, remedies }) => (
-        <div key={first}>
+        <div class="finding" data-tone={tones[health]} key={first}>
+          <Icon name={tones[health]} />
           <p>
-            <b class={healthClasses[health]}>{first}</b> {others.join(' ')}
+            <b>{first}</b> {others.join(' ')}
           </p>
           {health !== 'healthy' && <List title="Observed" items={observations} />}
           <List title="Possible causes" items={possibleCauses} />
@@ -127,7 +187,7 @@ function Diagnosis({ group: { group, members, lagMs }, at }: { readonly group: G
           ))}
         </div>
       ))}
-    </section>
+    </>
   )
 }
 
@@ -135,7 +195,7 @@ function List({ title, items = [] }: { readonly title: string; readonly items: r
   if (items.length === 0) return null
   return (
     <>
-      <p>{title}:</p>
+      <h3>{title}</h3>
       <ul aria-label={title}>
         {items.map((item) => (
           <li key={item}>{item}</li>
@@ -148,117 +208,19 @@ function List({ title, items = [] }: { readonly title: string; readonly items: r
 function Members({ group: { members } }: { readonly group: Group }) {
   if (members.length === 0) return null
   return (
-    <ul class="members">
-      {members.map(({ memberId, clientId, clientHost, partitions, lag }) => (
-        <li key={memberId} title={memberId}>
-          <b>{clientId}</b> <span class="quiet">{clientHost.replace('/', '')}</span> {plural(partitions, 'partition')},{' '}
-          lag {count(lag)}
-        </li>
-      ))}
-    </ul>
-  )
-}
-
-interface Plan {
-  readonly members: number
-  readonly offsets: readonly {
-    readonly topic: string
-    readonly partition: number
-    readonly before: number | null
-    readonly after: number
-  }[]
-}
-
-function Reset({ name }: { readonly name: string }) {
-  const { run, isBusy, problem } = useAction()
-  const [kind, setKind] = useState('earliest')
-  const [value, setValue] = useState('')
-  const [plan, setPlan] = useState<Plan>()
-  const [isDone, setDone] = useState(false)
-  const request = (execute: boolean): void =>
-    run(async () => {
-      const path = `/api/groups/${encodeURIComponent(name)}/reset`
-      const result = await store.connection?.request<Plan>('POST', path, { to: target(kind, value), execute })
-      setPlan(execute ? undefined : result)
-      setDone(execute)
-    })
-  return (
-    <Fold title="Reset offsets">
-      <form
-        onSubmit={(event) => {
-          event.preventDefault()
-          request(false)
-        }}
-      >
-        <label>
-          To{' '}
-          <select value={kind} onChange={({ currentTarget }) => setKind(currentTarget.value)}>
-            <option value="earliest">the beginning</option>
-            <option value="latest">the end</option>
-            <option value="time">a time</option>
-            <option value="offset">an offset</option>
-            <option value="shift">shift by N records</option>
-          </select>
-        </label>
-        {kind === 'time' && (
-          <input
-            type="datetime-local"
-            step="1"
-            aria-label="Time"
-            required
-            onInput={({ currentTarget }) => setValue(currentTarget.value)}
-          />
-        )}
-        {(kind === 'offset' || kind === 'shift') && (
-          <input
-            type="number"
-            aria-label="Number"
-            required
-            onInput={({ currentTarget }) => setValue(currentTarget.value)}
-          />
-        )}
-        <button disabled={isBusy}>Preview</button>
-        {problem}
-        {isDone && <output>The offsets have been reset.</output>}
-      </form>
-      {plan !== undefined && <Preview plan={plan} isBusy={isBusy} execute={() => request(true)} />}
-    </Fold>
-  )
-}
-
-function Preview({
-  plan: { offsets, members },
-  isBusy,
-  execute,
-}: {
-  readonly plan: Plan
-  readonly isBusy: boolean
-  readonly execute: () => void
-}) {
-  return (
-    <>
+    <Card title="Members">
       <Table
-        label="New offsets"
-        rows={offsets}
-        keyOf={({ topic, partition }) => `${topic}/${partition}`}
+        label="Members"
+        rows={members}
+        keyOf={({ memberId }) => memberId}
         columns={[
-          { title: 'Partition', cell: ({ topic, partition }) => `${topic}/${partition}` },
-          { title: 'Current', isNumber: true, cell: ({ before }) => count(before) },
-          { title: 'New', isNumber: true, cell: ({ after }) => count(after) },
+          { title: 'Client', cell: ({ clientId }) => <b class="line">{clientId}</b> },
+          { title: 'Host', cell: ({ clientHost }) => clientHost.replace('/', '') },
+          { title: 'Member id', isWide: true, isMinor: true, cell: ({ memberId }) => <code>{memberId}</code> },
+          { title: 'Partitions', isNumber: true, cell: ({ partitions }) => count(partitions) },
+          { title: 'Lag', isNumber: true, cell: ({ lag }) => count(lag) },
         ]}
       />
-      {members > 0 ? (
-        <p class="problem">The group has {plural(members, 'member')}: stop them first.</p>
-      ) : (
-        <button type="button" class="danger" disabled={isBusy} onClick={execute}>
-          Reset
-        </button>
-      )}
-    </>
+    </Card>
   )
-}
-
-function target(kind: string, value: string): object {
-  if (kind === 'time') return { kind, timestamp: new Date(value).getTime() }
-  return kind === 'offset' || kind === 'shift' ? { kind, value: Number(value) } : { kind }
 }

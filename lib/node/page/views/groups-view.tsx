@@ -1,113 +1,110 @@
-/** The list of consumer groups, sorted by lag in descending order. */
-import type { LagSummary } from '../../http/live/lags.ts'
-import { useData } from '../parts/action.tsx'
+/** The list of consumer groups, with those that need help first. */
+import { useMemo } from 'preact/hooks'
+import type { ListedGroup } from '../../../client/admin/groups.ts'
+import { usePolled } from '../parts/action.tsx'
+import { Empty, Loading, View } from '../parts/layout.tsx'
 import { useSearch } from '../parts/search.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import { count, duration, plural } from '../parts/text.ts'
-import { Title } from '../parts/title.tsx'
-import { Waiting } from '../parts/waiting.tsx'
 import { linkTo, useRoute } from '../route.ts'
-import { useStore, useWatch } from '../store.ts'
+import { useWatch } from '../store.ts'
+import { type RatedGroup, StatusBadge, urgencyOf, useRatedGroups } from './group-status.tsx'
 
-interface Group {
-  readonly groupId: string
-  readonly type: string
-  readonly state: string
+const refreshMs = 3000
+
+/** A group, and its status once its lag has been read. */
+interface Row extends ListedGroup {
+  readonly rated: RatedGroup | undefined
 }
-
-const refreshMs = 2000
-const lagRefreshMs = 5000
 
 /** The group list. */
 export function GroupsView() {
-  const { picture } = useStore()
   const topic = useRoute().query.get('topic')
   useWatch({})
-  const { data, problem } = useData<{ readonly groups: readonly Group[] }>(
-    '/api/groups',
-    Math.floor(picture.at / refreshMs),
-  )
-  const { data: lags } = useData<{ readonly groups: readonly LagSummary[] }>(
-    '/api/lags',
-    Math.floor(picture.at / lagRefreshMs),
-  )
-  const summaries = new Map(lags?.groups.map((summary) => [summary.group, summary]))
-  const lagOf = ({ groupId }: Group): number => summaries.get(groupId)?.lag ?? -1
-  const all = (data?.groups ?? []).filter(
-    ({ groupId }) => topic === null || summaries.get(groupId)?.topics.includes(topic) === true,
-  )
+  const listed = usePolled<{ readonly groups: readonly ListedGroup[] }>('/api/groups', refreshMs)
+  const { data: rated } = useRatedGroups()
+  const all = useMemo(() => rowsOf(listed.data?.groups ?? [], rated ?? []), [listed.data, rated])
   const { field, matchesSearch } = useSearch('groups', (name) =>
     all.some(({ groupId }) => groupId === name) ? linkTo('groups', name) : undefined,
   )
-  const groups = all
-    .filter(({ groupId }) => matchesSearch(groupId))
-    .toSorted((a, b) => lagOf(b) - lagOf(a) || a.groupId.localeCompare(b.groupId))
+  const rows = all.filter((row) => matchesSearch(row.groupId) && (topic === null || row.rated?.topics.includes(topic)))
   return (
-    <main>
-      <header class="bar">
-        <Title>{data === undefined ? 'Groups' : plural(groups.length, 'group')}</Title>
+    <View title="Groups" summary={listed.data && plural(rows.length, 'group')}>
+      <div class="toolbar">
         {field}
         {topic !== null && (
           <span>
-            that consume {topic} <a href={linkTo('groups')}>Show all</a>
+            Only groups that consume <b>{topic}</b> are listed. <a href={linkTo('groups')}>Show all</a>
           </span>
         )}
-      </header>
-      {problem !== undefined && <p class="problem">{problem}</p>}
-      {data === undefined && problem === undefined && <Waiting />}
-      {data?.groups.length === 0 && <p class="quiet">No groups yet.</p>}
-      {data !== undefined && lags !== undefined && lags.groups.length < data.groups.length && (
-        <p class="quiet">
-          Lag and topics are shown for only {count(lags.groups.length)} of {count(data.groups.length)} groups. Open a
-          group to see its details.
+      </div>
+      <Loading state={listed} />
+      {rows.length > 0 && <Table label="Groups" rows={rows} keyOf={({ groupId }) => groupId} columns={columns} />}
+      {listed.data !== undefined && rows.length === 0 && (
+        <Empty icon="groups" title={all.length === 0 ? 'No groups yet' : 'No group matches'}>
+          A group appears when a consumer joins it, as with <code>samsa consume orders --group billing</code>.
+        </Empty>
+      )}
+      {rated !== undefined && rated.length < all.length && (
+        <p class="footnote">
+          The lag has been read for {count(rated.length)} of {count(all.length)} groups. Open a group to see its
+          details.
         </p>
       )}
-      <Table label="Groups" rows={groups} keyOf={({ groupId }) => groupId} columns={columnsOf(summaries)} />
-    </main>
+    </View>
   )
 }
 
-function columnsOf(summaries: ReadonlyMap<string, LagSummary>): readonly Column<Group>[] {
-  const summaryOf = ({ groupId }: Group): LagSummary | undefined => summaries.get(groupId)
-  return [
-    {
-      title: 'Group',
-      sortBy: ({ groupId }) => groupId,
-      cell: ({ groupId }) => <a href={linkTo('groups', groupId)}>{groupId}</a>,
-    },
-    {
-      title: 'Lag',
-      isNumber: true,
-      sortBy: (group) => summaryOf(group)?.lag,
-      cell: (group) => count(summaryOf(group)?.lag),
-    },
-    {
-      title: 'Oldest unread',
-      sortBy: (group) => summaryOf(group)?.lagMs,
-      cell: (group) => (summaryOf(group)?.lag === 0 ? '' : ageText(summaryOf(group)?.lagMs)),
-    },
-    {
-      title: 'Members',
-      isNumber: true,
-      sortBy: (group) => summaryOf(group)?.members,
-      cell: (group) => count(summaryOf(group)?.members),
-    },
-    {
-      title: 'Topics',
-      isWide: true,
-      cell: (group) => (
-        <span title={summaryOf(group)?.topics.join(', ')}>{topicsText(summaryOf(group)?.topics ?? [])}</span>
-      ),
-    },
-    { title: 'State', sortBy: ({ state }) => state, cell: ({ state }) => state },
-    { title: 'Protocol', sortBy: ({ type }) => type, cell: ({ type }) => type },
-  ]
+/** Puts the groups in the order of `rated`, followed by the groups whose lag has not been read. */
+function rowsOf(groups: readonly ListedGroup[], rated: readonly RatedGroup[]): readonly Row[] {
+  const ranks = new Map(rated.map(({ group }, index) => [group, index]))
+  const rankOf = ({ groupId }: ListedGroup): number => ranks.get(groupId) ?? rated.length
+  return groups.toSorted((a, b) => rankOf(a) - rankOf(b)).map((group) => ({ ...group, rated: rated[rankOf(group)] }))
 }
 
-function ageText(ms: number | null | undefined): string {
-  return ms === null || ms === undefined ? '–' : `${duration(ms)} old`
-}
-
-function topicsText(topics: readonly string[]): string {
-  return topics.length <= 3 ? topics.join(', ') : `${topics.slice(0, 2).join(', ')} and ${topics.length - 2} more`
-}
+const columns: readonly Column<Row>[] = [
+  {
+    title: 'Group',
+    sortBy: ({ groupId }) => groupId,
+    cell: ({ groupId }) => <a href={linkTo('groups', groupId)}>{groupId}</a>,
+  },
+  {
+    title: 'Status',
+    sortBy: ({ rated }) => rated && urgencyOf(rated),
+    cell: ({ rated }) => rated && <StatusBadge group={rated} />,
+  },
+  {
+    title: 'Cause',
+    isWide: true,
+    isMinor: true,
+    cell: ({ rated }) => <span title={rated?.cause}>{rated?.cause}</span>,
+  },
+  { title: 'Lag', isNumber: true, sortBy: ({ rated }) => rated?.lag, cell: ({ rated }) => count(rated?.lag) },
+  {
+    title: 'Oldest unread',
+    isNumber: true,
+    isMinor: true,
+    sortBy: ({ rated }) => rated?.lagMs,
+    cell: ({ rated }) =>
+      rated?.lag === 0 ? '' : typeof rated?.lagMs === 'number' ? `${duration(rated.lagMs)} old` : '–',
+  },
+  {
+    title: 'Members',
+    isNumber: true,
+    isMinor: true,
+    sortBy: ({ rated }) => rated?.members,
+    cell: ({ rated }) => count(rated?.members),
+  },
+  {
+    title: 'Topics',
+    isMinor: true,
+    cell: ({ rated: { topics = [] } = {} }) => (
+      <span class="line short" title={topics.join(', ')}>
+        {topics[0]}
+        {topics.length > 1 && ` +${topics.length - 1}`}
+      </span>
+    ),
+  },
+  { title: 'State', isMinor: true, sortBy: ({ state }) => state, cell: ({ state }) => state },
+  { title: 'Type', isMinor: true, sortBy: ({ type }) => type, cell: ({ type }) => type },
+]

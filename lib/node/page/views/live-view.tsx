@@ -1,17 +1,20 @@
-/** The live view: the cluster's nodes, the partitions of one topic as they are written, and the timeline. */
+/** The live view: the nodes, the Raft quorum, the partitions of one topic as they are written, and the timeline. */
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import type { TopicSummary } from '../../http/api/topics.ts'
 import type { TopicStats } from '../../http/live/topic-usage.ts'
+import { Empty, View } from '../parts/layout.tsx'
 import { NodeCard } from '../parts/node-card.tsx'
+import { QuorumStrip } from '../parts/quorum-strip.tsx'
 import { Strip } from '../parts/strip.tsx'
 import { byName, plural } from '../parts/text.ts'
 import { Timeline } from '../parts/timeline.tsx'
-import { Title } from '../parts/title.tsx'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
 
 const partitionsPerPage = 12
+/** With more topics than this, finding the busiest one takes too long, so the view starts with the first one. */
+const maxRanked = 1000
 
 /**
  * The live view. `chosen` is the topic to show; the default is the busiest topic, or the topic of a saved recording.
@@ -33,8 +36,7 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
     .filter((entry) => entry.topic === name && entry.partition >= first && entry.partition < first + partitionsPerPage)
     .toSorted((a, b) => a.partition - b.partition)
   return (
-    <main>
-      <Title isHidden>Live</Title>
+    <View title="Live" summary="Replication as it happens">
       {picture.cluster === undefined && connection !== undefined && <Waiting />}
       <div class="nodes">
         {picture.cluster?.nodes.map((node) => (
@@ -42,34 +44,36 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
         ))}
       </div>
       {picture.cluster?.chaosRun && (
-        <p class={picture.cluster.chaosRun.tone} role="status">
+        <p class="banner" data-tone={picture.cluster.chaosRun.tone} role="status">
           {picture.cluster.chaosRun.text}
         </p>
       )}
       <div class="stage">
         <section>
-          <header class="bar">
-            {topics.length <= 1 && <h2>{name ?? 'Partitions'}</h2>}
+          <QuorumStrip picture={picture} />
+          <header class="toolbar">
+            <h2>Partitions</h2>
             {topics.length > 1 && <TopicChoice topics={topics} name={name} choose={() => setPage(0)} />}
             <Pages first={first} total={topic?.partitions ?? 0} go={(step) => setPage(page + step)} />
+            {partitions.length > 0 && <Legend />}
           </header>
           {picture.topics !== undefined && chosen !== undefined && topic === undefined && connection !== undefined && (
             <p class="problem">Topic {chosen} does not exist.</p>
           )}
-          {partitions.length > 0 && <Legend />}
-          {partitions.map((metrics) => (
-            <Strip metrics={metrics} picture={picture} key={`${metrics.topic}/${metrics.partition}`} />
-          ))}
+          <div class="strips">
+            {partitions.map((metrics) => (
+              <Strip metrics={metrics} picture={picture} key={`${metrics.topic}/${metrics.partition}`} />
+            ))}
+          </div>
           {picture.topics !== undefined && topics.length === 0 && connection !== undefined && (
-            <p class="quiet">
-              There are no topics yet. <a href={linkTo('topics')}>Create one</a>, or run{' '}
-              <code>echo hello | samsa produce orders</code>.
-            </p>
+            <Empty icon="topics" title="No topics yet">
+              <a href={linkTo('topics')}>Create one</a>, or run <code>echo hello | samsa produce orders</code>.
+            </Empty>
           )}
         </section>
         <Timeline />
       </div>
-    </main>
+    </View>
   )
 }
 
@@ -81,6 +85,7 @@ function useBusiest(topics: readonly TopicSummary[], isEnabled: boolean): string
     if (!isEnabled || !isKnown || busiestName !== undefined) return
     const names = new Set(topics.flatMap(({ name, internal }) => (internal ? [] : [name])))
     const [first] = names
+    if (names.size > maxRanked) return setBusiestName(first)
     store.connection?.request<{ readonly topics: readonly TopicStats[] }>('GET', '/api/usage').then(
       ({ topics: all }) => {
         const [busiest] = all
@@ -98,10 +103,21 @@ function useBusiest(topics: readonly TopicSummary[], isEnabled: boolean): string
 function Legend() {
   return (
     <ul class="legend">
-      <li data-is="leader">the leader receives all writes</li>
-      <li data-is="follower">followers replicate them, and one takes over if the leader fails</li>
-      <li data-is="watermark">high watermark: earlier records are committed and can be read</li>
-      <li data-is="reader">committed offset of a consumer group</li>
+      <li data-is="leader" title="The leader receives all writes">
+        leader
+      </li>
+      <li data-is="follower" title="Followers copy the leader's log, and one takes over if the leader fails">
+        follower
+      </li>
+      <li data-is="late" title="A replica that is not in sync must catch up before it can lead">
+        catching up
+      </li>
+      <li data-is="watermark" title="Earlier records are on all in-sync replicas, and can be read">
+        high watermark
+      </li>
+      <li data-is="reader" title="The committed offset of a consumer group">
+        consumer group
+      </li>
     </ul>
   )
 }

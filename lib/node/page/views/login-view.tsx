@@ -1,5 +1,6 @@
 /** The login form. */
 import type { Connection } from '../live/connection.ts'
+import { Brand } from '../parts/sidebar.tsx'
 import { fieldOf } from '../parts/text.ts'
 import { Title } from '../parts/title.tsx'
 
@@ -11,20 +12,21 @@ export function LoginView({ connection, isWrong }: { readonly connection: Connec
     connection.logIn(fieldOf(fields, 'user'), fieldOf(fields, 'password'))
   }
   return (
-    <main>
+    <main class="login card">
+      <Brand />
       <Title>Log in</Title>
       <p class="quiet">
         Use the credentials of a cluster user. <code>samsa user settings admin --for page</code> prints a URL that logs
         you in.
       </p>
-      <form class="bar" onSubmit={logIn}>
+      <form class="fields" onSubmit={logIn}>
         <label>
           User <input name="user" autocomplete="username" autocapitalize="none" required />
         </label>
         <label>
           Password <input name="password" type="password" autocomplete="current-password" required />
         </label>
-        <button>Log in</button>
+        <button class="primary">Log in</button>
       </form>
       {isWrong && (
         <p class="problem" role="alert">

@@ -2,24 +2,31 @@
 import type { ConfigEntry } from '../../../client/admin/configs.ts'
 import type { TopicSummary } from '../../http/api/topics.ts'
 import { useAction, useData } from '../parts/action.tsx'
-import { Fold, takeFocus } from '../parts/fold.tsx'
+import { Dialog, DialogButton, takeFocus } from '../parts/dialog.tsx'
 import { fieldOf } from '../parts/text.ts'
-import { linkTo } from '../route.ts'
+import { linkTo, linkWith } from '../route.ts'
 import { store } from '../store.ts'
 
 /** The form. `like` is a topic whose partition count, replication factor and configs are filled in. */
 export function NewTopic({ like }: { readonly like: TopicSummary | undefined }) {
   return (
-    <Fold title="New topic" isOpen={like !== undefined}>
-      {like === undefined ? <Form configs="" /> : <FormLike like={like} key={like.name} />}
-    </Fold>
+    <>
+      <DialogButton title="New topic" kind="primary">
+        <Form configs="" />
+      </DialogButton>
+      {like !== undefined && (
+        <Dialog title={`Clone ${like.name}`} close={() => location.replace(linkWith({ like: '' }))}>
+          <FormLike like={like} key={like.name} />
+        </Dialog>
+      )}
+    </>
   )
 }
 
 function FormLike({ like }: { readonly like: TopicSummary }) {
   const path = `/api/configs/topic/${encodeURIComponent(like.name)}`
   const { data, problem } = useData<{ readonly configs: readonly ConfigEntry[] }>(path)
-  if (data === undefined) return <p class="problem">{problem}</p>
+  if (data === undefined) return <p class="quiet">{problem}</p>
   const own = data.configs.filter(({ source }) => source === 'topic')
   return <Form like={like} configs={own.map(({ name, value }) => `${name}=${value}`).join('\n')} />
 }
@@ -42,8 +49,8 @@ function Form({ like, configs }: { readonly like?: TopicSummary; readonly config
     })
   }
   return (
-    <form onSubmit={create}>
-      <label>
+    <form class="fields" onSubmit={create}>
+      <label class="full">
         Name <input name="name" required defaultValue={like?.name} ref={takeFocus} />
       </label>
       <label>
@@ -53,7 +60,7 @@ function Form({ like, configs }: { readonly like?: TopicSummary; readonly config
       <label>
         Replicas <input name="replicas" type="number" min="1" placeholder="default" defaultValue={like?.replicas} />
       </label>
-      <label>
+      <label class="full">
         Configs{' '}
         <textarea
           name="configs"
@@ -63,8 +70,12 @@ function Form({ like, configs }: { readonly like?: TopicSummary; readonly config
           defaultValue={configs}
         />
       </label>
-      <button disabled={isBusy}>Create</button>
       {problem}
+      <footer>
+        <button class="primary" disabled={isBusy}>
+          Create
+        </button>
+      </footer>
     </form>
   )
 }

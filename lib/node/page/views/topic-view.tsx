@@ -1,13 +1,18 @@
-/** The view of one topic: its records, partitions and configs. */
+/** The view of one topic: its records, metrics, partitions and configs. */
 import { useRef, useState } from 'preact/hooks'
 import type { TopicSummary } from '../../http/api/topics.ts'
+import { Charts } from '../charts/charts.tsx'
+import { useTraffic } from '../charts/use-traffic.ts'
 import { useAction, useData } from '../parts/action.tsx'
+import { Badge } from '../parts/badge.tsx'
 import { Configs } from '../parts/configs.tsx'
-import { DeleteButton, DeleteRecordsButton } from '../parts/delete-button.tsx'
+import { DialogButton } from '../parts/dialog.tsx'
+import { Stat, Tabs, View } from '../parts/layout.tsx'
+import { Menu, type MenuItem } from '../parts/menu.tsx'
 import { Table } from '../parts/table.tsx'
-import { bytes, count, fieldOf, plural } from '../parts/text.ts'
+import { bytes, capitalized, count, fieldOf, plural } from '../parts/text.ts'
+import { TopicState } from '../parts/topic-state.tsx'
 import { Records } from '../records/records-view.tsx'
-import { Title } from '../parts/title.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
 
@@ -29,7 +34,7 @@ const refreshMs = 10_000
 const wideRefreshMs = 60_000
 const wide = 200
 
-/** The view of one topic. `tab` selects records, partitions or configs. */
+/** The view of one topic. `tab` selects records, metrics, partitions or configs. */
 export function TopicView({ name, tab }: { readonly name: string; readonly tab: string }) {
   const [version, setVersion] = useState(0)
   const { picture } = useStore()
@@ -40,41 +45,87 @@ export function TopicView({ name, tab }: { readonly name: string; readonly tab: 
   )
   if ((data?.partitions.length ?? 0) > wide) intervalMs.current = wideRefreshMs
   useWatch({})
-  const size = sum(data?.partitions.flatMap(({ sizes }) => Object.values(sizes)))
-  const kept = sum(data?.partitions.map(({ start, end }) => (start === null || end === null ? null : end - start)))
+  const refresh = (): void => setVersion(version + 1)
+  const tabs = ['records', 'metrics', 'partitions', 'configs'].map((id) => ({
+    id,
+    text: capitalized(id),
+    href: linkTo('topics', name, id),
+  }))
+  const actions = (
+    <>
+      <a class="button minor" href={linkTo('live', name)}>
+        Watch it live
+      </a>
+      <a class="button minor" href={`${linkTo('groups')}?topic=${encodeURIComponent(name)}`}>
+        Consumer groups
+      </a>
+      <Menu label="Topic actions" items={actionsOf(name, refresh)} />
+    </>
+  )
   return (
-    <main>
-      <header class="bar">
-        <Title>{name}</Title>
-        {data !== undefined && (
-          <span class="quiet">
-            {plural(data.partitions.length, 'partition')}, {kept !== null && kept > 0 && 'up to '}
-            {plural(kept, 'record')} retained, {bytes(size)} on disk
-          </span>
-        )}
-        <a href={linkTo('live', name)}>Watch it live</a>
-        <a href={`${linkTo('groups')}?topic=${encodeURIComponent(name)}`}>Consumer groups</a>
-        <a href={`${linkTo('topics')}?like=${encodeURIComponent(name)}`}>Clone</a>
-        <DeleteRecordsButton topic={name} emptied={() => setVersion(version + 1)} />
-        <DeleteButton kind="topics" name={name} what="records" />
-      </header>
-      <nav class="tabs" aria-label="Topic sections">
-        {['records', 'partitions', 'configs'].map((section) => (
-          <a href={linkTo('topics', name, section)} key={section} aria-current={section === tab ? 'page' : undefined}>
-            {section[0]?.toUpperCase() + section.slice(1)}
-          </a>
-        ))}
-      </nav>
+    <View title={name} parent="topics" summary={data && <TopicState topic={data} />} actions={actions}>
+      <Stats partitions={data?.partitions} />
+      <Tabs label="Topic sections" current={tab} tabs={tabs} />
       {problem !== undefined && tab !== 'records' && <p class="problem">{problem}</p>}
       {tab === 'configs' ? (
         <Configs type="topic" name={name} />
+      ) : tab === 'metrics' ? (
+        <Metrics topic={name} />
       ) : tab === 'partitions' ? (
-        <Partitions topic={name} partitions={data?.partitions ?? []} refresh={() => setVersion(version + 1)} />
+        <Partitions topic={name} partitions={data?.partitions ?? []} refresh={refresh} />
       ) : (
         <Records topic={name} partitions={data?.partitions.length ?? 1} key={version} />
       )}
-    </main>
+    </View>
   )
+}
+
+function actionsOf(name: string, refresh: () => void): readonly MenuItem[] {
+  const path = `/api/topics/${encodeURIComponent(name)}`
+  return [
+    { text: 'Clone', run: () => void (location.hash = `${linkTo('topics')}?like=${encodeURIComponent(name)}`) },
+    {
+      text: 'Delete records',
+      question: `Delete all records of ${name}? The topic and its configs are kept.`,
+      run: () => store.connection?.request('DELETE', `${path}/records`).then(refresh),
+    },
+    {
+      text: 'Delete topic',
+      question: `Delete ${name} and all its records?`,
+      run: () => store.connection?.request('DELETE', path).then(() => (location.hash = linkTo('topics'))),
+    },
+  ]
+}
+
+function Stats({ partitions }: { readonly partitions: TopicDetails['partitions'] | undefined }) {
+  const kept = sum(partitions?.map(({ start, end }) => (start === null || end === null ? null : end - start)))
+  const sizes = partitions?.flatMap((partition) => Object.values(partition.sizes))
+  const known = sizes?.filter((size) => size !== null)
+  const unknown = (sizes?.length ?? 0) - (known?.length ?? 0)
+  return (
+    <dl class="stats compact">
+      <Stat label="Records" note="Retained offsets, an upper bound">
+        {kept !== null && kept > 0 && '≤ '}
+        {count(kept)}
+      </Stat>
+      <Stat label="Size" note="One copy, on the leaders">
+        {bytes(sum(partitions?.map((partition) => partition.sizes[partition.leader] ?? null)))}
+      </Stat>
+      <Stat
+        label="On disk"
+        note={sizes && `In ${plural(sizes.length, 'replica')}${unknown > 0 ? `, ${unknown} of them unknown` : ''}`}
+      >
+        {bytes(sum(known))}
+      </Stat>
+      <Stat label="Partitions" note={partitions && `Replication factor ${partitions[0]?.replicas.length ?? 0}`}>
+        {count(partitions?.length)}
+      </Stat>
+    </dl>
+  )
+}
+
+function Metrics({ topic }: { readonly topic: string }) {
+  return <Charts traffic={useTraffic(topic)} topic={topic} />
 }
 
 function Partitions({
@@ -97,32 +148,47 @@ function Partitions({
   }
   return (
     <>
-      <form class="bar" onSubmit={grow}>
+      <div class="toolbar">
         <button type="button" onClick={refresh}>
           Refresh
         </button>
-        <label title="Adding partitions changes which partition a key is written to">
-          New partition count: <input name="partitions" type="number" min={partitions.length + 1} required />
-        </label>
-        <button disabled={isBusy}>Add</button>
-        {problem}
-      </form>
+        <DialogButton title="Add partitions" key={partitions.length}>
+          <p>Adding partitions changes which partition a key is written to, and cannot be undone.</p>
+          <form class="fields" onSubmit={grow}>
+            <label>
+              New partition count <input name="partitions" type="number" min={partitions.length + 1} required />
+            </label>
+            {problem}
+            <footer>
+              <button class="primary" disabled={isBusy}>
+                Add
+              </button>
+            </footer>
+          </form>
+        </DialogButton>
+      </div>
       <Table
         label="Partitions"
         rows={partitions}
         keyOf={({ partition }) => String(partition)}
         columns={[
-          { title: 'Partition', isNumber: true, cell: ({ partition }) => partition },
-          { title: 'Leader', cell: ({ leader }) => (leader < 0 ? <b class="bad">none</b> : `node ${leader}`) },
+          { title: 'Partition', cell: ({ partition }) => partition },
+          { title: 'Leader', cell: ({ leader }) => (leader < 0 ? <Badge tone="bad">none</Badge> : `node ${leader}`) },
           { title: 'Replicas', cell: ({ replicas }) => replicas.join(', ') },
           {
             title: 'In sync',
-            cell: ({ isr, replicas }) =>
-              isr.length < replicas.length ? <b class="warn">{isr.join(', ')}</b> : isr.join(', '),
+            cell: ({ isr, replicas }) => (
+              <Badge tone={isr.length < replicas.length ? 'warn' : 'good'}>{isr.join(', ') || 'none'}</Badge>
+            ),
           },
           { title: 'Start', isNumber: true, cell: ({ start }) => count(start) },
           { title: 'End', isNumber: true, cell: ({ end }) => count(end) },
-          { title: 'Size', isNumber: true, cell: ({ sizes, leader }) => bytes(sizes[leader]) },
+          {
+            title: 'Size',
+            isNumber: true,
+            hint: "The size of the leader's replica",
+            cell: ({ sizes, leader }) => bytes(sizes[leader]),
+          },
         ]}
       />
     </>
@@ -130,6 +196,7 @@ function Partitions({
 }
 
 /** Returns the sum, or null if any value is unknown. */
-function sum(values: readonly (number | null)[] = []): number | null {
+function sum(values: readonly (number | null)[] | undefined): number | null {
+  if (values === undefined) return null
   return values.reduce<number | null>((total, value) => (total === null || value === null ? null : total + value), 0)
 }

@@ -3,10 +3,11 @@ import { useMemo } from 'preact/hooks'
 import type { TopicSummary } from '../../http/api/topics.ts'
 import type { TopicStats } from '../../http/live/topic-usage.ts'
 import { useData } from '../parts/action.tsx'
+import { Empty, View } from '../parts/layout.tsx'
 import { useSearch } from '../parts/search.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import { byName, bytes, count, duration, isCompacted, perSecond, plural } from '../parts/text.ts'
-import { Title } from '../parts/title.tsx'
+import { TopicState } from '../parts/topic-state.tsx'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo, useQueryParam, useRoute } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
@@ -17,6 +18,8 @@ const usageMs = 5000
 // Brokers report only offsets, and do not know whether a topic has ever had transactions or been compacted.
 const upperBound =
   'The number of offsets. Transaction markers, aborted records and compacted records also have offsets.'
+
+const oneCopy = 'The size of one copy of the topic, on the leaders of its partitions.'
 
 /** The topic list. */
 export function TopicsView() {
@@ -34,22 +37,33 @@ export function TopicsView() {
   )
   const topics = open.filter(({ name }) => matchesSearch(name))
   return (
-    <main>
-      <header class="bar">
-        <Title>{picture.topics === undefined ? 'Topics' : plural(topics.length, 'topic')}</Title>
+    <View
+      title="Topics"
+      summary={picture.topics && plural(topics.length, 'topic')}
+      actions={<NewTopic like={picture.topics?.get(like ?? '')} />}
+    >
+      <div class="toolbar">
         {field}
         <label>
           <input type="checkbox" checked={showsInternal} onChange={() => setInternal(showsInternal ? '' : 'yes')} />{' '}
-          internal topics
+          Show internal topics
         </label>
-        <NewTopic like={picture.topics?.get(like ?? '')} />
-      </header>
+      </div>
       {picture.topics === undefined ? (
         <Waiting />
+      ) : topics.length === 0 ? (
+        <Empty icon="topics" title={open.length === 0 ? 'No topics yet' : 'No topic matches'}>
+          Create one with "New topic", or run <code>echo hello | samsa produce orders</code>.
+        </Empty>
       ) : (
-        <Table label="Topics" rows={topics} keyOf={({ name }) => name} columns={columnsOf(usage)} />
+        <>
+          <Table label="Topics" rows={topics} keyOf={({ name }) => name} columns={columnsOf(usage)} />
+          <p class="footnote">
+            Records: {upperBound} Size: {oneCopy}
+          </p>
+        </>
       )}
-    </main>
+    </View>
   )
 }
 
@@ -59,7 +73,13 @@ function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<Topi
     title: string,
     value: (topic: TopicSummary) => number | null | undefined,
     text: (value: number | null | undefined) => string = count,
-  ): Column<TopicSummary> => ({ title, isNumber: true, sortBy: value, cell: (topic) => text(value(topic)) })
+  ): Column<TopicSummary> => ({
+    title,
+    isNumber: true,
+    isMinor: true,
+    sortBy: value,
+    cell: (topic) => text(value(topic)),
+  })
   return [
     {
       title: 'Topic',
@@ -69,6 +89,8 @@ function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<Topi
     },
     {
       title: 'Records',
+      hint: upperBound,
+      isMinor: true,
       isNumber: true,
       sortBy: (topic) => usageOf(topic)?.records,
       cell: (topic) => {
@@ -76,22 +98,20 @@ function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<Topi
         return records === null || records === 0 ? count(records) : <span title={upperBound}>≤ {count(records)}</span>
       },
     },
-    number('Size', (topic) => usageOf(topic)?.bytes, bytes),
+    { ...number('Size', (topic) => usageOf(topic)?.bytes, bytes), hint: oneCopy, isMinor: false },
     number('Per second', (topic) => usageOf(topic)?.perSecond, perSecond),
-    { title: 'Retention', sortBy: (topic) => keptMs(usageOf(topic)), cell: (topic) => retentionText(usageOf(topic)) },
+    {
+      title: 'Retention',
+      isMinor: true,
+      sortBy: (topic) => keptMs(usageOf(topic)),
+      cell: (topic) => retentionText(usageOf(topic)),
+    },
     number('Partitions', ({ partitions }) => partitions),
     number('Replicas', ({ replicas }) => replicas),
     {
       title: 'State',
       sortBy: ({ offline, underReplicated }) => -offline * 1e6 - underReplicated,
-      cell: ({ offline, underReplicated }) =>
-        offline > 0 ? (
-          <b class="bad">{plural(offline, 'partition')} without a leader</b>
-        ) : underReplicated > 0 ? (
-          <b class="warn">{plural(underReplicated, 'partition')} with replicas out of sync</b>
-        ) : (
-          'in sync'
-        ),
+      cell: (topic) => <TopicState topic={topic} />,
     },
   ]
 }

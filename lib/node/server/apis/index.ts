@@ -77,6 +77,7 @@ import { dumpLogApi } from './10003-dump-log.ts'
 import { verifyLogApi } from './10004-verify-log.ts'
 import { describeGroupActivityApi } from './10005-describe-group-activity.ts'
 import { describeThrottledClientsApi } from './10006-describe-throttled-clients.ts'
+import { describeTrafficApi } from './10010-describe-traffic.ts'
 import { schemaRegistryApi } from './10020-schema-registry.ts'
 
 type HandlerName = `${ApiName}Api`
@@ -160,6 +161,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   verifyLogApi,
   describeGroupActivityApi,
   describeThrottledClientsApi,
+  describeTrafficApi,
   schemaRegistryApi,
 }
 

@@ -37,7 +37,8 @@ export async function bindHttp(
     const allowedOrigins = config['samsa.http.allowed.origins']
     const isRegistryOnly = setting === 'samsa.schema.registry.listener'
     const options = { ...access, isRegistryOnly, bootstrap: () => view.bootstrap(), allowedHosts, allowedOrigins }
-    return new HttpServer(options, { ...deps, connect })
+    const connectUrl = config['samsa.http.connect.url'] || undefined
+    return new HttpServer({ ...options, connectUrl }, { ...deps, connect })
   }
   const listener = new HttpListener(load, deps.logger, address.name === 'HTTPS' ? secure(config, deps) : undefined)
   try {

@@ -5,6 +5,8 @@ import type { Clock } from '../../../common/deps.ts'
 import type { BrokerConfig } from '../../../config/resolve.ts'
 import { nodeIdOf } from '../../../config/resolve.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
+import type { RecentHistory } from '../../server/handler.ts'
+import { ClusterEvents } from '../../server/monitoring/cluster-events.ts'
 import { ThrottledClients } from '../../server/throttling/throttled-clients.ts'
 import { logSettings } from '../settings.ts'
 import { IsrCounter, partitionMetrics, quorumMetrics } from './metadata-metrics.ts'
@@ -25,9 +27,12 @@ const totals: readonly (readonly [name: string, help: string, field: keyof Topic
 
 /** Holds the counters of a node, and combines them with the node's current state on each scrape. */
 export class NodeMetrics {
-  readonly traffic = new TopicCounters()
+  readonly traffic: TopicCounters
   readonly requestTimes: RequestTimes
   readonly throttledClients: ThrottledClients
+  /** Undefined until `watch` is called. */
+  history: RecentHistory | undefined
+  readonly #clock: Clock
   readonly #config: BrokerConfig
   readonly #dataDir: string | undefined
   readonly #process = new ProcessMetrics()
@@ -38,15 +43,21 @@ export class NodeMetrics {
   constructor(config: BrokerConfig, dataDir: string | undefined, clock: Clock) {
     this.#config = config
     this.#dataDir = dataDir
+    this.#clock = clock
+    this.traffic = new TopicCounters(clock)
     this.requestTimes = new RequestTimes(clock)
     this.throttledClients = new ThrottledClients(clock)
   }
 
-  /** Starts counting ISR changes. `bufferBytes` returns the sizes of the node's buffers, by name. */
+  /** Starts recording ISR changes and events. `bufferBytes` returns the sizes of the node's buffers, by name. */
   watch(quorum: NodeQuorum, bufferBytes: () => Readonly<Record<string, number>>): void {
     this.#bufferBytes = bufferBytes
     const isr = new IsrCounter(nodeIdOf(this.#config), quorum.image)
+    const events = new ClusterEvents(this.#clock, quorum.image)
+    this.history = { traffic: this.traffic.history, events }
     quorum.subscribe((delta, image) => {
+      if (quorum.leader !== undefined) events.observeController(quorum.leader, quorum.raftStatus().epoch)
+      events.apply(delta, image)
       isr.apply(delta, image)
       // A node whose metrics are never scraped must forget deleted topics too.
       if (delta.deletedTopics.length > 0) this.traffic.keepOnly(image.topicsById)

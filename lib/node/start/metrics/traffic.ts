@@ -1,9 +1,10 @@
 /** Counts the records and bytes that clients write and read, per topic. The counters only increase. */
 import type { Broker, FetchResult, ProducePartition, ProduceResult } from '../../broker/types.ts'
-import type { TopicId } from '../../../common/ids.ts'
-import type { Logger } from '../../../common/deps.ts'
+import type { Millis, TopicId } from '../../../common/ids.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
 import { batchSizeBytes, recordCount } from '../../../common/record-batch.ts'
 import { observe } from '../../server/monitoring/observe.ts'
+import { TrafficHistory } from '../../server/monitoring/traffic-history.ts'
 
 /** The totals for one topic since node startup. */
 export interface TopicTotals {
@@ -22,13 +23,22 @@ const failed = (): void => undefined
 /** The traffic counters of all topics. */
 export class TopicCounters {
   readonly byTopic = new Map<TopicId, TopicTotals>()
+  readonly history: TrafficHistory
+  readonly #clock: Clock
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+    this.history = new TrafficHistory(clock)
+  }
 
   /** Wraps a broker so that its Produce and Fetch traffic is counted. */
   count(broker: Broker, logger: Logger): Broker {
     return {
       ...broker,
       produce: (request) => {
-        const answered = (results: readonly ProduceResult[]): void => this.#produced(request.partitions, results)
+        const startedAt = this.#clock.monotonic()
+        const answered = (results: readonly ProduceResult[]): void =>
+          this.#produced(request.partitions, results, this.#clock.monotonic() - startedAt)
         return observe(() => broker.produce(request), { answered, failed }, logger)
       },
       fetch: (request, abandoned) => {
@@ -43,7 +53,7 @@ export class TopicCounters {
     for (const topicId of this.byTopic.keys()) if (!topics.has(topicId)) this.byTopic.delete(topicId)
   }
 
-  #produced(partitions: readonly ProducePartition[], results: readonly ProduceResult[]): void {
+  #produced(partitions: readonly ProducePartition[], results: readonly ProduceResult[], latencyMs: Millis): void {
     for (let i = 0; i < results.length; i++) {
       const result = results[i] as ProduceResult
       const traffic = this.#of(result.topicPartition.topicId)
@@ -54,8 +64,11 @@ export class TopicCounters {
       const records = partitions[i]?.records
       if (records === undefined) continue
       // Exactly one batch was accepted; bytes after it were ignored.
-      traffic.bytesIn += batchSizeBytes(records)
-      traffic.recordsIn += recordCount(records)
+      const size = batchSizeBytes(records)
+      const count = recordCount(records)
+      traffic.bytesIn += size
+      traffic.recordsIn += count
+      this.history.produced(result.topicPartition.topicId, count, size, latencyMs)
     }
   }
 
@@ -64,10 +77,15 @@ export class TopicCounters {
       if (error !== 'NONE') this.#of(topicPartition.topicId).failedFetch++
       else if (records.length > 0) {
         const traffic = this.#of(topicPartition.topicId)
+        let size = 0
+        let count = 0
         for (const batch of records) {
-          traffic.bytesOut += batch.length
-          traffic.recordsOut += recordsOf(batch)
+          size += batch.length
+          count += recordsOf(batch)
         }
+        traffic.bytesOut += size
+        traffic.recordsOut += count
+        this.history.fetched(topicPartition.topicId, count, size)
       }
     }
   }

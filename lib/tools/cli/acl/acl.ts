@@ -1,5 +1,5 @@
 /** `samsa acl …` */
-import type { Acl, AclFilter, AclPermission } from '../../../common/acls.ts'
+import { type Acl, type AclFilter, type AclPermission, everyAcl } from '../../../common/acls.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { createAcls, deleteAcls, listAcls } from '../../../client/admin/acls.ts'
 import { listUsers } from '../../../client/admin/users.ts'
@@ -9,7 +9,7 @@ import { type DryRunFlags, permission as mayChange, showPreview } from '../share
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, similarName } from '../../common/failure.ts'
 import { print, printJson, say } from '../shared/output.ts'
-import { byUser, describeAcl, everyAcl, parseAcls, principalOf } from './syntax.ts'
+import { byUser, describeAcl, parseAcls, principalOf } from './syntax.ts'
 
 async function parseAclArguments(words: readonly string[]): Promise<readonly Omit<Acl, 'permission'>[]> {
   if (words[1] !== 'to' || words[2] !== 'run') return parseAcls(words)

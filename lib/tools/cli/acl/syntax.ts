@@ -1,7 +1,6 @@
 /** Parses and formats the command-line syntax of ACLs, such as `app to read,write topic orders from 10.0.0.1`. */
 import {
   type Acl,
-  type AclFilter,
   type AclOperation,
   type AclResourceType,
   anyName,
@@ -47,17 +46,6 @@ export function parseAcls(words: readonly string[]): Omit<Acl, 'permission'>[] {
       )
     return { principal: principalOf(user), host, operation, ...parseResource(resource) }
   })
-}
-
-/** A filter that matches all ACLs. */
-export const everyAcl: AclFilter = {
-  resourceType: undefined,
-  patternType: undefined,
-  resourceName: undefined,
-  principal: undefined,
-  host: undefined,
-  operation: undefined,
-  permission: undefined,
 }
 
 /** Splits a trailing `from ADDRESS` from the arguments. */

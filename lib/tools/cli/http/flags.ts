@@ -15,6 +15,7 @@ export const declareHttp = (program: CliCommand) =>
       'origin that may send cross-origin (CORS) requests, such as http://localhost:5173; can be repeated',
       distinct,
     )
+    .option('--connect-url <url>', 'REST API of a Connect worker whose connectors the web UI shows')
     .option('--login', 'require users to authenticate with the cluster, and apply their permissions')
     .clientOptions()
     .examples(

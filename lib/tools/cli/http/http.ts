@@ -24,6 +24,7 @@ export async function http(flags: HttpFlags): Promise<void> {
     bootstrap: () => bootstrap,
     allowedHosts: [...(flags.allowHost ?? []), flags.host],
     allowedOrigins: flags.allowOrigin ?? [],
+    connectUrl: flags.connectUrl,
     node: undefined,
     ...(flags.login === true ? { logIn: clusterLogin(bootstrap, client) } : {}),
   }

@@ -6,7 +6,8 @@ import { plural } from '../../../common/quantities.ts'
 import { exit, Failure, protocolError } from '../../common/failure.ts'
 import { Progress } from '../shared/output.ts'
 import type { Move } from '../../reassign/planner.ts'
-import { overallProgress, viewReassignments } from './progress.ts'
+import { viewReassignments } from '../../../client/admin/reassignment-progress.ts'
+import { overallProgress } from './progress.ts'
 
 /** The state of a move. `elsewhere` means that the reassignment ended with replicas other than the requested ones. */
 export type MoveState = 'done' | 'underWay' | 'elsewhere'

@@ -1,8 +1,7 @@
 /** Finds nodes that have no authorizer even though the cluster has ACLs. */
 import { listAcls } from '../../../client/admin/acls.ts'
 import { ResponseError } from '../../../client/errors.ts'
-import { aclsIgnored } from '../../../common/acls.ts'
-import { everyAcl } from '../acl/syntax.ts'
+import { aclsIgnored, everyAcl } from '../../../common/acls.ts'
 import { queryNodes, type NodeAddress } from '../../local-cluster/node-client.ts'
 
 /** Returns the ids of the nodes that do not enforce the cluster's ACLs. */

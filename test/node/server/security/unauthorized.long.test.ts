@@ -101,6 +101,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   verifyLog: [topic],
   describeGroupActivity: [ofGroup],
   describeThrottledClients: [cluster],
+  describeTraffic: [cluster],
   schemaRegistry: [topic],
 }
 
@@ -145,6 +146,7 @@ const more: readonly Sample[] = [
   sample(schemas.verifyLog, ({ name }) => ({ topic: name, partition: 0 })),
   sample(schemas.describeGroupActivity, () => ({ groupId: 'g', clients: [] })),
   sample(schemas.describeThrottledClients, () => ({})),
+  sample(schemas.describeTraffic, () => ({ topic: null })),
   sample(schemas.schemaRegistry, ({ name }) => ({
     method: 'GET',
     path: `/subjects/${name}-value/versions`,

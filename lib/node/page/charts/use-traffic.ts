@@ -1,0 +1,56 @@
+/** Loads the recent traffic and events of the cluster. */
+import { useMemo } from 'preact/hooks'
+import type { TrafficJson } from '../../http/api/traffic.ts'
+import { type Moment, momentsOf } from '../live/moments.ts'
+import { usePolled } from '../parts/action.tsx'
+import { time } from '../parts/text.ts'
+import { useStore } from '../store.ts'
+import { mergeTraffic, type TrafficByNode, type TrafficPoint, trafficPoints } from './traffic-series.ts'
+
+const refreshMs = 5000
+const maxCached = 20
+/** Nodes that start within this time of each other count as having recorded the same period. */
+const startupMs = 60_000
+
+/** The merged responses of the latest paths. They outlive a view, so that the traffic of a failed node is kept. */
+const cache = new Map<string, TrafficByNode>()
+
+/** The data for the charts. */
+export interface Traffic {
+  /** Undefined until the first response. */
+  readonly points: readonly TrafficPoint[] | undefined
+  /** The events that the nodes have recorded, and the injected faults that this tab has seen, oldest first. */
+  readonly moments: readonly Moment[]
+  readonly problem: string | undefined
+  /** Names the nodes whose traffic is missing from the points. It is empty if none is missing. */
+  readonly gaps: string
+}
+
+/** Polls the traffic of one topic, or of all topics. */
+export function useTraffic(topic?: string): Traffic {
+  const { picture, moments: seen } = useStore()
+  const path = `/api/traffic${topic === undefined ? '' : `?topic=${encodeURIComponent(topic)}`}`
+  const { data, problem } = usePolled<TrafficJson>(path, refreshMs)
+  const points = useMemo(() => data && trafficPoints(remember(path, data)), [data])
+  const moments = useMemo(
+    () =>
+      [...momentsOf(data?.events ?? []), ...seen.filter(({ mark }) => mark !== undefined)].sort((a, b) => a.at - b.at),
+    [data, seen],
+  )
+  const gaps = (picture.cluster?.nodes ?? []).flatMap(({ id }) => {
+    const [since, from] = [cache.get(path)?.get(id)?.since, points?.[0]?.at]
+    if (from === undefined) return []
+    if (since === undefined) return [`The traffic of node ${id} is not available.`]
+    return since - from > startupMs ? [`The traffic of node ${id} is included from ${time(since)}.`] : []
+  })
+  return { points, moments, problem, gaps: gaps.join(' ') }
+}
+
+function remember(path: string, response: TrafficJson): TrafficByNode {
+  const merged = mergeTraffic(cache.get(path) ?? new Map(), response)
+  cache.delete(path)
+  cache.set(path, merged)
+  const [oldest = ''] = cache.keys()
+  if (cache.size > maxCached) cache.delete(oldest)
+  return merged
+}
