@@ -11,7 +11,9 @@ import { within } from '../support/waiting.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { FakeGroups } from './fake-groups.ts'
 
-const cluster = await createCluster({ topics: { orders: { partitions: 2 }, bills: { partitions: 1 } } })
+const cluster = await createCluster({
+  topics: { orders: { partitions: 2 }, bills: { partitions: 1 }, standby: { partitions: 1 } },
+})
 const bootstrapServers = cluster.bootstrap
 t.teardown(() => cluster.stop())
 
@@ -74,11 +76,23 @@ t.test('a restarted application resumes without waiting for the timeout of its l
   const group = { groupId: 'restarted', memberId: '', groupInstanceId: null, generationId: -1 }
   await using crashed = new Producer(options)
   await (await crashed.beginTransaction()).sendOffsets({ topic: 'orders', partition: 0, nextOffset: 1 }, group)
-  await using _restarted = new Producer(options)
+  await using restarted = new Producer(options)
+  await restarted.initTransactions()
   await using consumer = new Consumer({ bootstrapServers, groupId: 'restarted', autoOffsetReset: 'earliest' })
   consumer.assign([{ topic: 'orders', partition: 0 }])
   const { value: record } = await within('the first record', consumer[Symbol.asyncIterator]().next())
   t.equal(record?.offset, 0)
+})
+
+t.test('a standby producer does not fence the active one before it is used', async (t) => {
+  const options = { bootstrapServers, transactionalId: 'standby' }
+  await using active = new Producer(options)
+  await active.initTransactions()
+  await using _standby = new Producer(options)
+  const offsets = []
+  for (const value of ['first', 'second'])
+    offsets.push((await active.transaction((transaction) => transaction.send('standby', { value }))).offset)
+  t.strictSame(offsets, [0, 2])
 })
 
 t.test('a transaction can begin during a coordinator move, even with a short transactionTimeoutMs', async () => {

@@ -41,10 +41,7 @@ export class Producer<
   /** The first delivery error of an enqueued record, until `flush` throws it. */
   #failure: Error | undefined
 
-  /**
-   * Creates the producer. It connects when the first record is sent. With a `transactionalId`, it connects immediately,
-   * fences any earlier producer with that id, and aborts the transaction which that producer left open.
-   */
+  /** Creates the producer. It connects when the first record is sent. */
   constructor(options: ProducerOptions<Key, Value, Header>) {
     checkOptions(options)
     const cluster = openCluster(options, options.allowAutoTopicCreation)
@@ -63,8 +60,6 @@ export class Producer<
       // A short transaction timeout must not cut short the retries during a coordinator failover.
       const retryMs = Math.max(transactionTimeoutMs, defaultTransactionTimeoutMs)
       this.#transactions = new TransactionalProducer(cluster, transactionalId, transactionTimeoutMs, engine, retryMs)
-      // This cannot wait for the first transaction: offsets that a predecessor left pending would block the consumer.
-      if (options.signal?.aborted !== true) this.#transactions.initialize()
     }
     this.#lifetime = new Lifetime(options.signal, async () => {
       try {
@@ -76,13 +71,24 @@ export class Producer<
   }
 
   /**
-   * Begins a transaction. The previous transaction must have been committed or aborted.
-   * Throws TransactionError.
+   * Fences any earlier producer with the same `transactionalId`, and aborts the transaction that it has left open. The
+   * first transaction does this too. Call this method at startup if you commit offsets in transactions, because offsets
+   * that are pending in an open transaction block the consumer. Throws TransactionError.
    */
-  async beginTransaction(): Promise<Transaction<Key, Value, Header>> {
+  async initTransactions(): Promise<void> {
+    const transactions = this.#openTransactions()
+    await this.#lifetime.during(() => transactions.initialize())
+  }
+
+  #openTransactions(): TransactionalProducer {
     this.#lifetime.assertOpen()
     if (this.#transactions === undefined) throw new TypeError('Transactions require a producer with a transactionalId.')
-    const transactions = this.#transactions
+    return this.#transactions
+  }
+
+  /** Begins a transaction. The previous transaction must have been committed or aborted. Throws TransactionError. */
+  async beginTransaction(): Promise<Transaction<Key, Value, Header>> {
+    const transactions = this.#openTransactions()
     this.#producer = await this.#lifetime.during(() => transactions.begin())
     this.#failure = undefined
     const control: TransactionControl = {

@@ -105,11 +105,14 @@ export class TransactionalProducer {
   }
 
   /**
-   * Fences earlier producers with this id in the background, which aborts the transaction that they have left open. A
-   * failure is not reported, because `begin` repeats the request.
+   * Fences earlier producers with this id, which aborts the transaction that they have left open. The first `begin`
+   * does this too. Throws TransactionError.
    */
-  initialize(): void {
-    this.#gettingEpoch = this.#gettingEpoch.then(() => this.#requestEpoch()).catch(() => undefined)
+  async initialize(): Promise<void> {
+    if (this.#identity !== undefined) return
+    await this.#getEpoch().catch((error: unknown) => {
+      throw transactionError(error)
+    })
   }
 
   /** Begins a transaction, and returns the producer for its records. Throws TransactionError. */

@@ -30,9 +30,8 @@ export class RedriveSender {
   }
 
   /** Fences earlier runs and completes their transactions, so that the ledger can be read. */
-  async takeOver(): Promise<void> {
-    await this.#transactions.begin()
-    await this.#transactions.commit()
+  takeOver(): Promise<void> {
+    return this.#transactions.initialize()
   }
 
   async add(letter: Sendable): Promise<void> {

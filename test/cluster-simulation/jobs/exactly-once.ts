@@ -139,6 +139,7 @@ class Application {
     }
     for (;;) {
       try {
+        await producer.initTransactions()
         if (this.#api === 'forEach') await consumer.forEach((record) => copy([record.value], record))
         else if (this.#api === 'records') for await (const record of consumer) await copy([record.value], record)
         else
