@@ -21,6 +21,7 @@ const declared = {
     'subject',
     ...['admin', 'client-options', 'codecs', 'consumer', 'consumer-options', 'metrics'].map((name) => `api/${name}`),
     ...['producer', 'producer-options', 'records', 'schema-codec', 'transaction'].map((name) => `api/${name}`),
+    ...['share-consumer', 'share-consumer-options'].map((name) => `api/${name}`),
   ],
   common: ['acls', 'errors'],
   'tools/streams': ['index', 'duration', 'program', 'trial', 'core/graph', 'worker/run'],
