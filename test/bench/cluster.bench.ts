@@ -1,13 +1,22 @@
 /**
- * `npm run bench`: measures a Samsa cluster, optionally alternating with another cluster. Only one cluster runs at a
- * time, and each round starts a new one. Prints the median, minimum and maximum of each result and of its ratio.
+ * `npm run bench`: compares Samsa with Apache Kafka, which it downloads and starts if Java and Maven are installed. Both
+ * clusters are warmed up on each workload and then measured alternately. Prints the results as Markdown.
  *
- *   npm run bench -- --peer PROGRAM       compare with Kafka, which the program starts and stops (see clusters.ts)
- *   npm run bench -- --peer FOLDER        compare with another build of Samsa
  *   npm run bench -- --librdkafka PYTHON  use librdkafka, through a Python interpreter with confluent-kafka
+ *   npm run bench -- --kafka-libs FOLDER  use the jars of a Kafka installation instead of downloading them
+ *   npm run bench -- --peer none          measure only Samsa
+ *   npm run bench -- --peer PROGRAM       compare with a cluster that the program starts and stops (see clusters.ts)
+ *   npm run bench -- --peer FOLDER        compare with another build of Samsa
+ *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
+ *   npm run bench -- --rounds 5 --seconds 5 --warm-up-minutes 20 --read-megabytes 600
+ *
+ * The following workloads run on a new cluster in each round, without a warm-up. They start Kafka only with
+ * `--peer kafka` or `--kafka-libs`.
+ *
+ *   npm run bench -- --only produce,read,acks1,small,lz4,steady,memory,kill
  *   npm run bench -- --only produce,read --rounds 5 --nodes 1 --seconds 10 --cpu-prof DIR
  *   npm run bench -- --only steady --rate 12000 --steady-seconds 100
- *   npm run bench -- --nodes 1 --program dist-test/bench/null-node.fixture.js   a node without a store
+ *   npm run bench -- --only produce --nodes 1 --program dist-test/bench/null-node.fixture.js   a node without a store
  */
 import { parseArgs } from 'node:util'
 import { resolve } from 'node:path'
@@ -15,10 +24,15 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Producer } from '../../lib/client/index.ts'
 import { proportionalMegabytes } from '../support/memory.ts'
 import { until } from '../support/waiting.ts'
+import { installKafka, startKafka } from './apache-kafka.ts'
 import { type Cluster, startPeer, startSamsa } from './clusters.ts'
+import { formatComparisons } from './comparison-table.ts'
+import { startJavaClient } from './java-client.ts'
 import { librdkafka, ownClient } from './load-client.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
 import type { Amount, Load } from './throughput.ts'
+import { compare, type Comparison } from './warm-comparison.ts'
+import { workloads, type WorkloadSettings } from './workloads.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -28,18 +42,22 @@ const { values: options } = parseArgs({
     'cpu-prof': { type: 'string' },
     peer: { type: 'string' },
     librdkafka: { type: 'string' },
-    only: { type: 'string', default: 'produce,read,acks1,small,lz4,steady,memory,kill' },
-    rounds: { type: 'string', default: '3' },
+    only: { type: 'string', default: Object.keys(workloads).join(',') },
+    'kafka-libs': { type: 'string' },
+    'warm-up-minutes': { type: 'string', default: '20' },
+    'read-megabytes': { type: 'string', default: '600' },
+    rounds: { type: 'string', default: '5' },
     partitions: { type: 'string', default: '6' },
     seconds: { type: 'string', default: '5' },
-    rate: { type: 'string', default: '5000' },
+    rate: { type: 'string' },
     'steady-seconds': { type: 'string', default: '10' },
   },
 })
 const wanted = new Set(options.only.split(','))
 const partitions = Number(options.partitions)
 const nodes = Number(options.nodes)
-const readBytes = 600e6
+const readBytes = Number(options['read-megabytes']) * 1e6
+const coldWorkloads = ['produce', 'read', 'acks1', 'small', 'lz4', 'steady', 'memory', 'kill']
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
 
 /** Results of one round, keyed by a label that names the measurement and its unit. */
@@ -90,7 +108,7 @@ async function measureSteadyLoad(cluster: Cluster, figures: Figures): Promise<vo
     topic,
     partitions,
     recordBytes: usual.recordBytes,
-    recordsPerSecond: Number(options.rate),
+    recordsPerSecond: Number(options.rate ?? 5000),
     warmUpSeconds: 2,
     seconds: Number(options['steady-seconds']),
   }
@@ -101,8 +119,8 @@ async function measureSteadyLoad(cluster: Cluster, figures: Figures): Promise<vo
     ['p99', 0.99],
     ['longest', 1],
   ] as const) {
-    figures.set(`acknowledged at ${options.rate}/s, ${name}, ms`, quantile(acknowledged, share))
-    figures.set(`consumed at ${options.rate}/s, ${name}, ms`, quantile(consumed, share))
+    figures.set(`acknowledged at ${load.recordsPerSecond}/s, ${name}, ms`, quantile(acknowledged, share))
+    figures.set(`consumed at ${load.recordsPerSecond}/s, ${name}, ms`, quantile(consumed, share))
   }
 }
 
@@ -158,17 +176,38 @@ function spread(values: readonly number[], digits: number): string {
 
 const ours = (): Promise<Cluster> =>
   startSamsa({
-    name: 'samsa',
+    name: 'Samsa',
     nodes,
     program: options.program,
     set: Object.fromEntries(options.set.map((one) => one.split(/=(.*)/s).slice(0, 2))) as Record<string, string>,
     nodeArgs: options['cpu-prof'] === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${resolve(options['cpu-prof'])}`],
   })
-const { peer } = options
-const starts = [ours, ...(peer === undefined ? [] : [() => startPeer(peer, nodes)])]
+
+for (const name of wanted) {
+  const known = [...Object.keys(workloads), ...coldWorkloads]
+  if (known.includes(name)) continue
+  console.error(`There is no workload "${name}". The workloads are ${known.join(', ')}.`)
+  process.exit(2)
+}
+const warmWorkloads = Object.entries(workloads).flatMap(([name, create]) => (wanted.has(name) ? [create] : []))
+const { peer = warmWorkloads.length > 0 || options['kafka-libs'] !== undefined ? 'kafka' : 'none' } = options
+const kafkaLibs = options['kafka-libs'] ?? (peer === 'kafka' ? await installKafka() : undefined)
+const starts = [ours]
+if (peer !== 'kafka' && peer !== 'none') starts.push(() => startPeer(peer, nodes))
+else if (peer === 'kafka' && kafkaLibs !== undefined) starts.push(() => startKafka(kafkaLibs, nodes))
+else if (peer === 'kafka') console.error('Only Samsa is measured. To compare it with Kafka, install a JDK and Maven.')
+
 const results = starts.map((): Figures[] => [])
+const comparisons: Comparison[] = []
+const running = new Set<{ end(): unknown }>()
+
+async function endAll(): Promise<void> {
+  await Promise.all([...running].map(async (one) => one.end()))
+  running.clear()
+}
 
 function printResults(): void {
+  if (comparisons.length > 0) console.log(formatComparisons(comparisons))
   const [own = [], others = []] = results
   for (const what of own[0]?.keys() ?? []) {
     const valuesOf = (rounds: readonly Figures[]): number[] => rounds.map((figures) => figures.get(what) ?? NaN)
@@ -178,25 +217,67 @@ function printResults(): void {
   }
 }
 
-let cluster: Cluster | undefined
-process.once('SIGINT', () => {
-  printResults()
-  void Promise.resolve(cluster?.end()).finally(() => process.exit(130))
-})
-for (let round = 0; round < Number(options.rounds); round++) {
-  // Alternate which cluster runs first.
-  for (const which of round % 2 === 0 ? [...starts.keys()] : [...starts.keys()].reverse()) {
-    const figures: Figures = new Map()
-    results[which]?.push(figures)
-    const begun = performance.now()
-    cluster = await (starts[which] as typeof ours)()
-    figures.set('start, s', (performance.now() - begun) / 1000)
-    figures.set('start, CPU s', cpuSeconds(cluster.pids))
-    try {
+/** Starts the Java client, and warms it up on a temporary node so that it is equally fast for both clusters. */
+async function withJavaClient(libs: string, settings: WorkloadSettings): Promise<WorkloadSettings> {
+  const bulkClient = await startJavaClient(libs)
+  running.add(bulkClient)
+  const node = await startSamsa({ name: 'temporary node', nodes: 1, program: 'bin/samsa.cjs' })
+  running.add(node)
+  const leaders = await createTopicOn(node, 'client', partitions)
+  const written = await bulkClient.write(node, { ...usual, topic: 'client', batchBytes: 512 * 1024 }, leaders)
+  await bulkClient.read(node, 'client', leaders, written)
+  await node.end()
+  running.delete(node)
+  return { ...settings, bulkClient }
+}
+
+async function compareWarmClusters(): Promise<void> {
+  const recordsPerSecond = Number(options.rate ?? 3000)
+  const basic = { client, bulkClient: client, partitions, seconds: usual.seconds, recordsPerSecond, readBytes }
+  const usesJava = kafkaLibs !== undefined && (wanted.has('large-batches') || wanted.has('read-back'))
+  const settings = usesJava ? await withJavaClient(kafkaLibs, basic) : basic
+  const clusters: Cluster[] = []
+  for (const start of starts) {
+    const cluster = await start()
+    running.add(cluster)
+    clusters.push(cluster)
+  }
+  let secondsLeft = 60 * Number(options['warm-up-minutes'])
+  for (const [index, create] of warmWorkloads.entries()) {
+    // An early workload may use more than an equal share, because it also warms up code that the later ones need.
+    const warmUpSeconds = secondsLeft * Math.min(1, 1.25 / (warmWorkloads.length - index))
+    const comparison = await compare(create(settings), clusters, { rounds: Number(options.rounds), warmUpSeconds })
+    comparisons.push(comparison)
+    for (const series of comparison.series) secondsLeft -= series.warmUpSeconds
+  }
+  await endAll()
+}
+
+async function compareNewClusters(): Promise<void> {
+  for (let round = 0; round < Number(options.rounds); round++) {
+    // Alternate which cluster runs first.
+    for (const [which, start] of round % 2 === 0 ? [...starts.entries()] : [...starts.entries()].reverse()) {
+      const figures: Figures = new Map()
+      results[which]?.push(figures)
+      const begun = performance.now()
+      const cluster = await start()
+      running.add(cluster)
+      figures.set('start, s', (performance.now() - begun) / 1000)
+      figures.set('start, CPU s', cpuSeconds(cluster.pids))
       await measure(cluster, figures)
-    } finally {
-      await cluster.end()
+      await endAll()
     }
   }
 }
-printResults()
+
+process.once('SIGINT', () => {
+  printResults()
+  void endAll().finally(() => process.exit(130))
+})
+try {
+  if (warmWorkloads.length > 0) await compareWarmClusters()
+  if (coldWorkloads.some((name) => wanted.has(name))) await compareNewClusters()
+} finally {
+  printResults()
+  await endAll()
+}

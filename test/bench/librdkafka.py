@@ -10,6 +10,13 @@ import time
 from confluent_kafka import Consumer, Producer, TopicPartition
 
 
+def connect(producer, topic):
+    """Waits until the producer can write. An idempotent producer may need half a second to get its producer id."""
+    producer.list_topics(topic, 30)
+    producer.produce(topic, b"", partition=0)
+    producer.flush(30)
+
+
 def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, seconds):
     """Writes as fast as possible for some seconds."""
     producer = Producer(
@@ -30,6 +37,7 @@ def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, se
         if error is not None:
             failures.append(str(error))
 
+    connect(producer, topic)
     value = os.urandom(recordBytes)
     records = 0
     begun = time.monotonic()
@@ -47,6 +55,30 @@ def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, se
     if failures:
         sys.exit(f"{len(failures)} records failed: {failures[0]}")
     return {"bytes": records * recordBytes, "seconds": time.monotonic() - begun}
+
+
+def round_trips(servers, topic, recordBytes, seconds):
+    """Writes one record at a time, each after the acknowledgement of the previous one."""
+    producer = Producer(
+        {"bootstrap.servers": servers, "acks": -1, "enable.idempotence": True, "linger.ms": 0, "socket.nagle.disable": True}
+    )
+    value = os.urandom(recordBytes)
+
+    def write():
+        errors = []
+        producer.produce(topic, value, partition=0, on_delivery=lambda error, _: errors.append(error))
+        while not errors:
+            producer.poll(1)
+        if errors[0] is not None:
+            sys.exit(str(errors[0]))
+
+    connect(producer, topic)
+    records = 0
+    begun = time.monotonic()
+    while time.monotonic() - begun < seconds:
+        write()
+        records += 1
+    return {"records": records, "seconds": time.monotonic() - begun}
 
 
 def consume(servers, topic, partitions, bytes):
@@ -68,7 +100,7 @@ def consume(servers, topic, partitions, bytes):
     begun = time.monotonic()
     while read < bytes:
         messages = consumer.consume(5000, 0.1)
-        read += sum(len(message.value()) for message in messages if message.error() is None)
+        read += sum(len(message) for message in messages if message.error() is None)
         if time.monotonic() - begun > 120:
             sys.exit(f"read {read} of {bytes} bytes in two minutes")
     seconds = time.monotonic() - begun
@@ -87,7 +119,7 @@ def latency(servers, topic, partitions, recordBytes, recordsPerSecond, warmUpSec
     def read():
         for _ in range(total):
             # Poll one message at a time, because consume() would wait for a full batch.
-            while (message := consumer.poll(1)) is None or message.error() is not None:
+            while (message := consumer.poll(1)) is None or message.error() is not None or not message.value():
                 if ended.is_set():
                     return
             number, due = struct.unpack_from("<qd", message.value())
@@ -107,6 +139,7 @@ def latency(servers, topic, partitions, recordBytes, recordsPerSecond, warmUpSec
     reader = threading.Thread(target=read, daemon=True)
     reader.start()
     producer = Producer({"bootstrap.servers": servers, "acks": -1, "enable.idempotence": True, "linger.ms": 0})
+    connect(producer, topic)
     padding = b"x" * max(0, recordBytes - 16)
     begun = time.monotonic() + 0.2
     for number in range(total):
@@ -126,4 +159,5 @@ def latency(servers, topic, partitions, recordBytes, recordsPerSecond, warmUpSec
 
 
 job = json.loads(sys.argv[1])
-print(json.dumps({"produce": produce, "consume": consume, "latency": latency}[job.pop("deed")](**job)))
+jobs = {"produce": produce, "round_trips": round_trips, "consume": consume, "latency": latency}
+print(json.dumps(jobs[job.pop("deed")](**job)))

@@ -4,20 +4,40 @@ import { resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { type Latencies, type SteadyLoad, writeSteadily } from './latency.ts'
 import type { Leader, Target } from './target.ts'
-import { type Amount, type Load, readFast, writeFast } from './throughput.ts'
+import {
+  type Amount,
+  type Load,
+  readFast,
+  type RoundTrips,
+  type SerialLoad,
+  writeFast,
+  writeOneAtATime,
+} from './throughput.ts'
 
-/** A load generator. The topic must already exist, and all its leaders must be ready. */
-export interface LoadClient {
+/** A load generator for throughput. The topic must already exist, and all its leaders must be ready. */
+export interface BulkClient {
+  readonly name: string
   write(target: Target, load: Load, leaders: readonly Leader[]): Promise<Amount>
   /** Reads what `write` has written. */
   read(target: Target, topic: string, leaders: readonly Leader[], written: Amount): Promise<Amount>
+}
+
+/** A load generator for all workloads. */
+export interface LoadClient extends BulkClient {
+  writeOneAtATime(target: Target, load: SerialLoad, leaders: readonly Leader[]): Promise<RoundTrips>
   writeSteadily(target: Target, load: SteadyLoad, leaders: readonly Leader[]): Promise<Latencies>
 }
 
 /** The benchmark's minimal client. It uses little CPU time, because it only sends and receives bytes. */
-export const ownClient: LoadClient = { write: writeFast, read: readFast, writeSteadily }
+export const ownClient: LoadClient = {
+  name: 'minimal client',
+  write: writeFast,
+  read: readFast,
+  writeOneAtATime,
+  writeSteadily,
+}
 
-const partitionsOf = (leaders: readonly Leader[]): number =>
+export const partitionsOf = (leaders: readonly Leader[]): number =>
   leaders.reduce((sum, { partitions }) => sum + partitions.length, 0)
 
 /** Returns a client that runs librdkafka through a Python interpreter with the confluent-kafka package. */
@@ -28,6 +48,8 @@ export function librdkafka(python: string): LoadClient {
     return JSON.parse(stdout) as T
   }
   return {
+    name: 'librdkafka',
+    writeOneAtATime: (target, load) => run('round_trips', target, load),
     write: (target, load, leaders) => run('produce', target, { ...load, partitions: partitionsOf(leaders) }),
     read: (target, topic, leaders, { bytes }) =>
       run('consume', target, { topic, bytes, partitions: partitionsOf(leaders) }),

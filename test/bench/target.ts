@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
+import { deleteTopics } from '../../lib/protocol/schemas/20-delete-topics.ts'
 import { errorCode } from '../../lib/common/errors.ts'
 import { zeroUuid } from '../../lib/common/ids.ts'
 import { endOffset } from '../support/topics.ts'
@@ -75,6 +76,19 @@ export async function createTopicOn(target: Target, name: string, partitions: nu
   return leaders
 }
 
+/** Deletes a topic, and waits until the nodes are idle again. */
+export async function deleteTopicOn(target: Target, name: string): Promise<void> {
+  const wire = await connectTo(target.addresses[0] ?? '')
+  const { responses } = await wire.request(deleteTopics, 6, {
+    topics: [{ name, topicId: zeroUuid }],
+    timeoutMs: 30_000,
+  })
+  wire.close()
+  if (responses[0]?.errorCode !== 0)
+    throw new Error(`${target.name}: deleting ${name} failed with error ${responses[0]?.errorCode}`)
+  await settledCpuSeconds(target.pids, 300)
+}
+
 function leadersOf(
   brokers: readonly { readonly nodeId: number; readonly host: string; readonly port: number }[],
   partitions: readonly { readonly partitionIndex: number; readonly leaderId: number }[],
@@ -106,12 +120,12 @@ export function cpuSeconds(pids: readonly number[]): number {
  * Returns `cpuSeconds` once the processes are nearly idle, or after 30 seconds. Followers may still be replicating
  * records that the leader has already acknowledged.
  */
-export async function settledCpuSeconds(pids: readonly number[]): Promise<number> {
+export async function settledCpuSeconds(pids: readonly number[], intervalMs = 500): Promise<number> {
   let before = cpuSeconds(pids)
-  for (let tries = 0; tries < 60; tries++) {
-    await sleep(500)
+  for (let tries = 0; tries < 30_000 / intervalMs; tries++) {
+    await sleep(intervalMs)
     const now = cpuSeconds(pids)
-    if (!(now - before > 0.15)) return now
+    if (!(now - before > (0.3 * intervalMs) / 1000)) return now
     before = now
   }
   return before

@@ -77,6 +77,37 @@ export async function writeFast(target: Target, load: Load, leaders: readonly Le
   return { bytes: batches * count * load.recordBytes, seconds }
 }
 
+/** A load that writes one record to partition 0, and waits for its acknowledgement before it writes the next one. */
+export type SerialLoad = Pick<Load, 'topic' | 'recordBytes' | 'seconds'>
+
+export interface RoundTrips {
+  readonly records: number
+  readonly seconds: number
+}
+
+export async function writeOneAtATime(
+  target: Target,
+  load: SerialLoad,
+  leaders: readonly Leader[],
+): Promise<RoundTrips> {
+  const wire = await connectTo(leaders.find(({ partitions }) => partitions.includes(0))?.address ?? '')
+  const topicData = [{ name: load.topic, partitionData: [{ index: 0, records: makeBatch(load.recordBytes, 1) }] }]
+  const begun = performance.now()
+  let records = 0
+  for (; performance.now() - begun < load.seconds * 1000; records++) {
+    const { responses } = await wire.request(produce, 9, {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: 30_000,
+      topicData,
+    })
+    const code = responses[0]?.partitionResponses[0]?.errorCode
+    if (code !== 0) throw new Error(`${target.name}: error ${code} for partition 0`)
+  }
+  wire.close()
+  return { records, seconds: (performance.now() - begun) / 1000 }
+}
+
 /**
  * Reads a whole topic. Like a consumer, it opens one connection per leader, and has one fetch in flight for all of that
  * leader's partitions.

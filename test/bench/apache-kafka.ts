@@ -1,0 +1,149 @@
+/** Downloads Apache Kafka with Maven, and runs a cluster of combined KRaft nodes on the loopback interface. */
+import { existsSync } from 'node:fs'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
+import { escapeProperty } from '../../lib/config/parse.ts'
+import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
+import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { type Child, runChild, startChild } from '../support/children.ts'
+import { removeFolder, temporaryFolder } from '../support/node-process.ts'
+import { until } from '../support/waiting.ts'
+import type { Cluster } from './clusters.ts'
+import { connectTo } from './target.ts'
+
+const kafkaVersion = '4.4.0'
+const clusterId = 'c2Ftc2EtYmVuY2htYXJrcw'
+
+/** The heap size and garbage collector options that Kafka's start scripts use. */
+const brokerOptions = [
+  '-Xms1g',
+  '-Xmx1g',
+  '-XX:+UseG1GC',
+  '-XX:MaxGCPauseMillis=20',
+  '-XX:InitiatingHeapOccupancyPercent=35',
+  '-XX:+ExplicitGCInvokesConcurrent',
+  '-XX:MaxInlineLevel=15',
+]
+
+const pom = `<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>samsa</groupId><artifactId>benchmark</artifactId><version>1</version><packaging>pom</packaging>
+  <dependencies>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafkaVersion}</version></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.3</version></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j-impl</artifactId><version>2.25.3</version></dependency>
+  </dependencies>
+</project>
+`
+
+const isInstalled = (program: string): Promise<boolean> =>
+  runChild(program, ['-version']).then(
+    ({ code }) => code === 0,
+    () => false,
+  )
+
+/** Returns the folder of Kafka's jars, which are downloaded once. Returns undefined if Java or Maven is missing. */
+export async function installKafka(): Promise<string | undefined> {
+  const folder = resolve('node_modules/.cache', `kafka-${kafkaVersion}`)
+  const libs = join(folder, 'libs')
+  const marker = join(folder, 'complete')
+  if (!(await isInstalled('java'))) return undefined
+  if (existsSync(marker)) return libs
+  if (!(await isInstalled('mvn'))) return undefined
+  console.error(`Downloading Apache Kafka ${kafkaVersion} with Maven into ${libs}.`)
+  await mkdir(folder, { recursive: true })
+  await writeFile(join(folder, 'pom.xml'), pom)
+  const args = ['--quiet', '--batch-mode', 'dependency:copy-dependencies', `-DoutputDirectory=${libs}`]
+  const { code, stdout, stderr } = await runChild('mvn', args, { cwd: folder })
+  if (code !== 0) throw new Error(`Maven could not download Kafka:\n${stdout}${stderr}`)
+  await writeFile(marker, '')
+  return libs
+}
+
+/** Returns the arguments that put all jars of a folder on Java's class path. */
+export const classPath = (libs: string): readonly string[] => ['-cp', join(resolve(libs), '*')]
+
+interface KafkaNode {
+  readonly id: number
+  readonly address: string
+  readonly controllerAddress: string
+  readonly configFile: string
+}
+
+function configOf(node: KafkaNode, nodes: readonly KafkaNode[]): string {
+  return Object.entries({
+    'node.id': node.id,
+    'process.roles': 'broker,controller',
+    listeners: `PLAINTEXT://${node.address},CONTROLLER://${node.controllerAddress}`,
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': nodes.map(({ id, controllerAddress }) => `${id}@${controllerAddress}`).join(','),
+    'log.dirs': escapeProperty(`${node.configFile}.data`),
+    'offsets.topic.replication.factor': Math.min(3, nodes.length),
+    // By default, the files of a deleted topic would be removed a minute later, during another measurement.
+    'log.segment.delete.delay.ms': 250,
+  })
+    .map(([key, value]) => `${key}=${value}\n`)
+    .join('')
+}
+
+/** Returns the number of brokers in a node's Metadata response, or 0 if the node does not respond yet. */
+async function countBrokers(address: string): Promise<number> {
+  const wire = await connectTo(address).catch(() => undefined)
+  if (wire === undefined) return 0
+  const response = await wire.request(metadata, 12, { topics: [] }).catch(() => undefined)
+  wire.close()
+  return response?.brokers.length ?? 0
+}
+
+/** Starts a new cluster from the jars in `libs`, and waits until every node knows all brokers. */
+export async function startKafka(libs: string, count: number): Promise<Cluster> {
+  const folder = await temporaryFolder()
+  const nodes: KafkaNode[] = []
+  for (let id = 1; id <= count; id++) {
+    const [address, controllerAddress] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`]
+    nodes.push({ id, address, controllerAddress, configFile: join(folder, `node-${id}.properties`) })
+  }
+  const children = new Map<number, Child>()
+  const format = async (node: KafkaNode): Promise<void> => {
+    await writeFile(node.configFile, configOf(node, nodes))
+    const args = ['kafka.tools.StorageTool', 'format', '--cluster-id', clusterId, '--config', node.configFile]
+    const { code, stdout, stderr } = await runChild('java', ['-XX:TieredStopAtLevel=1', ...classPath(libs), ...args])
+    if (code !== 0) throw new Error(`Kafka could not format the storage of node ${node.id}:\n${stdout}${stderr}`)
+  }
+  const start = async (id: number): Promise<void> => {
+    const node = nodes[id - 1]
+    if (node === undefined) throw new Error(`There is no Kafka node ${id}.`)
+    const child = await startChild('java', [...brokerOptions, ...classPath(libs), 'kafka.Kafka', node.configFile])
+    children.set(id, child)
+    const isReady = async (): Promise<boolean> => {
+      if (child.ending() !== undefined) throw new Error(`Kafka node ${id} exited:\n${child.stdout()}${child.stderr()}`)
+      return (await countBrokers(node.address)) === count
+    }
+    await until(`Kafka node ${id} is ready`, isReady, 300_000)
+  }
+  const kill = async (id: number): Promise<void> => {
+    children.get(id)?.process.kill('SIGKILL')
+    await children.get(id)?.ended
+  }
+  const end = async (): Promise<void> => {
+    await Promise.all(nodes.map(({ id }) => kill(id)))
+    await removeFolder(folder)
+  }
+  try {
+    await Promise.all(nodes.map(format))
+    await Promise.all(nodes.map(({ id }) => start(id)))
+  } catch (error) {
+    await end()
+    throw error
+  }
+  return {
+    name: 'Kafka',
+    addresses: nodes.map(({ address }) => address),
+    get pids() {
+      return [...children.values()].map(({ pid }) => pid)
+    },
+    kill,
+    start,
+    end,
+  }
+}

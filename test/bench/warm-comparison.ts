@@ -1,0 +1,82 @@
+/**
+ * Warms up running clusters on a workload, and then measures them alternately.
+ *
+ * Only one cluster is under load at a time. The other one stays idle instead of being suspended, because a resumed
+ * cluster fences its brokers and elects new leaders, which would affect the next run.
+ */
+import { cpuSeconds, median, type Target } from './target.ts'
+import type { PreparedWorkload, Trial, Workload } from './workloads.ts'
+
+/** The results of one cluster on one workload. */
+export interface Series {
+  readonly target: Target
+  /** The runs of the warm-up. The first one is the cold result. */
+  readonly warmUp: Trial[]
+  readonly warm: Trial[]
+  warmUpSeconds: number
+  /** The fraction of a core that the idle cluster used during each warm run of this cluster. */
+  readonly idleLoad: number[]
+}
+
+export interface Comparison {
+  readonly title: string
+  readonly series: readonly Series[]
+}
+
+const windowRuns = 3
+const tolerance = 0.03
+
+/** Returns whether the median cost of the last runs is at most 3 % below the median cost of the runs before them. */
+function isLevel(costs: readonly number[]): boolean {
+  if (costs.length < 2 * windowRuns) return false
+  return median(costs.slice(-windowRuns)) >= (1 - tolerance) * median(costs.slice(-2 * windowRuns, -windowRuns))
+}
+
+/** Returns whether the results have stopped improving. The check must pass twice, because one run can be an outlier. */
+export function hasConverged(trials: readonly Trial[]): boolean {
+  const costs = trials.map(({ cost }) => cost)
+  return isLevel(costs) && isLevel(costs.slice(0, -1))
+}
+
+const secondsSince = (begun: number): number => (performance.now() - begun) / 1000
+
+async function runOnce(prepared: PreparedWorkload, label: string): Promise<Trial> {
+  const trial = await prepared.run()
+  const figures = Object.entries(trial.figures).map(([what, value]) => `${what}: ${value.toFixed(1)}`)
+  console.error(`  ${label}: ${figures.join('; ')}`)
+  return trial
+}
+
+/** Runs one workload on every cluster. `warmUpSeconds` limits the warm-up of all clusters together. */
+export async function compare(
+  workload: Workload,
+  targets: readonly Target[],
+  { rounds, warmUpSeconds }: { readonly rounds: number; readonly warmUpSeconds: number },
+): Promise<Comparison> {
+  console.error(workload.title)
+  const entries: { readonly series: Series; readonly prepared: PreparedWorkload }[] = []
+  for (const target of targets) {
+    const series = { target, warmUp: [], warm: [], warmUpSeconds: 0, idleLoad: [] }
+    entries.push({ series, prepared: await workload.prepare(target) })
+  }
+  const warmUpBegun = performance.now()
+  let improving = entries
+  do {
+    for (const { series, prepared } of improving) {
+      const begun = performance.now()
+      series.warmUp.push(await runOnce(prepared, `${series.target.name}, warm-up ${series.warmUp.length + 1}`))
+      series.warmUpSeconds += secondsSince(begun)
+    }
+    improving = improving.filter(({ series }) => !hasConverged(series.warmUp))
+  } while (improving.length > 0 && secondsSince(warmUpBegun) < warmUpSeconds)
+  for (let round = 0; round < rounds; round++) {
+    for (const { series, prepared } of round % 2 === 0 ? entries : entries.toReversed()) {
+      const idlePids = targets.filter((target) => target !== series.target).flatMap(({ pids }) => pids)
+      const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
+      series.warm.push(await runOnce(prepared, `${series.target.name}, round ${round + 1}`))
+      series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
+    }
+  }
+  for (const { prepared } of entries) await prepared.end?.()
+  return { title: workload.title, series: entries.map(({ series }) => series) }
+}

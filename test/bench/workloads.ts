@@ -1,0 +1,148 @@
+/** The workloads on which warm clusters are compared. Every write uses `acks=all`. */
+import type { BulkClient, LoadClient } from './load-client.ts'
+import { createTopicOn, deleteTopicOn, type Leader, quantile, settledCpuSeconds, type Target } from './target.ts'
+import type { Amount, Load } from './throughput.ts'
+
+/** The results of one run of a workload. */
+export interface Trial {
+  /** The nodes' CPU time per unit of work. The warm-up ends when this value stops falling. */
+  readonly cost: number
+  /** Results by a label that names the measurement and its unit. */
+  readonly figures: Readonly<Record<string, number>>
+}
+
+/** A workload that is ready to run on one cluster any number of times. */
+export interface PreparedWorkload {
+  run(): Promise<Trial>
+  /** Deletes the data that the runs shared. */
+  end?(): Promise<void>
+}
+
+export interface Workload {
+  readonly title: string
+  prepare(target: Target): Promise<PreparedWorkload> | PreparedWorkload
+}
+
+export interface WorkloadSettings {
+  readonly client: LoadClient
+  /** The client for large batches and for reading. */
+  readonly bulkClient: BulkClient
+  readonly partitions: number
+  /** Duration of one run. */
+  readonly seconds: number
+  readonly recordsPerSecond: number
+  /** Minimum size of the topic that is read back. */
+  readonly readBytes: number
+}
+
+const recordBytes = 1000
+let topicCount = 0
+
+/** Runs `work` on a new topic, and deletes the topic afterwards so that a long warm-up does not fill the disk. */
+async function withTopic<T>(
+  target: Target,
+  partitions: number,
+  work: (topic: string, leaders: readonly Leader[]) => Promise<T>,
+): Promise<T> {
+  const topic = `benchmark-${++topicCount}`
+  const result = await work(topic, await createTopicOn(target, topic, partitions))
+  await deleteTopicOn(target, topic)
+  return result
+}
+
+/** Returns the result of `work`, and the CPU seconds that the nodes use until they are idle again. */
+async function withCpu<T>({ pids }: Target, work: () => Promise<T>): Promise<readonly [T, number]> {
+  const before = await settledCpuSeconds(pids, 200)
+  const result = await work()
+  return [result, (await settledCpuSeconds(pids, 200)) - before]
+}
+
+async function measureThroughput(target: Target, work: () => Promise<Amount>): Promise<Trial> {
+  const [{ bytes, seconds }, cpu] = await withCpu(target, work)
+  const cost = cpu / (bytes / 1e9)
+  return { cost, figures: { 'MB/s': bytes / 1e6 / seconds, 'CPU s/GB': cost } }
+}
+
+const bulkLoad = (topic: string, batchBytes: number, seconds: number): Load => ({
+  topic,
+  acks: -1,
+  recordBytes,
+  batchBytes,
+  codec: 'none',
+  seconds,
+})
+
+function roundTrips({ client, seconds }: WorkloadSettings): Workload {
+  const run = (target: Target): Promise<Trial> =>
+    withTopic(target, 1, async (topic, leaders) => {
+      const load = { topic, recordBytes: 100, seconds }
+      const [done, cpu] = await withCpu(target, () => client.writeOneAtATime(target, load, leaders))
+      const cost = (cpu * 1e6) / done.records
+      return { cost, figures: { 'round trips/s': done.records / done.seconds, 'CPU µs/record': cost } }
+    })
+  return { title: `one 100 B record at a time (${client.name})`, prepare: (target) => ({ run: () => run(target) }) }
+}
+
+function batches(client: BulkClient, kilobytes: number, { partitions, seconds }: WorkloadSettings): Workload {
+  const run = (target: Target): Promise<Trial> =>
+    withTopic(target, partitions, (topic, leaders) =>
+      measureThroughput(target, () => client.write(target, bulkLoad(topic, kilobytes * 1024, seconds), leaders)),
+    )
+  return {
+    title: `1 KB records in ${kilobytes} KB batches (${client.name})`,
+    prepare: (target) => ({ run: () => run(target) }),
+  }
+}
+
+/** Adds up the amounts of repeated calls of `work` until `isEnough` is true for the total. */
+async function repeat(work: () => Promise<Amount>, isEnough: (total: Amount) => boolean): Promise<Amount> {
+  const total = { bytes: 0, seconds: 0 }
+  do {
+    const { bytes, seconds } = await work()
+    total.bytes += bytes
+    total.seconds += seconds
+  } while (!isEnough(total))
+  return total
+}
+
+function readBack({ bulkClient, partitions, seconds, readBytes }: WorkloadSettings): Workload {
+  return {
+    title: `reading 512 KB batches (${bulkClient.name})`,
+    async prepare(target) {
+      const topic = `benchmark-${++topicCount}`
+      const leaders = await createTopicOn(target, topic, partitions)
+      const write = (): Promise<Amount> => bulkClient.write(target, bulkLoad(topic, 512 * 1024, 1), leaders)
+      const written = await repeat(write, ({ bytes }) => bytes >= readBytes)
+      const read = (): Promise<Amount> => bulkClient.read(target, topic, leaders, written)
+      return {
+        run: () => measureThroughput(target, () => repeat(read, (total) => total.seconds >= 0.75 * seconds)),
+        end: () => deleteTopicOn(target, topic),
+      }
+    },
+  }
+}
+
+function pipelined({ client, partitions, seconds, recordsPerSecond }: WorkloadSettings): Workload {
+  const run = (target: Target): Promise<Trial> =>
+    withTopic(target, partitions, async (topic, leaders) => {
+      // The first second is not measured, because the client is still connecting to the nodes.
+      const load = { topic, partitions, recordBytes, recordsPerSecond, warmUpSeconds: 1, seconds }
+      const [{ acknowledged }, cpu] = await withCpu(target, () => client.writeSteadily(target, load, leaders))
+      const cost = (cpu * 1e6) / (recordsPerSecond * (load.warmUpSeconds + seconds))
+      const [p50, p99] = [quantile(acknowledged, 0.5), quantile(acknowledged, 0.99)]
+      return { cost, figures: { 'p50 latency, ms': p50, 'p99 latency, ms': p99, 'CPU µs/record': cost } }
+    })
+  return {
+    title: `${recordsPerSecond.toLocaleString('en-US')} single records/s, pipelined (${client.name})`,
+    prepare: (target) => ({ run: () => run(target) }),
+  }
+}
+
+/** The workloads by their names in `--only`, in the order in which they run. */
+export const workloads: Readonly<Record<string, (settings: WorkloadSettings) => Workload>> = {
+  'round-trips': roundTrips,
+  batches: (settings) => batches(settings.client, 128, settings),
+  'large-batches': (settings) => batches(settings.bulkClient, 512, settings),
+  'read-back': readBack,
+  pipelined,
+}
