@@ -11,9 +11,9 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 
 
 def connect(producer, topic):
-    """Waits until the producer can write. An idempotent producer may need half a second to get its producer id."""
-    producer.list_topics(topic, 30)
-    producer.produce(topic, b"", partition=0)
+    """Writes an empty record to each partition, so that connecting and getting a producer id are not measured."""
+    for partition in producer.list_topics(topic, 30).topics[topic].partitions:
+        producer.produce(topic, b"", partition=partition)
     producer.flush(30)
 
 
@@ -28,7 +28,7 @@ def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, se
             "batch.size": batchBytes,
             "compression.type": codec,
             "queue.buffering.max.messages": 200_000,
-            "queue.buffering.max.kbytes": 131_072,
+            "queue.buffering.max.kbytes": 32_768,
         }
     )
     failures = []

@@ -23,6 +23,14 @@ export interface Comparison {
   readonly series: readonly Series[]
 }
 
+export interface Schedule {
+  readonly rounds: number
+  /** The time limit for the warm-ups of all clusters together. */
+  readonly warmUpSeconds: number
+  /** The minimum warm-up of every cluster but the first. A JVM's results can be level for a while and then improve. */
+  readonly peerWarmUpSeconds: number
+}
+
 const windowRuns = 3
 const tolerance = 0.03
 
@@ -47,11 +55,11 @@ async function runOnce(prepared: PreparedWorkload, label: string): Promise<Trial
   return trial
 }
 
-/** Runs one workload on every cluster. `warmUpSeconds` limits the warm-up of all clusters together. */
+/** Runs one workload on every cluster. */
 export async function compare(
   workload: Workload,
   targets: readonly Target[],
-  { rounds, warmUpSeconds }: { readonly rounds: number; readonly warmUpSeconds: number },
+  { rounds, warmUpSeconds, peerWarmUpSeconds }: Schedule,
 ): Promise<Comparison> {
   console.error(workload.title)
   const entries: { readonly series: Series; readonly prepared: PreparedWorkload }[] = []
@@ -67,7 +75,10 @@ export async function compare(
       series.warmUp.push(await runOnce(prepared, `${series.target.name}, warm-up ${series.warmUp.length + 1}`))
       series.warmUpSeconds += secondsSince(begun)
     }
-    improving = improving.filter(({ series }) => !hasConverged(series.warmUp))
+    improving = improving.filter(
+      ({ series }) =>
+        !hasConverged(series.warmUp) || (series.target !== targets[0] && series.warmUpSeconds < peerWarmUpSeconds),
+    )
   } while (improving.length > 0 && secondsSince(warmUpBegun) < warmUpSeconds)
   for (let round = 0; round < rounds; round++) {
     for (const { series, prepared } of round % 2 === 0 ? entries : entries.toReversed()) {
