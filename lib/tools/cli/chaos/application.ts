@@ -10,6 +10,7 @@ import {
   type FaultPlan,
 } from '../../chaos/application/run.ts'
 import { behaviourLines, findObstacle, recordText } from '../../chaos/core/application/baseline.ts'
+import { learn } from '../../chaos/core/application/behaviour.ts'
 import { firstSerial } from '../../chaos/core/application/ids.ts'
 import { findingLines, totalsText } from '../../chaos/core/application/text.ts'
 import { judge } from '../../chaos/core/application/verdict.ts'
@@ -174,6 +175,13 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
       })
   })
   const verdict = judge(seen)
+  const isBaseline =
+    seen.begun?.kinds.length === 0 && seen.begun.normal === undefined && verdict.ending !== 'interrupted'
+  if (isBaseline && (verdict.results === 0 || learn(seen).irregularity !== undefined))
+    throw usageFailure(
+      `${path} is a run without faults from which the application's normal output cannot be learned.`,
+      'Its records have no output, or equal records have different numbers of outputs. "samsa chaos app" explains why.',
+    )
   if (flags.json === true) print(JSON.stringify({ ...verdict, history: path }))
   else for (const line of [totalsText(verdict), ...findingLines(verdict, seen.judged)]) print(line)
   return verdict.passed ? exit.ok : exit.failed

@@ -9,14 +9,16 @@ import type { ApplicationVerdict, Finding } from './verdict.ts'
 const maxFindings = 3
 
 /** Formats the numbers of inputs, results and faults as one line. */
-export function totalsText({ begun, inputs, results, faults, longestPauseMs }: ApplicationVerdict): string {
+export function totalsText(verdict: ApplicationVerdict): string {
+  const { begun, ending, inputs, results, faults, longestPauseMs } = verdict
   const hasCommand = begun === undefined || begun.out.length === 0 || begun.hasCommand === true
   const out = [...(begun?.out ?? []), ...(hasCommand ? ['results'] : [])].join(', ')
   const totals = `${begun?.in.join(', ') ?? 'records'} ${count(inputs)} → ${out} ${count(results)}`
   if (faults === 0) return totals
   // The --result command is only polled, so its results have no exact times.
   const pause = longestPauseMs === 0 ? '' : `, longest pause ${hasCommand ? 'about ' : ''}${duration(longestPauseMs)}`
-  return `${totals}      ${plural(faults, 'fault')} in ${begun?.seconds ?? '?'} s${pause}`
+  const time = ending === 'interrupted' ? '' : ` in ${begun?.seconds ?? '?'} s`
+  return `${totals}      ${plural(faults, 'fault')}${time}${pause}`
 }
 
 /** Formats a number of outputs, as in `2 records in invoices`. */
