@@ -20,7 +20,7 @@ import { withTimeLimit } from './time-limit.ts'
 /** Sends one SASL message and resolves with the broker's reply. */
 type Exchange = (message: string) => Promise<string>
 
-/** The circumstances of one authentication. */
+/** The context of one authentication attempt. */
 interface Attempt {
   /** The address of the broker. */
   readonly broker: string

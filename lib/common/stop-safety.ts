@@ -27,7 +27,10 @@ export interface ClusterSnapshot {
 export interface StopVerdict {
   /** Outages that waiting can avoid, because they are caused by other nodes that are down or behind. */
   readonly reasons: readonly string[]
-  /** Outages that the configuration makes unavoidable. They do not block a stop, or no restart would ever finish. */
+  /**
+   * Outages that the configuration makes unavoidable. They do not block a stop, because a rolling restart could
+   * otherwise never finish.
+   */
   readonly warnings: readonly string[]
 }
 
@@ -37,7 +40,8 @@ const maxNames = 3
 /** Returns what would become unavailable if the node stopped now. */
 export function stopVerdict(nodeId: NodeId, cluster: ClusterSnapshot): StopVerdict {
   const verdicts = [quorumVerdict(nodeId, cluster), partitionVerdict(nodeId, cluster)]
-  // The ISRs do not show a failure until the broker is fenced, and the broker may have supplied stale metadata.
+  // A failed broker stays in its ISRs until it is fenced, and it may itself have supplied stale metadata for this
+  // check.
   const silent = cluster.unfencedBrokers.filter((id) => id !== nodeId && !cluster.liveNodes.has(id))
   const unsettled = silent.map((id) => `Broker ${id} is not fenced, but it does not have the current metadata.`)
   return {
@@ -80,7 +84,7 @@ function partitionVerdict(nodeId: NodeId, { partitions, liveNodes }: ClusterSnap
     const others = replicas.filter((id) => id !== nodeId)
     const inSync = others.filter((id) => isr.includes(id) && liveNodes.has(id))
     if (inSync.length >= minInsyncReplicas) continue
-    // A replica that a reassignment is adding may take hours to catch up, so nothing waits for it.
+    // Do not wait for a replica that a reassignment is adding, because it may take hours to catch up.
     const missing = others.filter((id) => !inSync.includes(id) && !adding.includes(id))
     for (const id of missing) awaited.add(id)
     if (missing.length > 0) blocked.push(partition)

@@ -42,7 +42,10 @@ export interface OffsetClaim extends NewOffset {
 export class PartitionOwnership {
   readonly #groupId: string
   readonly #periods = new Map<string, OwnershipPeriod>()
-  /** Saves a lookup for each record, because consecutive records usually come from the same partition. */
+  /**
+   * The most recently used period. It saves a lookup per record, because consecutive records usually come from the same
+   * partition.
+   */
   #lastUsed: OwnershipPeriod | undefined
 
   constructor(groupId: string) {

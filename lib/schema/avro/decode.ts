@@ -7,7 +7,7 @@ import { isAmbiguous, logicalTypeOf } from './logical-types.ts'
 import { timeWriter } from './times.ts'
 import { type AvroType, type CollectionType, type RecordType, typeName, type UnionType } from './types.ts'
 
-/** The number of records and collection items that a value may have in addition to one per byte. */
+/** The number of records and collection items that a value may contain, beyond one for each byte of input. */
 const maxEmptyItems = 100_000
 
 class AvroInput {

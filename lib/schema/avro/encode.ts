@@ -43,7 +43,7 @@ export class AvroEncoder {
   #steps = 0
   #depth = 0
 
-  /** Throws ValueError. */
+  /** Encodes a value of the given type. Throws ValueError. */
   encode(type: AvroType, value: Json, notation: Notation = 'value'): Buffer {
     const start = this.#at
     const mismatch = this.#write(type, value, notation)
@@ -130,7 +130,7 @@ export class AvroEncoder {
     const bytes = logical?.kind === 'decimal' ? decimalBytes(logical, value, size) : plainBytes(value, notation)
     if (!Buffer.isBuffer(bytes)) return bytes
     if (size === undefined) return this.#sized(bytes)
-    // Avro's Java library does not check the length of a default, so schemas with a wrong length are in use.
+    // Accept a default of the wrong length, because Avro's Java library does not check it and such schemas are in use.
     return bytes.length === size || notation === 'default'
       ? this.#append(Buffer.concat([bytes], size))
       : expected(`${size} bytes long`, value)

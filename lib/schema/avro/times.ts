@@ -3,7 +3,7 @@ import { fragmentOf, type JsonOutput } from '../json-output.ts'
 import type { TimeType } from './logical-types.ts'
 
 const secondsPerDay = 86_400
-/** The days of the years 0000 to 9999. Values outside of them are written as numbers. */
+/** The range of days for the years 0000 to 9999. Days outside this range are written as numbers. */
 const firstDay = -719_528
 const lastDay = 2_932_896
 
