@@ -141,7 +141,8 @@ function downgradeProblem(image: MetadataImage, { name, level }: Update, current
     (name === 'metadata.version' && metadataFormatChanges.some((change) => level < change && change <= current))
   if (changesFormat) return 'Refusing to perform the requested downgrade because it might delete metadata information.'
   if (name !== 'eligible.leader.replicas.version') return undefined
-  // Without the feature, the controller would forget which replicas of such a partition have all acknowledged records.
+  // Without ELR, the controller would lose track of which replicas have all acknowledged records, so reject the
+  // downgrade while any partition has an empty ISR or a non-empty ELR.
   for (const topic of image.topicsById.values())
     for (const { partition, isr, elr } of topic.partitions)
       if (isr.length === 0 || elr.length > 0)

@@ -1,7 +1,8 @@
 /**
  * Keeps a controller in the voter set (KIP-853). If auto-join is enabled, a controller that is not a voter adds itself.
- * If it has lost its data directory, it first removes its previous voter. A voter also updates its address when it
- * changes. A voter that an operator has removed does not add itself again, as long as it keeps its data directory.
+ * If it has lost its data directory, it first removes the voter entry of that directory. A voter also updates its
+ * address when it changes. A voter that an operator has removed does not add itself again, as long as it keeps its data
+ * directory.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -83,7 +84,8 @@ export class VoterJoin {
     }
     if (!autoJoin || this.#wasVoter) return undefined
     if (registered !== undefined) {
-      // This directory was replaced by another one, and not removed by an operator.
+      // The voter set lists this node with another directory, so this directory was replaced, not removed by an
+      // operator.
       this.#history.setWasVoter(false)
       return { kind: 'removeVoter', id: registered.id, directoryId: registered.directoryId }
     }
@@ -97,7 +99,10 @@ export class VoterJoin {
     return undefined
   }
 
-  /** Records only a committed vote, because an uncommitted one can be truncated without any operator. */
+  /**
+   * Records that this directory is a voter, but only once the voter change is committed. An uncommitted change can be
+   * truncated, which would later be mistaken for a removal by an operator.
+   */
   #recordVote(): void {
     if (this.#history.wasVoter) return
     const { image } = this.#quorum

@@ -1,6 +1,6 @@
 /**
- * Reports when the certificates of a node expire. Open connections outlive a certificate, so without a warning the
- * expiry shows only at the next restart, and then on all nodes at the same time.
+ * Reports when the certificates of a node expire. Open connections keep working after a certificate has expired.
+ * Without a warning, the problem would therefore appear only at the next restart, and on all nodes at once.
  */
 import { X509Certificate } from 'node:crypto'
 import { Socket } from 'node:net'
@@ -33,7 +33,7 @@ export class CertificateExpiry {
 
   /** Throws StartError if the keys of a listener cannot be used. */
   constructor(config: BrokerConfig, listeners: readonly string[], clock: Clock, logger: Logger) {
-    // The listeners themselves log the reloading of their files.
+    // Use a silent logger, because the listeners already log when their files are reloaded.
     const filesOf = (name: string): KeyFiles =>
       new KeyFiles(listenerConfig(config, config[explicit], name), clock, silentLogger)
     this.#files = new Map(listeners.map((name) => [name, filesOf(name)]))
