@@ -130,7 +130,7 @@ function bestExchange(
 ): { readonly returned: Draft | undefined } | undefined {
   const gap = from.size - to.size
   const mayLeaveTopic = surplus(draft.topic, from, to) > 0
-  // If the replica fits into half of the gap, nothing needs to come back.
+  // If the replica is at most half of the size difference, move it without taking another replica in exchange.
   if (mayLeaveTopic && 2 * draft.size <= gap) return { returned: undefined }
   let best: { readonly returned: Draft | undefined; readonly gain: number } | undefined
   for (const returned of mayLeaveTopic ? [undefined, ...returnable] : to.hosted.of(draft.topic)) {
