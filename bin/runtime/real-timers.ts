@@ -7,7 +7,10 @@ import { runInNewContext } from 'node:vm'
 
 type GlobalName = `${'set' | 'clear'}${'Timeout' | 'Interval' | 'Immediate'}` | 'queueMicrotask'
 
-/** Returns the original function. If Jest or Vitest faked it before this module was loaded, their clock has kept it. */
+/**
+ * Returns the original function. If Jest or Vitest replaced the function before this module was loaded, the original is
+ * taken from their fake clock.
+ */
 function original<Name extends GlobalName>(name: Name): (typeof globalThis)[Name] {
   const current: (typeof globalThis)[Name] & { readonly clock?: Record<string, unknown> } = globalThis[name]
   return (current.clock?.[`_${name}`] as (typeof globalThis)[Name] | undefined) ?? current

@@ -160,7 +160,7 @@ function throttlingOf({ config, quorum, clock, shutdown, view }: BrokerContext):
     try {
       return await quorum.request({ kind: 'countChanges', ...changes })
     } catch (error) {
-      // The active controller runs an earlier release, in which every node enforces this quota locally.
+      // The active controller runs an earlier release that does not track this quota, so enforce the quota locally.
       if (error instanceof ApiError && error.error === 'UNSUPPORTED_VERSION')
         return own.count(changes, clock.monotonic())
       throw error

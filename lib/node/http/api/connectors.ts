@@ -68,7 +68,7 @@ async function requirePermission({ cluster }: Kafka, operation: AclOperation): P
 
 /** Sends a request to the worker, and returns the response body. Throws HttpFailure. */
 async function askWorker(base: string, method: string, path: string): Promise<string> {
-  // The message omits the URL, because a URL of another form may contain a password.
+  // The message omits the URL, because a rejected URL may contain a password.
   if (!/^https?:\/\/[^@]+$/i.test(base)) {
     const message = '"samsa.http.connect.url" or --connect-url must have the form http://HOST:PORT.'
     throw new HttpFailure(503, 'CONNECT_NOT_AVAILABLE', message)

@@ -47,7 +47,8 @@ export function operationRoutes(kafka: Kafka): Hono {
     context.json({ transactions: await openTransactions(), at: kafka.deps.clock.now() }),
   )
   routes.post('/transactions/abort', async (context) => {
-    // The start time identifies the transaction that the user saw, because its producer may have begun another since.
+    // The request identifies the transaction by its start time too, because the producer may have begun another
+    // transaction since the user saw it.
     const seen = await body(context, v.strictObject({ producerId: whole(0), since: v.nullable(whole(-1)) }))
     const open = (await openTransactions()).find(
       ({ producerId, since }) => producerId === seen.producerId && since === seen.since,

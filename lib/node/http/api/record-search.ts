@@ -64,7 +64,7 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
       }
       let reportedAt = clock.monotonic()
       for (const block of blocksOf(ranges)) {
-        // A block is sent whole, because its newest records come last.
+        // Send either all matches of a block or none, because the newest records of a block are read last.
         const isSent = progress.found < maxSent
         for await (const chunk of readOnOwnClient(kafka, block, false, ended)) {
           const matches = await matching(

@@ -149,7 +149,7 @@ async function streamRecords(
   })
 }
 
-/** Decodes a chunk on request. */
+/** Decodes the records of a chunk if the request's parameters require that. */
 export async function readable(
   kafka: Kafka,
   chunk: RecordChunk,

@@ -13,7 +13,10 @@ import type { TopicWithAdding } from '../types.ts'
 /** A short timeout, because the descriptions are useful without the reassignments. */
 const timeoutMs: Millis = 1000
 
-/** The clients that may not list reassignments. They do not ask again, because nodes log every denial. */
+/**
+ * The clients that are not allowed to list reassignments. The request is not repeated for them, because nodes log every
+ * denial.
+ */
 const denied = new WeakSet<Cluster>()
 
 /** Returns the topics with the replicas that are being added, or unchanged if those cannot be listed. */

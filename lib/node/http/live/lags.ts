@@ -13,11 +13,11 @@ const maxLags = 2000
 const agedPartitions = 5
 const agedGroups = 50
 /**
- * A reading is reused for this long for each group and each of its partitions, so that the CPU share of the readings
- * and the size of their history do not grow with the cluster.
+ * How long a reading is cached, per group and per partition in it. Scaling the cache time keeps CPU usage and the size
+ * of the lag history from growing with the cluster.
  */
 const freshMsPerEntry: Millis = 15
-/** Small clusters are read again for every request. */
+/** The minimum cache time. It is short, so that the lag in a small cluster is effectively always current. */
 const minFreshMs: Millis = 2000
 
 /** A group's entry in the group list. */

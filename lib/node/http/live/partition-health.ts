@@ -6,7 +6,9 @@ import type { TopicWithAdding } from '../types.ts'
 import type { Topology } from './topology.ts'
 
 const maxListed = 6
-/** A result is reused for this long per partition, so that a large cluster costs no more CPU than a small one. */
+/**
+ * How long a result is cached, per partition. Scaling the cache time keeps CPU usage independent of the cluster size.
+ */
 const freshMsPerPartition: Millis = 1
 
 /** The state of all partitions that the user may describe, including the partitions of internal topics. */
@@ -18,7 +20,7 @@ export interface PartitionHealth {
   readonly offline: number
   /** The number of partitions that each node leads. */
   readonly leaders: Readonly<Record<NodeId, number>>
-  /** The number of topics with such partitions, and the worst of these topics. */
+  /** The number of topics with offline or under-replicated partitions, and the worst of these topics. */
   readonly affectedTopics: number
   readonly worst: readonly TopicSummary[]
 }

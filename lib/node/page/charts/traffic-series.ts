@@ -2,7 +2,7 @@
 import { addTraffic, historyMs, noTraffic, type RecentTraffic, type TrafficCounts } from '../../../common/traffic.ts'
 import type { TrafficJson } from '../../http/api/traffic.ts'
 
-/** A node that has not responded for this long no longer holds back the end of the series. */
+/** After a node has not responded for this long, the series continues without its data. */
 const silentMs = 15_000
 
 /** The traffic of each node, keyed by node id. */

@@ -12,7 +12,10 @@ const maxCached = 20
 /** Nodes that start within this time of each other count as having recorded the same period. */
 const startupMs = 60_000
 
-/** The merged responses of the latest paths. They outlive a view, so that the traffic of a failed node is kept. */
+/**
+ * The merged responses for the most recently requested paths. They are kept across views, so that the recorded traffic
+ * of a failed node is not lost.
+ */
 const cache = new Map<string, TrafficByNode>()
 
 /** The data for the charts. */

@@ -7,7 +7,9 @@ import { count, duration } from './text.ts'
 
 /** The number of entries that a lane shows. It matches the number of cells in the style sheet. */
 const span = 32
-/** An idle node fetches at least twice a second. */
+/**
+ * A replica that has not fetched for this long is shown as not fetching. An idle node fetches at least twice a second.
+ */
 const silentMs = 2000
 
 /** The strip of the metadata log. While no controller responds, it shows the last known state without a leader. */

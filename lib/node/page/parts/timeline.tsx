@@ -16,9 +16,9 @@ const sliderStepMs = 200
 export function Timeline() {
   const { recording, moments, shownAt, connection, picture, show } = bound(useStore())
   const { from, to } = recording.range
-  // The nodes have recorded what happened before the web UI was opened.
+  // Events from before the web UI was opened come from the history that the nodes have recorded.
   const earlier = momentsOf(useData<TrafficJson>('/api/traffic').data?.events ?? []).filter(({ at }) => at < from)
-  // Leave out this tab's own entries for that time, which would repeat the nodes' events.
+  // Omit this tab's own entries for that earlier period, because they would duplicate the nodes' events.
   const seen = moments.filter(
     ({ at, partition, mark }) => at >= from || earlier.length === 0 || (partition ?? mark) !== undefined,
   )

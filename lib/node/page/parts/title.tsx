@@ -2,7 +2,10 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 
-/** The first view does not move the focus, so that it is read from the top of the document. */
+/**
+ * True until the first view is shown. That view does not move the focus, so that screen readers start at the top of the
+ * document.
+ */
 let isFirst = true
 
 /** A heading that takes the focus on navigation, for keyboard and screen reader users. */

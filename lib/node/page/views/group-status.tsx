@@ -61,7 +61,7 @@ async function diagnoseNext(groups: readonly RatedGroup[]): Promise<void> {
   isDiagnosing = true
   const response = await store.connection
     ?.request<{ readonly findings: readonly Finding[] }>('GET', `/api/groups/${encodeURIComponent(name)}/explanation`)
-    // The observation from the lag readings remains as the cause.
+    // If the diagnosis fails, the cause that was derived from the lag readings is still shown.
     .catch(() => undefined)
   const finding = response?.findings.find(({ health }) => health === 'unhealthy') ?? response?.findings[0]
   diagnoses.set(name, { at: Date.now(), finding })

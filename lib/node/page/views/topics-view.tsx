@@ -15,7 +15,8 @@ import { NewTopic } from './new-topic.tsx'
 
 const usageMs = 5000
 
-// Brokers report only offsets, and do not know whether a topic has ever had transactions or been compacted.
+// The tooltip for record counts, which are only upper bounds: brokers report offsets, and do not know whether a topic
+// has ever had transactions or been compacted.
 const upperBound =
   'The number of offsets. Transaction markers, aborted records and compacted records also have offsets.'
 

@@ -63,7 +63,7 @@ export class TopicCounters {
       }
       const records = partitions[i]?.records
       if (records === undefined) continue
-      // Exactly one batch was accepted; bytes after it were ignored.
+      // An accepted request has exactly one batch per partition, so count only that batch and not any trailing bytes.
       const size = batchSizeBytes(records)
       const count = recordCount(records)
       traffic.bytesIn += size
