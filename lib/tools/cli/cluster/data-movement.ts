@@ -48,7 +48,7 @@ export async function moveData(
     ([, { error }]) => error !== 'UNKNOWN_TOPIC_OR_PARTITION',
   )
   if (rejections[0] !== undefined) throw rejectionFailure(rejections[0], rejections.length)
-  // Each request may go to another broker, and not all of them know about the new reassignments yet.
+  // Wait until all brokers know the new reassignments, because each progress request may go to a different broker.
   if (moves.length > 0) await awaitMetadata(cluster, timeoutMs)
   const progress = new Progress()
   let loggedAt = performance.now()
