@@ -187,7 +187,7 @@ t.test('a node that lost its data directory rejoins as a new replica and becomes
   await lost.wipe()
   await lost.start()
   await haveAll(t, [lost], await three.node(lost.id === 1 ? 2 : 1).topics())
-  // The new vote counts: with one of the other two nodes down, a majority requires it.
+  // Check that the rejoined node is a voter: with one of the other two nodes down, a majority needs its vote.
   const [gone, left] = three.nodes.filter((node) => node !== lost) as [ClusterNode, ClusterNode]
   await until('it has joined', () => lost.log.includes('"change":"addVoter"'))
   await gone.kill()

@@ -325,6 +325,7 @@ t.test('a checkpoint after compaction does not save a producer snapshot for a lo
   })
   t.equal(state.sizeBytes, kept.length, 'the first batch is removed')
   checkpointLog(state).saved()
-  // With a snapshot, a truncation would read batches to rebuild the producer states, which blocks the event loop.
+  // If a producer snapshot remained, a truncation would read batches to rebuild the producer states from it, which
+  // blocks the event loop.
   t.strictSame(state.record().producersAt, [])
 })

@@ -65,7 +65,8 @@ t.test(
     const second = await leaderOn(page)
     times.push(await failover(t, page, second))
     t.comment(`new leader after ${times.map((ms) => `${ms} ms`).join(', ')}`)
-    // Only the faster failover must meet the limit, since other tests may hog the cores. Skip it on a busy machine.
+    // Only the faster of the two failovers must meet the limit, because other tests may be using the CPU. The check is
+    // skipped on a busy machine.
     const isBusy = (loadavg()[0] ?? 0) > 3 * availableParallelism()
     t.ok(isBusy || Math.min(...times) < failoverMs, 'a new leader is shown within 2 s')
     const saved = await save(page, join(folder, 'saved.html'))

@@ -42,7 +42,7 @@ t.test('one connection carries messages and requests in both directions', async 
   )
   t.ok(large.equals(answer.attachments[0] ?? large.subarray(1)))
   one.peers.send(two.target, 'raft', text('hello'))
-  // Node 2 knows no address and needs none.
+  // Node 2 does not need the address of node 1, because it uses the connection that node 1 has opened.
   t.equal(await send(two, { nodeId: 1, address: undefined }, 'back'), 'back')
   two.peers.send({ nodeId: 1, address: undefined }, 'raft', text('and back'))
   await until('both messages', () => one.events.length === 2 && two.events.length === 2)
@@ -395,7 +395,7 @@ t.test('reconnects with backoff, except after a long-lived connection', async (t
   }
   await new Promise((done) => server.close(done))
   const two = await start(t, 2, { port, limits: { maxBackoffMs: 0 } })
-  // An incoming connection does not require a connection attempt.
+  // Node 2 connects first, so node 1 can use that connection without waiting for its own backoff.
   await send(two, one.target, 'x')
   t.equal(await send(one, target, 'x'), 'x')
   await clock.pass(1050)
