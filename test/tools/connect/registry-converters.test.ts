@@ -58,7 +58,7 @@ const data = {
   id: 2n ** 62n + 1n,
   count: 3,
   note: null,
-  price: '-12.35',
+  price: '-12345678901234567890.30',
   photo: Buffer.of(0, 255),
   day: new Date('2026-01-31'),
   time: 45_296_007,

@@ -7,8 +7,8 @@ import { SchemaDecoder } from '../../../client/schemas/schema-decoder.ts'
 import { openEncoder, type SchemaEncoder } from '../../../client/schemas/schema-encoder.ts'
 import { framedPart, payloadStart, type RecordPart } from '../../../client/schemas/wire-format.ts'
 import { BoundedCache } from '../../../schema/bounded-cache.ts'
+import { parseExactJson } from '../../../schema/json.ts'
 import type { SchemaType } from '../../../schema/types.ts'
-import { parseJson } from '../json.ts'
 import { perSchema } from '../schema-json.ts'
 import type { Part, Schema } from '../types.ts'
 import { connectSchemaOf } from './connect-schemas.ts'
@@ -53,7 +53,7 @@ export class RegistrySession {
       if (decoded?.json === undefined)
         throw new Error(decoded?.problem ?? `The ${part} does not start with a schema id.`)
       const schema = connectSchemaOf(decoded.schema, bytes, payloadStart(decoded.id))
-      return { data: dataOf(parseJson(decoded.json.toString()), schema), schema }
+      return { data: dataOf(parseExactJson(decoded.json.toString()), schema), schema }
     }
   }
 

@@ -1,7 +1,14 @@
 /** Converts between Connect's data and the JSON form of Avro, Protobuf and JSON Schema values. */
-import { type Json, JsonNumber, jsonOfValue } from '../../../schema/json.ts'
+import {
+  formatExactJson,
+  isArray,
+  isObject,
+  type Json,
+  JsonNumber,
+  jsonOfValue,
+  valueOfJson,
+} from '../../../schema/json.ts'
 import type { SchemaType } from '../../../schema/types.ts'
-import { formatJson } from '../json.ts'
 import { dateOf, dayMs, decimalName, logicalTypes } from '../schema-json.ts'
 import type { Data, Schema } from '../types.ts'
 import { identifier } from './registry-schemas.ts'
@@ -14,29 +21,22 @@ export const jsonText: Schema = {
   parameters: { source: 'schema registry' },
 }
 
-type Members = Readonly<Record<string, unknown>>
-
 /** Converts a decoded value to data of its schema. */
-export function dataOf(json: unknown, schema: Schema | undefined): Data {
-  if (json === null || json === undefined || schema === undefined) return (json ?? null) as Data
+export function dataOf(json: Json, schema: Schema | undefined): Data {
+  if (json === null || schema === undefined) return valueOfJson(json) as Data
   const { type, name, fields } = schema
-  // The `jsonText` schema parameters distinguish a value that must be serialized as JSON from an ordinary string.
-  if (schema.parameters === jsonText.parameters) return formatJson(json)
-  if (name === decimalName) return typeof json === 'string' ? json : formatJson(json)
+  // The marker tells a value that has to become text from a string that already is JSON text.
+  if (schema.parameters === jsonText.parameters) return formatExactJson(json)
+  if (name === decimalName) return typeof json === 'string' ? json : formatExactJson(json)
   if (name === logicalTypes.date.name || name === logicalTypes.timestamp.name || name === logicalTypes.time.name)
-    return timeOf(json, name)
+    return timeOf(valueOfJson(json), name)
   if (typeof json === 'string') return fromText(json, schema)
-  if (typeof json !== 'object') return (typeof json === 'bigint' && type === 'double' ? Number(json) : json) as Data
-  if (Array.isArray(json)) return json.map((item) => dataOf(item, schema.items))
-  const members = json as Members
+  if (json instanceof JsonNumber && type === 'double') return Number(json.text)
+  if (isArray(json)) return json.map((item) => dataOf(item, schema.items))
+  if (!isObject(json)) return valueOfJson(json) as Data
   if (fields === undefined)
-    return Object.fromEntries(Object.entries(members).map(([key, item]) => [key, dataOf(item, schema.values)]))
-  return Object.fromEntries(
-    fields.map((field) => [
-      field.field,
-      dataOf(Object.hasOwn(members, field.field) ? members[field.field] : null, field),
-    ]),
-  )
+    return Object.fromEntries(Array.from(json, ([key, item]) => [key, dataOf(item, schema.values)]))
+  return Object.fromEntries(fields.map((field) => [field.field, dataOf(json.get(field.field) ?? null, field)]))
 }
 
 function fromText(text: string, { type }: Schema): Data {
