@@ -264,7 +264,7 @@ t.test('keeps its contents and never reuses an id, across random changes and com
   const random = seeded(1)
   const schemasById = new Map()
   let registry = new MemoryRegistry()
-  let hardDeletes = 0
+  let withoutHighestId = 0
   for (let step = 0; step < 1500; step++) {
     const subject = `s${random.below(3)}`
     const schema = avro(optional(`f${random.below(12)}`))
@@ -276,16 +276,17 @@ t.test('keeps its contents and never reuses an id, across random changes and com
       schemasById.set(id, schema)
     } else if (action < 5) {
       const version = action === 2 ? '' : `/versions/${1 + random.below(3)}`
-      const code = registry.code(`DELETE /subjects/${subject}${version}?permanent=${permanent}`)
-      if (permanent && code === undefined) hardDeletes++
+      registry.ask(`DELETE /subjects/${subject}${version}`)
+      if (permanent) registry.ask(`DELETE /subjects/${subject}${version}?permanent=true`)
     } else {
       const before = registry.text('GET /schemas?deleted=true')
       registry = registry.compacted()
+      if (registry.code(`GET /schemas/ids/${Math.max(...schemasById.keys())}`) === 40403) withoutHighestId++
       if (registry.text('GET /schemas?deleted=true') !== before)
         t.fail(`compaction changed the contents at step ${step}`)
     }
   }
-  t.ok(hardDeletes > 30, `${hardDeletes} hard deletes`)
+  t.ok(withoutHighestId > 10, `the highest id was gone after ${withoutHighestId} compactions`)
 })
 
 t.test('writes a tombstone with the exact key that it has read, and skips unknown key types', async (t) => {
