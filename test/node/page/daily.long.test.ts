@@ -173,7 +173,7 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
   await figure(page, 'Records')
     .getByText(`≤ ${count(kept)}`)
     .waitFor()
-  t.strictSame([await figure(page, 'Size').innerText(), await figure(page, 'On disk').innerText()], [size, size])
+  for (const label of ['Size', 'On disk']) await figure(page, label).getByText(size, { exact: true }).waitFor()
   await page.goBack()
   await page.getByRole('cell', { name: '≤ 302', exact: true }).waitFor()
   await page.getByRole('button', { name: 'Records' }).click()

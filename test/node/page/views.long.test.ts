@@ -97,7 +97,10 @@ async function chooseByKeyboard(page, menu: string, item: string): Promise<void>
 async function overview(t, { page, cli, ask }): Promise<void> {
   await page.getByRole('heading', { name: 'The cluster is healthy' }).waitFor()
   await shows(page, 'Nodes up', '3 of 3')
-  await shows(page, 'Controller', `Node ${(await cli('quorum describe')).leaderId}`)
+  await until(
+    'the controller',
+    async () => (await figure(page, 'Controller').innerText()) === `Node ${(await cli('quorum describe')).leaderId}`,
+  )
   await shows(page, 'Topics', '2')
   const { lag } = (await cli('group describe billing')).groups[0]
   await page.getByRole('region', { name: 'Consumer lag' }).getByText(count(lag)).waitFor()
@@ -343,6 +346,7 @@ async function failure(t, { page, cli, ask, folder, bootstrapServers }): Promise
   t.teardown(() => cluster.close())
   await alterReassignments(cluster, [{ topic: 'archive', partition: 0, replicas: [3] }], 60_000)
   await navigate(page, 'Reassignments')
+  await page.locator('td[data-title=Size]').getByText(/\d/).waitFor()
   const shown = await cells(page, 'archive/0', ['From nodes', 'To nodes', 'Size', 'Copied'])
   const [{ leaderBytes }] = (await cli('reassign status')).reassignments
   assertMatch(t, shown, ['1', '3', bytes(leaderBytes), /node 3: not responding/])
