@@ -77,7 +77,11 @@ const columns: readonly Column<Row>[] = [
     title: 'Cause',
     isWide: true,
     isMinor: true,
-    cell: ({ rated }) => <span title={rated?.cause}>{rated?.cause}</span>,
+    cell: ({ rated }) => (
+      <span class="cause" title={rated?.cause}>
+        {rated?.cause}
+      </span>
+    ),
   },
   { title: 'Lag', isNumber: true, sortBy: ({ rated }) => rated?.lag, cell: ({ rated }) => count(rated?.lag) },
   {
