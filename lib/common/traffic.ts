@@ -35,7 +35,7 @@ export function addTraffic(sum: TrafficCounts, counts: Readonly<TrafficCounts>):
 /** An interval that had traffic. */
 export interface TrafficInterval extends Readonly<TrafficCounts> {
   readonly start: Timestamp
-  /** False if the node kept only the counts of busier topics for this interval. */
+  /** False if this topic's counts were dropped for the interval, because the node keeps only the busiest topics. */
   readonly isKnown: boolean
 }
 

@@ -21,7 +21,7 @@ export const describeTraffic = api(10010, 'DescribeTraffic', '0', '0+', {
     /** The intervals that had traffic, oldest first. */
     intervals: array('0+', {
       start: int64('0+'),
-      /** False if the node kept only the counts of busier topics for this interval. */
+      /** False if this topic's counts were dropped for the interval, because the node keeps only the busiest topics. */
       isKnown: bool('0+'),
       recordsIn: int64('0+'),
       bytesIn: int64('0+'),
