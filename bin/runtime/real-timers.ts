@@ -19,7 +19,7 @@ function original<Name extends GlobalName>(name: Name): (typeof globalThis)[Name
 const { now } = globalThis.Date
 const isNative = Function.prototype.toString.call(now).includes('[native code]')
 const wallClock = isNative ? now : (runInNewContext('Date.now') as () => number)
-// Fake timers shadow the inherited `now` with a property of the object itself. In Bun, `now` is not inherited.
+// Use the inherited `now`, because fake timers shadow it with an own property. In Bun, `now` is not inherited.
 const inherited = Object.getPrototypeOf(performance) as Partial<typeof performance>
 const monotonicClock = (inherited.now ?? performance.now).bind(performance)
 
@@ -30,5 +30,5 @@ export const clearTimeout = original('clearTimeout')
 export const clearInterval = original('clearInterval')
 export const clearImmediate = original('clearImmediate')
 export const queueMicrotask = original('queueMicrotask')
-// memory-level uses `global.setImmediate`.
+// `global.setImmediate` is substituted too, because memory-level uses that spelling.
 export { setImmediate as 'global.setImmediate', wallClock as 'Date.now', monotonicClock as 'performance.now' }

@@ -5,7 +5,7 @@ import { addTraffic, historyMs, noTraffic, type RecentTraffic, type TrafficCount
 
 /** Intervals start at multiples of this length, so that the intervals of different nodes can be added up. */
 const intervalMs: Millis = 5000
-/** A complete interval keeps the counts of only this many topics, starting with the busiest. */
+/** A completed interval keeps the counts of at most this many topics, choosing the busiest. */
 const maxTopics = 100
 
 interface Interval {
@@ -69,7 +69,7 @@ export class TrafficHistory {
     if (this.#current.size > 0) this.#complete.push(completed(this.#start, this.#current))
     this.#current = new Map()
     this.#start = start
-    // If the clock was set back, the intervals that are now in the future would be recorded a second time.
+    // If the clock was set back, drop the intervals that are now in the future, or they would be recorded twice.
     while ((this.#complete.at(-1)?.start ?? -Infinity) >= start) this.#complete.pop()
     while ((this.#complete[0]?.start ?? Infinity) < start - historyMs) this.#complete.shift()
   }
