@@ -71,7 +71,7 @@ export class Observation {
   #printed: Map<string, number> | undefined
 
   add(event: ApplicationRunEvent): void {
-    // After the end of the run, the application is stopped and its offsets may be deleted.
+    // Ignore events after the end of the run, when the application is stopped and its offsets may be deleted.
     if (this.judged !== undefined) return
     switch (event.e) {
       case 'application':
