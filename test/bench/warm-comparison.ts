@@ -27,7 +27,10 @@ export interface Schedule {
   readonly rounds: number
   /** The time limit for the warm-ups of all clusters together. */
   readonly warmUpSeconds: number
-  /** The minimum warm-up of every cluster but the first. A JVM's results can be level for a while and then improve. */
+  /**
+   * The minimum warm-up time of every cluster except the first. A JVM's results can plateau for a while and then
+   * improve.
+   */
   readonly peerWarmUpSeconds: number
 }
 

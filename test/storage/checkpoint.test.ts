@@ -65,7 +65,7 @@ class SlowDisk {
         return index.get(key)
       },
       write: async (operations, sync) => {
-        // A killed process writes nothing more.
+        // Block forever if this process has been killed, so that it writes nothing more.
         if (this.#currentIndex !== holding) await new Promise(() => undefined)
         const held = this.#heldWrite
         const isHeld = operations.some(({ type, key }) => type === held?.type && key.equals(held.key))

@@ -388,7 +388,7 @@ t.test('reconnects with backoff, except after a long-lived connection', async (t
     one.peers.send(target, 'raft', text('x'))
     await clock.pass(longestMs / 2 - 2)
     t.equal(await attempts(), failures + 1, `no attempt for ${longestMs / 2} ms`)
-    // The clock stops when the attempt has failed, because the next backoff starts then.
+    // Stop advancing the clock as soon as the attempt has failed, because the next backoff starts at that moment.
     for (let ms = 0; ms < longestMs / 2 + 3 && one.events.length < failures + 2; ms++) await clock.pass(1)
     await until('the next attempt fails', () => one.events.length === failures + 2)
     t.equal(await attempts(), failures + 2, 'and then one')
