@@ -10,7 +10,10 @@ import { endRecovery, enterRole, randomElectionTicks, send, type State } from '.
  * leader lists the voters that the cluster was formatted with, so that every log and snapshot contains a voter set.
  */
 export function becomeLeader(state: State): void {
-  assert(state.role.kind === 'candidate' && sameReplica(state.votedFor, state.self), 'only a candidate becomes leader')
+  assert(
+    state.role.kind === 'candidate' && sameReplica(state.votedFor, state.self),
+    'only a candidate can become leader',
+  )
   const isFirst = state.log.voterSet.offset < 0
   const epochStart = isFirst
     ? state.log.appendVoters(state.log.voters, state.epoch)

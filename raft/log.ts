@@ -123,7 +123,7 @@ export class Log {
   /** The current voters, with the offset of their entry. */
   get voterSet(): VoterSetEntry {
     const newest = this.#voterSets.at(-1)
-    assert(newest !== undefined, 'a log always has a voter set')
+    assert(newest !== undefined, 'a log must always have a voter set')
     return newest
   }
 
@@ -260,7 +260,7 @@ export class Log {
 
   /** Returns the next write. `written` must be called before this method is called again. */
   takeWrite(): LogWrite {
-    assert(this.#writingEndOffset === undefined, 'one write at a time')
+    assert(this.#writingEndOffset === undefined, 'only one write may be in progress at a time')
     const append =
       this.#submittedEndOffset < this.#endOffset ? this.entries(this.#submittedEndOffset, this.#endOffset) : undefined
     const write = { install: this.#install, truncateTo: this.#truncateTo, append }

@@ -272,7 +272,7 @@ class NodeStore implements Store {
     const where = options.directory ?? 'memory'
     const manifest = await readManifest(index, where)
     if (manifest === undefined && !fresh && options.directory !== undefined)
-      throw corruptIndex(where, 'it is empty, but the directory had a store')
+      throw corruptIndex(where, 'it is empty, although the directory already contained a store')
     // Until the logs are open, a failed index write simply fails the open. Afterwards, the log store handles it.
     let onFailure = (error: StorageError): void => writer.stop(error)
     const writeBufferBytes = options.index?.writeBufferBytes ?? indexSizes.writeBufferBytes

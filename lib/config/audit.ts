@@ -118,7 +118,7 @@ function interBrokerProblems(config: BrokerConfig): string[] {
   }
   const [used] = peer
   if (used === undefined || !isOtherNetwork(interBroker, used)) return []
-  const reason = `brokers use the network of ${used.name} (${used.host}), not ${interBroker.host}; give both the same host`
+  const reason = `inter-broker traffic uses the host of ${used.name} (${used.host}), not ${interBroker.host}; give both listeners the same host`
   return [invalidValue('inter.broker.listener.name', name, reason)]
 }
 

@@ -38,7 +38,7 @@ export const networkConfigs = {
   'controller.quorum.voters': define(
     'list',
     '',
-    'Voters as id@host:port. They bootstrap a new cluster once all of them are running with empty directories. After that, the list is only used to discover the quorum; use `samsa quorum` to change the voters.',
+    'The initial voters, each as id@host:port. They bootstrap a new cluster once all of them are running with empty directories. After that, the list is only used to discover the quorum; use `samsa quorum` to change the voters.',
     { importance: 'high' },
   ),
   'controller.quorum.bootstrap.servers': define(
@@ -267,13 +267,13 @@ export const networkConfigs = {
   'socket.connection.setup.timeout.ms': define(
     'long',
     '1000',
-    "Timeout for the first attempt to connect to another node, including the handshakes but not the DNS lookup. It doubles after each attempt that times out. Kafka's default is 10000.",
+    "Timeout for the first connection attempt to another node, including the handshakes but not the DNS lookup. It doubles after each attempt that times out. Kafka's default is 10000.",
     { min: 1, max: Number(maxIntText), wasLax: true },
   ),
   'socket.connection.setup.timeout.max.ms': define(
     'long',
     '4000',
-    "Limit up to which socket.connection.setup.timeout.ms doubles. Kafka's default is 30000.",
+    "Maximum connection setup timeout. socket.connection.setup.timeout.ms doubles after each attempt that times out, up to this value. Kafka's default is 30000.",
     { min: 1, max: Number(maxIntText), wasLax: true },
   ),
   'request.timeout.ms': define('int', '30000', 'Maximum time to wait for a response from another node.', {

@@ -129,7 +129,7 @@ export const shareConfigs = {
   'group.share.partition.max.record.locks': define(
     'int',
     '2000',
-    'Maximum number of delivered but unacknowledged records per partition.',
+    'Maximum distance between the oldest unfinished record of a partition and the newest delivered record.',
     { min: 100, max: 10000, wasLax: true },
   ),
   'group.share.min.partition.max.record.locks': define(

@@ -42,7 +42,7 @@ export function parseWithReferences<Text extends SchemaText>(
     let height = 0
     const imports = source.references.map((reference) => {
       const target = find(reference, source)
-      const described = `The reference "${reference.name}" names version ${reference.version} of subject "${reference.subject}"`
+      const described = `The reference "${reference.name}" refers to version ${reference.version} of subject "${reference.subject}"`
       if (target === undefined) throw new SchemaError(`${described}, which does not exist.`)
       if (target.type !== source.type) throw new SchemaError(`${described}, which has the type ${target.type}.`)
       const imported = resolve(target, depth + 1)

@@ -198,7 +198,7 @@ export class Journal implements BatchReader {
 
   #last(): JournalFile {
     const info = this.#files.at(-1)
-    assert(info !== undefined, 'a journal that is open for writing has a file')
+    assert(info !== undefined, 'a journal that is open for writing must have a file')
     return info
   }
 
@@ -258,7 +258,7 @@ export class Journal implements BatchReader {
 
   /** Deletes files. The last file must not be among them. */
   async remove(files: readonly JournalFile[]): Promise<void> {
-    assert(!files.includes(this.#last()), 'the last file is in use')
+    assert(!files.includes(this.#last()), 'the last journal file must not be removed')
     for (const info of files) {
       this.#files = this.#files.filter((file) => file !== info)
       await this.#options.folder.remove(info.name)

@@ -326,7 +326,7 @@ export class NodeLogStore implements LogStore, LogHost {
 
   /** Resumes all writes except appends, once the index was reopened. */
   restart(): void {
-    assert(this.#isHalted, 'restart needs a halted store')
+    assert(this.#isHalted, 'only a halted store can be restarted')
     const { failure } = this.#parts.index
     if (failure !== undefined) throw failure
     this.#isHalted = false

@@ -273,7 +273,7 @@ export class OffsetIndex {
   /** Removes the first page, after its batches were deleted. */
   dropFirstPage(): void {
     const first = this.#full.shift()
-    assert(first !== undefined, 'only full pages are dropped')
+    assert(first !== undefined, 'only a full index page can be dropped')
     this.#unsaved?.delete(first.firstOffset)
   }
 

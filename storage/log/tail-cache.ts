@@ -86,7 +86,7 @@ export class CachedTail {
 
   /** Removes the oldest batch. */
   dropOldest(batch: CachedBatch): void {
-    assert(this.#batches[this.#first] === batch, 'the cache evicts the batches of a log in order')
+    assert(this.#batches[this.#first] === batch, 'the cache must evict the batches of a log in order')
     if (batch.base >= this.#endAtRead) this.#hasReaders = false
     this.#batches[this.#first++] = removed
     if (this.#first === this.#batches.length) {

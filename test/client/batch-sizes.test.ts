@@ -87,7 +87,7 @@ t.test('with random sizes and limits, every record that fits on its own is store
   t.ok(seeds === 1 || (tooLarge > 0 && splits > 0), `${tooLarge} records were too large; ${splits} batches were split`)
 })
 
-t.test('a backlog of large batches costs only a few rejections', async (t) => {
+t.test('a backlog of oversized batches causes only a few rejected requests', async (t) => {
   const { fake, producer } = setup(1, 1)
   fake.maxBatchBytes = 3000
   let rejections = 0
@@ -108,20 +108,23 @@ t.test('a backlog of large batches costs only a few rejections', async (t) => {
   t.equal(rejections, 7, 'the size is halved from 256 KiB to 2 KiB')
 })
 
-t.test('a stored batch whose retry is too large is not stored again in pieces', async (t) => {
-  const { fake, producer, outcomes } = setup(1, 1)
-  fake.intercept(produce, () => {
-    if (fake.records('t', 0).length === 0) return 'closeAfter'
-    fake.maxBatchBytes = 500
-    return undefined
-  })
-  for (const id of range(10)) await producer.append('t', { value: Buffer.from(String(id).padEnd(100)) })
-  await producer.flush()
-  t.strictSame(numbers(fake, 0), range(10))
-  t.strictSame([...new Set(outcomes.map(({ mayBeStored }) => mayBeStored))], [true])
-})
+t.test(
+  'a batch that is already stored is not split and stored again when its retry is rejected as too large',
+  async (t) => {
+    const { fake, producer, outcomes } = setup(1, 1)
+    fake.intercept(produce, () => {
+      if (fake.records('t', 0).length === 0) return 'closeAfter'
+      fake.maxBatchBytes = 500
+      return undefined
+    })
+    for (const id of range(10)) await producer.append('t', { value: Buffer.from(String(id).padEnd(100)) })
+    await producer.flush()
+    t.strictSame(numbers(fake, 0), range(10))
+    t.strictSame([...new Set(outcomes.map(({ mayBeStored }) => mayBeStored))], [true])
+  },
+)
 
-t.test('without acknowledgements, batches stay within the default size of Kafka', async (t) => {
+t.test('with acks=0, batches do not exceed the default batch size of Kafka', async (t) => {
   const { fake, producer } = setup(1, 1, { acks: 0 })
   fake.maxBatchBytes = 16_384
   for (const id of range(100)) await producer.append('t', { value: Buffer.from(String(id).padEnd(1000)) })
@@ -165,7 +168,7 @@ t.test('copied batches are split too, and keep their compression and their offse
   )
 })
 
-t.test('a codec that throws fails the send, and not the process', async (t) => {
+t.test('a codec that throws fails the send, but does not crash the process', async (t) => {
   const { producer } = setup(1, 1, { codec: 'gzip', codecLevel: 99 })
   for (const _ of [1, 2])
     await assertRejects(t, producer.send('t', { value: Buffer.from('a') }), {

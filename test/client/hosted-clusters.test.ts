@@ -64,7 +64,7 @@ async function startRouter(t: Test) {
   return { port: await listen(t, server), names, open }
 }
 
-t.test('the TLS handshake names the host of each broker', { skip: withoutOpenssl }, async (t) => {
+t.test('the TLS handshake includes the host name of each broker (SNI)', { skip: withoutOpenssl }, async (t) => {
   const { port, names, open } = await startRouter(t)
   await open('localhost', port)
   await open('127.0.0.1', port)

@@ -71,7 +71,7 @@ for (const protocol of ['classic', 'consumer'] as const) {
     for (const upTo of [batch, records, { topic, partition, nextOffset }])
       await assertRejects(t, scene.commit(upTo), {
         ...mustAbort,
-        message: /has taken the partition from this consumer/,
+        message: /has revoked the partition from this consumer/,
       })
     const again = await next(scene.consumer.batches())
     await assertRejects(t, scene.commit(batch), mustAbort, 'the old batch stays invalid after it was delivered again')
@@ -132,7 +132,7 @@ t.test('a member that is evicted while it fetches its offsets continues', async 
   t.equal((await next(scene.consumer)).value, 'order')
 })
 
-t.test('a copy of the group metadata has the old generation until the application reads again', async (t) => {
+t.test('a copy of the group metadata keeps the old generation until the application consumes again', async (t) => {
   await using scene = await setUp('classic')
   const record = await next(scene.consumer)
   const before = { ...scene.consumer.groupMetadata }

@@ -64,7 +64,9 @@ function section(name: string, declaration: Named | ts.VariableStatement): strin
   const parts = [`## ${name}\n`, `${docOf(declaration).replaceAll(/\. (?=[A-Z])/g, '.\n')}\n`]
   if (ts.isClassDeclaration(declaration)) parts.push(table(['Member', 'Type', 'Description'], classRows(declaration)))
   else if (ts.isInterfaceDeclaration(declaration)) {
-    const base = declaration.heritageClauses?.flatMap(({ types }) => types.map((type) => oneLine(type.expression)))
+    const base = declaration.heritageClauses?.flatMap(({ types }) =>
+      types.map((type) => oneLine(type.expression.getText() === 'Partial' ? type : type.expression)),
+    )
     if (base !== undefined) parts.push(`Includes all fields of ${base.map((type) => `\`${type}\``).join(' and ')}.\n`)
     const rows = declaration.members.flatMap((member) => {
       if (ts.isMethodSignature(member)) return [[code(oneLine(member)), '', docOf(member)]]

@@ -109,7 +109,7 @@ export const latentMutants: readonly Mutant[] = [
         'if (!this.#hasReaders) this.dropBelow(end)',
       ],
       [
-        "assert(this.#batches[this.#first] === batch, 'the cache evicts the batches of a log in order')",
+        "assert(this.#batches[this.#first] === batch, 'the cache must evict the batches of a log in order')",
         'if (this.#batches[this.#first] !== batch) return',
       ],
     ],

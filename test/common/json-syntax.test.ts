@@ -4,7 +4,7 @@ import t from 'tap'
 import { describeJsonError } from '../../lib/common/json-syntax.ts'
 import { chooseSeed } from '../support/seed.ts'
 
-t.test('names the line, the column and the fix', async (t) => {
+t.test('a syntax error includes the line, the column and a suggested fix', async (t) => {
   const descriptions = {
     '{\r\n  "a": 1,\r\n}': 'line 2, column 9: remove the comma before "}"',
     '[1,\n]': 'line 1, column 3: remove the comma before "]"',

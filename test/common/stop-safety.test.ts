@@ -37,7 +37,7 @@ t.test('an ISR member that has failed, but is not fenced yet, does not count as 
   )
 })
 
-t.test('an outage that waiting cannot avoid is a warning', async (t) => {
+t.test('an outage that cannot be avoided by waiting is reported as a warning', async (t) => {
   const offline = '1 partition (orders/0) will be offline while the node is down, because there is no other replica.'
   t.strictSame(verdict([partition([1], [1], 2)]), { reasons: [], warnings: [offline] })
   t.strictSame(verdict([partition([1, 2], [1], 1, [2])]), { reasons: [], warnings: [offline] })

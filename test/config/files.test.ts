@@ -302,7 +302,7 @@ t.test('settings that Samsa cannot honour are rejected', (t) => {
     ['config.providers=file', /write the values into the config/],
     ['inter.broker.listener.name=NOSUCH', /it is not among listeners/],
     [`${listeners}${map}inter.broker.listener.name=A`, undefined],
-    [`${listeners}${map}inter.broker.listener.name=B`, /use the network of CONTROLLER \(10.0.0.1\), not 10.0.0.2/],
+    [`${listeners}${map}inter.broker.listener.name=B`, /uses the host of CONTROLLER \(10.0.0.1\), not 10.0.0.2/],
     ['listeners=SASL_SSL://:1,CONTROLLER://:2', /anyone on the network could impersonate a node; add CONTROLLER:SSL/],
     ['listeners=SASL_SSL://:1,CONTROLLER://127.0.0.1:2', undefined],
     ['listeners=SSL://:1,CONTROLLER://:2\nlistener.security.protocol.map=SSL:SSL,CONTROLLER:PLAINTEXT', undefined],

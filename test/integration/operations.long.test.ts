@@ -165,7 +165,7 @@ t.test('dedicated brokers and a dedicated controller', async (t) => {
     )
   })
 
-  await t.test('configs that take effect only on a controller are reported', async (t) => {
+  await t.test('a dedicated broker warns about configs that take effect only on a controller', async (t) => {
     assertMatch(t, cluster.node(1).log, /\["unclean.leader.election.enable"\].*no effect on a dedicated broker/)
     assertMatch(t, cluster.node(1).log, containing('samsa config set cluster min.insync.replicas=2'))
     assertMatch(t, (await json('config describe broker 1 num.partitions unclean.leader.election.enable')).configs, [

@@ -9,7 +9,7 @@ t.setTimeout(600_000)
 
 const skip = process.platform !== 'linux' && 'the imitation of macOS needs Linux'
 
-t.test('in the imitation of macOS', { skip, timeout: 600_000 }, async (t) => {
+t.test('in the macOS emulation', { skip, timeout: 600_000 }, async (t) => {
   const system = await imitateMacOs(t, '.')
   await t.test('the commands in README.md work', (t) => runPage(t, 'README.md', { ...readmeRun, system }))
   await t.test('a cluster can be paused, saved, killed, stopped and restarted', (t) =>

@@ -37,7 +37,7 @@ t.test('only a batch file on Windows rejects arguments that cmd.exe would change
   t.strictSame(rejectedBy(process.execPath), [])
 })
 
-t.test('a killed command takes its child with it', async (t) => {
+t.test('killing a command also kills its child process', async (t) => {
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   const { command, childPid } = await startTree(folder)

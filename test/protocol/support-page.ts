@@ -155,8 +155,8 @@ ${missing.map(missingRows).join('\n')}
 
 API keys 4–7 were also removed in Kafka 4.
 
-Controllers accept connections only from other nodes, so Kafka's tools fail immediately with an error if you use \`--bootstrap-controller\`.
-Use \`--bootstrap-server\` instead; every broker forwards requests to the active controller.
+With \`--bootstrap-controller\`, Kafka's tools can only describe the quorum and the features.
+For everything else, use \`--bootstrap-server\`; every broker forwards requests to the active controller.
 
 ## Request limits
 

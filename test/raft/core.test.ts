@@ -102,7 +102,7 @@ void test('docs/raft.md lists all role transitions, and every role has at least 
   t.ok(kinds.every((kind) => kind === 'leader' || transitions[kind as keyof typeof transitions].includes('follower')))
   t.notOk(
     Object.entries(transitions).some(([from, to]) => from !== 'candidate' && to.includes('leader')),
-    'only a candidate becomes leader',
+    'only a candidate can become leader',
   )
   t.end()
 })

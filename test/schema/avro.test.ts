@@ -196,7 +196,7 @@ t.test('rejects a value that would lose information, and names the field', async
     assertThrows(t, () => encoded(order, json), { name: 'ValueError', message }, json)
 })
 
-t.test('bounds the work for corrupt data and for schemas without an end', async (t) => {
+t.test('limits the work spent on corrupt data and on infinitely recursive schemas', async (t) => {
   const fails = (schema, hex, message) =>
     assertThrows(t, () => decoded(parseSchema('AVRO', schema), Buffer.from(hex, 'hex')), {
       name: 'ValueError',

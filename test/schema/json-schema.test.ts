@@ -24,7 +24,7 @@ t.test('validates a value through references, and keeps its numbers exact', asyn
   })
 })
 
-t.test('rejects keywords of the wrong kind', async (t) => {
+t.test('rejects keywords whose value has the wrong type', async (t) => {
   assertThrows(t, () => parse({ properties: { a: { type: 'text' } } }), {
     name: 'SchemaError',
     message: containing('"#/properties/a/type" must be'),
@@ -32,17 +32,20 @@ t.test('rejects keywords of the wrong kind', async (t) => {
   assertThrows(t, () => parse({ pattern: '(' }), { name: 'SchemaError', message: containing('a regular expression') })
 })
 
-t.test('abandons a regular expression that backtracks, and a reference without an end', async (t) => {
-  const [pattern, text] = ['^(a+)+$', `${'a'.repeat(60)}!`]
-  assertThrows(t, () => encoded(parse({ pattern }), `"${text}"`), {
-    name: 'ValueError',
-    message: containing('longer than 500 ms'),
-  })
-  const earlier = [{ version: 1, parse: () => parse({ patternProperties: { [pattern]: {} } }) }]
-  assertThrows(
-    t,
-    () => checkCompatibility(parse({ properties: { [text]: {} } }), earlier, { level: 'BACKWARD', isLenient: false }),
-    { name: 'SchemaError', message: containing('longer than 500 ms') },
-  )
-  assertThrows(t, () => encoded(parse({ $ref: '#' }), '1'), { name: 'ValueError' })
-})
+t.test(
+  'aborts validation for a regular expression that backtracks excessively, and for an infinitely recursive reference',
+  async (t) => {
+    const [pattern, text] = ['^(a+)+$', `${'a'.repeat(60)}!`]
+    assertThrows(t, () => encoded(parse({ pattern }), `"${text}"`), {
+      name: 'ValueError',
+      message: containing('longer than 500 ms'),
+    })
+    const earlier = [{ version: 1, parse: () => parse({ patternProperties: { [pattern]: {} } }) }]
+    assertThrows(
+      t,
+      () => checkCompatibility(parse({ properties: { [text]: {} } }), earlier, { level: 'BACKWARD', isLenient: false }),
+      { name: 'SchemaError', message: containing('longer than 500 ms') },
+    )
+    assertThrows(t, () => encoded(parse({ $ref: '#' }), '1'), { name: 'ValueError' })
+  },
+)

@@ -40,7 +40,7 @@ t.test('explains an incompatible change in each format', async (t) => {
 t.test('explains why an open JSON object cannot gain a property, and the suggested policy allows it', async (t) => {
   const pair = [{ type: 'object' }, { type: 'object', properties: { note: { type: 'string' } } }] as const
   t.strictSame(findings('JSON', ...pair), [
-    'error: Property "note" is only declared in the new schema. Because version 4 allows additional properties, its records may contain this property with any value. Set "compatibilityPolicy" to LENIENT in the config of the subject, or use "additionalProperties": false from the first version on.',
+    'error: Property "note" is only declared in the new schema. Because version 4 allows additional properties, its records may contain this property with any value. Set "compatibilityPolicy" to LENIENT in the config of the subject, or use "additionalProperties": false starting with the first version of the schema.',
   ])
   t.strictSame(findings('JSON', ...pair, true), [])
 })

@@ -49,7 +49,7 @@ function generate(random: Seeded, name: string, depth: number): { text: string; 
 }
 
 t.test(
-  'exchanges random values of random schemas with protobufjs, also after a round trip as a descriptor',
+  'is interoperable with protobufjs for random schemas and values, even after the schema is converted to a descriptor and back',
   async (t) => {
     const random = seeded(chooseSeed())
     const failures: object[] = []
@@ -140,7 +140,7 @@ t.test('normalizes the order of fields and writes type names in full', async (t)
   )
 })
 
-t.test('writes and reads message indexes, which count the entry messages of maps', async (t) => {
+t.test('writes and reads message indexes, which include the implicit entry messages of map fields', async (t) => {
   const schema = proto3(
     'message A { int32 a = 1; } message B { message C { int32 c = 1; } map<int32, int32> m = 1; message D { int32 d = 1; } }',
   )
@@ -162,7 +162,7 @@ t.test('writes and reads message indexes, which count the entry messages of maps
   })
 })
 
-t.test('imports the known files without references, and keeps their values exact', async (t) => {
+t.test('imports the well-known types without references, and preserves their values exactly', async (t) => {
   const imports = [...wellKnownFiles.keys(), ...knownSources.keys()].map((path) => `import "${path}";`).join('')
   const schema = proto3(
     `${imports} message M { google.protobuf.Timestamp at = 1; confluent.type.Decimal price = 2; int64 id = 3; }`,

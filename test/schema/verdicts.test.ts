@@ -26,18 +26,22 @@ function verdict(pair, level) {
   }
 }
 
-t.test('gives the same backward and forward verdicts as Confluent', { skip }, async (t) => {
-  const pairs = readFileSync(file, 'utf8')
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line))
-  const differences = pairs
-    .map((pair) => ({
-      change: `${pair.type}: ${pair.change}`,
-      expected: pair.confluent,
-      actual: verdict(pair, 'BACKWARD') + verdict(pair, 'FORWARD'),
-    }))
-    .filter(({ expected, actual }) => expected !== actual)
-  t.strictSame(differences, [])
-  t.ok(pairs.length >= 150)
-})
+t.test(
+  'gives the same backward and forward compatibility results as Confluent Schema Registry',
+  { skip },
+  async (t) => {
+    const pairs = readFileSync(file, 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    const differences = pairs
+      .map((pair) => ({
+        change: `${pair.type}: ${pair.change}`,
+        expected: pair.confluent,
+        actual: verdict(pair, 'BACKWARD') + verdict(pair, 'FORWARD'),
+      }))
+      .filter(({ expected, actual }) => expected !== actual)
+    t.strictSame(differences, [])
+    t.ok(pairs.length >= 150)
+  },
+)

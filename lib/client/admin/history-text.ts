@@ -144,7 +144,7 @@ function causeOf(
     case 'brokerLostLog':
       return `${node} may have lost records (its machine went down, or its disk was replaced or damaged), and must catch up first`
     case 'brokerOutdatedDisk':
-      return `${node} started from a data directory other than the one from its last run (an older copy or an empty directory), and must catch up first`
+      return `${node} started from a data directory other than the one it last used (an older copy or an empty directory), and must catch up first`
     case 'leaderLackedRecords':
       return `${node} holds committed records that the leader${before.leader === null ? '' : `, node ${before.leader},`} was missing`
     case 'longerLog':
@@ -213,7 +213,7 @@ function electionText({ after, election, before, reason }: Changed): string | un
     case 'eligible':
       return `node ${leader} was out of sync, but eligible: no record was acknowledged without it`
     case 'lastKnown':
-      return `node ${leader} ${reason === 'logsCompared' ? 'has the best log' : 'was the last leader'}: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST`
+      return `node ${leader} ${reason === 'logsCompared' ? 'has the most complete log' : 'was the last leader'}: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST`
     case 'unclean':
       return `node ${leader} was out of sync: ACKNOWLEDGED RECORDS MAY BE LOST`
     default:

@@ -123,7 +123,7 @@ export class PartitionOwnership {
     return new ResponseError(
       'UNKNOWN_MEMBER_ID',
       '',
-      `Offset ${offset} of partition ${partition} of "${topic}" cannot be committed: group "${this.#groupId}" has taken the partition from this consumer since the records were read. Abort the transaction; the partition's owner reads the records again.`,
+      `Offset ${offset} of partition ${partition} of "${topic}" cannot be committed: group "${this.#groupId}" has revoked the partition from this consumer since the records were read. Abort the transaction; the partition's current owner will read the records again.`,
     )
   }
 }

@@ -43,7 +43,7 @@ export async function explainShareGroup(
       ...base,
       cause: 'undetermined',
       health: 'uncertain',
-      sentences: [`${groupId} has ${waiting}.`, 'The progress of share groups is not diagnosed.'],
+      sentences: [`${groupId} has ${waiting}.`, 'This command does not diagnose the progress of share groups.'],
       remedies: [{ purpose: 'To see whether it is catching up', command: `samsa group lag ${groupId} --watch` }],
     })
   const { deadLettered = 0, discarded = 0, expired = 0 } = totalUnaccepted(offsets) ?? {}
@@ -57,7 +57,7 @@ export async function explainShareGroup(
         command: `samsa config set group ${groupId} ${deadLetterConfig}=dlq.${groupId}`,
       }
   const sentences = [
-    `${groupId} has passed ${plural(deadLettered + discarded + expired, 'record')} without accepting them.`,
+    `${groupId} has moved past ${plural(deadLettered + discarded + expired, 'record')} without accepting them.`,
     `Of these, ${deadLettered} were dead-lettered, ${discarded} were discarded without a dead letter, and ${expired} were deleted from the log first.`,
   ]
   return [...findings, { ...base, cause: 'records not accepted', health: 'uncertain', sentences, remedies: [remedy] }]

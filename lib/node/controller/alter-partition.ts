@@ -72,7 +72,7 @@ function validateIsrChange(
   if (partitionEpoch !== current.partitionEpoch)
     return itemError(
       'INVALID_UPDATE_VERSION',
-      `partition epoch ${partitionEpoch} is not the newest, ${current.partitionEpoch}`,
+      `partition epoch ${partitionEpoch} is stale; the current epoch is ${current.partitionEpoch}`,
     )
   if (!isr.includes(brokerId)) return itemError('INVALID_REQUEST', 'the ISR must include the leader')
   if (new Set(isr).size !== isr.length || isr.some((id) => !current.replicas.includes(id)))

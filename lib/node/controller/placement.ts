@@ -39,7 +39,7 @@ export function placeReplicas(
   )
   assert(
     candidates.some(({ fenced }) => !fenced),
-    'no broker can lead',
+    'at least one broker must be able to lead',
   )
   const loads = emptyLoads(candidates)
   return Array.from({ length: partitions }, (_, partition) => {
@@ -139,7 +139,7 @@ function best(loads: readonly Load[], rankOf: (load: Load) => Rank): Load {
     const rank = rankOf(load)
     if (rank !== undefined && (least === undefined || isLess(rank, least.rank))) least = { load, rank }
   }
-  assert(least !== undefined, 'no broker is left to choose')
+  assert(least !== undefined, 'a broker must be left for the next replica')
   return least.load
 }
 

@@ -133,7 +133,10 @@ class Draft {
       case 'config':
         return this.#setConfig(record)
       case 'producerIds':
-        assert(record.nextProducerId >= this.#nextProducerId, `producer ids go back to ${record.nextProducerId}`)
+        assert(
+          record.nextProducerId >= this.#nextProducerId,
+          `the next producer id decreases to ${record.nextProducerId}`,
+        )
         this.#nextProducerId = record.nextProducerId
         return
       case 'featureLevel':

@@ -32,7 +32,7 @@ export function imageProblems(image: MetadataImage): string[] {
     problems.push(`${image.topicsById.size} topics by id, ${image.topicsByName.size} by name`)
   for (const [topicId, topic] of image.topicsById) {
     if (topic.topicId !== topicId || image.topicsByName.get(topic.name) !== topic)
-      problems.push(`topic ${topic.name} is not the same by id and by name`)
+      problems.push(`topic ${topic.name} differs between the lookup by id and the lookup by name`)
     if (topic.partitions.length === 0) problems.push(`topic ${topic.name} has no partition`)
     for (const [index, partition] of topic.partitions.entries()) {
       if (partition.partition !== index)

@@ -80,7 +80,7 @@ const outcomeCodecs = new Map(requestKinds.map((kind) => [kind, makeOutcomeCodec
 
 function outcomeCodec(kind: Kind | undefined) {
   const codec = kind === undefined ? undefined : outcomeCodecs.get(kind)
-  assert(codec !== undefined, 'a response belongs to a request')
+  assert(codec !== undefined, 'a response must belong to a known kind of request')
   return codec
 }
 

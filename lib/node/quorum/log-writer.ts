@@ -104,7 +104,7 @@ export class LogWriter {
     const quorumState = { ...this.#quorumState, recovering: false }
     this.#quorumState = quorumState
     this.#enqueueOrFail(() => store.write({ quorumState, install: undefined, truncateTo: undefined, append: [] }))
-    logger.info({ endOffset: raft.log.endOffset }, 'metadata log recovered: this replica votes again')
+    logger.info({ endOffset: raft.log.endOffset }, 'metadata log recovered: this replica can vote again')
   }
 
   /** Runs `job` after the writes that are queued already. */

@@ -64,7 +64,7 @@ export class NodeVersions {
     if (version > versionInUse(image))
       this.#requireOfAll(
         'ACLs, users and quotas',
-        'the first one is stored',
+        'any of them can be stored',
         image,
         (id) => (this.#versions.get(id) ?? version) < version,
       )

@@ -441,7 +441,7 @@ export class ClusterQuorum implements NodeQuorum {
       ? undefined
       : refused(
           'DUPLICATE_VOTER',
-          `node ${request.id} is alive and votes with directory ${request.directoryId}: two nodes must not have the same node.id`,
+          `node ${request.id} is running and is a voter with directory id ${request.directoryId}: two nodes must not have the same node.id`,
         )
   }
 }

@@ -69,7 +69,7 @@ export class RaftReceiver {
       const { to, message, attached } = decodeMessage(payload)
       const { clusterId, self } = this.#deps
       if (deliveryError(clusterId, self, { clusterId, to }) !== undefined)
-        return this.#logDropped(from, `it is for replica ${to.id}@${to.directoryId ?? '?'}`)
+        return this.#logDropped(from, `the message is addressed to replica ${to.id}@${to.directoryId ?? '?'}`)
       const contradiction = this.#contradiction(message)
       if (contradiction !== undefined) return this.#logDropped(from, contradiction)
       this.#receive(from, message, attached)

@@ -93,7 +93,7 @@ export class VoterJoin {
     if (!this.#hasLoggedRemoval)
       this.#logger.info(
         { voter: `${self.id}@${self.address}:${self.directoryId}` },
-        'this node was removed from the voters, and stays an observer until "samsa quorum add-voter" adds it again',
+        'this node was removed from the voter set, and stays an observer until "samsa quorum add-voter" adds it again',
       )
     this.#hasLoggedRemoval = true
     return undefined

@@ -52,7 +52,7 @@ function visible(call: Call, entries: readonly StoredVersion[], name: string): [
   if (allowed === undefined)
     throw new RegistryError(
       'forbidden',
-      `Reading schema ${name} needs the permission "describe" on a topic that uses it.`,
+      `Reading schema ${name} requires the permission "describe" on a topic that uses it.`,
     )
   return [allowed, ...others]
 }

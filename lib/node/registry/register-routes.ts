@@ -152,7 +152,7 @@ function register(call: Call, name: string): Outcome {
   if (request.id > 0)
     throw new RegistryError(
       'notPermitted',
-      `Subject '${subject}' is not in import mode, so the request cannot choose an id.`,
+      `Subject '${subject}' is not in import mode, so the request cannot specify a schema id.`,
     )
   const version = nextVersion(call, subject)
   if (request.version > 0 && request.version !== version)
@@ -183,7 +183,10 @@ function requireValid(call: Call, subject: string, candidate: Candidate): void {
     (reference) => call.catalog.referenced(reference, subject)?.deleted === true,
   )
   if (deleted !== undefined)
-    throw new RegistryError('invalidSchema', `Invalid schema. The reference "${deleted.name}" names a deleted version.`)
+    throw new RegistryError(
+      'invalidSchema',
+      `Invalid schema. The reference "${deleted.name}" refers to a deleted version.`,
+    )
 }
 
 /** Stores a schema with the id and version that another registry assigned to it. Compatibility is not checked. */

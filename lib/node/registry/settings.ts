@@ -54,6 +54,6 @@ export function requireWritable(state: RegistryState, subject: string): void {
 export function foreignOwner(): RegistryError {
   return new RegistryError(
     'notPermitted',
-    `Another schema registry wrote the last record of the topic "${schemasTopic}", so Samsa only reads that topic. Send changes to that registry, or stop it and any mirror of it, and run "samsa schema takeover".`,
+    `Another schema registry wrote the last record of the topic "${schemasTopic}", so Samsa only reads that topic. Send changes to that registry, or stop that registry and any mirror that copies the topic, and then run "samsa schema takeover".`,
   )
 }

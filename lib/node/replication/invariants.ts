@@ -12,7 +12,7 @@ export function checkInvariants(state: State): void {
   if (state.truncating !== undefined) return
   const held = Math.max(heldEndOffset(state), log.logStartOffset)
   if (log.logStartOffset > highWatermark) fail(`high watermark ${highWatermark} below log start ${log.logStartOffset}`)
-  if (highWatermark > held) fail(`high watermark ${highWatermark} above the held end ${held}`)
+  if (highWatermark > held) fail(`high watermark ${highWatermark} is above the end offset of the held records, ${held}`)
   if (log.storedEndOffset > log.logEndOffset)
     fail(`stored end ${log.storedEndOffset} above the log end ${log.logEndOffset}`)
   if (role.leaderEpoch !== -1 && (log.epochs.latest ?? -1) > role.leaderEpoch)
@@ -29,7 +29,7 @@ function checkLeader({ self, log, replicas, partitionEpoch }: State, role: Leade
   if (isr.kind === 'pendingShrink' && isr.removed.includes(self)) fail('the leader removes itself from the ISR')
   for (const { id, heldEndOffset: held } of followers.values()) {
     if (id === self || !replicas.includes(id)) fail(`node ${id} is not a follower`)
-    if (held > log.logEndOffset) fail(`node ${id} holds more than the leader`)
+    if (held > log.logEndOffset) fail(`node ${id} holds more records than the leader`)
   }
 }
 

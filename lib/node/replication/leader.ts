@@ -48,7 +48,7 @@ export function updateAssignment(
 }
 
 function updateFollowers(state: State, role: Leader, { replicas, isr }: Assignment, now: Millis): void {
-  assert(isr.includes(state.self), 'the leader is in the ISR')
+  assert(isr.includes(state.self), 'the leader must be in the ISR')
   for (const id of role.followers.keys()) if (!replicas.includes(id)) role.followers.delete(id)
   for (const id of replicas) {
     if (id !== state.self && !role.followers.has(id))
@@ -106,7 +106,7 @@ export function updateFollower(
 ): void {
   if (checkPosition(state, role, from, brokerEpoch, position) !== 'agrees') return
   const progress = role.followers.get(from)
-  assert(progress !== undefined, 'only a follower can agree')
+  assert(progress !== undefined, 'a replica whose fetch position was accepted must be a follower')
   recordFetch(progress, brokerEpoch, position, state.log.storedEndOffset, now)
   updateCommitted(state, role, now, effects)
 }

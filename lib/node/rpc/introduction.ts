@@ -80,7 +80,7 @@ export function askIntroduction(
   return new Promise((resolve) => {
     const splitter = new FrameSplitter(maxBytes)
     let response: Introduction | undefined
-    let failure = 'the connection was closed without an introduction'
+    let failure = 'the node closed the connection without identifying itself'
     const onTimeout = (reason: string): void => {
       failure = reason
       socket.destroy()

@@ -299,7 +299,7 @@ export class PeerConnection {
     }
     const introduction = kind === frameKinds.introduction ? this.#owner.introduction() : undefined
     if (introduction !== undefined) {
-      this.#end({ reason: 'the node only asked for an introduction', rejected: undefined })
+      this.#end({ reason: 'the peer connected only to ask for the identity of this node', rejected: undefined })
       sendIntroduction(this.#socket, introduction)
       return
     }

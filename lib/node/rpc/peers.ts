@@ -184,7 +184,7 @@ class PeerConnections implements PeerNode, LinkOwner {
   /** Starts connecting on behalf of a link. */
   dial(link: PeerLink, channel: Channel, address: string): Dial {
     const owner = this.#owner
-    assert(owner !== undefined, 'connections need an identity')
+    assert(owner !== undefined, 'a node must have an identity before it opens connections')
     const parsed = parseAddress(address)
     if (parsed === undefined) {
       const timer = this.deps.clock.after(0, () =>
@@ -245,7 +245,7 @@ class PeerConnections implements PeerNode, LinkOwner {
       socket.on('error', () => undefined)
       socket.destroy()
       this.#failures.acceptFailed(socket.remoteAddress ?? '?', {
-        reason: `${pending} connections have not finished their handshake: accepting no more`,
+        reason: `${pending} connections have not finished their handshake: rejecting new connections`,
         rejected: undefined,
       })
       return
@@ -266,7 +266,9 @@ class PeerConnections implements PeerNode, LinkOwner {
       return
     }
     const connection = new PeerConnection((receive) => socket.on('data', receive), { kind: 'accepted' }, this.#owner)
-    const timer = clock.after(handshakeTimeoutMs, () => connection.close(`no hello within ${handshakeTimeoutMs} ms`))
+    const timer = clock.after(handshakeTimeoutMs, () =>
+      connection.close(`no handshake message received within ${handshakeTimeoutMs} ms`),
+    )
     this.#handshaking.set(connection, {
       done: (ending) => {
         timer.cancel()
@@ -306,14 +308,15 @@ class PeerConnections implements PeerNode, LinkOwner {
 
   #ready(connection: PeerConnection): void {
     const { peer } = connection
-    assert(peer !== undefined, 'a ready connection has a peer')
+    assert(peer !== undefined, 'a connection that is ready must have a peer')
     for (const older of [...(this.#links.get(peer.nodeId)?.connections ?? [])]) {
       if (older.peer?.incarnationId !== peer.incarnationId) older.close('the node has restarted')
     }
     // Look up the link only now, because closing its last connection removes a link that has no address.
     const link = this.#link(peer.nodeId)
     const ofChannel = link.connections.filter(({ channel }) => channel === connection.channel)
-    if (ofChannel.length >= maxConnectionsPerChannel) ofChannel[0]?.close('there are newer connections with this node')
+    if (ofChannel.length >= maxConnectionsPerChannel)
+      ofChannel[0]?.close('replaced by newer connections with the same node')
     const isFirst = link.connections.length === 0
     if (isFirst) this.#failures.reconnected(peer.nodeId)
     this.#connected.add(connection)

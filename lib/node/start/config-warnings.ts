@@ -26,7 +26,7 @@ export function checkNewNode(config: BrokerConfig): void {
 
 /** Warns about configs that are rejected or have no effect. */
 export function reportConfig(config: BrokerConfig, logger: Logger): void {
-  warn(auditConfig(config), 'some configs do not work as set', logger)
+  warn(auditConfig(config), 'some configs do not take effect as configured', logger)
   const misplaced = misplacedConfigs(config)
   if (misplaced.length > 0)
     logger.warn(
@@ -103,7 +103,7 @@ export function reportStoredConfigs({ configs }: MetadataImage, nodeId: NodeId, 
     return [{ refused: refused.map((reason) => `${resource}: ${reason}`), ignored }]
   })
   const all = { refused: audits.flatMap(({ refused }) => refused), ignored: audits.flatMap(({ ignored }) => ignored) }
-  warn(all, 'some configs stored in the cluster do not work as set', logger)
+  warn(all, 'some configs stored in the cluster do not take effect as configured', logger)
 }
 
 function warn({ refused, ignored }: ConfigAudit, message: string, logger: Logger): void {

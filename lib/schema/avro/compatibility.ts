@@ -56,7 +56,7 @@ class AvroComparison {
     if (reader.kind === 'fixed' && writer.kind === 'fixed' && reader.size !== writer.size)
       return [
         incompatible(
-          `${subjectOf(path)} has ${writer.size} bytes in ${this.#sides.writer}, but ${reader.size} in ${this.#sides.reader}. Keep the size, and add a new field for the other size.`,
+          `${subjectOf(path)} has ${writer.size} bytes in ${this.#sides.writer}, but ${reader.size} in ${this.#sides.reader}. Keep the size, and add a new field with the new size.`,
         ),
       ]
     return this.#logicalTypes(reader, writer, path)
@@ -76,7 +76,7 @@ class AvroComparison {
     const sides = this.#sides
     const fix = sides.isReaderNew
       ? `Use a union that includes ${typeName(writer)}, or keep the type and add a new field with a default.`
-      : 'Keep the type, and add a new field for the other type.'
+      : 'Keep the type, and add a new field with the new type.'
     return incompatible(
       `${subjectOf(path)} can be ${typeName(writer)} in ${sides.writer}, which ${sides.reader} cannot read as ${readerType}. ${fix}`,
     )

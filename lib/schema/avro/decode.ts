@@ -59,7 +59,7 @@ class AvroInput {
   }
 
   countItems(count: number): void {
-    if ((this.#itemsLeft -= count) < 0) throw new ValueError('The value has too many items for its size.')
+    if ((this.#itemsLeft -= count) < 0) throw new ValueError('The value declares too many items for its size in bytes.')
   }
 
   enter(): void {

@@ -202,7 +202,7 @@ class JsonComparison {
       if (sides.isLenient) return []
       const problem = `is only declared in ${sides.reader}. Because ${sides.writer} allows additional properties, its records may contain this property with any value`
       const fix =
-        'Set "compatibilityPolicy" to LENIENT in the config of the subject, or use "additionalProperties": false from the first version on.'
+        'Set "compatibilityPolicy" to LENIENT in the config of the subject, or use "additionalProperties": false starting with the first version of the schema.'
       return [this.#error(path, problem, fix, fix)]
     }
     if (read !== nothing) return findings

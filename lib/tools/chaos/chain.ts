@@ -81,7 +81,7 @@ export class Chain {
     for (const partition of lagging())
       this.#recorder.trouble(
         finalReader,
-        `only ${this.#copied.get(partition) ?? 0} of ${ends[partition]} records of partition ${partition} went through all stages`,
+        `only ${this.#copied.get(partition) ?? 0} of ${ends[partition]} records of partition ${partition} were copied through all stages of the transaction chain`,
       )
     const isComplete = lagging().length === 0
     await this.stop()
@@ -214,7 +214,8 @@ export class Chain {
     const runs: [Offset, number, Offset, number][] = []
     for (const { offset, value } of records) {
       const copy = decodeCopy(value)
-      if (copy === undefined) throw new Error(`stage ${stage} has a foreign record at offset ${offset}`)
+      if (copy === undefined)
+        throw new Error(`stage ${stage} has a record that this run did not write at offset ${offset}`)
       const last = runs.at(-1)
       if (
         last !== undefined &&

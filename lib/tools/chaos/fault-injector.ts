@@ -289,7 +289,7 @@ export class FaultInjector {
   /** Injects a fault into an application process. No node is affected. */
   async #hitApplication(kind: ApplicationFaultKind, target: FaultTarget): Promise<InjectedFault> {
     const { application } = this.#deps
-    if (application === undefined) throw new Error('there is no application')
+    if (application === undefined) throw new Error('this run has no application to inject the fault into')
     const instance = 1 + (target.who === 'process' ? target.place % application.count : 0)
     const as = application.count === 1 ? '' : ` process ${instance}`
     if (kind === 'app-pause') {
@@ -334,7 +334,7 @@ export class FaultInjector {
       }
     }
     const node = candidates[target.who === 'node' ? target.place % candidates.length : 0]
-    if (node === undefined) throw new Error('no node can have this fault now')
+    if (node === undefined) throw new Error('no node is available for this fault at the moment')
     return { node, as: '' }
   }
 

@@ -86,7 +86,11 @@ export class RedrivePlanner {
     const target = await this.#targetOf(source)
     if (typeof target === 'string') return { ...position, outcome: 'impossible', problem: target }
     if (content === undefined)
-      return { ...position, outcome: 'impossible', problem: 'it has no copy, and the original record is gone' }
+      return {
+        ...position,
+        outcome: 'impossible',
+        problem: 'it does not contain a copy of the record, and the original record no longer exists',
+      }
     this.#sent.add(recordId)
     return { ...position, outcome: 'send', target, content, entry: { key: recordId, value: letterId } }
   }

@@ -354,7 +354,9 @@ export class Windowed<V> {
   #aggregate<A>(aggregation: Aggregation, given: string | undefined, operator: AggregationKind): Windows<A> {
     const { from, name } = this.#after
     if ('gapMs' in this.#window.windows && aggregation.merge === undefined)
-      throw new Error(`Sessions of "${name}" can merge. Pass aggregate a third function that merges two values.`)
+      throw new Error(
+        `Sessions of "${name}" can merge. Pass a function that merges two values as the third argument of aggregate().`,
+      )
     return new Windows(this.#steps, {
       ...this.#window,
       from,

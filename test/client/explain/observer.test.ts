@@ -76,36 +76,39 @@ t.test('counts a transactional commit only once its transaction has committed', 
   }
 })
 
-t.test("reports a member's fetch positions, but not the observer's, although it has the same client id", async (t) => {
-  await producer.send(
-    'pair',
-    [0, 0, 1].map((partition) => ({ partition, value: 'x' })),
-  )
-  const consumer = new Consumer({
-    bootstrapServers,
-    clientId: 'worker',
-    groupId: 'pair',
-    topics: ['pair'],
-    autoOffsetReset: 'earliest',
-    autoCommit: false,
-  })
-  const reading = consumer.forEach(() => undefined)
-  t.teardown(() => Promise.all([consumer.close(), reading]))
-  await until('the group exists', async () => (await admin.listGroups()).some(({ groupId }) => groupId === 'pair'))
-  const positions = async () =>
-    ((await observer('pair').snapshot()).clients?.fetches ?? [])
-      .flatMap((fetch) => fetch.positions)
-      .filter(({ topic }) => topic === 'pair')
-  await until(
-    'all records are fetched',
-    async () => (await positions()).filter(({ latestOffset }) => latestOffset > 0).length === 2,
-  )
-  assertMatch(
-    t,
-    (await positions()).toSorted((a, b) => a.partition - b.partition),
-    [
-      { partition: 0, offset: 0, latestOffset: 2, rewinds: 0 },
-      { partition: 1, offset: 0, latestOffset: 1, rewinds: 0 },
-    ],
-  )
-})
+t.test(
+  'reports the fetch positions of a member, but not those of the observer, although both have the same client id',
+  async (t) => {
+    await producer.send(
+      'pair',
+      [0, 0, 1].map((partition) => ({ partition, value: 'x' })),
+    )
+    const consumer = new Consumer({
+      bootstrapServers,
+      clientId: 'worker',
+      groupId: 'pair',
+      topics: ['pair'],
+      autoOffsetReset: 'earliest',
+      autoCommit: false,
+    })
+    const reading = consumer.forEach(() => undefined)
+    t.teardown(() => Promise.all([consumer.close(), reading]))
+    await until('the group exists', async () => (await admin.listGroups()).some(({ groupId }) => groupId === 'pair'))
+    const positions = async () =>
+      ((await observer('pair').snapshot()).clients?.fetches ?? [])
+        .flatMap((fetch) => fetch.positions)
+        .filter(({ topic }) => topic === 'pair')
+    await until(
+      'all records are fetched',
+      async () => (await positions()).filter(({ latestOffset }) => latestOffset > 0).length === 2,
+    )
+    assertMatch(
+      t,
+      (await positions()).toSorted((a, b) => a.partition - b.partition),
+      [
+        { partition: 0, offset: 0, latestOffset: 2, rewinds: 0 },
+        { partition: 1, offset: 0, latestOffset: 1, rewinds: 0 },
+      ],
+    )
+  },
+)

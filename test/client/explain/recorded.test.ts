@@ -89,11 +89,11 @@ t.test(
   },
 )
 
-t.test('all causes that fit the evidence are named', (t) => {
+t.test('a finding lists all causes that are consistent with the evidence', (t) => {
   assertMatch(t, findingsOf('samsa-database-down')[0]?.possibleCauses, [
     /fails on a record/,
     /fails on any record/,
-    /stopped from outside/,
+    /stopped externally/,
   ])
   assertMatch(t, findingsOf('kafka-paused')[0]?.possibleCauses, [/blocked/, /retrying/, /paused/, /does not commit/])
   t.end()

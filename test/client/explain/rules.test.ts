@@ -25,7 +25,7 @@ function withPartition(evidence: GroupEvidence, changes: Partial<PartitionEviden
   return { ...evidence, partitions }
 }
 
-t.test('a partition that cannot be examined is never called healthy', (t) => {
+t.test('a partition that cannot be examined is never reported as healthy', (t) => {
   const unknown = { start: null, end: null, lastStable: null, unread: null }
   assertMatch(t, first(withPartition(steady, { ...unknown, leader: -1 })), { cause: 'no leader', health: 'unhealthy' })
   assertMatch(t, first(withPartition(steady, unknown)), { cause: 'undetermined', health: 'uncertain' })
@@ -41,7 +41,7 @@ t.test('committed offsets outside the log are reported', (t) => {
   t.end()
 })
 
-t.test('repeated steps back are reported, but a single reset is not', (t) => {
+t.test('repeated backward moves of a committed offset are reported, but a single reset is not', (t) => {
   const commits = (offsets: readonly number[]) =>
     offsets.map((offset, index) => ({ offset, at: at - 5000 * (offsets.length - index) }))
   const causeOf = (offsets: readonly number[]) =>
@@ -51,7 +51,7 @@ t.test('repeated steps back are reported, but a single reset is not', (t) => {
   t.end()
 })
 
-t.test('a partition is called stuck only after the watch has confirmed it', (t) => {
+t.test('a partition is reported as stuck only after watching the group has confirmed it', (t) => {
   const hung = recording('kafka-paused')
   const partitions = hung.partitions.map((partition) => ({
     ...partition,
@@ -64,12 +64,15 @@ t.test('a partition is called stuck only after the watch has confirmed it', (t) 
   t.end()
 })
 
-t.test('lag whose records cannot be read is not called stuck, because it may consist of markers', (t) => {
-  const hung = recording('kafka-paused')
-  const partitions = hung.partitions.map((partition) => ({ ...partition, recordBytes: 0 }))
-  assertMatch(t, first({ ...hung, partitions }), { health: 'uncertain', sentences: [/may be stuck/] })
-  t.end()
-})
+t.test(
+  'a partition whose remaining records cannot be read is not reported as stuck, because they may be transaction markers',
+  (t) => {
+    const hung = recording('kafka-paused')
+    const partitions = hung.partitions.map((partition) => ({ ...partition, recordBytes: 0 }))
+    assertMatch(t, first({ ...hung, partitions }), { health: 'uncertain', sentences: [/may be stuck/] })
+    t.end()
+  },
+)
 
 t.test('a group that has offsets but has never had a member is reported as having no members', (t) => {
   const reset = {
@@ -88,7 +91,7 @@ t.test('a scheduled job is reported once its next run is overdue', (t) => {
   t.end()
 })
 
-t.test('skipping is not suggested if it would discard other records or would not help', (t) => {
+t.test('skipping a record is not suggested if it would discard other records or would not help', (t) => {
   const poison = recording('kafka-poison-pill')
   const unusual = poison.partitions[0]?.unusual ?? null
   assert(unusual !== null, 'the recording has an unusual record')
@@ -101,31 +104,34 @@ t.test('skipping is not suggested if it would discard other records or would not
   t.end()
 })
 
-t.test("only the group's own pending commits are blamed on a transaction, and only a hanging one is aborted", (t) => {
-  const since = at - 100_000
-  const transaction = {
-    transactionalId: 'invoices',
-    state: 'Ongoing',
-    producerId: 1,
-    producerEpoch: 0,
-    coordinator: 1,
-    since,
-    timeoutMs: 900_000,
-    partitions: [],
-  }
-  const held = { ...steady, areOffsetsHeld: true, transactions: [transaction] }
-  const pending = (producerId: number, time: number) => ({ ...history, pendingCommits: [{ producerId, at: time }] })
-  t.equal(first({ ...held, history: pending(2, at - 50) })?.cause, 'none', "the long transaction is another group's")
-  assertMatch(t, first({ ...held, history: pending(1, since) }), {
-    cause: 'offsets held by a transaction',
-    remedies: [{ command: 'samsa transaction list' }],
-  })
-  const transactions = [{ ...transaction, transactionalId: null, state: 'Hanging' }]
-  assertMatch(t, first({ ...held, transactions, history: pending(1, since) })?.remedies, [
-    { command: 'samsa transaction abort --producer 1' },
-  ])
-  t.end()
-})
+t.test(
+  'a transaction is reported as the cause only if it has pending commits of the group, and aborting is suggested only if it is hanging',
+  (t) => {
+    const since = at - 100_000
+    const transaction = {
+      transactionalId: 'invoices',
+      state: 'Ongoing',
+      producerId: 1,
+      producerEpoch: 0,
+      coordinator: 1,
+      since,
+      timeoutMs: 900_000,
+      partitions: [],
+    }
+    const held = { ...steady, areOffsetsHeld: true, transactions: [transaction] }
+    const pending = (producerId: number, time: number) => ({ ...history, pendingCommits: [{ producerId, at: time }] })
+    t.equal(first({ ...held, history: pending(2, at - 50) })?.cause, 'none', "the long transaction is another group's")
+    assertMatch(t, first({ ...held, history: pending(1, since) }), {
+      cause: 'offsets held by a transaction',
+      remedies: [{ command: 'samsa transaction list' }],
+    })
+    const transactions = [{ ...transaction, transactionalId: null, state: 'Hanging' }]
+    assertMatch(t, first({ ...held, transactions, history: pending(1, since) })?.remedies, [
+      { command: 'samsa transaction abort --producer 1' },
+    ])
+    t.end()
+  },
+)
 
 t.test('denied permissions, missing topics, dead members and idle members are reported', (t) => {
   const refusal = {

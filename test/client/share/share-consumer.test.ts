@@ -58,7 +58,7 @@ t.test('a consumer acquires only as many records as it has free handlers', async
   t.strictSame(held, ['0', '1', '2'])
 })
 
-t.test('errors are retried up to the delivery limit, and reasons reach the dead letters', async (t) => {
+t.test('failed records are retried up to the delivery limit, and the dead letters include the reason', async (t) => {
   await create('verdicts', ['fine', 'flaky', 'poison', 'refused'], { 'share.delivery.count.limit': '3' })
   const [attempts, errors, confirmations] = [[] as string[], [] as string[], [] as boolean[]]
   const worker = consumer('verdicts', { onError: (error, { value }) => errors.push(`${value}: ${String(error)}`) })
@@ -108,27 +108,30 @@ t.test('the lock is renewed while a handler runs longer than the lock duration',
   t.strictSame({ attempts, isConfirmed }, { attempts: [1], isConfirmed: true })
 })
 
-t.test('the lock of a hung handler expires after maxProcessingMs, and its late verdict is not confirmed', async (t) => {
-  await create('hung', ['hung'], shortLocks)
-  const [stop, redelivered] = [new AbortController(), gate()]
-  const [results, reports] = [[] as string[], [] as string[]]
-  const onRetry = ({ message }: Error) => reports.push(message)
-  await consumer('hung', { signal: stop.signal, maxProcessingMs: 100, onRetry }).forEach(
-    async (record) => {
-      if (record.deliveryCount === 1) await redelivered.opened
-      results.push(`attempt ${record.deliveryCount}: ${await record.accept()}`)
-      redelivered.open()
-      stop.abort()
-    },
-    { concurrency: 2 },
-  )
-  t.strictSame(results, ['attempt 2: true', 'attempt 1: false'])
-  t.ok(
-    reports.includes(
-      'The handler of record 0 of partition 0 of "hung" has exceeded maxProcessingMs, so its lock will expire.',
-    ),
-  )
-})
+t.test(
+  'the lock of a hung handler expires after maxProcessingMs, and its late acknowledgement is not confirmed',
+  async (t) => {
+    await create('hung', ['hung'], shortLocks)
+    const [stop, redelivered] = [new AbortController(), gate()]
+    const [results, reports] = [[] as string[], [] as string[]]
+    const onRetry = ({ message }: Error) => reports.push(message)
+    await consumer('hung', { signal: stop.signal, maxProcessingMs: 100, onRetry }).forEach(
+      async (record) => {
+        if (record.deliveryCount === 1) await redelivered.opened
+        results.push(`attempt ${record.deliveryCount}: ${await record.accept()}`)
+        redelivered.open()
+        stop.abort()
+      },
+      { concurrency: 2 },
+    )
+    t.strictSame(results, ['attempt 2: true', 'attempt 1: false'])
+    t.ok(
+      reports.includes(
+        'The handler of record 0 of partition 0 of "hung" has exceeded maxProcessingMs, so its lock will expire.',
+      ),
+    )
+  },
+)
 
 t.test('an expired lock does not fail the acknowledgements that are sent with it', async (t) => {
   await create('mixed', ['expires', 'frees its handler'], { ...shortLocks, 'share.renew.acknowledge.enable': 'false' })
@@ -203,7 +206,7 @@ t.test('transaction markers and aborted records do not block the group', async (
   t.strictSame(values, ['a', 'b'])
 })
 
-t.test('mistakes are reported with their cause', async (t) => {
+t.test('usage and configuration errors are reported with their cause', async (t) => {
   const options = { bootstrapServers, groupId: 'g', topics: ['t'] }
   const construct = (changes: object) => () => new ShareConsumer({ ...options, ...changes })
   assertThrows(t, construct({ autoOffsetReset: 'earliest' }), /Set the group config share.auto.offset.reset/)
@@ -227,23 +230,26 @@ t.test('mistakes are reported with their cause', async (t) => {
   await other.close()
 })
 
-t.test('with three nodes, a consumer with one handler reads all leaders and survives the loss of each', async (t) => {
-  const three = await startQueues(t, 3)
-  await three.create('spread', numbers(90), {}, 3)
-  const [confirmed, repeated] = [new Set<string | null>(), [] as (string | null)[]]
-  const accepted = new Set<string | null>()
-  const stop = new AbortController()
-  let node = 0
-  await three.consumer('spread', { signal: stop.signal, onRetry: () => undefined }).forEach(async (record) => {
-    if (confirmed.has(record.value)) repeated.push(record.value)
-    if (await record.accept()) confirmed.add(record.value)
-    const isNew = !accepted.has(record.value)
-    accepted.add(record.value)
-    if (isNew && accepted.size % 25 === 0) {
-      await three.cluster.chaos('kill', String(++node))
-      await three.cluster.chaos('start', String(node))
-    }
-    if (accepted.size === 90) stop.abort()
-  })
-  t.strictSame({ repeated, node }, { repeated: [], node: 3 })
-})
+t.test(
+  'with three nodes, a consumer with one handler reads from all leaders and survives the failure of each node',
+  async (t) => {
+    const three = await startQueues(t, 3)
+    await three.create('spread', numbers(90), {}, 3)
+    const [confirmed, repeated] = [new Set<string | null>(), [] as (string | null)[]]
+    const accepted = new Set<string | null>()
+    const stop = new AbortController()
+    let node = 0
+    await three.consumer('spread', { signal: stop.signal, onRetry: () => undefined }).forEach(async (record) => {
+      if (confirmed.has(record.value)) repeated.push(record.value)
+      if (await record.accept()) confirmed.add(record.value)
+      const isNew = !accepted.has(record.value)
+      accepted.add(record.value)
+      if (isNew && accepted.size % 25 === 0) {
+        await three.cluster.chaos('kill', String(++node))
+        await three.cluster.chaos('start', String(node))
+      }
+      if (accepted.size === 90) stop.abort()
+    })
+    t.strictSame({ repeated, node }, { repeated: [], node: 3 })
+  },
+)

@@ -102,7 +102,7 @@ t.test('enabling ELR sets a cluster-wide min.insync.replicas and removes per-bro
   t.end()
 })
 
-t.test('features can be lowered unless that would lose information', async (t) => {
+t.test('a feature level can be lowered unless that would lose information', async (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }], { 'min.insync.replicas': '2' })
   const lower = (name: string, level: number): string => update(cluster, [[name, level, 'safeDowngrade']])
   t.equal(lower('transaction.version', 1), 'transaction.version ok')

@@ -213,7 +213,7 @@ t.test('a second node with the id of a live voter does not replace it', async (t
     kind: 'refused',
     error: {
       error: 'DUPLICATE_VOTER',
-      message: containing(`node ${id} is alive and votes with directory ${directoryId}`),
+      message: containing(`node ${id} is running and is a voter with directory id ${directoryId}`),
     },
   })
   t.strictSame(voterIds(world, leader), [1, 2, 3])

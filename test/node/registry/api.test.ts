@@ -39,50 +39,60 @@ function foreignRecord(subject, version, id, schema, more = {}) {
   return { key, value: JSON.stringify({ subject, version, id, schema, deleted: false }) }
 }
 
-t.test('gives one id to a schema in all subjects, and responds only with the fields that Confluent has', async (t) => {
-  const registry = new MemoryRegistry()
-  const schema = avro('a')
-  const guid = createHash('md5')
-    .update(schema)
-    .digest('hex')
-    .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
-  t.strictSame(registry.ask('POST /subjects/a/versions', { schema }), {
-    id: 1,
-    version: 1,
-    guid,
-    schemaType: 'AVRO',
-    schema,
-  })
-  t.strictSame(
-    [registry.register('b', schema), registry.register('a', avro('a', optional('b'))), registry.register('a', schema)],
-    [1, 2, 1],
-  )
-  t.strictSame(registry.ask('GET /subjects/a/versions/'), [1, 2])
-  t.strictSame(registry.ask('POST /subjects/b', { schema }), {
-    subject: 'b',
-    version: 1,
-    id: 1,
-    guid,
-    schemaType: 'AVRO',
-    schema,
-  })
-  t.strictSame(registry.ask('GET /schemas/ids/1'), { schemaType: 'AVRO', schema })
-  t.strictSame(registry.ask(`GET /schemas/guids/${guid}`), { schemaType: 'AVRO', schema })
-  t.strictSame(registry.ask('GET /schemas/ids/1/versions'), [
-    { subject: 'a', version: 1 },
-    { subject: 'b', version: 1 },
-  ])
-  t.strictSame(
-    registry.ask('GET /schemas?latestOnly=True').map(({ id }) => id),
-    [2, 1],
-  )
-  t.strictSame([registry.ask('GET /subjects?offset=1&limit=-1'), registry.ask('GET /subjects?limit=1')], [['b'], ['a']])
-  t.equal(registry.text('GET /subjects/a/versions/1/schema'), schema)
-  t.strictSame(registry.log[0], {
-    key: '{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}',
-    value: JSON.stringify({ subject: 'a', version: 1, id: 1, guid, schema, deleted: false }),
-  })
-})
+t.test(
+  'assigns the same id to a schema in all subjects, and responds with the same fields as Confluent Schema Registry',
+  async (t) => {
+    const registry = new MemoryRegistry()
+    const schema = avro('a')
+    const guid = createHash('md5')
+      .update(schema)
+      .digest('hex')
+      .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+    t.strictSame(registry.ask('POST /subjects/a/versions', { schema }), {
+      id: 1,
+      version: 1,
+      guid,
+      schemaType: 'AVRO',
+      schema,
+    })
+    t.strictSame(
+      [
+        registry.register('b', schema),
+        registry.register('a', avro('a', optional('b'))),
+        registry.register('a', schema),
+      ],
+      [1, 2, 1],
+    )
+    t.strictSame(registry.ask('GET /subjects/a/versions/'), [1, 2])
+    t.strictSame(registry.ask('POST /subjects/b', { schema }), {
+      subject: 'b',
+      version: 1,
+      id: 1,
+      guid,
+      schemaType: 'AVRO',
+      schema,
+    })
+    t.strictSame(registry.ask('GET /schemas/ids/1'), { schemaType: 'AVRO', schema })
+    t.strictSame(registry.ask(`GET /schemas/guids/${guid}`), { schemaType: 'AVRO', schema })
+    t.strictSame(registry.ask('GET /schemas/ids/1/versions'), [
+      { subject: 'a', version: 1 },
+      { subject: 'b', version: 1 },
+    ])
+    t.strictSame(
+      registry.ask('GET /schemas?latestOnly=True').map(({ id }) => id),
+      [2, 1],
+    )
+    t.strictSame(
+      [registry.ask('GET /subjects?offset=1&limit=-1'), registry.ask('GET /subjects?limit=1')],
+      [['b'], ['a']],
+    )
+    t.equal(registry.text('GET /subjects/a/versions/1/schema'), schema)
+    t.strictSame(registry.log[0], {
+      key: '{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}',
+      value: JSON.stringify({ subject: 'a', version: 1, id: 1, guid, schema, deleted: false }),
+    })
+  },
+)
 
 t.test('responds to an unknown route with the usual error body', async (t) => {
   t.strictSame(new MemoryRegistry().ask('GET /associations/resources/-/orders'), {
@@ -91,14 +101,17 @@ t.test('responds to an unknown route with the usual error body', async (t) => {
   })
 })
 
-t.test('accepts a Protobuf descriptor with references, stores text, and finds one id for both forms', async (t) => {
-  const registry = withOrder()
-  t.equal(
-    registry.text('GET /schemas/ids/2/schema'),
-    'syntax = "proto3";\npackage shop;\n\nimport "a/money.proto";\n\nmessage Order {\n  Money total = 1;\n}\n',
-  )
-  t.equal(registry.register('another', orderText, { ...protobuf, ...moneyReference }), 2)
-})
+t.test(
+  'accepts a Protobuf descriptor with references, stores it as text, and finds the same id for both forms',
+  async (t) => {
+    const registry = withOrder()
+    t.equal(
+      registry.text('GET /schemas/ids/2/schema'),
+      'syntax = "proto3";\npackage shop;\n\nimport "a/money.proto";\n\nmessage Order {\n  Money total = 1;\n}\n',
+    )
+    t.equal(registry.register('another', orderText, { ...protobuf, ...moneyReference }), 2)
+  },
+)
 
 t.test('returns the descriptor, the type and the references on every route', async (t) => {
   const registry = withOrder()
@@ -117,7 +130,7 @@ t.test('returns the descriptor, the type and the references on every route', asy
   }
 })
 
-t.test('finds an Avro schema that is spelled differently, also in the records of another registry', async (t) => {
+t.test('finds an equivalent Avro schema with different text, even if another registry wrote it', async (t) => {
   const spelled =
     '{ "name": "x.R", "type": "record", "fields": [{"type": {"type": "enum", "name": "E", "namespace": "x", "symbols": ["A"]}, "name": "e"}] }'
   const canonical =
@@ -200,7 +213,7 @@ t.test('applies each compatibility level to the right versions, in the right dir
   )
 })
 
-t.test('uses the codes of Confluent for things that do not exist', async (t) => {
+t.test('uses the error codes of Confluent Schema Registry for resources that do not exist', async (t) => {
   const registry = new MemoryRegistry()
   registry.register('s', avro('a'))
   const expected = {
@@ -230,22 +243,28 @@ t.test('uses the codes of Confluent for things that do not exist', async (t) => 
   })
 })
 
-t.test('hides a soft-deleted version but serves its id, and removes it only after that', async (t) => {
-  const registry = new MemoryRegistry()
-  registry.register('s', avro('a'))
-  t.strictSame(
-    [registry.code('DELETE /subjects/s?permanent=true'), registry.code('DELETE /subjects/s/versions/1?permanent=true')],
-    [40405, 40407],
-  )
-  t.strictSame(registry.ask('DELETE /subjects/s'), [1])
-  t.strictSame([registry.code('DELETE /subjects/s'), registry.code('DELETE /subjects/s/versions/1')], [40404, 40406])
-  t.strictSame([registry.ask('GET /subjects'), registry.ask('GET /subjects?deleted=true')], [[], ['s']])
-  t.equal(registry.ask('GET /schemas/ids/1').schema, avro('a'))
-  assertMatch(t, registry.ask('POST /subjects/s/versions', { schema: avro('a') }), { id: 1, version: 2 })
-  t.equal(registry.ask('DELETE /subjects/s/versions/latest'), 2)
-  t.strictSame(registry.ask('DELETE /subjects/s?permanent=true'), [1, 2])
-  t.equal(registry.code('GET /schemas/ids/1'), 40403)
-})
+t.test(
+  'hides a soft-deleted version but still serves its id, and allows a permanent delete only after a soft delete',
+  async (t) => {
+    const registry = new MemoryRegistry()
+    registry.register('s', avro('a'))
+    t.strictSame(
+      [
+        registry.code('DELETE /subjects/s?permanent=true'),
+        registry.code('DELETE /subjects/s/versions/1?permanent=true'),
+      ],
+      [40405, 40407],
+    )
+    t.strictSame(registry.ask('DELETE /subjects/s'), [1])
+    t.strictSame([registry.code('DELETE /subjects/s'), registry.code('DELETE /subjects/s/versions/1')], [40404, 40406])
+    t.strictSame([registry.ask('GET /subjects'), registry.ask('GET /subjects?deleted=true')], [[], ['s']])
+    t.equal(registry.ask('GET /schemas/ids/1').schema, avro('a'))
+    assertMatch(t, registry.ask('POST /subjects/s/versions', { schema: avro('a') }), { id: 1, version: 2 })
+    t.equal(registry.ask('DELETE /subjects/s/versions/latest'), 2)
+    t.strictSame(registry.ask('DELETE /subjects/s?permanent=true'), [1, 2])
+    t.equal(registry.code('GET /schemas/ids/1'), 40403)
+  },
+)
 
 t.test('does not delete a version that another schema refers to', async (t) => {
   const registry = withOrder()
@@ -289,7 +308,7 @@ t.test('keeps its contents and never reuses an id, across random changes and com
   t.ok(withoutHighestId > 10, `the highest id was gone after ${withoutHighestId} compactions`)
 })
 
-t.test('writes a tombstone with the exact key that it has read, and skips unknown key types', async (t) => {
+t.test('writes a tombstone with exactly the key of the stored record, and skips unknown key types', async (t) => {
   const record = foreignRecord('s', 1, 5, '"int"', { seq: 3, node: 0 })
   const registry = new MemoryRegistry([record, { key: '{"keytype":"FUTURE","magic":0}', value: '{}' }])
   registry.ask('DELETE /subjects/s')
@@ -299,7 +318,7 @@ t.test('writes a tombstone with the exact key that it has read, and skips unknow
   t.equal(restarted.register('s', '"long"'), 6)
 })
 
-t.test('imports ids and versions, also repeatedly, and never overwrites an id', async (t) => {
+t.test('imports ids and versions, accepts a repeated import, and never overwrites an id', async (t) => {
   const registry = new MemoryRegistry()
   t.equal(registry.register('s', avro('a'), { id: 50, version: 3 }), 42205)
   t.strictSame(registry.ask('PUT /mode', { mode: 'IMPORT' }), { mode: 'IMPORT' })
@@ -333,7 +352,7 @@ t.test('counts ids separately in each context', async (t) => {
   t.strictSame(registry.ask('GET /contexts/.test/subjects'), [':.test:orders', ':.test:other'])
 })
 
-t.test('stores metadata and rules as part of the identity, and passes them on to the next version', async (t) => {
+t.test("treats metadata and rules as part of a schema's identity, and the next version inherits them", async (t) => {
   const registry = new MemoryRegistry()
   const contract = {
     metadata: { properties: { owner: 'shop' } },

@@ -57,34 +57,37 @@ t.test('serves the API on the HTTP port and on its own port, and creates the top
   ])
 })
 
-t.test('only reads a topic that another registry has written last, until it is told to take over', async (t) => {
-  const cluster = await createCluster({
-    topics: { _schemas: { partitions: 1, config: { 'cleanup.policy': 'compact' } } },
-  })
-  t.teardown(() => cluster.stop())
-  const client = connect(t, cluster.brokers)
-  const registry = openRegistry(client)
-  const write = (key, value) =>
-    new BatchingProducer(client).send('_schemas', { key: Buffer.from(key), value: value && Buffer.from(value) })
-  await write('not JSON', 'not JSON')
-  await write(
-    '{"keytype":"SCHEMA","subject":"s","version":1,"magic":1}',
-    JSON.stringify({ subject: 's', version: 1, id: 21, schema: '"int"' }),
-  )
-  t.equal((await registry.byId(21)).schema, '"int"')
-  const refusal = { code: 42205, message: containing('samsa schema takeover') }
-  t.strictSame(await registry.request('POST', '/v1/takeover?dryRun=true'), { changed: true })
-  await assertRejects(t, registry.register('t', { schema: '"long"' }), refusal)
-  await registry.request('POST', '/v1/takeover')
-  t.equal(await registry.register('t', { schema: '"long"' }), 22)
-  await write('{"keytype":"NOOP","magic":0}', null)
-  await assertRejects(
-    t,
-    registry.register('u', { schema: '"string"' }),
-    refusal,
-    'the other registry has started again',
-  )
-})
+t.test(
+  'is read-only if another registry wrote the last record of the topic, until a takeover is requested',
+  async (t) => {
+    const cluster = await createCluster({
+      topics: { _schemas: { partitions: 1, config: { 'cleanup.policy': 'compact' } } },
+    })
+    t.teardown(() => cluster.stop())
+    const client = connect(t, cluster.brokers)
+    const registry = openRegistry(client)
+    const write = (key, value) =>
+      new BatchingProducer(client).send('_schemas', { key: Buffer.from(key), value: value && Buffer.from(value) })
+    await write('not JSON', 'not JSON')
+    await write(
+      '{"keytype":"SCHEMA","subject":"s","version":1,"magic":1}',
+      JSON.stringify({ subject: 's', version: 1, id: 21, schema: '"int"' }),
+    )
+    t.equal((await registry.byId(21)).schema, '"int"')
+    const refusal = { code: 42205, message: containing('samsa schema takeover') }
+    t.strictSame(await registry.request('POST', '/v1/takeover?dryRun=true'), { changed: true })
+    await assertRejects(t, registry.register('t', { schema: '"long"' }), refusal)
+    await registry.request('POST', '/v1/takeover')
+    t.equal(await registry.register('t', { schema: '"long"' }), 22)
+    await write('{"keytype":"NOOP","magic":0}', null)
+    await assertRejects(
+      t,
+      registry.register('u', { schema: '"string"' }),
+      refusal,
+      'the other registry has started again',
+    )
+  },
+)
 
 t.test('does not store schemas in a topic whose records expire', async (t) => {
   const cluster = await createCluster({ topics: { _schemas: { partitions: 1 } } })
@@ -95,7 +98,7 @@ t.test('does not store schemas in a topic whose records expire', async (t) => {
   })
 })
 
-t.test('reports brokers that do not know the request, as Apache Kafka does not', async (t) => {
+t.test('reports an error if the brokers do not support registry requests, as with Apache Kafka', async (t) => {
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())
   const client = connect(t, cluster.brokers)
@@ -114,22 +117,25 @@ t.test('reports brokers that do not know the request, as Apache Kafka does not',
   t.equal(rejected, 2, 'the second lookup sends nothing')
 })
 
-t.test('gives distinct ids to concurrent registrations, and keeps them, while its leader is killed', async (t) => {
-  const cluster = await createCluster({ nodes: 3 })
-  t.teardown(() => cluster.stop())
-  const clients = cluster.brokers.map(() => openRegistry(connect(t, cluster.brokers), undefined, 120_000))
-  const schemas = Array.from({ length: 90 }, (_, index) => avro(`f${index}`))
-  let finished = 0
-  const ids = await Promise.all(
-    schemas.map(async (schema, index) => {
-      const id = await clients[index % 3].register(`s${index}`, { schema })
-      if (++finished === 30) await cluster.chaos('kill', 'leader:_schemas/0')
-      return id
-    }),
-  )
-  t.equal(new Set(ids).size, schemas.length)
-  t.strictSame(
-    await Promise.all(ids.map(async (id, index) => (await clients[(index + 1) % 3].byId(id)).schema)),
-    schemas,
-  )
-})
+t.test(
+  'assigns distinct ids to concurrent registrations, and does not lose them when the leader is killed',
+  async (t) => {
+    const cluster = await createCluster({ nodes: 3 })
+    t.teardown(() => cluster.stop())
+    const clients = cluster.brokers.map(() => openRegistry(connect(t, cluster.brokers), undefined, 120_000))
+    const schemas = Array.from({ length: 90 }, (_, index) => avro(`f${index}`))
+    let finished = 0
+    const ids = await Promise.all(
+      schemas.map(async (schema, index) => {
+        const id = await clients[index % 3].register(`s${index}`, { schema })
+        if (++finished === 30) await cluster.chaos('kill', 'leader:_schemas/0')
+        return id
+      }),
+    )
+    t.equal(new Set(ids).size, schemas.length)
+    t.strictSame(
+      await Promise.all(ids.map(async (id, index) => (await clients[(index + 1) % 3].byId(id)).schema)),
+      schemas,
+    )
+  },
+)

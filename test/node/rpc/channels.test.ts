@@ -39,7 +39,7 @@ async function congestedProxy(t: Test, peer: TestPeer) {
   return { target, isCongested: () => isCongested }
 }
 
-t.test('controller requests and Raft messages overtake a replica fetch response that is stuck', async (t) => {
+t.test('controller requests and Raft messages are not delayed by a replica fetch response that is stuck', async (t) => {
   const leader = await start(t, 1, {
     respond: async (_, service, payload) => (service === 'replica' ? text('records', Buffer.alloc(1 << 20)) : payload),
   })
@@ -86,7 +86,7 @@ t.test('a channel that cannot connect borrows the connection of the other channe
   t.strictSame(one.events, ['connected 2', 'connected 3'])
 })
 
-t.test('the connection of a release without channels carries all services', async (t) => {
+t.test('a peer whose release does not support channels uses one connection for all services', async (t) => {
   const one = await start(t, 1)
   const earlier = await RawPeer.open((close) => t.teardown(close), one.port)
   await earlier.greet(9)
@@ -101,16 +101,19 @@ t.test('the connection of a release without channels carries all services', asyn
   }
 })
 
-t.test('a node that only receives on a connection pings, so that the sender keeps the connection open', async (t) => {
-  const clock = new SimulatedClock()
-  const one = await start(t, 1, { clock })
-  const sender = await RawPeer.open((close) => t.teardown(close), one.port)
-  await sender.greet(9)
-  for (let i = 1; i <= 4; i++) {
-    await clock.pass(400)
-    sender.write(3, 'raft', 0, text('data'))
-    await until('the data arrives', () => one.events.length === i + 1)
-  }
-  await sender.next('ping')
-  t.pass('the node has pinged although data arrived every 400 ms')
-})
+t.test(
+  'a node that only receives messages on a connection sends pings, so that the sender keeps the connection open',
+  async (t) => {
+    const clock = new SimulatedClock()
+    const one = await start(t, 1, { clock })
+    const sender = await RawPeer.open((close) => t.teardown(close), one.port)
+    await sender.greet(9)
+    for (let i = 1; i <= 4; i++) {
+      await clock.pass(400)
+      sender.write(3, 'raft', 0, text('data'))
+      await until('the data arrives', () => one.events.length === i + 1)
+    }
+    await sender.next('ping')
+    t.pass('the node has pinged although data arrived every 400 ms')
+  },
+)

@@ -28,7 +28,7 @@ function pendingLookups(t: Test): ((result: string) => void)[] {
   return pending
 }
 
-t.test('a slow DNS lookup does not count towards the timeout for connecting', async (t) => {
+t.test('a slow DNS lookup does not count towards the connection setup timeout', async (t) => {
   const clock = new SimulatedClock()
   const [one, two] = [await start(t, 1, { clock }), await start(t, 2)]
   const own = { nodeId: 2, directoryId: 'd', clusterId: 'c', isFormatted: true, voters: [] }
@@ -66,7 +66,7 @@ t.test('the previous DNS result is used only while the name server is slow or un
   await assertRejects(t, answered('EAI_AGAIN'), { code: 'EAI_AGAIN' }, 'a name that no longer exists is forgotten')
 })
 
-t.test('the timeout for connecting doubles up to its limit', async (t) => {
+t.test('the connection setup timeout doubles up to its maximum', async (t) => {
   const silent = createServer()
   await new Promise<void>((done) => silent.listen(0, '127.0.0.1', done))
   t.teardown(() => silent.close())

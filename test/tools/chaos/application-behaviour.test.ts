@@ -12,7 +12,7 @@ const problems = ({ findings }: ApplicationVerdict) => findings.map(({ kind, id,
 const twoTopics = { out: ['invoices', 'emails'] }
 const email = { topic: 'emails' }
 
-t.test('a filtered record needs no output, but the others do', async (t) => {
+t.test('a record that the application filters out needs no output, but all other records do', async (t) => {
   const { normal, irregularity } = learn(withoutFaults().send(0, 1, 0, 1).write([0, 2]).seen)
   t.strictSame([normal.outputs, irregularity], [[[[1]], [[0]]], undefined])
   t.strictSame(problems(new History({ normal }).send(0, 1, 0, 1).write([0]).commit(4).end()), [
@@ -29,7 +29,7 @@ t.test('outputs are counted per topic', async (t) => {
   ])
 })
 
-t.test('a record may be routed to any one of the topics that its kind uses', async (t) => {
+t.test('a record may be routed to any topic to which the same sample record was routed without faults', async (t) => {
   const { normal, irregularity } = learn(withoutFaults(twoTopics).send(0, 0).write([0]).write([1], email).seen)
   t.equal(irregularity, undefined)
   const run = new History({ ...twoTopics, normal }).send(0, 0, 0).write([1]).write([0], email).commit(3)
@@ -46,7 +46,7 @@ t.test('a record that goes to a dead-letter topic only under faults is counted, 
 })
 
 t.test(
-  'different outputs of one record are normal, and identical outputs of every record are duplicates',
+  'several distinct outputs per record are normal, but identical outputs for every record count as duplicates',
   async (t) => {
     const lines = withoutFaults()
       .send(0, 0)
@@ -64,13 +64,16 @@ t.test(
   },
 )
 
-t.test('equal records with and without output cannot be learned, unless loss is allowed', async (t) => {
-  const irregularity = (expect: ApplicationEvent['expect']) =>
-    learn(withoutFaults({ expect }).send(0, 0, 0).write([0, 2]).seen).irregularity?.fewer.input.id
-  t.strictSame([irregularity('at-least-once'), irregularity('at-most-once')], ['1', undefined])
-})
+t.test(
+  'the normal output cannot be learned if only some of several equal records have output, unless loss is allowed',
+  async (t) => {
+    const irregularity = (expect: ApplicationEvent['expect']) =>
+      learn(withoutFaults({ expect }).send(0, 0, 0).write([0, 2]).seen).irregularity?.fewer.input.id
+    t.strictSame([irregularity('at-least-once'), irregularity('at-most-once')], ['1', undefined])
+  },
+)
 
-t.test('records that the application has not reached are unfinished, and not filtered', async (t) => {
+t.test('records that the application has not reached count as unfinished, not as filtered', async (t) => {
   const { findings } = withoutFaults().send(0, 0, 0).write([0]).commit(1).end('stuck')
   t.strictSame(
     findings.map(({ kind, id, others }) => [kind, id, others]),
@@ -87,16 +90,19 @@ t.test('key order is checked if the application preserves it without faults, or 
   t.strictSame(problems(replayed.end()), [], 'a replay restores the order')
 })
 
-t.test('a batching application is killed late between two batches, and then just after one', async (t) => {
-  // The outputs are read at 500 ms and 2500 ms.
-  const run = new History().send(0, 0).write([0]).wait(1900).write([1])
-  t.strictSame(killTiming(run.seen, 'exactly-once', 2510), { at: 4000, onOutput: false })
-  run.restart().wait(9000).write([1])
-  t.strictSame(killTiming(run.seen, 'exactly-once', 12_000), { at: 14_100, onOutput: true })
-  t.strictSame(killTiming(run.seen, 'at-least-once', 12_000), { at: 13_700, onOutput: false })
-})
+t.test(
+  'an application that writes in batches is killed shortly before a batch, and the next time just after a batch',
+  async (t) => {
+    // The outputs are read at 500 ms and 2500 ms.
+    const run = new History().send(0, 0).write([0]).wait(1900).write([1])
+    t.strictSame(killTiming(run.seen, 'exactly-once', 2510), { at: 4000, onOutput: false })
+    run.restart().wait(9000).write([1])
+    t.strictSame(killTiming(run.seen, 'exactly-once', 12_000), { at: 14_100, onOutput: true })
+    t.strictSame(killTiming(run.seen, 'at-least-once', 12_000), { at: 13_700, onOutput: false })
+  },
+)
 
-t.test('the pause between the results of a command is measured', async (t) => {
+t.test('the longest pause between the results of the --result command is measured', async (t) => {
   const run = new History({ out: [] }).send(0, 0).store(0).killNode().wait(2700).store(1)
   t.equal(totalsText(run.end()), 'orders 2 → results 2      1 fault in 10 s, longest pause about 3.0 s')
 })

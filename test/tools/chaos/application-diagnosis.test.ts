@@ -114,7 +114,7 @@ t.test('the report lists the observations in order, and then the diagnosis', asy
     'RED  Missing output for id 1 (orders/0 @1).',
     '     Observed: id 1 has 0 records in invoices instead of 1.',
     '        5.6 s  the record was sent (orders/0 @1)',
-    '        5.8 s  a later record (orders/0 @2) got its output',
+    '        5.8 s  a later record (orders/0 @2) produced its output',
     '        5.9 s  offset 3 of orders/0 was committed, which is past the record',
     '        6.0 s  billing.js was asked to stop (SIGTERM)',
     '     Cause: The offset was committed while the output was not stored yet, and then the process went down.',

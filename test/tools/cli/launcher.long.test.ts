@@ -79,22 +79,25 @@ t.test('the compile cache is used only if it is intact and matches the source fi
   assertMatch(t, await run('--help'), works, 'it works if the cache cannot be written')
 })
 
-t.test('the compile cache is no more writable than the code, whatever the umask', async (t) => {
-  const folder = await temporaryFolder()
-  t.teardown(() => removeFolder(folder))
-  await cp('dist/bin', join(folder, 'bin'), { recursive: true, filter: (path) => !path.endsWith('.map') })
-  await chmod(join(folder, 'bin'), 0o755)
-  await symlink(resolve('node_modules'), join(folder, 'node_modules'))
-  const compiled = join(folder, 'compiled')
-  const modesAfterRun = async (): Promise<readonly string[]> => {
-    await runChild('sh', ['-c', 'umask 0 && "$0" "$1" --help', process.execPath, join(folder, 'bin/samsa.js')])
-    const paths = [compiled, ...(await readdir(compiled)).map((name) => join(compiled, name))]
-    return [...new Set(await Promise.all(paths.map(async (path) => ((await stat(path)).mode & 0o777).toString(8))))]
-  }
-  t.strictSame(await modesAfterRun(), ['755', '644'])
-  await chmod(join(compiled, (await readdir(compiled))[0] ?? ''), 0o666)
-  t.strictSame(await modesAfterRun(), ['755', '644'], 'a world-writable file is replaced')
-  await chmod(compiled, 0o777)
-  await writeFile(join(compiled, 'foreign'), '', { mode: 0o600 })
-  t.strictSame(await modesAfterRun(), ['755', '644'], 'a world-writable folder is replaced with all its files')
-})
+t.test(
+  'the write permissions of the compile cache are no broader than those of the code, regardless of the umask',
+  async (t) => {
+    const folder = await temporaryFolder()
+    t.teardown(() => removeFolder(folder))
+    await cp('dist/bin', join(folder, 'bin'), { recursive: true, filter: (path) => !path.endsWith('.map') })
+    await chmod(join(folder, 'bin'), 0o755)
+    await symlink(resolve('node_modules'), join(folder, 'node_modules'))
+    const compiled = join(folder, 'compiled')
+    const modesAfterRun = async (): Promise<readonly string[]> => {
+      await runChild('sh', ['-c', 'umask 0 && "$0" "$1" --help', process.execPath, join(folder, 'bin/samsa.js')])
+      const paths = [compiled, ...(await readdir(compiled)).map((name) => join(compiled, name))]
+      return [...new Set(await Promise.all(paths.map(async (path) => ((await stat(path)).mode & 0o777).toString(8))))]
+    }
+    t.strictSame(await modesAfterRun(), ['755', '644'])
+    await chmod(join(compiled, (await readdir(compiled))[0] ?? ''), 0o666)
+    t.strictSame(await modesAfterRun(), ['755', '644'], 'a world-writable file is replaced')
+    await chmod(compiled, 0o777)
+    await writeFile(join(compiled, 'foreign'), '', { mode: 0o600 })
+    t.strictSame(await modesAfterRun(), ['755', '644'], 'a world-writable folder is replaced with all its files')
+  },
+)

@@ -74,7 +74,7 @@ const unverified = ['TLS', 'TLS', 'TLS']
 const verifiesCa = ['TLS', 'TLS', 'unknown CA']
 const verifiesName = ['TLS', 'wrong name', 'unknown CA']
 
-t.test('each PostgreSQL TLS mode checks what it promises', withPostgres, async (t) => {
+t.test('each PostgreSQL TLS mode performs its documented checks', withPostgres, async (t) => {
   for (const [query, expected] of Object.entries({
     '': unverified,
     'sslmode=disable': plaintext,
@@ -88,7 +88,7 @@ t.test('each PostgreSQL TLS mode checks what it promises', withPostgres, async (
     t.strictSame(await outcomesOf(`${postgres?.url}&${query}`, 'sslrootcert'), expected, query)
 })
 
-t.test('each MySQL and MariaDB TLS mode checks what it promises', withMariadb, async (t) => {
+t.test('each MySQL and MariaDB TLS mode performs its documented checks', withMariadb, async (t) => {
   const mysql = mariadb?.url.replace('mariadb', 'mysql')
   for (const [url, expected] of Object.entries({
     [`${mysql}`]: unverified,
@@ -206,53 +206,65 @@ t.test('records with many different sets of fields need only a few prepared stat
   await database.close()
 })
 
-t.test('isolating many invalid records does not fill the lock table', withPostgres, async (t) => {
-  if (postgres === undefined) return
-  const database = await postgres.connect()
-  await database.run('create table checked (id int check (id % 2 = 0))')
-  let most = 0
-  const reject = async (): Promise<void> => {
-    most = Math.max(
-      most,
-      Number(await valueOf(database, "select count(*) from pg_locks where locktype = 'transactionid'")),
+t.test(
+  'retrying a batch to find many invalid records does not fill the lock table of the database',
+  withPostgres,
+  async (t) => {
+    if (postgres === undefined) return
+    const database = await postgres.connect()
+    await database.run('create table checked (id int check (id % 2 = 0))')
+    let most = 0
+    const reject = async (): Promise<void> => {
+      most = Math.max(
+        most,
+        Number(await valueOf(database, "select count(*) from pg_locks where locktype = 'transactionid'")),
+      )
+    }
+    const sink = await openSink(postgres.url, {}, { reject })
+    await write(
+      sink,
+      'checked',
+      Array.from({ length: 64 }, (_, id) => ({ id })),
     )
-  }
-  const sink = await openSink(postgres.url, {}, { reject })
-  await write(
-    sink,
-    'checked',
-    Array.from({ length: 64 }, (_, id) => ({ id })),
-  )
-  t.equal(await valueOf(database, 'select count(*) from checked'), '32')
-  t.ok(most > 0 && most < 8, `${most} locks`)
-  await sink.close?.()
-  await database.close()
-})
+    t.equal(await valueOf(database, 'select count(*) from checked'), '32')
+    t.ok(most > 0 && most < 8, `${most} locks`)
+    await sink.close?.()
+    await database.close()
+  },
+)
 
-t.test('more tasks than the server has connections for take turns', withPostgres, async (t) => {
-  if (postgres === undefined) return
-  const database = await postgres.connect()
-  // The limit leaves room for connections that are still closing.
-  await database.run(`create role modest login connection limit ${2 * maxConnections}`)
-  await database.run('create table turns (id int); grant insert on turns to modest')
-  const opening = () => openSink(`${postgres.url}&user=modest`, { 'offsets.table': '' })
-  const sinks = await Promise.all(Array.from({ length: 2 * maxConnections + 2 }, opening))
-  await Promise.all(sinks.map((sink, id) => write(sink, 'turns', [{ id }])))
-  t.equal(await valueOf(database, 'select count(distinct id) from turns'), String(sinks.length))
-  for (const sink of sinks) await sink.close?.()
-  await database.close()
-})
+t.test(
+  'tasks share connections if there are more tasks than the server allows connections',
+  withPostgres,
+  async (t) => {
+    if (postgres === undefined) return
+    const database = await postgres.connect()
+    // The limit leaves room for connections that are still closing.
+    await database.run(`create role modest login connection limit ${2 * maxConnections}`)
+    await database.run('create table turns (id int); grant insert on turns to modest')
+    const opening = () => openSink(`${postgres.url}&user=modest`, { 'offsets.table': '' })
+    const sinks = await Promise.all(Array.from({ length: 2 * maxConnections + 2 }, opening))
+    await Promise.all(sinks.map((sink, id) => write(sink, 'turns', [{ id }])))
+    t.equal(await valueOf(database, 'select count(distinct id) from turns'), String(sinks.length))
+    for (const sink of sinks) await sink.close?.()
+    await database.close()
+  },
+)
 
-t.test('an upsert into a table without a usable key names the table and the fix', withPostgres, async (t) => {
-  if (postgres === undefined) return
-  const database = await postgres.connect()
-  await database.run('create table keyless (id int); create table deferred (id int primary key deferrable)')
-  const sink = await openSink(postgres.url, { 'insert.mode': 'upsert', 'pk.mode': 'record_value', 'pk.fields': 'id' })
-  for (const table of ['keyless', 'deferred'])
-    await assertRejects(t, write(sink, table, [{ id: 1 }]), new RegExp(`^Table "${table}" needs a primary key or`))
-  await sink.close?.()
-  await database.close()
-})
+t.test(
+  'an upsert into a table without a usable key fails with an error that names the table and the fix',
+  withPostgres,
+  async (t) => {
+    if (postgres === undefined) return
+    const database = await postgres.connect()
+    await database.run('create table keyless (id int); create table deferred (id int primary key deferrable)')
+    const sink = await openSink(postgres.url, { 'insert.mode': 'upsert', 'pk.mode': 'record_value', 'pk.fields': 'id' })
+    for (const table of ['keyless', 'deferred'])
+      await assertRejects(t, write(sink, table, [{ id: 1 }]), new RegExp(`^Table "${table}" needs a primary key or`))
+    await sink.close?.()
+    await database.close()
+  },
+)
 
 for (const [name, server, options] of [
   ['PostgreSQL', postgres, withPostgres],

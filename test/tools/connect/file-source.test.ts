@@ -110,7 +110,7 @@ t.test('handles CSV with a sep= line, duplicate columns, an unclosed quote or UT
   t.equal(await valuesOf(Buffer.from('\uFEFFid\n1\n', 'utf16le'), csv), 'FILE is UTF-16: convert it to UTF-8.')
 })
 
-t.test('the status tells an open quote from a missing newline', async (t) => {
+t.test('the status distinguishes an unclosed quote from a missing newline', async (t) => {
   const csv = { format: 'csv' }
   t.equal(
     await valuesOf('id,size\n1,"10 inches\n2,11\n', csv),

@@ -110,25 +110,29 @@ t.test('a table moves between the publications when it loses or gains its key', 
   t.strictSame(await members(), ['moving'])
 })
 
-t.test('tables that are no longer captured are dropped, unless another slot may need them', options, async (t) => {
-  const { start, run, blocked, members } = await scene(
-    t,
-    `create table one (id int primary key, note text); create table child () inherits (one);
+t.test(
+  'tables that are no longer captured are removed from the publication, unless another slot may need them',
+  options,
+  async (t) => {
+    const { start, run, blocked, members } = await scene(
+      t,
+      `create table one (id int primary key, note text); create table child () inherits (one);
     create table two (id int primary key, note text);
     create publication dbz_publication; create publication dbz_publication_insertions with (publish = 'insert')`,
-    ['child', 'one', 'two'],
-  )
-  await run('alter publication dbz_publication add table one, two')
-  await run("select pg_create_logical_replication_slot('another', 'pgoutput')")
-  t.strictSame(await blocked(), ['child', 'one'], 'the inheriting table has joined the publication')
-  const first = await start('one')
-  await first.has(1)
-  t.strictSame([await blocked(), await members()], [[], ['child+', 'one', 'two']])
-  await run("select pg_drop_replication_slot('another')")
-  await start('one', {}, first)
-  await until('the publications have shrunk', async () => (await members()).length < 3)
-  t.strictSame(await members(), ['one'])
-})
+      ['child', 'one', 'two'],
+    )
+    await run('alter publication dbz_publication add table one, two')
+    await run("select pg_create_logical_replication_slot('another', 'pgoutput')")
+    t.strictSame(await blocked(), ['child', 'one'], 'the inheriting table has joined the publication')
+    const first = await start('one')
+    await first.has(1)
+    t.strictSame([await blocked(), await members()], [[], ['child+', 'one', 'two']])
+    await run("select pg_drop_replication_slot('another')")
+    await start('one', {}, first)
+    await until('the publications have shrunk', async () => (await members()).length < 3)
+    t.strictSame(await members(), ['one'])
+  },
+)
 
 t.test("the user's own publication is not pruned, and blocked updates are reported", options, async (t) => {
   const { start, run, members } = await scene(

@@ -111,7 +111,7 @@ t.test('skips a bad record if errors are tolerated, but fails if the registry re
   await assertRejects(t, write({ data: 1, schema: { type: 'int32' } }), { message: containing('incompatible') })
 })
 
-t.test('encodes records without a schema with the latest version', async (t) => {
+t.test('encodes schemaless records with the latest version of the subject', async (t) => {
   const codec = await schemaCodec({ bootstrapServers, subject: 'latest-value', schema: avro('a') })
   const settings = { 'value.converter.auto.register.schemas': 'false', 'value.converter.use.latest.version': 'true' }
   t.strictSame(

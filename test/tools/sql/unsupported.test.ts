@@ -49,7 +49,7 @@ t.test('the error names the unsupported construct', async (t) => {
     assertThrows(t, () => compile(query), { name: 'SqlError', message }, query)
 })
 
-t.test('the words of these constructs are still valid as names', async (t) => {
+t.test('the keywords of unsupported constructs are still valid as identifiers', async (t) => {
   assertMatch(
     t,
     parseQuery('select interval, top, count(*) filter /* a comment */ from t full left outer join u on a = b'),

@@ -114,7 +114,7 @@ t.test('a changed topology keeps compatible state, starts new stores empty, and 
   assertMatch(t, messages, [
     'State "orders-count" is kept: aggregate continues from the values that count stored.',
     'State "new" is new. It starts empty and includes only records processed from now on.',
-    'No longer used: "orders-count-every", "minutes", "visits", "paid". The state is kept, and an operator with the same name would continue from it.',
+    'No longer used: "orders-count-every", "minutes", "visits", "paid". The state is kept, and is reused if an operator with the same name is added again.',
     /^Running 1 of 1/,
   ])
 

@@ -148,7 +148,7 @@ t.test('sets, infinity and dates survive aggregates, sessions, joins and reparti
   t.strictSame(values(started, 'joined'), [7, 7])
 })
 
-t.test('dates survive the repartitioning that a join adds by itself', async (t) => {
+t.test('dates survive the repartitioning that a join adds automatically', async (t) => {
   const started = run((input) => {
     const dates = input.map(() => new Date(7))
     dates
@@ -162,39 +162,42 @@ t.test('dates survive the repartitioning that a join adds by itself', async (t) 
   t.strictSame(values(started), [7])
 })
 
-t.test('a value that would be changed fails its record, and the error names the field', async (t) => {
-  class Money {
-    readonly cents = 1
-    toJSON = () => '0.01'
-  }
-  const circular: unknown[] = []
-  circular.push(circular)
-  const storing =
-    (value: unknown): Build =>
-    (input) =>
+t.test(
+  'a value that cannot be stored unchanged makes its record fail, with an error that names the field',
+  async (t) => {
+    class Money {
+      readonly cents = 1
+      toJSON = () => '0.01'
+    }
+    const circular: unknown[] = []
+    circular.push(circular)
+    const storing =
+      (value: unknown): Build =>
+      (input) =>
+        input
+          .aggregate(
+            (): unknown => 0,
+            () => value,
+          )
+          .to('out', json())
+    assertThrows(t, () => run(storing({ sums: [new Money()] })), /An instance of Money at "sums\[0\]" cannot be stored/)
+    assertThrows(t, () => run(storing({ format: String })), /A function at "format" cannot be stored/)
+    assertThrows(t, () => run(storing(circular)), /A circular structure cannot be stored/)
+    assertThrows(t, () => run(storing({ ids: new Set([1]) })), /A Set in the field "ids" cannot be sent as JSON/)
+    const sets: Build = (input) =>
       input
+        .window({ every: '1m' })
         .aggregate(
-          (): unknown => 0,
-          () => value,
+          () => new Set(),
+          (set, word) => set.add(word),
         )
+        .final()
         .to('out', json())
-  assertThrows(t, () => run(storing({ sums: [new Money()] })), /An instance of Money at "sums\[0\]" cannot be stored/)
-  assertThrows(t, () => run(storing({ format: String })), /A function at "format" cannot be stored/)
-  assertThrows(t, () => run(storing(circular)), /A circular structure cannot be stored/)
-  assertThrows(t, () => run(storing({ ids: new Set([1]) })), /A Set in the field "ids" cannot be sent as JSON/)
-  const sets: Build = (input) =>
-    input
-      .window({ every: '1m' })
-      .aggregate(
-        () => new Set(),
-        (set, word) => set.add(word),
-      )
-      .final()
-      .to('out', json())
-  t.strictSame(values(run(sets, ['a'], { errors: { topic: 'errors' } }), 'errors'), [['a']], 'dead letters are JSON')
-})
+    t.strictSame(values(run(sets, ['a'], { errors: { topic: 'errors' } }), 'errors'), [['a']], 'dead letters are JSON')
+  },
+)
 
-t.test('an event time must be a time', async (t) => {
+t.test('an event time that is not a valid time is rejected', async (t) => {
   const windowOf = (at: unknown): unknown => {
     const streams = program('test')
     streams

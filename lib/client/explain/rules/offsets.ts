@@ -32,7 +32,7 @@ export const unsubscribedTopic: Rule = (group) => {
     cause: 'unsubscribed topic',
     health: isLeftover ? 'healthy' : 'uncertain',
     sentences: [
-      `${name} has offsets for "${topic}", which none of its members subscribes to, so it shows a lag that it will not consume.`,
+      `${name} has offsets for "${topic}", which none of its members subscribes to, so the group shows lag for records that it will not consume.`,
       ...(isLeftover ? ['The group has moved to other topics, and these offsets are left over.'] : []),
     ],
     observations: [
@@ -47,7 +47,7 @@ export const unsubscribedTopic: Rule = (group) => {
     possibleCauses: isLeftover
       ? []
       : [
-          `The application no longer needs "${topic}". Then only the reported lag is wrong, and deleting these offsets corrects it.`,
+          `The application no longer needs "${topic}". In that case, only the reported lag is wrong, and deleting these offsets corrects it.`,
           `The consumers of "${topic}" have stopped, or the topic was dropped from the subscription by mistake. Check the application's list of topics.`,
         ],
     remedies: hasSwitched
@@ -84,7 +84,7 @@ export const recordsRemoved: Rule = (group) => {
     sentences: [
       `${name} has fallen behind the start of ${formatPartitions(affected)}: up to ${plural(lost, 'record was', 'records were')} deleted, by retention or by a request, before the group committed them.`,
       isRunning
-        ? 'The group is running, but does not keep ahead of the deletions. Make it faster, or keep the records longer.'
+        ? 'The group is running, but records are deleted before it consumes them. Speed up the consumers, or increase the retention.'
         : 'Depending on auto.offset.reset, consumers resume at the earliest offset, resume at the latest offset, or fail.',
     ],
     observations: [
@@ -121,15 +121,15 @@ export const retentionTooShort: Rule = ({ name, at, open }) => {
     cause: 'records removed',
     health: 'uncertain',
     sentences: [
-      `${name} may be losing records in ${where(affected)}: records are deleted about as soon as the group reaches them, or sooner.`,
+      `${name} may be losing records in ${where(affected)}: records are deleted before the group reaches them, or shortly afterwards.`,
     ],
     observations: [
       `At ${formatTime(jump.to.at, at)}, the committed offset of ${where([first])} moved from ${jump.from.offset} to ${jump.to.offset} in one step.`,
       `The partition retains only the offsets from ${start} to ${end}.`,
     ],
     possibleCauses: [
-      'The records were deleted first, and the consumer skipped ahead according to auto.offset.reset. Then its log reports an offset that is out of range.',
-      'The group read the records just before they were deleted. Then any further delay would lose records.',
+      'The records were deleted first, and the consumer skipped ahead according to auto.offset.reset. In that case, its log reports an offset that is out of range.',
+      'The group read the records just before they were deleted. In that case, any further delay would lose records.',
     ],
     remedies: [retentionRemedy(topic)],
     // If the group is losing records, the log start offset will soon overtake the committed offset again.
@@ -258,8 +258,8 @@ export const noOffsetYet: Rule = (group) => {
     ],
     observations: ['All records in these partitions are older than the first member of the group.'],
     possibleCauses: [
-      'The group started at the end (auto.offset.reset=latest) and skipped these records. Then it commits when a new record arrives.',
-      'The application reads without committing, or its handler is blocked. Then a new record is not committed either.',
+      'The group started at the end (auto.offset.reset=latest) and skipped these records. In that case, it will commit an offset when a new record arrives.',
+      'The application reads without committing, or its handler is blocked. In that case, it will not commit the offsets of new records either.',
     ],
     partitions: partitionsOf(affected),
   }

@@ -27,8 +27,10 @@ const minRestarts = 3
 /** A member with a longer lifetime than this may have been replaced by an ordinary deployment. */
 const shortLifeMs: Millis = 120_000
 
+const sharedGroupId =
+  'A short-lived program, such as a health check or a script, uses the same group id. In that case, give that program a separate group id.'
 const blockedHandler =
-  'The handler blocks the consumer for so long that it misses its heartbeats or its max.poll.interval.ms. Then the process keeps running, and its log reports that it lost its membership.'
+  'The handler blocks the consumer for so long that it misses its heartbeats or its max.poll.interval.ms. In that case, the process keeps running, and its log reports that it lost its membership.'
 
 function wasEvicted({ ending }: Exit): boolean {
   return ending === 'pollTimeout' || ending === 'expired'
@@ -42,7 +44,7 @@ function observeExits(group: Case, exits: readonly Exit[]): readonly string[] {
     ...(exits.length === 1
       ? []
       : [
-          `${count(exits.length)} memberships have ended since ${formatTime(first.to, group.at)}, typically after ${lifetime}.`,
+          `${count(exits.length)} members have left or been removed since ${formatTime(first.to, group.at)}, typically after ${lifetime}.`,
         ]),
     observeExit(group, last),
     ...(isEmpty(group) ? ['The group has no members now.'] : []),
@@ -61,7 +63,7 @@ function tooSlow(group: Case, exits: readonly Exit[], entries: readonly Assigned
     ],
     observations: [...observeWait(group, entries), ...observeExits(group, exits)],
     possibleCauses: [
-      `The handler is too slow for the timeout. Then it finishes eventually: process fewer records per poll (max.poll.records), or increase ${isPoll ? 'max.poll.interval.ms' : 'session.timeout.ms'}.`,
+      `The handler is too slow for the timeout. In that case, it finishes eventually: process fewer records per poll (max.poll.records), or increase ${isPoll ? 'max.poll.interval.ms' : 'session.timeout.ms'}.`,
       'The handler or the whole process is blocked. A stack dump of the consumer shows where.',
     ],
     remedies: partitionsOf(entries.slice(0, 1)).map(inspectRemedy),
@@ -145,11 +147,11 @@ export const restartLoop: Rule = (group) => {
       : { cause: 'members exit repeatedly', sentences: [diagnosis] }),
     possibleCauses: [
       ...(churn?.cause === 'rebalances'
-        ? ['A short-lived program, such as a health check or a script, uses the same group id. Then give it its own.']
+        ? [sharedGroupId]
         : []),
-      `The application fails on a record at or after offset ${unread?.offset} of ${where([first])}${candidate}. Then its log shows an error about the same record each time.`,
-      'The application fails on any record, for example because a database is down, or it exits without committing. Then skipping records would lose them and fix nothing.',
-      'The consumers are stopped from outside, for example by a failing health check or a memory limit. Then their log shows no error.',
+      `The application fails on a record at or after offset ${unread?.offset} of ${where([first])}${candidate}. In that case, its log shows an error about the same record each time.`,
+      'The application fails on any record, for example because a database is down, or it exits without committing. In that case, skipping records would lose them and fix nothing.',
+      'The consumers are stopped externally, for example by a failing health check or a memory limit. In that case, their log shows no error.',
       ...(mayBeBlocked ? [blockedHandler] : []),
     ],
     remedies,
@@ -278,8 +280,8 @@ export const scheduledJob: Rule = (group) => {
   ]
   const facts = { observations, partitions, remedies: isBehind ? [lagRemedy(group)] : [] }
   const possibleCauses = [
-    'The application is a job that limits its work per run. Then it exits normally, and it needs a higher limit or more runs if the lag does not shrink.',
-    'The application fails soon after each start, for example because a database is down, and is restarted. Then its exit code and its log show the error.',
+    'The application is a job that limits its work per run. In that case, it exits normally, and it needs a higher limit or more runs if the lag does not shrink.',
+    'The application fails soon after each start, for example because a database is down, and is restarted. In that case, its exit code and its log show the error.',
   ]
   const hasLargeSteps = advance > 1
   const endsCleanly = group.exits.slice(-ended.length).every(({ ending }) => ending === 'left' || ending === 'unknown')
@@ -290,7 +292,7 @@ export const scheduledJob: Rule = (group) => {
       health: 'unhealthy',
       possibleCauses,
       sentences: [
-        `${name} is falling behind: it runs only briefly, and each run consumes less than has arrived since the previous one.`,
+        `${name} is falling behind: it runs only briefly, and each run consumes fewer records than have arrived since the previous run.`,
       ],
     }
   if (isBehind && !(hasLargeSteps && endsCleanly && trend?.direction !== 'rising'))
@@ -306,7 +308,7 @@ export const scheduledJob: Rule = (group) => {
     cause: 'scheduled job',
     health: 'healthy',
     sentences: [
-      `${name} behaves like a scheduled job: it starts, commits ${isBehind ? 'a part of its backlog' : 'what has arrived'} and leaves, so lag between its runs is normal.`,
+      `${name} behaves like a scheduled job: it starts, commits ${isBehind ? 'a part of its backlog' : 'the records that have arrived'} and leaves, so lag between its runs is normal.`,
       'If the application is meant to run continuously, check its log for the reason why it exits.',
     ],
   }

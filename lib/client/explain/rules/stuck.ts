@@ -48,8 +48,8 @@ export const tooEarly: Rule = (group) => {
     ],
     observations: [...observeWait(group, pending), `The group was watched for ${duration(at - watchedSince)}.`],
     possibleCauses: [
-      'The application commits rarely, is starting, or is processing a slow record. Then the committed offset will advance.',
-      'The application has stopped or is blocked. Then the committed offset will stay the same.',
+      'The application commits rarely, is starting, or is processing a slow record. In that case, the committed offset will advance.',
+      'The application has stopped or is blocked. In that case, the committed offset will stay the same.',
     ],
     remedies: [lagRemedy(group)],
     partitions: partitionsOf(pending),
@@ -74,7 +74,9 @@ export const noMembers: Rule = (group) => {
     observations: [...observeWait(group, lagging), ...(last === undefined ? [] : [observeExit(group, last)])],
     possibleCauses: [
       'The application has stopped or crashed. Check its log, and start it to resume at the committed offsets.',
-      ...(hasFailed ? [] : ['The application runs on a schedule. Then this is normal until its next run is due.']),
+      ...(hasFailed
+        ? []
+        : ['The application runs on a schedule. In that case, this is normal until its next run is due.']),
       ...(last === undefined
         ? [
             'The application uses assign(), which needs no membership, and commits rarely or not at all. Check whether it is running.',
@@ -176,8 +178,8 @@ export const unassigned: Rule = (group) => {
         `The consumers of ${name} choose their partitions with assign(), and none of them has ever committed ${where(affected)}.`,
       ],
       possibleCauses: [
-        `${added} They do so only if they call assign() again.`,
-        "The application's list of partitions omits them, by mistake or on purpose. Check its call to assign().",
+        `${added} The consumers read the new partitions only if they call assign() again.`,
+        "The application's list of partitions omits these partitions, by mistake or on purpose. Check its call to assign().",
       ],
     }
   const subscriptions = new Set(
@@ -203,8 +205,8 @@ export const unassigned: Rule = (group) => {
     ...unhealthy,
     sentences: [summary],
     possibleCauses: [
-      `${added} They do so at their next metadata refresh (metadata.max.age.ms) or restart.`,
-      "The group's assignor omits them. Then a restart does not help.",
+      `${added} The consumers will discover the new partitions at their next metadata refresh (metadata.max.age.ms) or restart.`,
+      "The group's assignor omits these partitions. In that case, a restart does not help.",
     ],
   }
 }
@@ -216,11 +218,11 @@ const causes = {
     "The handler fails on a record and keeps retrying it. The application's log shows the same error repeatedly.",
   paused: 'The application has paused the partition and has not resumed it. Look for calls to pause().',
   notCommitting:
-    'The application processes the records, but does not commit their offsets or commits a wrong offset. Then its output is up to date.',
+    'The application processes the records, but does not commit their offsets or commits a wrong offset. In that case, its output is up to date.',
   onlyMarkers:
     'The remaining offsets hold only transaction markers or aborted records. This command could not read them: run it as a user who may read the topic.',
   offByOne:
-    'The application commits the offset of the last processed record instead of the next one. Then the lag never drops below 1, and that record is processed again after a restart.',
+    'The application commits the offset of the last processed record instead of the next one. In that case, the lag never drops below 1, and that record is processed again after a restart.',
   dead: 'The consumer has died or is frozen. Check whether its process is running.',
 } as const
 
@@ -312,8 +314,8 @@ export const neverCommits: Rule = (group) => {
     ],
     observations: [...observeWait(group, affected), ...observations],
     possibleCauses: [
-      'The application does not need offsets, stores them elsewhere, or has a very long commit interval. Then its output is up to date, and the lag is harmless.',
-      'The application does not commit by mistake. Check enable.auto.commit and its calls to commit().',
+      'The application does not need offsets, stores them elsewhere, or has a very long commit interval. In that case, its output is up to date, and the lag is harmless.',
+      'The application is meant to commit offsets, but does not. Check enable.auto.commit and its calls to commit().',
       ...possibleCauses.filter((cause) => cause !== causes.notCommitting),
     ],
     partitions: partitionsOf(affected),
@@ -376,7 +378,7 @@ export const notCommitting: Rule = (group) => {
       ...(batch === undefined
         ? []
         : [
-            `The application commits every ${count(batch)} records, as it did before, and is waiting for more. Then this lag is harmless.`,
+            `The application commits every ${count(batch)} records, as it did before, and is waiting for more. In that case, this lag is harmless.`,
           ]),
       ...(isUnreadable ? [causes.onlyMarkers] : []),
       ...(isOffByOne(group) ? [causes.offByOne] : []),

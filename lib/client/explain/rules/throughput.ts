@@ -108,7 +108,7 @@ export function withQuota(rule: Rule): Rule {
     const entry = group.open.find(({ partition }) => partition === verdict?.partitions?.[0])
     const quotas = entry === undefined || group.clients !== null ? [] : quotasOf(group, entry)
     if (verdict === undefined || quotas.length === 0) return verdict
-    const cause = 'A quota is throttling the consumer. Then its fetch-throttle-time-avg metric is above zero.'
+    const cause = 'A quota is throttling the consumer. In that case, its fetch-throttle-time-avg metric is above zero.'
     return {
       ...verdict,
       observations: [
@@ -119,7 +119,12 @@ export function withQuota(rule: Rule): Rule {
       possibleCauses:
         verdict.health === 'healthy'
           ? []
-          : [cause, ...(verdict.possibleCauses ?? ['The handler is too slow. Then that metric is zero.'])],
+          : [
+              cause,
+              ...(verdict.possibleCauses ?? [
+                'The handler is too slow. In that case, the fetch-throttle-time-avg metric of the consumer is zero.',
+              ]),
+            ],
       remedies: [...(verdict.remedies ?? []), quotaRemedy],
     }
   }
@@ -133,7 +138,7 @@ function scalingAdvice({ group, all }: Case, { entries }: Share, { periodMs, con
   const total = all.reduce((sum, { partition }) => sum + growthOf(partition, periodMs), 0)
   const fraction = growthOf(hot.partition, periodMs) / total
   const isSkewed = all.length > 1 && fraction > 1.5 / all.length
-  return `More consumers will not be enough, because ${where([hot])} alone receives more than one consumer processes${isSkewed ? `: ${Math.round(100 * fraction)}% of all records` : ''}. Make the handler faster, or spread the records ${isSkewed ? 'more evenly' : 'over more partitions'}.`
+  return `More consumers will not be enough, because ${where([hot])} alone receives more records than one consumer can process${isSkewed ? `: ${Math.round(100 * fraction)}% of all records` : ''}. Make the handler faster, or spread the records ${isSkewed ? 'more evenly' : 'over more partitions'}.`
 }
 
 /** Returns whether a backlog is too small to mention. */
@@ -170,8 +175,8 @@ function diagnose(group: Case, shares: readonly Share[], worst: Share): Diagnosi
         `${name} keeps pace with the producers on ${partitions}, but stays about ${duration((1000 * trend.lagAfter) / Math.max(trend.consumed, 0.001))} behind them.`,
       ],
       possibleCauses: [
-        'The application delays records or commits on purpose, as the consumer of a retry topic does. Then the delay matches its configuration.',
-        'The consumer has no spare capacity to work off its backlog. Then it is busy all the time.',
+        'The application delays records or commits on purpose, as the consumer of a retry topic does. In that case, the delay matches its configuration.',
+        'The consumer has no spare capacity to work off its backlog. In that case, it is busy all the time.',
       ],
     }
   if (trend?.direction === 'shrinking' && !trend.isTurning) {
@@ -196,8 +201,8 @@ function diagnose(group: Case, shares: readonly Share[], worst: Share): Diagnosi
       `${name} is making progress but has a backlog in ${partitions}, and it is too early to tell whether it will catch up. Run this command again in a minute.`,
     ],
     possibleCauses: [
-      'The backlog comes from a burst or an interruption. Then the lag will shrink.',
-      'Records arrive faster than the group consumes them. Then the lag will keep growing.',
+      'The backlog comes from a burst or an interruption. In that case, the lag will shrink.',
+      'Records arrive faster than the group consumes them. In that case, the lag will keep growing.',
     ],
   }
 }

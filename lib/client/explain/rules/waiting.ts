@@ -66,7 +66,7 @@ export const heldOffsets: Rule = (group) => {
     transaction === undefined
       ? ({
           health: 'uncertain',
-          observations: ['The coordinator reported pending offset commits in every snapshot.'],
+          observations: ['The coordinator reported pending offset commits each time it was queried.'],
           remedies: [{ purpose: 'To find it', command: 'samsa transaction list' }],
         } as const)
       : aboutTransaction(group, transaction)
@@ -98,7 +98,7 @@ export const abortedTransactions: Rule = (group) => {
     ],
     possibleCauses: [
       'The application aborts after an error and retries. Its log shows the error.',
-      'The transactions exceed transaction.timeout.ms, or another instance with the same transactional.id fences the producer. Then its log reports that it was fenced.',
+      'The transactions exceed transaction.timeout.ms, or another instance with the same transactional.id fences the producer. In that case, its log reports that it was fenced.',
     ],
     remedies: [inspectRemedy(first.partition)],
     partitions: partitionsOf(group.stuck),
@@ -220,7 +220,7 @@ export const nothingToRead: Rule = (group) => {
       ...(guess === undefined ? [] : [`There is a topic with a similar name, "${guess}".`]),
     ],
     possibleCauses: [
-      'The producers have not written anything yet. Then the group is healthy.',
+      'The producers have not written anything yet. In that case, the group is healthy.',
       'The consumers and the producers use different topics, because a name or a pattern is misspelled. Compare their configurations.',
     ],
   }

@@ -83,7 +83,10 @@ async function append(
   if (part.expectedOffset !== undefined && part.expectedOffset !== partition.log.logEndOffset)
     return refused(
       part,
-      rejectBatch('OFFSET_NOT_AVAILABLE', 'the log has records that the writer has not read'),
+      rejectBatch(
+        'OFFSET_NOT_AVAILABLE',
+        'another batch was appended first, so the log does not end at the expected offset',
+      ),
       partition,
     )
   const appended = partition.append(valid.batch)

@@ -84,7 +84,7 @@ export class LogConflicts {
     this.#deposed.set(replica, conflict)
     const fields = fieldsOf(replica, conflict)
     if (isCommitted) logger.warn(fields, 'the leader was missing committed records: it has lost its leadership')
-    else logger.info(fields, 'this replica has a longer log than its restarted leader, and takes over')
+    else logger.info(fields, 'this replica has a longer log than its restarted leader, and is taking over leadership')
     return 'refetch'
   }
 }

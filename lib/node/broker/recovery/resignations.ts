@@ -75,7 +75,10 @@ export class Resignations {
       if (replicas.length > 0) await quorum.request({ kind: 'resignReplicas', brokerId, brokerEpoch, replicas })
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
-      logger.debug({ err: error }, 'could not resign replicas with damaged logs, retrying')
+      logger.debug(
+        { err: error },
+        'could not ask the controller to remove replicas with damaged logs from the ISR, retrying',
+      )
     }
     this.#timer = this.#replicas.size === 0 ? undefined : clock.after(repeatMs, () => void this.#resign())
   }

@@ -267,7 +267,7 @@ export function decodeResponse({ header, attachments }: Payload): ReceivedRespon
     const result = partition?.response.result
     check(
       partition !== undefined && (result?.kind === 'diverging' || result?.kind === 'outOfRange'),
-      `row ${row} has no leader log`,
+      `row ${row} has information about the leader's log, but its result is neither diverging nor out of range`,
     )
     partition.response = { ...partition.response, result: { ...result, leader } }
   }

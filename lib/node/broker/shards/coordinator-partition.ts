@@ -97,7 +97,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       return this.#unload('NOT_COORDINATOR')
     }
     if (state.kind === 'idle' || state.leaderEpoch !== partition.leaderEpoch) return this.#startLoading()
-    if (this.#serving?.isUpToDate === false) this.reload('the log has records of another writer')
+    if (this.#serving?.isUpToDate === false) this.reload('the log has records from another writer')
   }
 
   /** Handles a request. Rejects with the same errors as `CoordinatorService.handle`. */
@@ -247,7 +247,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     if (this.#serving !== serving) return
     this.#deps.logger.warn(
       { partition: this.partition.name, error },
-      `${this.#deps.format.contents} may differ from the log, reloading them`,
+      `${this.#deps.format.contents} may differ from the log, reloading from the log`,
     )
     this.#unload(error)
     this.checkLeadership()

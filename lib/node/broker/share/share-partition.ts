@@ -218,7 +218,7 @@ export class SharePartition {
     if (offsets > 0)
       this.#deps.logger.warn(
         { groupId: this.key.groupId, partition: this.partition.name, offsets },
-        'records were deleted before a share group had finished them',
+        'records were deleted before a share group had finished processing them',
       )
     this.#storeChanges()
   }

@@ -198,7 +198,8 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
       case 'join':
         return encodeErrors(await this.#participants.answer(request.joins))
       case 'markers':
-        if (!this.#order.accepts(request)) throw new Error('a later message with markers came first')
+        if (!this.#order.accepts(request))
+          throw new Error('a newer request to write transaction markers has already been received')
         return encodeErrors(await this.#writeMarkers(this.#deps.nodeId, request.markers))
       default:
         return unreachable(request)

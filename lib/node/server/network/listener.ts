@@ -169,7 +169,7 @@ export class Listener {
   /** Creates the connection. `accepted` is the TCP socket underneath TLS, or `socket` itself without TLS. */
   #connect(socket: Socket, accepted: Socket, principal: string): Connection {
     const deps = this.#connectionDeps
-    assert(deps !== undefined, 'connections are admitted after serve()')
+    assert(deps !== undefined, 'a listener must not admit connections before serve() is called')
     this.#waiting.delete(accepted)
     const origin = { listener: this.#options.name, principal }
     const connection =

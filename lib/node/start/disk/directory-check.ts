@@ -149,7 +149,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     const cause =
       suspicion === 'copied'
         ? 'the data directory was copied while a node was running on it'
-        : 'the data directory is an older copy or a replacement: another node has seen a later run of this node'
+        : 'the data directory is an older copy or a replacement: another node has been in contact with this node since the directory was last used'
     this.#deps.logger.warn(
       { dataDir: this.#node.dataDir },
       `${cause}. Until this node has caught up, its vote counts only if all voters are running`,
@@ -171,7 +171,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   #outdatedOnlyVoter(): StartError {
     const { dataDir, identity } = this.#node
     return new StartError(
-      `${dataDir} is an older copy or a replacement: another node has seen a later run of node ${identity.nodeId}.\n` +
+      `${dataDir} is an older copy or a replacement: another node has been in contact with node ${identity.nodeId} since this directory was last used.\n` +
         '  If the cluster has other voters, start this node with an empty directory and without --initial-voters.\n' +
         `  Otherwise put the newest directory back, or run "samsa quorum recover --data ${dataDir}".`,
     )

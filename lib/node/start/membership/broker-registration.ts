@@ -120,7 +120,7 @@ export class BrokerRegistration {
         if (isOutdated)
           logger.warn(
             { brokerId },
-            'the data directory is not the one of the last run: its replicas cannot lead until they have caught up',
+            'the data directory is not the one that this node last used: its replicas cannot lead until they have caught up',
           )
         return await this.#recordReportedLoss()
       } catch (error) {
@@ -176,7 +176,10 @@ export class BrokerRegistration {
       wasAnswered ||= response !== undefined
       await pause(this.#deps.clock, retryMs)
     }
-    logger.warn({ limitMs }, 'stopping before the controller has moved all leaderships')
+    logger.warn(
+      { limitMs },
+      'stopping before the controller has moved the leadership of all partitions to other brokers',
+    )
   }
 
   #scheduleHeartbeat(): void {

@@ -75,7 +75,7 @@ export async function diskMetrics(dataDir: string): Promise<readonly MetricFamil
     {
       name: 'samsa_storage_bytes',
       type: 'gauge',
-      help: 'Size of the data directory, by part: the journal with the records, and its index in LevelDB.',
+      help: 'Size of the data directory, reported separately for the journal, which holds the records, and for its LevelDB index.',
       samples,
     },
     single('samsa_disk_total_bytes', 'gauge', 'Size of the file system of the data directory.', bsize * blocks),

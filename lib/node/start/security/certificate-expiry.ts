@@ -46,7 +46,7 @@ export class CertificateExpiry {
     return {
       name: 'samsa_certificate_expiry_timestamp_seconds',
       type: 'gauge',
-      help: 'Time at which the certificate of a listener, or the first of its issuers, expires.',
+      help: 'Time at which the certificate of a listener expires, or one of its issuer certificates if that is earlier.',
       samples: this.#expiries().map(({ listener, expiresAt }) => ({ labels: { listener }, value: expiresAt / 1000 })),
     }
   }

@@ -131,7 +131,7 @@ function readStore(key: string, location: string): Buffer {
   // The first bytes of Java's own formats, JKS and JCEKS.
   if (['feedfeed', 'cececece'].includes(content.toString('hex', 0, 4)))
     throw new StartError(
-      `${key}: ${location} has Java's own format.\n  Convert it: keytool -importkeystore -srckeystore ${location} -destkeystore ${location}.p12 -deststoretype PKCS12`,
+      `${key}: ${location} is a Java keystore in JKS format, which is not supported.\n  Convert it: keytool -importkeystore -srckeystore ${location} -destkeystore ${location}.p12 -deststoretype PKCS12`,
     )
   return content
 }

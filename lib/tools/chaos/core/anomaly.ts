@@ -8,7 +8,7 @@ export const anomalyKinds = {
   reordered: 'stored after a later record of the same producer',
   changed: 'an offset whose record has changed',
   misplaced: 'not at the acknowledged offset',
-  foreign: 'read, but never sent, or rejected',
+  foreign: 'read, although it was never sent or was rejected',
   gap: 'offsets that a reader did not receive',
   back: 'a high watermark that decreased',
   exposed: 'read beyond the high watermark of the same response',

@@ -84,7 +84,7 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
     for (const note of notesOn(plan, processes)) print(note)
     if (ending === 'interrupted') print('Interrupted: missing output was not checked.')
     else if (passed)
-      print(`${styled('GREEN', 'green')}  every record had its normal output ${outcomeText(flags.expect)}.`)
+      print(`${styled('GREEN', 'green')}  every record produced its expected output ${outcomeText(flags.expect)}.`)
     print(`     Repeat: --seed ${seed}      Timeline: ${page}      History: ${history}`)
   }
   return passed ? (ending === 'interrupted' ? exit.interrupted : exit.ok) : exit.failed

@@ -58,7 +58,7 @@ export async function chaosDiskLoss(kind: DiskLossKind, words: readonly string[]
   const outcomes = ids.map((id) => {
     const node = started.find((each) => each.id === id)
     return node === undefined
-      ? changed({ id, pid: null }, `${done}, and stays down until "samsa chaos start ${id}${dirFlag(dir)}"`)
+      ? changed({ id, pid: null }, `${done}, and stays down until you run "samsa chaos start ${id}${dirFlag(dir)}"`)
       : changed(node, `${done}, and has restarted`)
   })
   printOutcomes(kind, outcomes, startedAt, flags)

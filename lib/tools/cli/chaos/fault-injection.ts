@@ -111,7 +111,10 @@ export async function splitNodes(
     members.map(async (node): Promise<FaultOutcome> => {
       const peers = otherSides(node.id)
       if (!reachable.includes(node.id))
-        return { ...unchanged(node, 'could not be contacted, so the links were cut at its peers'), faults: null }
+        return {
+          ...unchanged(node, 'could not be contacted, so the fault was injected into its peers instead'),
+          faults: null,
+        }
       return {
         ...changed(node, `is cut off from ${nodeNames(peers)}`),
         faults: await request(state, node, { faults: [{ kind: 'cut', peers, direction: 'both' }] }, timeoutMs),
@@ -161,7 +164,7 @@ async function healLinks(
   const after = before.length === 0 ? before : await request(state, node, { heal: peers }, timeoutMs)
   return JSON.stringify(before) === JSON.stringify(after)
     ? undefined
-    : { ...changed(node, `has its links to ${nodeNames(peers)} healed`), faults: after }
+    : { ...changed(node, `is reconnected to ${nodeNames(peers)}`), faults: after }
 }
 
 /** Returns the faults of each broker that responds, keyed by node id. */

@@ -102,7 +102,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
     )
     .option(
       '--faults <kinds>',
-      `comma-separated faults to inject: ${faultKinds.join(', ')}; only on request: ${diskLossKinds.join(', ')}`,
+      `comma-separated faults to inject: ${faultKinds.join(', ')}; injected only if listed: ${diskLossKinds.join(', ')}`,
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .addOption(
@@ -153,7 +153,7 @@ const declareApplication = (chaos: CliCommand) =>
     )
     .option(
       '--match <place>',
-      'where an input record has its id: a JSON field, key or header:NAME; id=order.id also says where its output has it',
+      'location of the id in an input record: a JSON field, key or header:NAME; id=order.id also specifies the field in the output',
       'id',
     )
     .option('--sample <file>', 'records to send: JSON, CSV, TSV or plain text (default: small JSON objects)')
@@ -173,7 +173,10 @@ const declareApplication = (chaos: CliCommand) =>
       '--reset <command>',
       "a command that resets the application's own data between the runs without and with faults",
     )
-    .option('--ordered', 'require the output of each key to be in order, even if it is not without faults')
+    .option(
+      '--ordered',
+      'require the output of each key to be in order, even if it is out of order in the run without faults',
+    )
     .addOption(
       new Option('--expect <promise>', 'delivery guarantee to check').choices(expectations).default('exactly-once'),
     )
@@ -202,7 +205,7 @@ export const declareChaosApp = (chaos: CliCommand) =>
     .option('--start <seconds>', 'how long the application may take to start consuming', positiveNumber, 10)
     .option(
       '--recovery <seconds>',
-      'how long the application may make no progress after the last fault',
+      'how long the application may go without progress after the last fault',
       positiveNumber,
       30,
     )

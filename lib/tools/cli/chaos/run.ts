@@ -43,7 +43,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
   const actions = chaosActions(flags.dir, 30_000)
   if (scheduleOf(options).length === 0)
     throw usageFailure(
-      `${flags.seconds} s are too short for a fault.`,
+      `a run of ${flags.seconds} s is too short to inject a fault.`,
       'Increase --seconds, or reduce --pause-between.',
     )
   // `heal` fails if fault injection is disabled, so calling it here reports that problem before the run starts.

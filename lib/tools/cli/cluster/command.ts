@@ -17,7 +17,9 @@ export function addCluster(program: CliCommand): void {
   declareDecommission(cluster).handler(async () => (await import('./decommission.ts')).clusterDecommission)
   cluster
     .command('enable-share-groups')
-    .description('enable share groups in a cluster that an earlier release has created, once all nodes are upgraded')
+    .description(
+      'enable share groups in a cluster that was created with an earlier release, once all nodes are upgraded',
+    )
     .dryRunOption()
     .clientOptions()
     .examples('samsa cluster enable-share-groups')

@@ -77,7 +77,7 @@ async function checkedRoles(
   const absent = `${nodeNames(unknown)} ${unknown.length === 1 ? 'is' : 'are'} not part of the cluster`
   if (unknown.length === ids.length)
     throw new Failure(exit.notFound, `${absent}. Nodes: ${[...known].sort((a, b) => a - b).join(', ')}.`)
-  if (unknown.length > 0) say(`Skipping what is already removed: ${absent}.`)
+  if (unknown.length > 0) say(`Skipping nodes that are already removed: ${absent}.`)
   const staying = voters.filter((id) => !ids.includes(id))
   const leaving = voters.filter((id) => ids.includes(id))
   if (staying.length === 0)

@@ -32,7 +32,7 @@ export type RebalanceFlags = FlagsOf<typeof declareRebalance>
 export const declareDecommission = (cluster: CliCommand) =>
   cluster
     .command('decommission')
-    .description('move all replicas off nodes, remove their votes, and unregister them once they have stopped')
+    .description('move all replicas off nodes, remove them from the voters, and unregister them once they have stopped')
     .argument('<nodes...>', 'ids of the nodes', integers(0))
     .option('--throttle <bytes>', throttleHelp, byteCount)
     .option('--wait [seconds]', 'also wait for the nodes to be stopped, optionally with a timeout', positiveNumber)

@@ -20,7 +20,7 @@ export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
     await requireLiveReplicas(cluster, timeoutMs)
     for (const id of await cordonedBrokers(cluster))
       say(
-        `Broker ${id} is cordoned and gets no replicas. "samsa config unset broker ${id} cordoned.log.dirs" changes that.`,
+        `Broker ${id} is cordoned and gets no replicas. To uncordon it, run "samsa config unset broker ${id} cordoned.log.dirs".`,
       )
     const moves = await requestedMoves(cluster, { resumes: true }, timeoutMs)
     const { partitions } = planJson(moves)

@@ -84,7 +84,8 @@ export function waitingReason(
   const busy = others.filter(({ assignment }) => assignment.length > 0)
   if (busy.length === 0) return undefined
   const held = busy.map((member) => `${nameOf(member)} has ${namesOf(member.assignment)}`)
-  const shown = held.length > 3 ? [...held.slice(0, 3), `${held.length - 3} more members have the rest`] : held
+  const shown =
+    held.length > 3 ? [...held.slice(0, 3), `${held.length - 3} more members have the remaining partitions`] : held
   return `the group has ${plural(group.members.length, 'member')}, and all partitions are assigned to others: ${shown.join('; ')}.${advice}`
 }
 

@@ -85,7 +85,7 @@ async function preview(flags: DownFlags): Promise<void> {
   const would = nodes.map(({ id, pid }) => `stop node ${id} (pid ${pid}).`)
   const isWiped = flags.wipe === true && state !== undefined
   if (isWiped) would.push(`delete all data in ${state.dir}.`)
-  const orphans = 'whether nodes of a deleted directory are still running and would be stopped'
+  const orphans = 'whether any nodes whose directory was deleted are still running and would be stopped'
   const notChecked = [state === undefined ? orphans : 'whether they stop in time']
   if (state === undefined && flags.json !== true)
     return say(`There is no cluster in ${flags.dir}. Not checked: ${orphans}.`)

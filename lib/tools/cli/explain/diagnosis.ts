@@ -123,7 +123,7 @@ function offlineAdvice(
   if (complete.length === 0 && replicas.length > 1 && (down.length === 0 || last.some(isAlive)))
     return [
       'Nothing can be written or read.',
-      'No replica is known to hold all acknowledged records. The controller compares the logs of the live replicas, and elects the best one within seconds.',
+      'No replica is known to hold all acknowledged records. The controller compares the logs of the live replicas, and elects the most complete one within seconds.',
     ]
   const candidates = complete.length > 0 ? complete : down
   const isLossCertain = candidates.length === 0

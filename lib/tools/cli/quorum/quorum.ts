@@ -111,7 +111,7 @@ export async function quorumRemoveVoter(text: string, flags: DryRunFlags): Promi
     const member = quorum.voters.find((replica) => replica.id === id)
     if (given === undefined && member === undefined) throw notVoterFailure(id, quorum)
     if (quorum.voters.length === 1 && member !== undefined)
-      throw new Failure(exit.conflict, `node ${id} is the only voter, and a quorum needs one.`, {
+      throw new Failure(exit.conflict, `node ${id} is the only voter, and a quorum needs at least one.`, {
         advice: 'Add another voter first: "samsa quorum add-voter NODE".',
       })
     if (flags.dryRun === true) {

@@ -41,7 +41,9 @@ function planLines({ clusterId, nodeId, removedVoters, metadata, topics, partiti
     ])
   return [
     `Node ${nodeId} becomes the only voter of cluster ${clusterId}.`,
-    ...(removed.length === 0 ? [] : [`The votes of ${nodeNames(removed)} are removed, and the old quorum is fenced.`]),
+    ...(removed.length === 0
+      ? []
+      : [`The voter set no longer includes ${nodeNames(removed)}, and the old quorum is fenced.`]),
     `The metadata is taken from node ${metadata.nodeId}: ${plural(topics, 'topic')} up to offset ${metadata.endOffset}${time}.`,
     '',
     'What may be lost:',

@@ -64,7 +64,7 @@ export class RedriveReport {
       print(`\n${table(['LETTER', 'SOURCE', 'KEY', 'VALUE'], examples)}${more}`)
     }
     for (const { partition, offset, problem } of this.#problems)
-      say(`Letter ${partition}:${offset} cannot be sent: ${shortened(problem, 300)}.`)
+      say(`Dead letter ${partition}:${offset} cannot be sent: ${shortened(problem, 300)}.`)
     const skipped = [
       ...(alreadySent > 0 ? [`${count(alreadySent)} already sent`] : []),
       ...(notSelected > 0 ? [`${count(notSelected)} not selected`] : []),

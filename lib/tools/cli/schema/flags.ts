@@ -81,10 +81,10 @@ export const declareSet = (schema: CliCommand) =>
     .argument('[subject]', subjectHelp)
     .option('--compatibility <level>', compatibilityLevels.join(', '), level)
     .addOption(
-      new Option('--policy <name>', 'lenient lets a JSON Schema add properties to open objects').choices([
-        'strict',
-        'lenient',
-      ]),
+      new Option(
+        '--policy <name>',
+        'with "lenient", a JSON Schema may add properties to objects that allow additional properties',
+      ).choices(['strict', 'lenient']),
     )
     .dryRunOption()
     .option(...registryOption)
@@ -97,7 +97,7 @@ export const declareDelete = (schema: CliCommand) =>
     .description('soft-delete a subject or one version; its records can still be decoded')
     .argument('<subject>', subjectHelp)
     .argument('[version]', 'delete only this version', integer(1))
-    .option('--permanent', 'remove what has been soft-deleted; its records can no longer be decoded')
+    .option('--permanent', 'permanently remove a soft-deleted subject or version; its records can no longer be decoded')
     .dryRunOption()
     .option(...registryOption)
     .clientOptions()
@@ -106,7 +106,7 @@ export const declareDelete = (schema: CliCommand) =>
 export const declareTakeover = (schema: CliCommand) =>
   schema
     .command('takeover')
-    .description('let Samsa write to the topic _schemas after another registry; stop that registry first')
+    .description('take over the topic _schemas from another schema registry; stop that registry first')
     .dryRunOption()
     .clientOptions()
     .examples('samsa schema takeover')

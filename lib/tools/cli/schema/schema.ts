@@ -116,7 +116,7 @@ export async function schemaRegister(subject: string, file: string, flags: Regis
     if (flags.json === true) printJson({ subject, version, id, isNew, ...check })
     else
       print(
-        `${isNew ? 'Registered' : 'The schema already is'} version ${version} of subject "${subject}", with id ${id}.`,
+        `${isNew ? 'Registered' : 'The schema is already registered as'} version ${version} of subject "${subject}", with id ${id}.`,
       )
     return exit.ok
   })

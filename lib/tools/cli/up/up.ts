@@ -42,7 +42,7 @@ export async function up(flags: UpFlags): Promise<number> {
   rejectReservedKeys(flags.set ?? [])
   if (flags.host !== undefined) await checkHost(flags.host)
   if (flags.topics !== undefined && !flags.wait)
-    throw usageFailure('--topics must wait until the nodes are ready.', 'Omit --no-wait.')
+    throw usageFailure('--topics requires waiting until the nodes are ready.', 'Omit --no-wait.')
   const applyTopics =
     flags.topics === undefined ? undefined : await (await import('../topic/apply.ts')).prepareTopics(flags.topics)
   const dir = resolve(flags.dir)

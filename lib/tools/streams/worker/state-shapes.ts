@@ -80,7 +80,7 @@ export function compareShapes(plan: Plan, before: StateShapes): readonly string[
   const unused = Object.entries(before).flatMap(([name, { by }]) => (name in now || by === 'table' ? [] : `"${name}"`))
   if (unused.length > 0)
     messages.push(
-      `No longer used: ${unused.join(', ')}. The state is kept, and an operator with the same name would continue from it.`,
+      `No longer used: ${unused.join(', ')}. The state is kept, and is reused if an operator with the same name is added again.`,
     )
   return messages
 }

@@ -75,7 +75,7 @@ t.test('a failed ISR change request is retried after a backoff', async (t) => {
 t.test('a rejected ISR change is retried after a backoff, or when newer metadata arrives', async (t) => {
   const { topic, produce, quorum, clock } = await heldBroker()
   const a = await topic('a', 1, {}, all)
-  quorum.isrFailure = { error: 'INVALID_UPDATE_VERSION', message: 'partition epoch 7 is not the newest, 8' }
+  quorum.isrFailure = { error: 'INVALID_UPDATE_VERSION', message: 'partition epoch 7 is stale; the current epoch is 8' }
   const waiting = produce(a, batchOf(2), { timeoutMs: 1_000_000 })
   await advance(clock, lagMs + 400)
   const requests = quorum.isrChanges.length

@@ -29,21 +29,24 @@ t.test('a new member gets partitions in its first response, even within the assi
   t.equal(beat('a', 99).error, 'FENCED_MEMBER_EPOCH')
 })
 
-t.test('heartbeats request the state of subscribed partitions until the broker has created it', async (t) => {
-  const { world, beat, describe, of } = open()
-  const { creation, memberEpoch } = beat('a')
-  t.strictSame(creation, { partitions: of(0, 1) })
-  t.equal(beat('a', memberEpoch).creation, creation)
-  world.topic('orders', 3)
-  const grown = beat('a', memberEpoch).creation
-  world.request('shareStateCreated', { groupId, creation })
-  t.equal(beat('a').creation, grown, 'a report about the earlier partitions is ignored')
-  world.request('shareStateCreated', { groupId, creation: grown })
-  t.equal(beat('a').creation, undefined)
-  t.strictSame(describe().statePartitions, of(0, 1, 2))
-})
+t.test(
+  'heartbeats keep requesting the share state of subscribed partitions until the broker has created that state',
+  async (t) => {
+    const { world, beat, describe, of } = open()
+    const { creation, memberEpoch } = beat('a')
+    t.strictSame(creation, { partitions: of(0, 1) })
+    t.equal(beat('a', memberEpoch).creation, creation)
+    world.topic('orders', 3)
+    const grown = beat('a', memberEpoch).creation
+    world.request('shareStateCreated', { groupId, creation })
+    t.equal(beat('a').creation, grown, 'a report about the earlier partitions is ignored')
+    world.request('shareStateCreated', { groupId, creation: grown })
+    t.equal(beat('a').creation, undefined)
+    t.strictSame(describe().statePartitions, of(0, 1, 2))
+  },
+)
 
-t.test('a member that joins while the state is being deleted creates it again', async (t) => {
+t.test('if a member joins while the share state is being deleted, the state is created again', async (t) => {
   const { world, beat, of } = open()
   world.request('shareStateCreated', { groupId, creation: beat('a').creation })
   t.equal(world.request('removeSharePartitions', { groupId, partitions: of(0, 1) }).error, 'NON_EMPTY_GROUP')
@@ -68,12 +71,12 @@ t.test('a new coordinator keeps the members and their assignments, and expires s
   )
 })
 
-t.test('a full group rejects new members, but not its own', async (t) => {
+t.test('a full group rejects new members, but lets its existing members rejoin', async (t) => {
   const { beat } = open({ shareMaxSize: 1 })
   t.strictSame([beat('a').error, beat('b').error, beat('a').error], ['NONE', 'GROUP_MAX_SIZE_REACHED', 'NONE'])
 })
 
-t.test('an empty group never expires, and can be deleted only after its state', async (t) => {
+t.test('an empty group never expires, and can be deleted only after its share state has been deleted', async (t) => {
   const { world, beat, describe, of } = open()
   beat('a')
   beat('a', -1)

@@ -31,24 +31,27 @@ function connect(positions: FetchPositions) {
 const tracked = (positions: FetchPositions) =>
   positions.fetchers(undefined).map(({ topics }) => [...(topics.get('orders')?.values() ?? [])])
 
-t.test('a partition is dropped when a session forgets it or a full request omits it', (t) => {
-  const positions = new FetchPositions()
-  const { fetch } = connect(positions)
-  fetch(1, 0, { 0: 5, 1: 5, 2: 5 })
-  fetch(2, 1, { 0: 9 })
-  fetch(3, 2, {}, [1])
-  assertMatch(t, tracked(positions), [
-    [{ firstOffset: 5, offset: 9, droppedMs: undefined }, { droppedMs: 2 }, { droppedMs: undefined }],
-  ])
-  fetch(4, -1, { 1: 5 })
-  t.strictSame(
-    tracked(positions)[0]?.map(({ droppedMs }) => droppedMs),
-    [3, undefined, 3],
-  )
-  t.end()
-})
+t.test(
+  'the position of a partition is dropped when it is removed from the fetch session or omitted from a full request',
+  (t) => {
+    const positions = new FetchPositions()
+    const { fetch } = connect(positions)
+    fetch(1, 0, { 0: 5, 1: 5, 2: 5 })
+    fetch(2, 1, { 0: 9 })
+    fetch(3, 2, {}, [1])
+    assertMatch(t, tracked(positions), [
+      [{ firstOffset: 5, offset: 9, droppedMs: undefined }, { droppedMs: 2 }, { droppedMs: undefined }],
+    ])
+    fetch(4, -1, { 1: 5 })
+    t.strictSame(
+      tracked(positions)[0]?.map(({ droppedMs }) => droppedMs),
+      [3, undefined, 3],
+    )
+    t.end()
+  },
+)
 
-t.test('only steps back to the same offset count as one series of rewinds', (t) => {
+t.test('rewinds count as one series only if they return to the same offset', (t) => {
   const positions = new FetchPositions()
   const { fetch } = connect(positions)
   for (const [now, offset] of [10, 20, 12, 20, 15, 20, 15, 20, 15].entries()) fetch(now, -1, { 0: offset })
@@ -56,7 +59,7 @@ t.test('only steps back to the same offset count as one series of rewinds', (t) 
   t.end()
 })
 
-t.test('the number of positions is limited, and a closed connection releases its share', (t) => {
+t.test('the number of tracked positions is limited, and the positions of a closed connection no longer count', (t) => {
   const positions = new FetchPositions(3)
   const [first, second] = [connect(positions), connect(positions)]
   for (const { fetch } of [first, second]) fetch(1, -1, { 0: 0, 1: 0, 2: 0 })

@@ -85,14 +85,17 @@ const optOuts = {
   'sasl.oauthbearer.allow.unverified.issuer': 'true',
 }
 
-t.test('a token that has an audience is accepted only if that audience or the opt-out key is configured', async (t) => {
-  const audiences = [undefined, 'samsa', ['wiki', 'kafka'], 'wiki']
-  const outcomes = (configs: Configs) => Promise.all(audiences.map((aud) => outcome(configs, { aud, iss: 'login' })))
-  t.strictSame(await outcomes({}), ['app', otherAudience, otherAudience, otherAudience])
-  t.strictSame(await outcomes(expected), [otherAudience, 'app', 'app', otherAudience])
-  t.strictSame(await outcomes(optOuts), ['app', 'app', 'app', 'app'])
-  t.strictSame(await outcomes({ ...expected, ...optOuts }), [otherAudience, 'app', 'app', otherAudience])
-})
+t.test(
+  'a token that has an audience is accepted only if that audience is expected or unverified audiences are allowed',
+  async (t) => {
+    const audiences = [undefined, 'samsa', ['wiki', 'kafka'], 'wiki']
+    const outcomes = (configs: Configs) => Promise.all(audiences.map((aud) => outcome(configs, { aud, iss: 'login' })))
+    t.strictSame(await outcomes({}), ['app', otherAudience, otherAudience, otherAudience])
+    t.strictSame(await outcomes(expected), [otherAudience, 'app', 'app', otherAudience])
+    t.strictSame(await outcomes(optOuts), ['app', 'app', 'app', 'app'])
+    t.strictSame(await outcomes({ ...expected, ...optOuts }), [otherAudience, 'app', 'app', otherAudience])
+  },
+)
 
 t.test('the claims are checked for every algorithm', async (t) => {
   const cases: readonly (readonly [object, string])[] = [
@@ -122,7 +125,7 @@ t.test('the claims are checked for every algorithm', async (t) => {
   )
 })
 
-t.test('the startup warnings name the keys that are not set', async (t) => {
+t.test('the startup warnings list the config keys that are not set', async (t) => {
   const warnings = (configs: Configs): readonly unknown[] => {
     const messages: unknown[] = []
     const logger = { ...silentLogger, warn: (_: object, message: string) => void messages.push(message) }

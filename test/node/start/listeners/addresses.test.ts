@@ -12,7 +12,7 @@ function announced(entries: Parameters<typeof configOf>[0]): string {
   return formatAddress(peerEndpoint(config, listener, listener.port || 5555))
 }
 
-t.test('a controller announces the address at which the other nodes know it', async (t) => {
+t.test('a controller advertises the address that the other nodes use to reach it', async (t) => {
   const cases = [
     // The peer listener, controller.quorum.voters, advertised.listeners, and the expected address.
     [':9093', '1@pod-1.svc:9093,2@pod-2.svc:9093', '', 'pod-1.svc:9093'],

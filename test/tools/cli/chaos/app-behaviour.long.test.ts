@@ -98,18 +98,21 @@ t.test('an application that commits its records before it flushes a batch fails'
   )
 })
 
-t.test('output that repeats another field than the id is a usage error, which suggests that field', async (t) => {
-  const sample = join(folder, 'numbers.jsonl')
-  await writeFile(sample, '{"id": 1, "item": "tea", "orderNumber": "A-1"}\n')
-  const program = `await copy(({ item, orderNumber }) => [['invoices', { id: 'INV-7', item, order: orderNumber }]])`
-  assertMatch(t, await check('own-id', program, ['--out', 'invoices', '--sample', sample, '--recovery', '10']), {
-    code: 2,
-    stdout: '',
-    stderr: /cannot relate the output in invoices to the input[^]*"INV-7"[^]*Use --match orderNumber\./,
-  })
-})
+t.test(
+  'if the output contains an input field other than the id, the usage error suggests matching on that field',
+  async (t) => {
+    const sample = join(folder, 'numbers.jsonl')
+    await writeFile(sample, '{"id": 1, "item": "tea", "orderNumber": "A-1"}\n')
+    const program = `await copy(({ item, orderNumber }) => [['invoices', { id: 'INV-7', item, order: orderNumber }]])`
+    assertMatch(t, await check('own-id', program, ['--out', 'invoices', '--sample', sample, '--recovery', '10']), {
+      code: 2,
+      stdout: '',
+      stderr: /cannot relate the output in invoices to the input[^]*"INV-7"[^]*Use --match orderNumber\./,
+    })
+  },
+)
 
-t.test('an application without any output is a usage error, which shows what was sent', async (t) => {
+t.test('if the application writes no output, the usage error shows the records that were sent', async (t) => {
   assertMatch(t, await check('nothing', 'await copy(() => [])', ['--out', 'invoices', '--recovery', '10']), {
     code: 2,
     stdout: '',

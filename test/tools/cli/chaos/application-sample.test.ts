@@ -34,14 +34,14 @@ async function sent(name: string, content: string | Buffer, place = 'id', keys =
 
 const values = async (...args: Parameters<typeof sent>) => (await sent(...args)).map(([, value]) => value)
 
-t.test('everything but the id stays as it was typed', async (t) => {
+t.test('a sample record is sent unchanged except for its id', async (t) => {
   const rest = '"account": 1234567890123456789, "price":10.50,"weight":20.0,"note":"\\u00e9 \\"id\\": 1"'
   t.strictSame(await values('a.jsonl', `{${rest},"order":{"id": 7},"id":7}`, 'order.id'), [
     `{${rest},"order":{"id": ${serial}},"id":7}`,
   ])
 })
 
-t.test('an id keeps its form', async (t) => {
+t.test('a generated id has the same format as the id in the sample', async (t) => {
   const ids = ['6f1c2a3e-9b1d-4c55-8a10-0d2f7e5b9c01', 'ORD-2024-17', '01ARZ3NDEKTSV4RRFFQ69G5FAV', '17', 'first']
   const made = await values('ids.jsonl', ids.map((id) => JSON.stringify({ id })).join('\n'))
   t.strictSame(
@@ -71,25 +71,28 @@ t.test('JSON documents, CSV and TSV give the same records', async (t) => {
   for (const [name, content] of Object.entries(files)) t.strictSame(await values(name, content), expected, name)
 })
 
-t.test('a column is numeric only if no cell would change', async (t) => {
+t.test('a column is sent as numbers only if the conversion would not change any cell', async (t) => {
   t.strictSame(await values('zip.csv', 'id;zip;paid;sum\n1;01234;TRUE;1,234\n2;12345;;5\n'), [
     `{"id":${serial},"zip":"01234","paid":true,"sum":"1,234"}`,
     `{"id":${serial + 1},"zip":"12345","paid":null,"sum":"5"}`,
   ])
 })
 
-t.test('keys and headers of the sample are sent, and a key that repeats the id follows it', async (t) => {
-  const records =
-    '{"key":"c1","value":{"id":1},"headers":{"type":"new"}}\n{"key":"2","value":"{\\"id\\":2}","offset":9}'
-  t.strictSame(await sent('records.jsonl', records), [
-    ['c1', `{"id":${serial}}`, 'new'],
-    [`${serial + 1}`, `{"id":${serial + 1}}`],
-  ])
-  t.strictSame(await sent('keyed.csv', 'id,customer\n1,c7\n', 'id', { keyField: 'customer' }), [
-    ['c7', `{"id":${serial},"customer":"c7"}`],
-  ])
-  t.strictSame(await sent('log.txt', '[INFO] a, b\n', 'header:trace'), [[null, '[INFO] a, b', `${serial}`]])
-})
+t.test(
+  'keys and headers of the sample are sent, and a key that equals the id is replaced with the new id',
+  async (t) => {
+    const records =
+      '{"key":"c1","value":{"id":1},"headers":{"type":"new"}}\n{"key":"2","value":"{\\"id\\":2}","offset":9}'
+    t.strictSame(await sent('records.jsonl', records), [
+      ['c1', `{"id":${serial}}`, 'new'],
+      [`${serial + 1}`, `{"id":${serial + 1}}`],
+    ])
+    t.strictSame(await sent('keyed.csv', 'id,customer\n1,c7\n', 'id', { keyField: 'customer' }), [
+      ['c7', `{"id":${serial},"customer":"c7"}`],
+    ])
+    t.strictSame(await sent('log.txt', '[INFO] a, b\n', 'header:trace'), [[null, '[INFO] a, b', `${serial}`]])
+  },
+)
 
 t.test('lines of any text format are sent as they are, with a placeholder or a key for the id', async (t) => {
   t.strictSame(await values('scans.xml', '<scan id="sc-{{id}}"/>\n'), [`<scan id="sc-${serial}"/>`])
@@ -114,7 +117,7 @@ t.test('the key of a lookup record is its id or its first field', async (t) => {
   )
 })
 
-t.test('a malformed sample is rejected with its line', async (t) => {
+t.test('a malformed sample is rejected with the line number', async (t) => {
   await assertRejects(t, sent('bad.jsonl', '{"id":1}\n{"id":2,}\n'), {
     message: /record in line 2 is not a valid JSON/,
   })
@@ -122,7 +125,7 @@ t.test('a malformed sample is rejected with its line', async (t) => {
   await assertRejects(t, sent('bad.csv', 'id,item\n1,tea\n2,tea,green\n3,cake\n'), { message: /line 3 has 3 cells/ })
 })
 
-t.test('an id is found anywhere in an output, unless --match names the place', async (t) => {
+t.test('an id is found anywhere in an output record, unless --match specifies its location', async (t) => {
   const link = (value: string, place = 'id', headers: { key: string; value: Buffer }[] = []) => {
     const strings = stringsOf({ key: null, value: Buffer.from(value), headers })
     const found = serialsByPlace(strings, (number) => Math.abs(number - serial) < 5)
@@ -138,11 +141,14 @@ t.test('an id is found anywhere in an output, unless --match names the place', a
   t.equal(link(`{"order":${serial}}`, 'id=number'), undefined)
 })
 
-t.test('a run continues after the ids of a run that was faster than the clock', async (t) => {
-  const now = 1_800_000_000_000
-  const first = firstSerial(now, undefined)
-  t.strictSame(
-    [firstSerial(now + 1000, first + 5000), firstSerial(now + 1000, first + 50)],
-    [first + 5000, first + 100],
-  )
-})
+t.test(
+  'a run does not reuse the ids of an earlier run, even if that run generated ids faster than the clock advanced',
+  async (t) => {
+    const now = 1_800_000_000_000
+    const first = firstSerial(now, undefined)
+    t.strictSame(
+      [firstSerial(now + 1000, first + 5000), firstSerial(now + 1000, first + 50)],
+      [first + 5000, first + 100],
+    )
+  },
+)

@@ -231,7 +231,7 @@ t.test('chaos handles nodes that have fault injection disabled, and dedicated co
   const controller = (await status()).nodes.find(({ port }) => port === null)?.id ?? 0
   assertMatch(t, await must(`chaos isolate ${controller}`), /is isolated/, 'the fault is applied by its peers')
   await until('the quorum is lost', async () => (await status()).quorum === null)
-  assertMatch(t, await must(`chaos heal ${controller}`), /Node 1 .+ has its links to node \d healed/)
+  assertMatch(t, await must(`chaos heal ${controller}`), /Node 1 .+ is reconnected to node \d/)
   await until('the quorum is back', async () => (await status()).quorum !== null)
   assertExcludes(
     t,

@@ -89,7 +89,7 @@ t.test('a run with kill, pause and stop faults passes, and "chaos check" gives t
   })
 
   assertMatch(t, await run(`chaos check ${join(folder, 'nothing')}`), { code: 5, stderr: /does not exist/ })
-  assertMatch(t, await run('chaos run --seconds 1'), { code: 2, stderr: /1 s are too short for a fault/ })
+  assertMatch(t, await run('chaos run --seconds 1'), { code: 2, stderr: /1 s is too short to inject a fault/ })
   assertMatch(t, await run('chaos run --faults kill,storm'), { code: 2, stderr: /"storm" is not a kind of fault/ })
   assertMatch(t, await run('chaos kill 2'), { code: 0 })
   assertMatch(t, await run('chaos run --seconds 5'), {

@@ -38,7 +38,7 @@ t.test('without --kafka-env, one warning lists the variables that would apply', 
   assertMatch(t, await start(t), { nodeId: 1, warnings: [{ variables: ['KAFKA_NODE_ID'], msg: /--kafka-env/ }] })
 })
 
-t.test('a conflict between configs names their variables', async (t) => {
+t.test('the error for conflicting configs names the environment variables that set them', async (t) => {
   const env = { KAFKA_NODE_ID: '1', KAFKA_BROKER_ID: '2' }
   assertMatch(t, await runChild(process.execPath, [program, 'node', 'start', '--kafka-env'], { env }), {
     code: 2,

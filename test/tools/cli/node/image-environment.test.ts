@@ -28,25 +28,31 @@ function values(environment: Environment, file?: Record<string, string>): Record
   return Object.fromEntries([...entries].map(([key, { value }]) => [key, value]))
 }
 
-t.test('without variables, a node serves localhost:9092 from the data directory of the images', async (t) => {
-  t.strictSame(values({ PATH: '/bin', KAFKA_LISTENERS: '', CLUSTER_ID: '' }), {
-    listeners: 'PLAINTEXT://:9092',
-    'advertised.listeners': 'PLAINTEXT://localhost:9092',
-    'log.dir': '/var/lib/kafka/data',
-  })
-  assertMatch(t, values({ KAFKA_CFG_NODE_ID: '0' }), {
-    'log.dir': '/bitnami/kafka/data',
-    'ssl.client.auth': 'required',
-  })
-})
+t.test(
+  'without environment variables, a node listens on localhost:9092 and uses the data directory of the Kafka images',
+  async (t) => {
+    t.strictSame(values({ PATH: '/bin', KAFKA_LISTENERS: '', CLUSTER_ID: '' }), {
+      listeners: 'PLAINTEXT://:9092',
+      'advertised.listeners': 'PLAINTEXT://localhost:9092',
+      'log.dir': '/var/lib/kafka/data',
+    })
+    assertMatch(t, values({ KAFKA_CFG_NODE_ID: '0' }), {
+      'log.dir': '/bitnami/kafka/data',
+      'ssl.client.auth': 'required',
+    })
+  },
+)
 
-t.test('a node of a cluster, or with the variables of Bitnami, advertises its host name by default', async (t) => {
-  for (const environment of [
-    { KAFKA_CFG_NODE_ID: '0' },
-    { KAFKA_NODE_ID: '1', KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:1,2@b:1' },
-  ])
-    t.equal(values(environment)['advertised.listeners'], 'PLAINTEXT://:9092')
-})
+t.test(
+  'a node advertises its host name by default if it is part of a cluster or uses the Bitnami variables',
+  async (t) => {
+    for (const environment of [
+      { KAFKA_CFG_NODE_ID: '0' },
+      { KAFKA_NODE_ID: '1', KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:1,2@b:1' },
+    ])
+      t.equal(values(environment)['advertised.listeners'], 'PLAINTEXT://:9092')
+  },
+)
 
 t.test('variable names are converted to config keys', async (t) => {
   const keys = {
@@ -111,24 +117,27 @@ t.test('variables of the JVM, ZooKeeper and Kubernetes are skipped, and unknown 
   t.strictSame(configVariables({ ...environment, KAFKA_NODE_ID: '1' }), ['KAFKA_NODE_ID'])
 })
 
-t.test('a ZooKeeper broker that has peers must list them, instead of starting a separate cluster', async (t) => {
-  const broker = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://one:9092' }
-  const single = { ...broker, KAFKA_BROKER_ID: '1', KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1' }
-  t.equal(values(single)['listeners'], 'PLAINTEXT://0.0.0.0:9092')
-  for (const environment of [
-    { ...broker, KAFKA_BROKER_ID: '1' },
-    { ...single, KAFKA_BROKER_ID: '2' },
-    { ...single, KAFKA_DEFAULT_REPLICATION_FACTOR: '2' },
-  ]) {
-    assertThrows(t, () => read(environment), {
-      problems: [/^KAFKA_ZOOKEEPER_CONNECT: .* KAFKA_CONTROLLER_QUORUM_VOTERS/],
-    })
-    const listed = values({ ...environment, KAFKA_CONTROLLER_QUORUM_VOTERS: '1@one:9099,2@two:9099' })
-    t.equal(listed['listeners'], 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9099')
-  }
-  const secured = values({ ...single, KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.authorizer.AclAuthorizer' })
-  t.equal(secured['authorizer.class.name'], standardAuthorizer)
-})
+t.test(
+  'a broker with a ZooKeeper config and peers must list the voters, so that it does not start a separate cluster',
+  async (t) => {
+    const broker = { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181', KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://one:9092' }
+    const single = { ...broker, KAFKA_BROKER_ID: '1', KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '1' }
+    t.equal(values(single)['listeners'], 'PLAINTEXT://0.0.0.0:9092')
+    for (const environment of [
+      { ...broker, KAFKA_BROKER_ID: '1' },
+      { ...single, KAFKA_BROKER_ID: '2' },
+      { ...single, KAFKA_DEFAULT_REPLICATION_FACTOR: '2' },
+    ]) {
+      assertThrows(t, () => read(environment), {
+        problems: [/^KAFKA_ZOOKEEPER_CONNECT: .* KAFKA_CONTROLLER_QUORUM_VOTERS/],
+      })
+      const listed = values({ ...environment, KAFKA_CONTROLLER_QUORUM_VOTERS: '1@one:9099,2@two:9099' })
+      t.equal(listed['listeners'], 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9099')
+    }
+    const secured = values({ ...single, KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.authorizer.AclAuthorizer' })
+    t.equal(secured['authorizer.class.name'], standardAuthorizer)
+  },
+)
 
 t.test('keystores and their passwords come from the secrets directory', async (t) => {
   assertMatch(t, values({ KAFKA_SSL_KEYSTORE_FILENAME: 'node.p12', KAFKA_SSL_KEYSTORE_CREDENTIALS: 'password' }), {

@@ -22,7 +22,7 @@ const springOrigin = (prefix: string, topic: string, partition: number, offset: 
   [`${prefix}offset`]: Buffer.from([0, 0, 0, 0, 0, 0, 0, offset]),
 })
 
-t.test('the letters of a share group are previewed, selected, and sent only once', async (t) => {
+t.test('the dead letters of a share group are previewed, selected, and sent only once', async (t) => {
   await create('jobs', [])
   const records = [1, 2, 3].map((id) => ({ key: `k${id}`, value: `{"id":${id}}`, headers: { trace: `t${id}` } }))
   await producer.send('jobs', records)
@@ -49,7 +49,7 @@ t.test('the letters of a share group are previewed, selected, and sent only once
   t.equal((await valuesOf('jobs')).length, 6)
 })
 
-t.test('the headers of other frameworks are understood, and repeated letters count as one', async (t) => {
+t.test('the headers of other frameworks are understood, and duplicate dead letters count as one', async (t) => {
   await admin.createTopic('source', { partitions: 2 })
   await admin.createTopic('errors', { partitions: 1 })
   const connect = { ...origin('__connect.errors.', 'source', 1, 7), '__connect.errors.exception.message': 'Bad row' }
@@ -78,44 +78,47 @@ t.test('the headers of other frameworks are understood, and repeated letters cou
   )
 })
 
-t.test("Kafka's letters without a copy are completed from the source, and unusable letters are reported", async (t) => {
-  await admin.createTopic('originals', { partitions: 1 })
-  await admin.createTopic('pointers', { partitions: 1 })
-  await producer.send(
-    'originals',
-    ['deleted', 'kept', 'copied'].map((value) => ({ value, headers: { own: value } })),
-  )
-  await admin.deleteRecords({ topic: 'originals', partition: 0, nextOffset: 1 })
-  const pointer = (topic: string, offset: number) => ({
-    value: null,
-    headers: origin('__dlq.errors.', topic, 0, offset),
-  })
-  await producer.send('pointers', [
-    pointer('originals', 0),
-    pointer('originals', 1),
-    { ...pointer('originals', 2), value: 'copied' },
-    pointer('missing', 0),
-    { value: 'x', headers: origin('__connect.errors.', '__consumer_offsets', 0, 0) },
-    { value: 'no headers' },
-  ])
-  const result = await run('pointers', '--execute')
-  t.equal(result.code, 1)
-  t.strictSame(result.stderr.trimEnd().split('\n'), [
-    'Letter 0:0 cannot be sent: it has no copy, and the original record is gone.',
-    'Letter 0:3 cannot be sent: its source topic "missing" does not exist.',
-    'Letter 0:4 cannot be sent: its source "__consumer_offsets" is an internal topic.',
-    'Letter 0:5 cannot be sent: its headers do not name a source record.',
-    'Sent 2 dead letters. Skipped: 4 that cannot be sent.',
-  ])
-  assertMatch(t, await json('pointers', '--to', 'originals', '--where', '_offset = 5', '--execute'), { selected: 1 })
-  assertMatch(t, (await read('originals', 5)).slice(2), [
-    { value: 'kept', headers: { own: 'kept' } },
-    { value: 'copied', headers: { own: 'copied' } },
-    { value: 'no headers' },
-  ])
-})
+t.test(
+  'dead letters from Kafka that lack a copy of the record are read from the source topic, and unusable ones are reported',
+  async (t) => {
+    await admin.createTopic('originals', { partitions: 1 })
+    await admin.createTopic('pointers', { partitions: 1 })
+    await producer.send(
+      'originals',
+      ['deleted', 'kept', 'copied'].map((value) => ({ value, headers: { own: value } })),
+    )
+    await admin.deleteRecords({ topic: 'originals', partition: 0, nextOffset: 1 })
+    const pointer = (topic: string, offset: number) => ({
+      value: null,
+      headers: origin('__dlq.errors.', topic, 0, offset),
+    })
+    await producer.send('pointers', [
+      pointer('originals', 0),
+      pointer('originals', 1),
+      { ...pointer('originals', 2), value: 'copied' },
+      pointer('missing', 0),
+      { value: 'x', headers: origin('__connect.errors.', '__consumer_offsets', 0, 0) },
+      { value: 'no headers' },
+    ])
+    const result = await run('pointers', '--execute')
+    t.equal(result.code, 1)
+    t.strictSame(result.stderr.trimEnd().split('\n'), [
+      'Dead letter 0:0 cannot be sent: it does not contain a copy of the record, and the original record no longer exists.',
+      'Dead letter 0:3 cannot be sent: its source topic "missing" does not exist.',
+      'Dead letter 0:4 cannot be sent: its source "__consumer_offsets" is an internal topic.',
+      'Dead letter 0:5 cannot be sent: its headers do not name a source record.',
+      'Sent 2 dead letters. Skipped: 4 that cannot be sent.',
+    ])
+    assertMatch(t, await json('pointers', '--to', 'originals', '--where', '_offset = 5', '--execute'), { selected: 1 })
+    assertMatch(t, (await read('originals', 5)).slice(2), [
+      { value: 'kept', headers: { own: 'kept' } },
+      { value: 'copied', headers: { own: 'copied' } },
+      { value: 'no headers' },
+    ])
+  },
+)
 
-t.test('concurrent runs together send each letter once', async (t) => {
+t.test('concurrent runs send each dead letter only once in total', async (t) => {
   await admin.createTopic('many', { partitions: 1 })
   await admin.createTopic('many-errors', { partitions: 1 })
   const values = numbers(3500)
@@ -128,7 +131,7 @@ t.test('concurrent runs together send each letter once', async (t) => {
   t.strictSame(await valuesOf('many'), values)
 })
 
-t.test('mistakes in the arguments are reported', async (t) => {
+t.test('invalid arguments are reported', async (t) => {
   assertMatch(t, await run('nothing'), { stderr: /topic "nothing" does not exist/ })
   assertMatch(t, await run('errors', '--where', 'id ='), { code: 2, stderr: /--where is invalid/ })
   assertMatch(t, await run('many', '--where', 'idd = 1'), { code: 0, stderr: /no record has a value for "idd"/ })

@@ -127,7 +127,7 @@ export class ClassicGroup implements GroupKind {
   /** Adds a member. The first one sets the group's protocol type and becomes its leader. */
   add(member: ClassicMember, protocolType: string): void {
     if (member.groupInstanceId !== null) {
-      assert(!this.#instances.has(member.groupInstanceId), `instance ${member.groupInstanceId} is a member already`)
+      assert(!this.#instances.has(member.groupInstanceId), `instance ${member.groupInstanceId} is already a member`)
       this.#instances.set(member.groupInstanceId, member.memberId)
     }
     if (this.members.size === 0) this.protocolType = protocolType

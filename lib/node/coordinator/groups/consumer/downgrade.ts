@@ -31,13 +31,13 @@ export function downgrade(op: Operation, group: ConsumerGroup): void {
   const { groupId } = group
   const before = [...group.members]
   const protocol = commonProtocol(before)
-  assert(protocol !== undefined, `all members of group ${groupId} support a common protocol`)
+  assert(protocol !== undefined, `all members of group ${groupId} must support a common protocol`)
   const record = classicRecord(op, group, before, protocol)
   for (const memberId of [...group.timers.keys()]) cancelTimers(op, group, memberId)
   for (const record of group.tombstones()) op.apply(record)
   op.apply(record)
   const classic = op.groups.get(groupId)
-  assert(classic?.kind === 'classic', `group ${groupId} is classic now`)
+  assert(classic?.kind === 'classic', `group ${groupId} must be a classic group after the downgrade`)
   for (const [memberId, { classic: classicMetadata }] of before) {
     // The record stores the metadata of only one protocol, but the next protocol selection needs all of them.
     const member = classic.members.get(memberId)

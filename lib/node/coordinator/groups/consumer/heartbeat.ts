@@ -109,7 +109,7 @@ function toConsumerGroup(op: Operation, existingGroup: Group | undefined, groupI
     op.groups.put(new ConsumerGroup(groupId))
   }
   const group = op.groups.get(groupId)
-  assert(group?.kind === 'consumer', `group ${groupId} is a consumer group now`)
+  assert(group?.kind === 'consumer', `group ${groupId} must be a consumer group at this point`)
   for (const memberId of group.members.keys()) restartSession(op, group, memberId)
   return group
 }

@@ -24,7 +24,7 @@ export function plainExchange(check: CheckPassword): SaslExchange {
     if (authorizedAs !== '' && authorizedAs !== user)
       return rejected(
         user,
-        'asked to act for another user',
+        'the client requested an authorization id other than its user name',
         'Authentication failed: Client requested an authorization id that is different from username',
       )
     if (!(await check(user, password, signal)))

@@ -11,13 +11,13 @@ export interface CauseText {
 const descriptions = {
   'committed-before-work': {
     cause: 'The application commits offsets before it sends the output.',
-    check: 'Look for a commit, or an automatic commit, that does not wait for the handler.',
+    check: 'Look for a manual or automatic commit that does not wait for the handler.',
     fix: 'Commit an offset after its record is processed. If the output waits in an outbox, keep each entry pending until its send is acknowledged.',
   },
   'committed-before-stored': {
     cause: 'The offset was committed while the output was not stored yet, and then the process went down.',
     check:
-      'Look for sends that are not awaited, buffers that are not flushed, and commits that pass records which are still queued or in progress.',
+      'Look for sends that are not awaited, buffers that are not flushed, and commits that include records which are still queued or in progress.',
     fix: 'Commit an offset only when the output of its record, and of all earlier records in the partition, is stored.',
   },
   'began-at-end': {
@@ -36,14 +36,13 @@ const descriptions = {
     fix: 'Use the same group.id at every start and in every process.',
   },
   'marked-before-stored': {
-    cause:
-      'The application recorded the record as done before its output was stored, and skipped it after the restart.',
+    cause: 'The application marked the record as done before its output was stored, and skipped it after the restart.',
     check: 'Look for a table of processed ids, or a stored offset, that is written before the output.',
     fix: 'Mark a record as done after its output is stored, or in the same database transaction.',
   },
   'send-failed': {
     cause: 'A send failed or timed out during the fault, and the application went on without it.',
-    check: 'Look for send errors in the log, and for code that catches or never reads them.',
+    check: 'Look for send errors in the log, and for code that catches or ignores such errors.',
     fix: 'Check the result of every send, and retry or exit instead of committing the offset.',
   },
   'client-dropped': {
@@ -69,7 +68,7 @@ const descriptions = {
   'lost-state': {
     cause: 'The application has written no output since a restart, so it may depend on state that it does not rebuild.',
     check: 'Look for a table in memory that is filled from a topic with committed offsets, and for errors at startup.',
-    fix: 'Load all state at every start, before processing. If data from the run without faults is in the way, use --reset.',
+    fix: 'Load all state at every start, before processing. If leftover data from the run without faults interferes, use --reset.',
   },
   'later-stage': {
     cause: 'The record passes through an intermediate topic, and a later stage lost or repeated it.',
@@ -83,7 +82,7 @@ const descriptions = {
   },
   'no-transaction': {
     cause: 'The output and the offset are not committed atomically, so the record was processed again.',
-    check: 'Look at whether the producer has a transactional.id.',
+    check: 'Check whether the producer has a transactional.id.',
     fix: 'Send the output and commit the offset in one transaction. If duplicates are acceptable, use --expect at-least-once.',
   },
   'not-idempotent-write': {
@@ -103,7 +102,8 @@ const descriptions = {
   },
   'not-fenced': {
     cause: 'A consumer that had lost the partition could still commit its transaction.',
-    check: 'Look at whether the transaction gets only the group id instead of the current group metadata.',
+    check:
+      'Check whether the application passes only the group id to the transaction, instead of the current group metadata.',
     fix: 'Pass the group metadata (groupMetadata()) to the transaction, so that the group rejects former owners.',
   },
   'slow-handler': {

@@ -88,7 +88,7 @@ function noOutput({ seen, sent }: Baseline): SampleProblem {
       ? [`It wrote to other topics. If they hold its output, use --out ${elsewhere.join(',')}.`]
       : []),
     'If it rejects or filters out these records, give it records that it accepts with --sample FILE.',
-    'If it joins them with a table, fill the topic of that table with --lookup TOPIC=FILE.',
+    'If it joins them with a table, populate the topic of that table with --lookup TOPIC=FILE.',
     'If it has stored offsets from an earlier run outside Kafka, delete them.',
   ]
   return {
@@ -106,13 +106,13 @@ function irregularOutput({ seen, workload, links }: Baseline, { fewer, more }: I
     ...[more, fewer].map(
       ({ input, counts }) => `${match.name} ${input.id} (${recordName(input)}) has ${countsText(seen, counts)}.`,
     ),
-    'These records differ only in their id and key. Look up both ids in the log of the application to tell why:',
+    'These records differ only in their id and key. Look up both ids in the log of the application to find the reason:',
     `- The application ${isLoss ? 'loses' : 'duplicates'} output even without faults, which is a bug.`,
     '- The output depends on the id, the key, earlier records or chance, as with aggregation, deduplication or sampling.',
     `  Change --sample, --match or --out so that it does not, or use --expect ${isLoss ? 'at-most-once to check only for duplicates' : 'at-least-once to check only for missing output'}.`,
     ...(options.length > 1 && match.output === undefined
       ? [
-          `- The output also mentions other records. Say where the id of its input is: --match ${options.join(' or --match ')}.`,
+          `- The output also contains the ids of other records. Specify the field that holds the id of its input: --match ${options.join(' or --match ')}.`,
         ]
       : []),
   ]
@@ -145,7 +145,9 @@ export function behaviourLines({ seen, workload, learned, links }: Baseline): re
       linked === 0
         ? [`Nothing was written to ${destination}, so output that is missing there cannot be detected.`]
         : unlinked > 0 && destination !== commandDestination
-          ? [`${count(unlinked)} of the records in ${destination} contain no input's id, and are ignored.`]
+          ? [
+              `${count(unlinked)} of the records in ${destination} do not contain the id of an input record, and are ignored.`,
+            ]
           : [],
     ),
     ...(isOrdered

@@ -144,7 +144,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
   const moments =
     next === undefined || nextAt === undefined
       ? []
-      : [{ t: nextAt, text: `a later record (${recordName(next)}) got its output` }]
+      : [{ t: nextAt, text: `a later record (${recordName(next)}) produced its output` }]
   const to = Math.max(dueTo, commit?.t ?? 0, wasInProgress ? down.t : 0)
   const isSinceStart = hasSkipped || habits.lastOutputAt < tenure.from
   const start = isSinceStart ? Math.min(from, previous?.down?.t ?? 0) : from

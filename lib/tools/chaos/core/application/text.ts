@@ -34,14 +34,14 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
   const lines = findings.slice(0, maxFindings).flatMap((finding, index) => {
     const known = findings.slice(0, index).flatMap(({ cause }) => cause ?? [])
     const details = known.some((cause) => finding.possibleCauses.includes(cause))
-      ? ['The cause above also fits here, but the observations do not rule out others.']
+      ? ['The cause above could also explain this problem, but the observations do not rule out other causes.']
       : [...observationLines(verdict, finding), ...diagnosisLines(finding)]
     return [`RED  ${headline(verdict, finding)}`, ...details.map((line) => `     ${line}`)]
   })
   const { crashes = 0, missedFaults = 0 } = judged ?? {}
   const notes = [
     findings.length > maxFindings && `--json shows ${plural(findings.length - maxFindings, 'more finding')}.`,
-    rerouted > 0 && `${plural(rerouted, 'record')} had output in a place where the run without faults had none.`,
+    rerouted > 0 && `${plural(rerouted, 'record')} had output in a destination that received none for such records in the run without faults.`,
     crashes > 0 && `The run failed because of the cluster: ${plural(crashes, 'node')} exited unexpectedly.`,
     missedFaults > 0 && `The run is incomplete, because ${plural(missedFaults, 'fault')} could not be injected.`,
   ]
@@ -80,7 +80,7 @@ function diagnosisLines({ cause, possibleCauses }: Finding): readonly string[] {
     return [`Cause: ${text}`, ...(cause === 'committed-before-stored' ? [`Check: ${check}`] : []), `Fix: ${fix}`]
   }
   return [
-    `The observations do not prove a cause. ${possibleCauses.length === 1 ? 'This one fits' : 'These fit'}:`,
+    `The observations do not prove a cause. ${possibleCauses.length === 1 ? 'Possible cause' : 'Possible causes'}:`,
     ...possibleCauses.flatMap((each) => [
       `- ${advice[each].cause}`,
       `  Check: ${advice[each].check}`,

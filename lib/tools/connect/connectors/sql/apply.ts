@@ -160,7 +160,7 @@ function explainError(error: Error, { name }: Table): Error {
   const isSubquery = (error as { readonly errno?: unknown }).errno === 1242
   if (!isSubquery && !lacksCharacters(error)) return error
   const reason = isSubquery
-    ? 'another row has this unique value, or a key that the collation treats as equal'
+    ? 'another row already has this unique value, or a key that the collation treats as equal'
     : `${error.message}: alter table ${name} convert to character set utf8mb4`
   return new Error(reason, { cause: error })
 }
