@@ -146,9 +146,7 @@ export const restartLoop: Rule = (group) => {
         }
       : { cause: 'members exit repeatedly', sentences: [diagnosis] }),
     possibleCauses: [
-      ...(churn?.cause === 'rebalances'
-        ? [sharedGroupId]
-        : []),
+      ...(churn?.cause === 'rebalances' ? [sharedGroupId] : []),
       `The application fails on a record at or after offset ${unread?.offset} of ${where([first])}${candidate}. In that case, its log shows an error about the same record each time.`,
       'The application fails on any record, for example because a database is down, or it exits without committing. In that case, skipping records would lose them and fix nothing.',
       'The consumers are stopped externally, for example by a failing health check or a memory limit. In that case, their log shows no error.',

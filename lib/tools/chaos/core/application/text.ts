@@ -41,7 +41,8 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
   const { crashes = 0, missedFaults = 0 } = judged ?? {}
   const notes = [
     findings.length > maxFindings && `--json shows ${plural(findings.length - maxFindings, 'more finding')}.`,
-    rerouted > 0 && `${plural(rerouted, 'record')} had output in a destination that received none for such records in the run without faults.`,
+    rerouted > 0 &&
+      `${plural(rerouted, 'record')} had output in a destination that received none for such records in the run without faults.`,
     crashes > 0 && `The run failed because of the cluster: ${plural(crashes, 'node')} exited unexpectedly.`,
     missedFaults > 0 && `The run is incomplete, because ${plural(missedFaults, 'fault')} could not be injected.`,
   ]
