@@ -116,7 +116,8 @@ function missingRows({ area, apis: absent, without }: Missing): string {
 export function supportPage(): string {
   return `# Protocol support
 
-Samsa implements the client protocol of Apache Kafka 4.3.
+Samsa implements the client protocol of Apache Kafka 4.4.
+It does not support the two APIs that are new in that version, StreamsGroupTopologyDescriptionUpdate (93) and UnregisterController (94).
 This page is generated from the schemas in lib/protocol/schemas.
 
 ## Supported APIs
