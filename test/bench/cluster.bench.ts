@@ -1,6 +1,6 @@
 /**
- * `npm run bench`: compares Samsa with Apache Kafka, which it downloads and starts if Java and Maven are installed. Both
- * clusters are warmed up on each workload and then measured alternately. Prints the results as Markdown.
+ * `npm run bench`: compares Samsa with Apache Kafka, which it downloads and starts if Java and Maven are installed.
+ * Both clusters are warmed up on each workload and then measured alternately. Prints the results as Markdown.
  *
  *   npm run bench -- --librdkafka PYTHON  use librdkafka, through a Python interpreter with confluent-kafka
  *   npm run bench -- --kafka-libs FOLDER  use the jars of a Kafka installation instead of downloading them

@@ -18,8 +18,8 @@ function table(header: readonly string[], textColumns: number, rows: readonly (r
 }
 
 function resultRows({ title, series }: Comparison): readonly (readonly string[])[] {
-  return Object.keys(series[0]?.warmUp[0]?.figures ?? {}).map((what, row) => {
-    const valueOf = (trial: Trial | undefined): number => trial?.figures[what] ?? NaN
+  return Object.keys(series[0]?.warmUp[0]?.results ?? {}).map((what, row) => {
+    const valueOf = (trial: Trial | undefined): number => trial?.results[what] ?? NaN
     const warm = series.map((one) => one.warm.map(valueOf))
     const [own = [], other] = warm
     const ratios = other === undefined ? [] : [own.map((value, round) => value / (other[round] ?? NaN))]

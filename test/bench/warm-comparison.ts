@@ -53,8 +53,8 @@ const secondsSince = (begun: number): number => (performance.now() - begun) / 10
 
 async function runOnce(prepared: PreparedWorkload, label: string): Promise<Trial> {
   const trial = await prepared.run()
-  const figures = Object.entries(trial.figures).map(([what, value]) => `${what}: ${value.toFixed(1)}`)
-  console.error(`  ${label}: ${figures.join('; ')}`)
+  const results = Object.entries(trial.results).map(([what, value]) => `${what}: ${value.toFixed(1)}`)
+  console.error(`  ${label}: ${results.join('; ')}`)
   return trial
 }
 

@@ -8,7 +8,7 @@ export interface Trial {
   /** The nodes' CPU time per unit of work. The warm-up ends when this value stops falling. */
   readonly cost: number
   /** Results by a label that names the measurement and its unit. */
-  readonly figures: Readonly<Record<string, number>>
+  readonly results: Readonly<Record<string, number>>
 }
 
 /** A workload that is ready to run on one cluster any number of times. */
@@ -60,7 +60,7 @@ async function withCpu<T>({ pids }: Target, work: () => Promise<T>): Promise<rea
 async function measureThroughput(target: Target, work: () => Promise<Amount>): Promise<Trial> {
   const [{ bytes, seconds }, cpu] = await withCpu(target, work)
   const cost = cpu / (bytes / 1e9)
-  return { cost, figures: { 'MB/s': bytes / 1e6 / seconds, 'CPU s/GB': cost } }
+  return { cost, results: { 'MB/s': bytes / 1e6 / seconds, 'CPU s/GB': cost } }
 }
 
 const bulkLoad = (topic: string, batchBytes: number, seconds: number): Load => ({
@@ -78,7 +78,7 @@ function roundTrips({ client, seconds }: WorkloadSettings): Workload {
       const load = { topic, recordBytes: 100, seconds }
       const [done, cpu] = await withCpu(target, () => client.writeOneAtATime(target, load, leaders))
       const cost = (cpu * 1e6) / done.records
-      return { cost, figures: { 'round trips/s': done.records / done.seconds, 'CPU µs/record': cost } }
+      return { cost, results: { 'round trips/s': done.records / done.seconds, 'CPU µs/record': cost } }
     })
   return { title: `one 100 B record at a time (${client.name})`, prepare: (target) => ({ run: () => run(target) }) }
 }
@@ -130,7 +130,7 @@ function pipelined({ client, partitions, seconds, recordsPerSecond }: WorkloadSe
       const [{ acknowledged }, cpu] = await withCpu(target, () => client.writeSteadily(target, load, leaders))
       const cost = (cpu * 1e6) / (recordsPerSecond * (load.warmUpSeconds + seconds))
       const [p50, p99] = [quantile(acknowledged, 0.5), quantile(acknowledged, 0.99)]
-      return { cost, figures: { 'p50 latency, ms': p50, 'p99 latency, ms': p99, 'CPU µs/record': cost } }
+      return { cost, results: { 'p50 latency, ms': p50, 'p99 latency, ms': p99, 'CPU µs/record': cost } }
     })
   return {
     title: `${recordsPerSecond.toLocaleString('en-US')} single records/s, pipelined (${client.name})`,
