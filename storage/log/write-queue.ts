@@ -38,6 +38,7 @@ interface Group {
 export type WriteFailure = (error: StorageError) => void
 
 const noValue = Buffer.alloc(0)
+const resolved = Promise.resolve()
 
 /** Queues the journal entries of a store and writes them in groups. */
 export class WriteQueue {
@@ -164,7 +165,8 @@ export class WriteQueue {
   #schedule(): void {
     if (this.#scheduled || this.#writing || this.#stopped !== undefined || this.#groups.length === 0) return
     this.#scheduled = true
-    queueMicrotask(() => {
+    // queueMicrotask would be slower, because it creates an AsyncResource.
+    void resolved.then(() => {
       this.#scheduled = false
       void this.#run()
     })

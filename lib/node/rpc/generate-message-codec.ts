@@ -196,10 +196,13 @@ return ${result}
       case 'bool':
       case 'uint32':
       case 'sint32':
-      case 'uint64':
-      case 'sint64':
       case 'double':
         return `${writer}.${shape.kind}(${variable})`
+      // A small value has the same encoding as a 32-bit integer, which protobufjs writes without allocating.
+      case 'uint64':
+        return `${variable} >>> 0 === ${variable} ? ${writer}.uint32(${variable}) : ${writer}.uint64(${variable})`
+      case 'sint64':
+        return `(${variable} | 0) === ${variable} ? ${writer}.sint32(${variable}) : ${writer}.sint64(${variable})`
       case 'words':
         return `${writer}.string(${variable})`
       case 'codes':
@@ -223,7 +226,7 @@ return ${result}
         return `r.${shape.kind}()`
       case 'uint64':
       case 'sint64':
-        return `h.whole(r.${shape.kind}())`
+        return `h.${shape.kind}(r)`
       case 'words':
         return `h.wordAt(${this.#use(shape.words)}, ${JSON.stringify(shape.otherwise)}, r.stringVerify())`
       case 'codes':

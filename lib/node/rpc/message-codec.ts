@@ -64,15 +64,24 @@ function generate(type: Type, unknown: 'ignore' | 'refuse'): Generated {
   return make(used, helpers)
 }
 
+/** Whether the next varint has at most four bytes, so that protobufjs can read it as 32 bits without allocating. */
+function isShortVarint({ buf, pos, len }: protobuf.Reader): boolean {
+  for (let i = pos; i < pos + 4 && i < len; i++) if ((buf[i] as number) < 0x80) return true
+  return false
+}
+
+/** Converts a 64-bit integer. protobufjs returns an object if the package `long` is installed. */
+function safeInteger(value: number | object): number {
+  const number = typeof value === 'number' ? value : (value as { toNumber(): number }).toNumber()
+  if (Number.isSafeInteger(number)) return number
+  throw new MalformedMessageError(`${number} instead of an integer`)
+}
+
 /** The helper functions that generated code calls. */
 const helpers = {
   none: Object.freeze([]),
-  /** protobufjs returns objects for 64-bit integers if the package `long` is installed, in spite of its types. */
-  whole(value: number | { toNumber(): number }): number {
-    const number = typeof value === 'number' ? value : value.toNumber()
-    if (Number.isSafeInteger(number)) return number
-    throw new MalformedMessageError(`${number} instead of an integer`)
-  },
+  uint64: (reader: protobuf.Reader): number => (isShortVarint(reader) ? reader.uint32() : safeInteger(reader.uint64())),
+  sint64: (reader: protobuf.Reader): number => (isShortVarint(reader) ? reader.sint32() : safeInteger(reader.sint64())),
   wordAt(words: readonly string[], otherwise: string | undefined, word: string): string {
     if (words.includes(word)) return word
     if (otherwise !== undefined) return otherwise

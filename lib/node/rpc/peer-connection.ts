@@ -399,8 +399,7 @@ export class PeerConnection {
       this.#handlingBytes -= bytes
       this.#contain(respond)
     }
-    const handled = async (): Promise<Payload> => handlers.request(peer, serviceName, payload)
-    void handled().then(
+    void rejectIfThrown(() => handlers.request(peer, serviceName, payload)).then(
       (response) => done(() => this.#respond(correlationId, response)),
       (error: unknown) => {
         this.#owner.deps.logger.debug(
@@ -436,11 +435,21 @@ export class PeerConnection {
     if (this.#ended) return
     const pieces = encodeFrame(kind, service, correlationId, payload)
     if (this.#owner.deps.faults === undefined) {
-      this.#writePieces(pieces)
+      // Replication already combines the changes of a turn into one fetch request, or one response with records.
+      const isCombined = kind === frameKinds.request ? service === 'replica' : payload.attachments.length > 0
+      if (isCombined && !this.#corked) this.#writeNow(pieces)
+      else this.#writePieces(pieces)
       return
     }
     const expectedNodeId = this.side.kind === 'dialled' ? this.side.wanted : undefined
     this.#out.pass(this.#peer?.nodeId ?? expectedNodeId, () => this.#writePieces(pieces))
+  }
+
+  #writeNow(pieces: readonly Uint8Array[]): void {
+    this.#keepAlive.sent()
+    if (pieces.length > 1) this.#socket.cork()
+    for (const piece of pieces) this.#socket.write(piece)
+    this.#socket.uncork()
   }
 
   /** Corks the socket, so that all frames written in one turn of the event loop are sent by one system call. */
@@ -469,5 +478,14 @@ export class PeerConnection {
 
   #name(): string {
     return String(this.#peer?.nodeId ?? 'unknown')
+  }
+}
+
+/** Turns an exception into a rejection. An async function would do that too, but needs two more promises. */
+function rejectIfThrown<T>(call: () => Promise<T>): Promise<T> {
+  try {
+    return call()
+  } catch (error) {
+    return Promise.reject(error instanceof Error ? error : new Error(String(error)))
   }
 }

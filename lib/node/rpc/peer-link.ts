@@ -69,17 +69,15 @@ export class PeerLink {
   }
 
   /** Sends a request and resolves with the response. Rejects with a PeerError. */
-  async request(
-    address: string | undefined,
-    service: PeerService,
-    payload: Payload,
-    timeoutMs: Millis,
-  ): Promise<Payload> {
-    const { clock } = this.#owner.deps
-    const startedAt = clock.monotonic()
+  request(address: string | undefined, service: PeerService, payload: Payload, timeoutMs: Millis): Promise<Payload> {
     const state = this.#channelOf(service)
-    const connection = this.#forRequest(state, address) ?? (await this.#awaitConnection(state, timeoutMs))
-    return connection.request(service, payload, timeoutMs - (clock.monotonic() - startedAt))
+    const open = this.#forRequest(state, address)
+    if (open !== undefined) return open.request(service, payload, timeoutMs)
+    const { clock } = this.#owner.deps
+    const deadline = clock.monotonic() + timeoutMs
+    return this.#awaitConnection(state, timeoutMs).then((connection) =>
+      connection.request(service, payload, deadline - clock.monotonic()),
+    )
   }
 
   /** Adds a connection, and sends the queued messages and requests of its channel over it. */

@@ -53,9 +53,19 @@ function randomValue({ shape, isOptional }: Type, random: Seeded): unknown {
     case 'sint32':
       return random.pick([0, -1, 63, -2147483648, 2147483647])
     case 'uint64':
-      return random.pick([0, 2 ** 32, Number.MAX_SAFE_INTEGER])
+      return random.pick([0, 128, 2 ** 28 - 1, 2 ** 28, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER])
     case 'sint64':
-      return random.pick([0, -1, -(2 ** 40), Number.MAX_SAFE_INTEGER])
+      return random.pick([
+        0,
+        -1,
+        -(2 ** 27),
+        2 ** 27,
+        -(2 ** 31),
+        2 ** 31 - 1,
+        2 ** 31,
+        -(2 ** 40),
+        Number.MAX_SAFE_INTEGER,
+      ])
     case 'double':
       return random.pick([0, -0.5, 1e300])
     case 'list':

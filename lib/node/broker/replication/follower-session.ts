@@ -77,6 +77,7 @@ export class FollowerSession {
    * them.
    */
   #offsetUpdates = new Set<SessionPartition>()
+  #offsetUpdatesDueAt: Millis = 0
   #offsetUpdateTimer: Timer | undefined
   #offsetUpdatesDue = false
   // The response that is being built
@@ -182,7 +183,7 @@ export class FollowerSession {
     if (ofTopic?.delete(partition) === true) this.#partitionCount--
     if (ofTopic?.size === 0) this.#partitions.delete(topicId)
     this.#throttled.delete(key)
-    this.#cancelOffsetUpdate(key)
+    this.#offsetUpdates.delete(key)
     this.#reads.forget(key)
   }
 
@@ -208,7 +209,7 @@ export class FollowerSession {
       result.endOffset > position.fetchOffset ? this.#read(key, replica, position, result.endOffset) : undefined
     if (slice === undefined) return this.#offsetUpdate(key, result, position)
     key.slice = slice
-    this.#cancelOffsetUpdate(key)
+    this.#offsetUpdates.delete(key)
     return { ...result, endOffset: slice.nextOffset }
   }
 
@@ -269,22 +270,24 @@ export class FollowerSession {
     if (position.highWatermark >= result.highWatermark && position.logStartOffset >= result.logStartOffset)
       return undefined
     if (this.#offsetUpdatesDue || position.highWatermark < 0) return { ...result, endOffset: position.fetchOffset }
+    if (this.#offsetUpdates.size === 0) this.#offsetUpdatesDueAt = this.#deps.clock.monotonic() + offsetUpdateDelayMs
     this.#offsetUpdates.add(key)
-    this.#offsetUpdateTimer ??= this.#deps.clock.after(offsetUpdateDelayMs, () => {
+    this.#scheduleOffsetUpdates(offsetUpdateDelayMs)
+    return undefined
+  }
+
+  /** Starts the timer unless it is running. It is never cancelled, because that would happen for nearly every batch. */
+  #scheduleOffsetUpdates(delayMs: Millis): void {
+    this.#offsetUpdateTimer ??= this.#deps.clock.after(delayMs, () => {
       this.#offsetUpdateTimer = undefined
+      if (this.#offsetUpdates.size === 0) return
+      const leftMs = this.#offsetUpdatesDueAt - this.#deps.clock.monotonic()
+      if (leftMs >= 1) return this.#scheduleOffsetUpdates(leftMs)
       this.#offsetUpdatesDue = true
       const updates = this.#offsetUpdates
       this.#offsetUpdates = new Set()
       for (const waitingKey of updates) this.#wake(waitingKey)
     })
-    return undefined
-  }
-
-  /** Cancels a delayed offset update, because it is sent with records or the partition has left the session. */
-  #cancelOffsetUpdate(key: SessionPartition): void {
-    if (!this.#offsetUpdates.delete(key) || this.#offsetUpdates.size > 0) return
-    this.#offsetUpdateTimer?.cancel()
-    this.#offsetUpdateTimer = undefined
   }
 
   #complete(response: SessionResponse<SessionPartition>): void {

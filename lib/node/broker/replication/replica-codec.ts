@@ -4,7 +4,7 @@
  * to a partition; callers rely on it.
  */
 import { unreachable } from '../../../common/assert.ts'
-import type { Millis, TopicId, TopicPartition } from '../../../common/ids.ts'
+import type { Millis, Offset, TopicId, TopicPartition } from '../../../common/ids.ts'
 import {
   bool,
   checked,
@@ -129,7 +129,9 @@ const responseCodec = messageCodec(
 /** Encodes a request. */
 export function encodeRequest(request: SessionRequest<OfPartition>, limits: SessionLimits | undefined): Payload {
   const { brokerEpoch, sessionId, sequence, seen, changed, forgotten } = request
-  const [positions, removed] = [new Rows(), new Rows()]
+  const positions = new Rows()
+  const removed = new Rows()
+  const heldStartOffsets: Offset[] = []
   for (const { key, position } of changed) {
     const { leaderEpoch, partitionEpoch, fetchOffset, lastFetchedEpoch, heldEndOffset, highWatermark, logStartOffset } =
       position
@@ -144,26 +146,33 @@ export function encodeRequest(request: SessionRequest<OfPartition>, limits: Sess
       highWatermark,
       logStartOffset,
     )
+    if (position.heldStartOffset !== undefined) heldStartOffsets.push(position.heldStartOffset)
   }
   for (const key of forgotten) removed.of(key).push(key.topicPartition.partition)
-  const heldStartOffsets = changed.flatMap(({ position }) => position.heldStartOffset ?? [])
-  const lists = { changed: positions.all, forgotten: removed.all, heldStartOffsets }
-  return { header: requestCodec.encode({ brokerEpoch, sessionId, sequence, seen, limits, ...lists }), attachments: [] }
+  const header = requestCodec.encode({
+    brokerEpoch,
+    sessionId,
+    sequence,
+    seen,
+    limits,
+    changed: positions.all,
+    forgotten: removed.all,
+    heldStartOffsets,
+  })
+  return { header, attachments: [] }
 }
 
 /** Decodes a request. Throws MalformedMessageError. */
 export function decodeRequest({ header, attachments }: Payload): ReceivedRequest {
-  check(
-    header.length <= maxHeaderBytes && attachments.length === 0,
-    `request has a header of ${header.length} bytes and ${attachments.length} attachments`,
-  )
+  if (header.length > maxHeaderBytes || attachments.length > 0)
+    fail(`request has a header of ${header.length} bytes and ${attachments.length} attachments`)
   const fields = requestCodec.decode(header)
   const changed: { key: TopicPartition; position: FetchPosition }[] = []
   const starts = fields.heldStartOffsets
   eachRow(fields.changed, rowLengths.position, (key, numbers, start) => {
     const position = positionAt(numbers, start + 1)
-    if (starts.length === 0) changed.push({ key, position })
-    else changed.push({ key, position: { ...position, heldStartOffset: integer(starts[changed.length], 0) } })
+    if (starts.length > 0) position.heldStartOffset = integer(starts[changed.length], 0)
+    changed.push({ key, position })
   })
   const forgotten: TopicPartition[] = []
   eachRow(fields.forgotten, rowLengths.forgotten, (key) => forgotten.push(key))
@@ -171,7 +180,9 @@ export function decodeRequest({ header, attachments }: Payload): ReceivedRequest
   return { request: { brokerEpoch, sessionId, sequence, seen, changed, forgotten }, limits }
 }
 
-function positionAt(numbers: readonly number[], start: number): FetchPosition {
+type Mutable<T> = { -readonly [Key in keyof T]: T[Key] }
+
+function positionAt(numbers: readonly number[], start: number): Mutable<FetchPosition> {
   return {
     leaderEpoch: integer(numbers[start], 0, maxInt32),
     partitionEpoch: integer(numbers[start + 1], -1, maxInt32),
@@ -246,7 +257,7 @@ function pushResult(numbers: number[], result: FetchResult): void {
 
 /** Decodes a response. Throws MalformedMessageError. */
 export function decodeResponse({ header, attachments }: Payload): ReceivedResponse {
-  check(header.length <= maxHeaderBytes, `response has a header of ${header.length} bytes`)
+  if (header.length > maxHeaderBytes) fail(`response has a header of ${header.length} bytes`)
   const fields = responseCodec.decode(header)
   const partitions: { key: TopicPartition; response: FetchResponse }[] = []
   const batches: (readonly Buffer[])[] = []
@@ -254,21 +265,17 @@ export function decodeResponse({ header, attachments }: Payload): ReceivedRespon
   eachRow(fields.partitions, rowLengths.response, (key, numbers, start) => {
     const response = responseAt(numbers, start + 1)
     const count = integer(numbers[start + 5], 0, attachments.length - attached)
-    check(
-      count > 0 === (response.result.kind === 'records' && response.result.endOffset > response.fetchOffset),
-      `${count} batches in a response of kind ${response.result.kind}`,
-    )
+    const hasRecords = response.result.kind === 'records' && response.result.endOffset > response.fetchOffset
+    if (count > 0 !== hasRecords) fail(`${count} batches in a response of kind ${response.result.kind}`)
     partitions.push({ key, response })
     batches.push(attachments.slice(attached, (attached += count)).map(bufferOf))
   })
-  check(attached === attachments.length, `${attachments.length - attached} batches belong to no partition`)
+  if (attached !== attachments.length) fail(`${attachments.length - attached} batches belong to no partition`)
   for (const { row, leader } of fields.leaderLogs) {
     const partition = partitions[row]
     const result = partition?.response.result
-    check(
-      partition !== undefined && (result?.kind === 'diverging' || result?.kind === 'outOfRange'),
-      `row ${row} has information about the leader's log, but its result is neither diverging nor out of range`,
-    )
+    if (partition === undefined || (result?.kind !== 'diverging' && result?.kind !== 'outOfRange'))
+      fail(`row ${row} has information about the leader's log, but its result is neither diverging nor out of range`)
     partition.response = { ...partition.response, result: { ...result, leader } }
   }
   const { brokerEpoch, sessionId, sequence, unknown } = fields
@@ -345,8 +352,8 @@ function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
-function check(condition: boolean, message: string): asserts condition {
-  if (!condition) throw new MalformedMessageError(message)
+function fail(message: string): never {
+  throw new MalformedMessageError(message)
 }
 
 /** Returns `value` if it is in the range. Throws MalformedMessageError otherwise. */

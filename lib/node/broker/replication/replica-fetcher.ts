@@ -78,6 +78,8 @@ export class ReplicaFetcher {
   /** A decaying maximum of how much longer than the requested wait recent responses took. */
   #delayMs: Millis = 0
   #backoff: Timer | undefined
+  /** True while the next request waits for the fetched records to be stored. */
+  #awaitsStore = false
   #storeWait: Timer | undefined
   #closed = false
 
@@ -103,13 +105,8 @@ export class ReplicaFetcher {
 
   /** Sends the requests that are due. */
   send(): void {
-    if (
-      this.#backoff !== undefined ||
-      this.#storeWait !== undefined ||
-      this.#closed ||
-      this.#unstored.total >= maxUnstoredBytes
-    )
-      return
+    if (this.#awaitsStore) return this.#limitStoreWait()
+    if (this.#backoff !== undefined || this.#closed || this.#unstored.total >= maxUnstoredBytes) return
     let request = this.#session.nextRequest()
     for (; request !== undefined; request = this.#session.nextRequest()) this.#send(request)
   }
@@ -186,17 +183,20 @@ export class ReplicaFetcher {
       total += bytes
       replica.applyResponse(fetchResponse, records)
     })
-    if (total > 0 && total < Math.min(this.#deps.settings().maxBytes, maxResponseBytes) * fullShare) this.#awaitStore()
+    if (total > 0 && total < Math.min(this.#deps.settings().maxBytes, maxResponseBytes) * fullShare)
+      this.#awaitsStore = true
   }
 
-  #awaitStore(): void {
+  /** Starts the timeout of the wait. Most records are stored in the turn in which they arrive, and need no timer. */
+  #limitStoreWait(): void {
     this.#storeWait ??= this.#deps.clock.after(storeWaitMs, () => {
-      this.#storeWait = undefined
+      this.#endStoreWait()
       this.#deps.scheduleSend(this)
     })
   }
 
   #endStoreWait(): void {
+    this.#awaitsStore = false
     this.#storeWait?.cancel()
     this.#storeWait = undefined
   }

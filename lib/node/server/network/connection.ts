@@ -264,9 +264,14 @@ export class Connection implements FrameReader {
     this.#finish()
   }
 
-  /** Writes a response. Responses from one iteration of the event loop are sent in one system call. */
+  /**
+   * Writes a response. Responses from one iteration of the event loop are sent in one system call. A response that
+   * consists of one buffer is sent immediately if no other request is pending.
+   */
   #send(pieces: readonly Buffer[]): void {
-    if (!this.#corked) {
+    if (pieces.length === 1 && this.#started.length === 0 && this.#queue.length === 0) {
+      this.#lastActive = this.#deps.clock.monotonic()
+    } else if (!this.#corked) {
       this.#corked = true
       this.#socket.cork()
       setImmediate(() => this.#flush())
