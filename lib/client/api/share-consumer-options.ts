@@ -6,8 +6,8 @@ import type { ConsumerRecord } from './records.ts'
 
 /**
  * A record that a share consumer has locked. Only the first call of `accept`, `release` or `reject` counts. Each
- * resolves to true when the broker has stored the acknowledgement, and to false if the record may be delivered again
- * because the lock or the connection was lost.
+ * resolves to true when the broker has stored the acknowledgement. It resolves to false if the record may be delivered
+ * again because the lock or the connection was lost.
  */
 export interface ShareRecord<Key, Value, Header> extends ConsumerRecord<Key, Value, Header> {
   /** The number of this attempt, starting at 1. */

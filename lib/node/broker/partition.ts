@@ -119,8 +119,7 @@ export class Partition implements ReplicaOwner {
     const { role } = this
     if (role === 'leader') return true
     if (choice === 'anyReplica') return role === 'follower'
-    // If the metadata names this node as leader but the log failed to open, accept the request so that the client gets
-    // a storage error.
+    // If this node is the leader but its log failed to open, accept the request so that it gets a storage error.
     return role === undefined && this.#image?.leader === this.#deps.nodeId
   }
 

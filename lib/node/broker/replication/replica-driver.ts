@@ -132,8 +132,7 @@ export class ReplicaDriver implements Replica, Flushable, IsrSource, Ticking {
   /** Returns whether further ticks are needed. */
   tick(): boolean {
     if (this.#closed || this.role.kind !== 'leader') return false
-    // Do not shrink the ISR while this node's disk is stalled. The followers lag only because of the stall, and must
-    // stay in the ISR so that one of them can take over.
+    // Do not shrink the ISR while this disk is stalled. The stall makes followers lag, and one of them must take over.
     if (this.#busy || this.#deps.logs.isStalled) return true
     this.#perform(() => this.#core.tick(this.#now()))
     return !this.#core.isSettled
