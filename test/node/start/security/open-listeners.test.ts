@@ -23,7 +23,7 @@ function warnings(configs: Partial<Record<BrokerConfigName, string>>): readonly 
 
 t.test('warns about listeners that bypass the authorizer', (t) => {
   const http = { 'samsa.http.listener': 'http://0.0.0.0:8080' }
-  t.strictSame(warnings(http), [{ listeners: ['CONTROLLER'] }, { listener: 'HTTP' }])
+  t.strictSame(warnings(http), [{ listeners: ['CONTROLLER'] }, { listener: 'HTTP', setting: 'samsa.http.listener' }])
   const encrypted = { 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:SSL' }
   t.strictSame(warnings({ ...encrypted, 'samsa.http.listener': 'http://127.0.0.1:8080' }), [])
   t.equal(warnings({ ...encrypted, 'samsa.peer.plaintext': 'allowed' }).length, 1)
