@@ -9,7 +9,7 @@ const maxListed = 6
 /**
  * How long a result is cached, per partition. Scaling the cache time keeps CPU usage independent of the cluster size.
  */
-const freshMsPerPartition: Millis = 1
+const freshMsPerPartition: Millis = 2
 
 /** The state of all partitions that the user may describe, including the partitions of internal topics. */
 export interface PartitionHealth {
