@@ -64,7 +64,10 @@ export class PartitionOwnership {
     }
   }
 
-  /** Runs the application's `onRevoked` callback, which may still commit a transaction, and then ends the periods. */
+  /**
+   * Runs the application's `onRevoked` callback, which may still commit a transaction, and then gives up the
+   * partitions.
+   */
   async revoke(
     partitions: readonly NamedPartition[],
     membership: Membership | undefined,

@@ -34,7 +34,7 @@ export function withRun(history: DirectoryHistory, incarnationId: Uuid): Directo
   }
 }
 
-/** Whether another node has seen a run of this directory that the directory has no record of. */
+/** Whether another node remembers a startup from this data directory that is missing from the directory's history. */
 export function isUnknownRun(history: DirectoryHistory, seen: VoterRun): boolean {
   return seen.runNumber >= history.firstCheckedRun && !history.recentRuns.includes(seen.incarnationId)
 }

@@ -37,7 +37,7 @@ export interface MemberTimers {
 
 /** The progress of matching a regular expression against all topics. */
 export interface RegexProgress {
-  /** The `TopicsView.version` that is being matched. */
+  /** The version of the topic list (`TopicsView.version`) that the regular expression is being matched against. */
   readonly version: number
   /** The topics that have matched so far. */
   readonly topics: readonly string[]

@@ -20,8 +20,9 @@ export interface Diagnosis {
 
 /** Observations about the application as a whole. */
 export interface Habits {
-  /** Whether all output records were written in transactions, and whether all by an idempotent producer. */
+  /** Whether all output records were written in transactions. */
   readonly isTransactional: boolean
+  /** Whether all output records were written by idempotent producers. */
   readonly isIdempotent: boolean
   /** Whether the application also writes to topics that may be the input of a later stage. */
   readonly hasStages: boolean
