@@ -67,6 +67,8 @@ export class FailedWrites {
       // There is no space for a copy. An fsync is sufficient here, because no write has failed.
       await this.#folder.remove(copyName)
       await info.file.sync()
+      // The previous process may have been killed before it synced the name of the file.
+      await this.#folder.sync()
       return undefined
     }
   }

@@ -88,3 +88,18 @@ t.test('a store syncs every append within a second, even if nobody requests a fl
     t.equal(journal.synced, journal.end)
   }
 })
+
+t.test('a startup without space for a copy syncs the name of the file that a killed process has created', async (t) => {
+  const disk = new CachedDisk(seeded(1))
+  const killed = await openJournal(disk, 1 << 20)
+  await killed.start(firstPosition)
+  await killed.append([entry])
+  const created = disk.names
+  let syncedNames: readonly string[] = []
+  const noSpace = () => Promise.reject(Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' }))
+  const full = wrapFolder(disk, (file) => changedFile(file, { write: noSpace }))
+  const restarted = await openJournal({ ...full, sync: async () => void (syncedNames = disk.names) }, 1 << 20)
+  await restarted.secure(firstPosition)
+  t.equal(created.length, 1)
+  t.strictSame(syncedNames, created)
+})
