@@ -218,7 +218,7 @@ t.test(
       lost = await load.lost(node)
       t.comment(`${lost} of ${load.acknowledged} acknowledged records lost`)
       const { stdout } = await runCommand(['explain', topic, '--bootstrap', `127.0.0.1:${node.port}`])
-      assertMatch(t, stdout, /has the best log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/)
+      assertMatch(t, stdout, /has the most complete log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/)
       await cluster.end()
     }
   },

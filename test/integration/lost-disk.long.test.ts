@@ -122,7 +122,7 @@ t.test('if the last ISR member loses its disk, the most complete replica leads a
   t.equal(await load.lost(last), load.acknowledged - held, 'what only the lost disk had is lost, and nothing else')
   const { stdout } = await runCommand(['explain', topic, '--bootstrap', `127.0.0.1:${last.port}`])
   assertMatch(t, stdout, containing(`node ${last.id} started from a data directory other than the one it last used`))
-  const elected = /node (\d) has the best log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/.exec(stdout)?.[1]
+  const elected = /node (\d) has the most complete log: RECORDS THAT WERE NOT ON ITS DISK MAY BE LOST/.exec(stdout)?.[1]
   t.ok(
     others.some(({ id }) => String(id) === elected),
     'a replica with records was elected, not the empty one',
