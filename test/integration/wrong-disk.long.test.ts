@@ -2,6 +2,7 @@
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
+import { Admin } from '../../lib/client/index.ts'
 import { systemRandom } from '../../lib/common/system-deps.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch } from '../support/assertions.ts'
@@ -85,10 +86,16 @@ async function threeNodes(t, settingsOf = listedVoters, beforeStart = async () =
   const cluster = await createNodes(t, roles, (nodes) => ({ 'min.insync.replicas': 2, ...settingsOf(nodes) }))
   await beforeStart(cluster)
   await startAll(cluster.nodes)
-  await cluster.samsa(['topic', 'create', 'orders', '--partitions', '1', '--replication-factor', '3'])
+  // One node leads both the quorum and the partition, so the other two have no requests for each other.
+  const { leaderId } = JSON.parse(await cluster.samsa(['quorum', 'describe', '--json']))
+  const leader = cluster.nodes.find(({ id }) => id === leaderId)
+  const followers = cluster.nodes.filter((node) => node !== leader)
+  const admin = new Admin({ bootstrapServers: `127.0.0.1:${leader.port}` })
+  await admin.createTopic('orders', { assignments: [[leader, ...followers].map(({ id }) => id)] })
+  await admin.close()
   await cluster.inSync(3)
   await cluster.produce(1, 10)
-  return cluster
+  return { ...cluster, leader, followers }
 }
 
 t.setTimeout(900_000)
@@ -96,8 +103,8 @@ t.jobs = 3
 
 for (const source of ['stopped', 'running']) {
   t.test(`a node restored from a backup (taken while ${source}) waits for the up-to-date replica`, async (t) => {
-    const { folder, nodes, produce, consume, inSync, samsa } = await threeNodes(t)
-    const [one, two, three] = nodes
+    const { folder, leader: two, followers, produce, consume, inSync, samsa } = await threeNodes(t)
+    const [one, three] = followers
     if (source === 'stopped') await one.stop()
     else one.signal('SIGSTOP')
     await cp(one.dataDir, join(folder, 'backup'), { recursive: true })

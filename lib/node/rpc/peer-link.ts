@@ -68,6 +68,11 @@ export class PeerLink {
     else if (!this.#stopped && this.isReachable) state.queue.addMessage(service, payload)
   }
 
+  /** Starts connecting unless there is a connection. */
+  connect(address: string | undefined): void {
+    if (this.#connections.length === 0) this.#dialAndBorrow(this.#channels.control, address)
+  }
+
   /** Sends a request and resolves with the response. Rejects with a PeerError. */
   request(address: string | undefined, service: PeerService, payload: Payload, timeoutMs: Millis): Promise<Payload> {
     const state = this.#channelOf(service)

@@ -166,6 +166,10 @@ class PeerConnections implements PeerNode, LinkOwner {
     return this.#link(to.nodeId).request(to.address, service, payload, timeoutMs)
   }
 
+  connect(to: PeerTarget): void {
+    if (this.#canReach(to)) this.#link(to.nodeId).connect(to.address)
+  }
+
   isConnected(nodeId: NodeId): boolean {
     return (this.#links.get(this.#realIds.get(nodeId) ?? nodeId)?.connections.length ?? 0) > 0
   }

@@ -82,6 +82,8 @@ export interface Peers {
    * response is arriving; if that response stalls, the connection is closed instead.
    */
   request(to: PeerTarget, service: PeerService, payload: Payload, timeoutMs: Millis): Promise<Payload>
+  /** Opens a connection if there is none, so that both nodes exchange their handshakes. A failure is not retried. */
+  connect(to: PeerTarget): void
   /** Whether the node is connected. Negative ids work too, once the node behind the address is known. */
   isConnected(nodeId: NodeId): boolean
 }

@@ -24,6 +24,7 @@ import {
 } from './config-warnings.ts'
 import type { BrokerContext, NodeContext, NodeStorage } from './context.ts'
 import { beginRun } from './disk/directory-check.ts'
+import { contactVoters } from './disk/voter-contact.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
 import { originOf } from './membership/cluster-bootstrap.ts'
 import { respondToKafkaClient } from './listeners/controller-clients.ts'
@@ -240,6 +241,7 @@ async function joinQuorum(
   const rejected = new Promise<never>((_, reject) =>
     peers.serve({ ...local, onDuplicate: (reason) => reject(duplicateNode(nodeId, reason)) }, peerRouter),
   )
+  if (isController) contactVoters(nodeId, quorum, peers)
   // A node that has joined the cluster keeps running, even if another process later connects with its id.
   await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger), rejected])
   directoryCheck.joined()
