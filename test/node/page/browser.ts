@@ -30,9 +30,10 @@ export function startChromium(executablePath: string): Promise<Browser> {
   })
 }
 
-/** Opens a view through its link in the sidebar. */
-export function navigate(page: Page, name: string): Promise<void> {
-  return page.getByRole('navigation', { name: 'Samsa' }).getByRole('link', { name }).click()
+/** Opens a view through its link in the sidebar, and waits until it has replaced the previous view. */
+export async function navigate(page: Page, name: string): Promise<void> {
+  await page.getByRole('navigation', { name: 'Samsa' }).getByRole('link', { name }).click()
+  await page.locator('.sidebar nav a[aria-current]').filter({ hasText: name }).waitFor({ state: 'attached' })
 }
 
 /** Returns the contents of some cells, identified by their row's text and their columns' titles. */

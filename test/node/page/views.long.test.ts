@@ -120,9 +120,10 @@ async function overview(t, { page, cli, ask }): Promise<void> {
 
 async function groups(t, { page, cli }): Promise<void> {
   await navigate(page, 'Groups')
-  await page.getByText('No members', { exact: true }).waitFor()
+  await page.locator('td[data-title=Lag]').getByText('1,000').waitFor()
   t.strictSame(await page.locator('td[data-title=Group]').allInnerTexts(), ['billing', 'audit'])
-  t.strictSame(await cells(page, 'billing', ['Cause', 'Lag']), ['It has unread records, but no members.', '1,000'])
+  // The diagnosis replaces the first cause when it arrives.
+  assertMatch(t, await cells(page, 'billing', ['Cause', 'Lag']), [/no members/, '1,000'])
   await assertAccessible(t, page)
   await page.getByRole('link', { name: 'billing' }).press('Enter')
   await shows(page, 'Lag', '1,000')
