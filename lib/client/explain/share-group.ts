@@ -58,7 +58,7 @@ export async function explainShareGroup(
       }
   const sentences = [
     `${groupId} has moved past ${plural(deadLettered + discarded + expired, 'record')} without accepting them.`,
-    `Of these, ${deadLettered} were dead-lettered, ${discarded} were discarded without a dead letter, and ${expired} were deleted from the log first.`,
+    `It has dead-lettered ${deadLettered}, discarded ${discarded} without a dead letter, and lost ${expired} to retention or DeleteRecords.`,
   ]
   return [...findings, { ...base, cause: 'records not accepted', health: 'uncertain', sentences, remedies: [remedy] }]
 }

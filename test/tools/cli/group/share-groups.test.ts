@@ -69,5 +69,5 @@ t.test('every record that a group gives up on is counted and shown', async (t) =
     'TOPIC    PARTITION  START  END  LAG  DEAD LETTERS  DISCARDED  EXPIRED\n' +
       'counted          0      5    5    0             1          2        2\n',
   )
-  assertMatch(t, await run('explain group counted'), { stdout: /passed 5 records without accepting them/ })
+  assertMatch(t, await run('explain group counted'), { stdout: /moved past 5 records without accepting them/ })
 })
