@@ -30,6 +30,7 @@ import { randomOf, type ServerSide, VirtualClock, VirtualNetwork } from './virtu
 /** One partition. */
 export interface FakePartition {
   leader: number
+  leaderEpoch?: number
   readonly batches: Buffer[]
   startOffset: number
   /** Producer state for validating sequence numbers. */
@@ -211,10 +212,11 @@ export class FakeCluster {
         errorCode: this.topics.has(name) ? 0 : errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
         name,
         topicId: this.topicIds.get(name) ?? zeroUuid,
-        partitions: (this.topics.get(name) ?? []).map(({ leader }, partitionIndex) => ({
+        partitions: (this.topics.get(name) ?? []).map(({ leader, leaderEpoch = -1 }, partitionIndex) => ({
           errorCode: leader < 0 ? errorCode('LEADER_NOT_AVAILABLE') : 0,
           partitionIndex,
           leaderId: leader,
+          leaderEpoch,
           replicaNodes: [leader],
           isrNodes: [leader],
         })),

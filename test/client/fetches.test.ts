@@ -2,9 +2,11 @@
 import t from 'tap'
 import { errorCode } from '../../lib/common/errors.ts'
 import { Fetcher } from '../../lib/client/consumer/fetcher.ts'
+import { LeaderEpochs } from '../../lib/client/consumer/leader-epochs.ts'
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import type { RequestOf, ResponseInput } from '../../lib/protocol/schema.ts'
 import { fetch } from '../../lib/protocol/schemas/01-fetch.ts'
+import { offsetForLeaderEpoch } from '../../lib/protocol/schemas/23-offset-for-leader-epoch.ts'
 import { FakeCluster } from './fake-cluster.ts'
 
 type Request = RequestOf<typeof fetch>
@@ -98,5 +100,31 @@ t.test('a fetch session lists only changed partitions, and sends a full request 
       sessionError,
     )
   }
+  consumer.close()
+})
+
+t.test('a committed offset is not reset by a leader that is older than the committed record', async (t) => {
+  const fake = new FakeCluster(2)
+  const [partition] = fake.addTopic('t', 1)
+  Object.assign(partition, { leader: 1, leaderEpoch: 11 })
+  const retries: string[] = []
+  const consumer = new Fetcher(fake.client(), {
+    onRetry: ({ message }) => {
+      retries.push(message)
+      Object.assign(partition, { leader: 2, leaderEpoch: 12 })
+    },
+  })
+  // Broker 1 does not know that it was replaced, so it does not know epoch 12 either.
+  fake.intercept(offsetForLeaderEpoch, (_, broker) => {
+    const end = broker === 1 ? { leaderEpoch: -1, endOffset: -1 } : { leaderEpoch: 12, endOffset: 4 }
+    return { throttleTimeMs: 0, topics: [{ topic: 't', partitions: [{ partition: 0, errorCode: 0, ...end }] }] }
+  })
+  partition.batches.push(buildBatch([{ value: Buffer.from('x') }], { baseOffset: 3 }))
+  consumer.assign([{ topic: 't', partition: 0, offset: 3, epochs: LeaderEpochs.committed(3, 12) }])
+  t.equal((await consumer.next())?.records[0]?.offset, 3)
+  t.strictSame(retries, [
+    'The known leader of partition 0 of "t" has epoch 11, but the record before offset 3 has epoch 12. ' +
+      'Waiting for the newer leader. If the offset was copied from another cluster, reset it.',
+  ])
   consumer.close()
 })

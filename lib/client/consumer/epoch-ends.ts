@@ -36,7 +36,11 @@ export async function epochEnds(
         partitionKey({ topic, partition }),
         errorCode === 0
           ? { epoch: leaderEpoch, endOffset }
-          : new ResponseError(errorName(errorCode), connection.address, `Partition ${partition} of "${topic}".`),
+          : new ResponseError(
+              errorName(errorCode),
+              connection.address,
+              `Partition ${partition} of "${topic}": ${errorName(errorCode)}.`,
+            ),
       )
   return ends
 }

@@ -69,8 +69,11 @@ export class PositionValidator {
    * last epoch.
    */
   compare(position: Position, leaderEpoch: LeaderEpoch, end: EpochEnd): void {
-    if (end.epoch < 0 || end.endOffset < 0) return this.#deps.outOfRange(position)
     const { epochs, offset } = position
+    // A leader that has been replaced without knowing it lacks the later records, although they are not lost.
+    if (epochs.before(offset) > leaderEpoch && end.epoch < 0)
+      return this.#deps.postpone([position], outdatedLeader(position, leaderEpoch))
+    if (end.epoch < 0 || end.endOffset < 0) return this.#deps.outOfRange(position)
     const shared = epochs.sharedWith(end, offset)
     position.failures = 0
     position.failingSince = undefined
@@ -108,4 +111,13 @@ export class PositionValidator {
     position.truncatedFrom = undefined
     if (from !== undefined && from > to) this.#deps.onTruncation({ topic, partition, from, to, isNewTopic })
   }
+}
+
+function outdatedLeader({ topic, partition, offset, epochs }: Position, leaderEpoch: LeaderEpoch): ResponseError {
+  return new ResponseError(
+    'UNKNOWN_LEADER_EPOCH',
+    '',
+    `The known leader of partition ${partition} of "${topic}" has epoch ${leaderEpoch}, but the record before offset ${offset} has epoch ${epochs.before(offset)}. ` +
+      'Waiting for the newer leader. If the offset was copied from another cluster, reset it.',
+  )
 }
