@@ -77,12 +77,13 @@ export class FetchPass {
     const { log } = partition
     if (part.lastFetchedEpoch !== -1) {
       const end = partition.endOfEpoch(part.lastFetchedEpoch)
-      if (end === undefined) return this.#fail(slot, part, 'OFFSET_OUT_OF_RANGE')
+      if (end === undefined) return this.#failBeyondEnd(slot, part, partition)
       if (end.epoch < part.lastFetchedEpoch || end.endOffset < part.fetchOffset)
         return this.#diverge(slot, part, partition, end)
     }
     const from = part.fetchOffset
-    if (from < log.logStartOffset || from > log.logEndOffset) return this.#fail(slot, part, 'OFFSET_OUT_OF_RANGE')
+    if (from < log.logStartOffset) return this.#fail(slot, part, 'OFFSET_OUT_OF_RANGE')
+    if (from > log.logEndOffset) return this.#failBeyondEnd(slot, part, partition)
     const preferred = this.#choice === 'anyReplica' ? this.#replicas.preferredReader(partition, this.#rack) : undefined
     if (preferred !== undefined) return this.#redirect(slot, part, partition, preferred)
     const endOffset = this.#committedOnly ? partition.lastStableOffset : partition.highWatermark
@@ -95,6 +96,12 @@ export class FetchPass {
     if (error !== 'NONE') return this.#fail(slot, part, error)
     this.results[slot] = this.#result(part, partition, nothing)
     this.waitable.push({ partition, endOffset, room: part.maxBytes })
+  }
+
+  /** A new leader may have the requested offset. In that case, OFFSET_OUT_OF_RANGE would make the consumer reset it. */
+  #failBeyondEnd(slot: number, part: FetchPartition, partition: Partition): void {
+    const error = partition.servingError(this.#choice, 'wait')
+    this.#fail(slot, part, error === 'NONE' ? 'OFFSET_OUT_OF_RANGE' : error)
   }
 
   #readRecords(slot: number, part: FetchPartition, partition: Partition, endOffset: Offset): void {

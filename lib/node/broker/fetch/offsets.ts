@@ -141,7 +141,9 @@ export function endOffsetForEpoch(
   const partition = replicas.find(topicPartition, 'leader', currentLeaderEpoch)
   if (typeof partition === 'string') return { error: partition, leaderEpoch: -1, endOffset: -1 }
   const end = partition.endOfEpoch(leaderEpoch)
-  return { error: 'NONE', leaderEpoch: end?.epoch ?? -1, endOffset: end?.endOffset ?? -1 }
+  if (end !== undefined) return { error: 'NONE', leaderEpoch: end.epoch, endOffset: end.endOffset }
+  // A consumer resets its offset if the epoch is unknown, but the epoch may belong to a new leader.
+  return { error: partition.servingError('leader', 'wait'), leaderEpoch: -1, endOffset: -1 }
 }
 
 /**

@@ -250,3 +250,21 @@ t.test('committed records can be read without contact with the controller', asyn
   assertMatch(t, await fetch(b, 0), { error: 'NONE', highWatermark: 3 })
   assertMatch(t, await fetch(b, 3), { error: 'NOT_LEADER_OR_FOLLOWER' }, 'a member of the ELR may lead')
 })
+
+t.test(
+  'a leader that may have been replaced does not tell consumers that their offsets are out of range',
+  async (t) => {
+    const { broker, topic, produce, fetch } = await heldBroker()
+    const a = await topic('a', 1, {}, { replicas: [1, 2], isr: [1], elr: [2], partitionEpoch: 7 })
+    await produce(a, batchOf(3))
+    const laterEpoch = 1000
+    const errors = async () => [
+      (await fetch(a, 4)).error,
+      (await fetch(a, 3, { lastFetchedEpoch: laterEpoch })).error,
+      broker.endOffsetForEpoch(a, laterEpoch, -1).error,
+    ]
+    t.strictSame(await errors(), ['OFFSET_OUT_OF_RANGE', 'OFFSET_OUT_OF_RANGE', 'NONE'])
+    broker.controllerContactChanged(true)
+    t.strictSame(await errors(), Array(3).fill('NOT_LEADER_OR_FOLLOWER'))
+  },
+)
