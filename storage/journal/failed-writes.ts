@@ -49,10 +49,12 @@ export class FailedWrites {
       if (copy === undefined || copy.first > info.first) secured.push(info)
       if (copy === undefined) continue
       secured.push(copy)
-      if (copy.first === info.first) continue
-      info.end = copy.first
-      info.file.truncate(fileHeaderBytes + info.end - info.first)
+      if (copy.first > info.first) info.end = copy.first
     }
+    // The entries may also have been copied by a startup that was interrupted. If they stayed in the original file,
+    // they would become part of the journal again, without an fsync, when the copy is deleted.
+    const original = secured.find(({ first, end }) => first < from && end === from)
+    if (original !== secured.at(-1)) original?.file.truncate(fileHeaderBytes + from - original.first)
     for (const info of secured) info.isSynced = true
     return secured
   }

@@ -7,6 +7,7 @@ import t from 'tap'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
 import { type Database, openMemory } from '../../storage/database.ts'
 import { type PartitionLog, StorageError, type Store } from '../../storage/types.ts'
+import { fileHeaderBytes } from '../../storage/journal/journal-file.ts'
 import { Journal } from '../../storage/journal/journal.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { CachedDisk } from '../support/page-cache.ts'
@@ -251,6 +252,31 @@ t.test('a store opens on a disk that is too full to copy the journal, unless a w
   disk.isFull = true
   await assertRejects(t, machine.open(), { message: /no space left/ }, 'a write has failed before')
 })
+
+t.test(
+  'a startup that follows an interrupted startup removes the entries that were copied to a new file',
+  async (t) => {
+    const machine = new Machine(seeded(1), immortal(await openMemory()), false)
+    const { disk } = machine
+    const store = await machine.open()
+    const log = await store.logs.open(partition(1))
+    await appendOne(log)
+    await store.logs.checkpoint()
+    const [name] = disk.names
+    await appendOne(log)
+    machine.kill()
+    // The first startup is killed after it has renamed the copy, and before it has truncated the original.
+    const sync = t.intercept(disk, 'sync', { value: () => Promise.reject(new StorageError('full', 'killed')) })
+    await assertRejects(t, machine.open(), { message: /killed/ })
+    machine.kill()
+    sync.restore()
+    const copy = disk.names.find((other) => other !== name)
+    const sizeWithoutCopy = fileHeaderBytes + Number.parseInt(copy) - Number.parseInt(name)
+    t.ok(disk.sizeOf(name) > sizeWithoutCopy)
+    t.equal((await (await machine.open()).logs.open(partition(1))).logEndOffset, 2)
+    t.equal(disk.sizeOf(name), sizeWithoutCopy)
+  },
+)
 
 const first = chooseSeed()
 t.setTimeout(60_000 + roundCount * 2000)
