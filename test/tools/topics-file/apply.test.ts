@@ -1,0 +1,30 @@
+/** Tests that a topics file can be applied by several processes at the same time. */
+import t from 'tap'
+import { executePlan, planFor } from '../../../lib/tools/topics-file/apply.ts'
+import { parseTopics } from '../../../lib/tools/topics-file/parse.ts'
+import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { queryNodes } from '../../../lib/tools/local-cluster/node-client.ts'
+
+const timeoutMs = 30_000
+const declare = (topics: object) =>
+  parseTopics(JSON.stringify({ topics })).topics.map((topic) => ({ ...topic, where: 'file' }))
+
+t.test('a step succeeds if another process has made the same change since it was planned', async (t) => {
+  const running = await createCluster({ topics: { grown: { partitions: 1 }, old: {} } })
+  t.teardown(() => running.stop())
+  const [host, port] = running.bootstrap.split(':')
+  await queryNodes([{ host, port: Number(port) }], timeoutMs, async (cluster) => {
+    const plan = (topics: object) => planFor(cluster, declare(topics), false, timeoutMs)
+    const execute = async (topics: object, planned: Awaited<ReturnType<typeof plan>>) =>
+      (await executePlan(cluster, declare(topics), planned, timeoutMs, false)).map(({ failure }) => failure.message)
+    const theirs = { same: { partitions: 2 }, smaller: { partitions: 1 }, larger: { partitions: 3 } }
+    const shared = { grown: { partitions: 2 }, old: { state: 'absent' } }
+    const ours = { ...shared, same: { partitions: 2 }, smaller: { partitions: 2 }, larger: { partitions: 2 } }
+    const outdated = await plan(ours)
+    t.strictSame(await execute({ ...shared, ...theirs }, await plan({ ...shared, ...theirs })), [])
+    const failures = await execute(ours, outdated)
+    t.equal(failures.length, 1)
+    t.ok(/^file: topic "larger" has 3 partitions/.test(failures[0]), failures[0])
+    t.strictSame((await plan(ours)).steps, [])
+  })
+})
