@@ -45,6 +45,9 @@ async function whenSafe(command: string): Promise<string> {
 const records = (): Promise<string> => must('consume orders --exit-at-end')
 const allInSync = (): Promise<void> =>
   until('all are in sync', async () => (await partition()).isr.length === 3, 60_000)
+/** A wiped or rolled back node can be in sync before it is a voter again. Until then, the quorum cannot lose a node. */
+const untilSafeToStop = (id: number): Promise<void> =>
+  until(`node ${id} is safe to stop`, async () => (await run(`cluster safe-to-stop ${id}`)).code === 0, 60_000)
 /** Marks a node's current directory, and returns a function that checks whether the mark still exists. */
 async function markDirectory(id: number): Promise<() => boolean> {
   const mark = join(dir, `node-${id}`, '.mark')
@@ -94,8 +97,7 @@ t.test('a chaos run with wipe and rollback faults passes, and deletes its backup
 })
 
 t.test('rollback on a stopped cluster requires --force, and does not start the node', async (t) => {
-  // The previous test may have wiped a node. Until that node is a voter again, the quorum cannot lose another disk.
-  await until('all nodes are voters', async () => (await run('cluster safe-to-stop 3')).code === 0, 60_000)
+  await untilSafeToStop(3)
   await must('down')
   t.equal((await run('chaos rollback 3')).code, 6)
   assertMatch(t, await run('chaos rollback 3 --force'), { code: 0, stdout: /stays down/, stderr: /^Warning: / })
@@ -106,6 +108,7 @@ t.test('rollback on a stopped cluster requires --force, and does not start the n
 
 t.test('a leader whose disk stalls hands over leadership', async (t) => {
   const { leader } = await partition()
+  await untilSafeToStop(leader)
   await must(`chaos disk-slow ${leader} --delay 60s`)
   await must('produce orders --timeout 50', 'third\n')
   await must(`chaos kill ${leader}`)
