@@ -66,6 +66,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'read-buffer-reused-early': [smallCache, smallSockets],
   'reboot-not-noticed': [notFlushing, replicated, powerLoss],
   'rollback-keeps-producers': [faults(1, 'full-disk', 'briefly-full-disk')],
+  'share-progress-not-stored': [job('share group')],
   'snapshot-without-configs': [snapshots],
   'snapshot-without-producer-ids': [snapshots],
   'successor-with-same-epoch': [chain],

@@ -100,6 +100,12 @@ export const latentMutants: readonly Mutant[] = [
     edits: [['manifest.untoldLoss !== true && ', '']],
   },
   {
+    name: 'share-progress-not-stored',
+    about: 'a new leader delivers the records again that a share group has accepted',
+    file: 'lib/node/broker/share/share-partition.ts',
+    edits: [['    this.#loaded.writer.changed()\n', '']],
+  },
+  {
     name: 'tail-cache-leak',
     about: 'a read during a write pins all later batches of a log in memory (a bug of Samsa)',
     file: 'storage/log/tail-cache.ts',

@@ -140,6 +140,31 @@ t.test('a cluster shrinks with decommission and grows with rebalance', async (t)
   t.ok(read.trim().split('\n').sort().join() === written.sort().join(), 'all records are still there')
 })
 
+t.test('decommissioning a dead broker moves all replicas that have a leader, and none of another broker', async (t) => {
+  const { cluster, run, ok, json, healthy } = await started(t, {
+    roles: ['broker,controller', 'broker', 'broker', 'broker', 'broker'],
+    set: patient,
+  })
+  const partitionsOn = async (id: number, topic: string): Promise<number[]> => {
+    const { topics } = await cluster.node(1).metadata()
+    const partitions = topics.find(({ name }) => name === topic)?.partitions ?? []
+    return partitions.flatMap(({ partitionIndex, replicaNodes }) => (replicaNodes.includes(id) ? partitionIndex : []))
+  }
+  await ok('topic create orders --partitions 10 -r 3')
+  await ok('topic create solo --partitions 5 -r 1')
+  await healthy()
+  const [lost, restarting] = [await partitionsOn(5, 'solo'), await partitionsOn(2, 'orders')]
+  await cluster.node(5).stop()
+  await cluster.node(2).stop()
+  assertMatch(t, await run('cluster decommission 5'), {
+    code: 6,
+    stderr: containing(`cannot move solo/${lost.join()}: there is no leader to copy the records from.`),
+  })
+  t.strictSame([await partitionsOn(5, 'orders'), await partitionsOn(2, 'orders')], [[], restarting])
+  await ok('topic delete solo --yes')
+  t.strictSame(await json('cluster decommission 5'), { removedVoters: [], unregistered: [5], running: [] })
+})
+
 t.test('dedicated brokers and a dedicated controller', async (t) => {
   const brokerSettings = {
     'num.partitions': '6',
