@@ -94,6 +94,9 @@ async function attempt(
   const settings = deps.settingsOf(source.groupId)
   const target = await deps.findDeadLetterTarget(settings.deadLetterTopic, partition.topicPartition.partition)
   if ('problem' in target) return target
+  // The high watermark of a new leader can be below records that the previous leader has delivered.
+  if (partition.highWatermark < Math.min((ranges.at(-1)?.lastOffset ?? -1) + 1, partition.log.logEndOffset))
+    return { problem: 'the high watermark has not reached the records yet', isFinal: false }
   try {
     for await (const letters of batchesOfLetters(source, ranges, done, settings, target)) {
       const error = await append(target.topicPartition, letters, deps)
