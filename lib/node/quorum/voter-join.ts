@@ -42,8 +42,8 @@ export class VoterJoin {
   readonly #history: VotingHistory
   readonly #subscriptions: readonly (() => void)[]
   /**
-   * True if this process has been a voter. A later removal must have come from an operator, so the node does not
-   * rejoin.
+   * True if the leader has listed this process as a voter. A later removal must have come from an operator, so the node
+   * does not rejoin. The local log is no evidence, because a restored backup lists voters that were replaced since.
    */
   #wasVoter = false
   #hasLoggedRemoval = false
@@ -79,8 +79,8 @@ export class VoterJoin {
     if (leader === undefined || voters.length === 0) return undefined
     const registered = voters.find(({ id }) => id === self.id)
     if (registered?.directoryId === self.directoryId) {
-      this.#wasVoter = true
-      return registered.address === self.address ? undefined : { kind: 'updateVoter', voter: self }
+      if (registered.address !== self.address) return { kind: 'updateVoter', voter: self }
+      return autoJoin && !this.#wasVoter ? { kind: 'describeQuorum' } : undefined
     }
     if (!autoJoin || this.#wasVoter) return undefined
     if (registered !== undefined) {
@@ -116,12 +116,20 @@ export class VoterJoin {
     const request = this.#nextRequest()
     if (request === undefined) return
     this.#busy = true
-    void this.#request(request).then((done) => {
+    void (request.kind === 'describeQuorum' ? this.#confirmVote() : this.#request(request)).then((done) => {
       this.#busy = false
       if (this.#closed) return
       if (done) this.#check()
       else this.#retry = this.#clock.after(retryMs, () => this.#check())
     })
+  }
+
+  /** Asks the leader whether this directory is a voter. Returns false if it is not, or if there is no response. */
+  async #confirmVote(): Promise<boolean> {
+    const view = await this.#quorum.request({ kind: 'describeQuorum' }, requestTimeoutMs).catch(() => undefined)
+    const { self } = this.#options
+    this.#wasVoter = view?.voters.some(({ directoryId }) => directoryId === self.directoryId) === true
+    return this.#wasVoter
   }
 
   async #request(request: ControllerRequest): Promise<boolean> {

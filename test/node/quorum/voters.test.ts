@@ -174,6 +174,47 @@ t.test('a node that has lost its data directory replaces its old entry in the vo
   t.ok(world.quorum(lost).image.topicsByName.has('before'))
 })
 
+t.test('a backup of a directory that has been replaced becomes a voter again', async (t) => {
+  const world = new QuorumWorld(seed, autoJoin)
+  await world.form(3)
+  const leader = await world.leader()
+  const id = leader === 3 ? 2 : 3
+  const voterDirectory = () => world.quorum(leader).image.voters.voters.find((voter) => voter.id === id)?.directoryId
+  await world.settled()
+  world.kill(id)
+  const backup = world.node(id)
+  await world.join(id)
+  await world.clock.until('the new directory votes', () => voterDirectory() === world.node(id).self.directoryId)
+  world.kill(id)
+  await world.done('a new leader', world.quorum(leader).resign(10_000))
+  await world.settled()
+  // The node learns of the new leader before it fetches the entries that have removed its directory.
+  world.nodes.set(id, backup)
+  await world.start(id)
+  await world.clock.pass(10_000)
+  t.equal(voterDirectory(), backup.self.directoryId)
+})
+
+t.test('a running node that an operator has replaced does not take its vote back', async (t) => {
+  const world = new QuorumWorld(seed, autoJoin)
+  await world.form(3)
+  const leader = await world.leader()
+  const { self } = world.node(leader === 3 ? 2 : 3)
+  await world.clock.pass(1000)
+  const replaced = world.node(self.id)
+  world.hang(self.id)
+  await world.join(self.id)
+  const { directoryId } = world.node(self.id).self
+  const voterDirectory = () => world.quorum(leader).image.voters.voters.find(({ id }) => id === self.id)?.directoryId
+  await world.clock.until('the new directory votes', () => voterDirectory() === directoryId)
+  world.kill(self.id)
+  world.nodes.set(self.id, replaced)
+  world.resume(self.id)
+  await world.settled()
+  await world.clock.pass(10_000)
+  t.equal(voterDirectory(), directoryId)
+})
+
 t.test('a voter is not removed if the remaining voters have no live majority', async (t) => {
   const world = new QuorumWorld(seed)
   await world.form(3)
