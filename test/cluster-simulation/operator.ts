@@ -30,6 +30,11 @@ export class Operator {
   readonly #process: Process
   /** The target brokers of the reassignment. */
   #wanted: readonly NodeId[] = []
+  /**
+   * The last target that the controller has accepted for all partitions. Until then, an earlier request with an unknown
+   * outcome can still take effect, even if the metadata shows the wanted replicas.
+   */
+  #accepted: readonly NodeId[] | undefined
   #isMoving = false
   #isRestarting = false
   /** Number of consecutive polls that found nothing to move. */
@@ -50,9 +55,9 @@ export class Operator {
 
   /** Moves all replicas to these brokers. */
   moveReplicas(brokers: readonly NodeId[]): void {
-    this.#wanted = brokers
+    this.#wanted = [...brokers]
     this.#trace('operator', `moves all replicas to ${brokers.join(', ')}`)
-    this.#calmLooks = -1
+    this.#calmLooks = 0
     if (!this.#isMoving) this.#world.events.after(0, () => void this.#move(), this.#process)
     this.#isMoving = true
   }
@@ -92,11 +97,14 @@ export class Operator {
   async #move(): Promise<void> {
     const client = this.#newClient()
     while (this.#calmLooks < mostCalmLooks) {
-      const moves = await this.#missingMoves(client).catch((error: unknown) => this.#failed(error))
-      this.#calmLooks = moves?.length === 0 ? this.#calmLooks + 1 : 0
-      if (moves !== undefined && moves.length > 0)
-        for (const { error } of await alterReassignments(client, moves, 5000).catch((error: unknown) => [{ error }]))
-          if (error !== undefined) this.#failed(error)
+      const wanted = this.#wanted
+      const moves = await this.#missingMoves(client, wanted).catch((error: unknown) => this.#failed(error))
+      this.#calmLooks = moves?.length === 0 && wanted === this.#wanted ? this.#calmLooks + 1 : 0
+      if (moves !== undefined && moves.length > 0) {
+        const results = await alterReassignments(client, moves, 5000).catch((error: unknown) => [{ error }])
+        for (const { error } of results) if (error !== undefined) this.#failed(error)
+        if (results.every(({ error }) => error === undefined)) this.#accepted = wanted
+      }
       await delay(systemClock, lookMs)
     }
     client.close()
@@ -107,10 +115,9 @@ export class Operator {
     this.#trace('operator', String(error))
   }
 
-  async #missingMoves(client: Cluster): Promise<readonly TargetReplicas[]> {
+  async #missingMoves(client: Cluster, wanted: readonly NodeId[]): Promise<readonly TargetReplicas[]> {
     const { topics: found } = await client.metadata(topics)
-    const wanted = this.#wanted
-    const isNew = this.#calmLooks < 0
+    const isNew = wanted !== this.#accepted
     return found.flatMap(({ name, partitions }) =>
       partitions
         .filter(
