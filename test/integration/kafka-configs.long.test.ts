@@ -75,7 +75,7 @@ t.test(
     await third.start()
     await second.ready()
     t.equal((await second.metadata()).clusterId, clusterId, 'no second cluster')
-    await until('it votes again', () => second.log.includes('request to change the voters succeeded'))
+    await until('it votes again', () => second.log.includes('"change":"addVoter","id":2'))
     await first.stop()
     assertMatch(t, await second.create('after', 20_000), { topicId: /./ }, 'the new vote counts')
   },
