@@ -308,8 +308,12 @@ export class ServingShard<T extends ShardTypes> {
     if (batch.length > maxMessageBytes)
       return this.#recordsTooLarge(pending.cause, `${batch.length} bytes, but max.message.bytes is ${maxMessageBytes}`)
     const appended = partition.append(batch)
-    // This can happen only in a transaction, when a batch with a newer producer epoch was appended first.
-    if (appended.error !== 'NONE') return this.#owner.diverged(this, appended.error)
+    if (appended.error !== 'NONE') {
+      // This can happen only in a transaction, when a batch with a newer producer epoch was appended first. The error
+      // concerns only that producer, and would be fatal to other clients.
+      if (pending.cause !== undefined) this.#reject(appended.error, [pending.cause])
+      return this.#owner.diverged(this, 'NOT_COORDINATOR')
+    }
     this.#appended(appended)
     this.#sendWhenCommitted(appended.endOffset, pending.replies, pending.events)
   }

@@ -149,3 +149,12 @@ t.test('offsets from an older producer epoch are rejected without affecting the 
   await advance(w, 200)
   t.equal(await commit(w, 1, 'h', 1), 'NONE')
 })
+
+t.test("a fenced producer's error is not returned to other clients whose requests are pending", async (t) => {
+  const { w } = await groupsWorld({}, { participation: new Coordinator() })
+  t.equal(await pend(w, 1, 1, 5, 3), 'NONE')
+  w.logs.get(2).held = true
+  const other = commit(w, 1, 'h', 1)
+  t.equal(await pend(w, 1, 2, 5, 2), 'INVALID_PRODUCER_EPOCH')
+  t.equal(await other, 'NOT_COORDINATOR')
+})
