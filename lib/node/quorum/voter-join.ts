@@ -9,6 +9,7 @@ import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../common/deps.ts'
 import type { ControllerRequest } from '../controller/requests.ts'
 import { isVoter, type Voter } from '../../../raft/replica.ts'
+import type { MetadataImage } from '../metadata/image.ts'
 import type { NodeQuorum } from './quorum.ts'
 
 /** The settings of one controller. */
@@ -22,6 +23,10 @@ export interface JoinOptions {
 export interface VotingHistory {
   readonly wasVoter: boolean
   setWasVoter(wasVoter: boolean): void
+  /**
+   * Whether the directory is known to be a restored copy. The image shows this only until the broker has registered.
+   */
+  isRestored(image: MetadataImage): boolean
 }
 
 interface JoinDeps {
@@ -46,6 +51,7 @@ export class VoterJoin {
    * does not rejoin. The local log is no evidence, because a restored backup lists voters that were replaced since.
    */
   #wasVoter = false
+  #isRestored = false
   #hasLoggedRemoval = false
   #busy = false
   /** Message of the last rejection, so that it is logged only once. */
@@ -59,8 +65,8 @@ export class VoterJoin {
     this.#clock = deps.clock
     this.#logger = deps.logger
     this.#history = deps.votingHistory
-    this.#subscriptions = [quorum.onStatus(() => this.#check()), quorum.subscribe(() => this.#recordVote())]
-    this.#recordVote()
+    this.#subscriptions = [quorum.onStatus(() => this.#check()), quorum.subscribe(() => this.#imageChanged())]
+    this.#imageChanged()
     this.#check()
   }
 
@@ -83,12 +89,9 @@ export class VoterJoin {
       return autoJoin && !this.#wasVoter ? { kind: 'describeQuorum' } : undefined
     }
     if (!autoJoin || this.#wasVoter) return undefined
-    if (registered !== undefined) {
-      // The voter set lists this node with another directory, so this directory was replaced, not removed by an
-      // operator.
-      this.#history.setWasVoter(false)
-      return { kind: 'removeVoter', id: registered.id, directoryId: registered.directoryId }
-    }
+    // If the node has used another directory since this one, that directory has probably removed the entry of this one.
+    if (registered !== undefined || this.#isRestored) this.#history.setWasVoter(false)
+    if (registered !== undefined) return { kind: 'removeVoter', id: registered.id, directoryId: registered.directoryId }
     if (!this.#history.wasVoter) return { kind: 'addVoter', voter: self }
     if (!this.#hasLoggedRemoval)
       this.#logger.info(
@@ -97,6 +100,13 @@ export class VoterJoin {
       )
     this.#hasLoggedRemoval = true
     return undefined
+  }
+
+  #imageChanged(): void {
+    this.#recordVote()
+    if (this.#isRestored || !this.#history.isRestored(this.#quorum.image)) return
+    this.#isRestored = true
+    this.#check()
   }
 
   /**

@@ -35,6 +35,7 @@ interface SimulatedNode {
   initialVoters: readonly Voter[]
   isController: boolean
   wasVoter?: boolean
+  isRestored?: boolean
   incarnation: Incarnation | undefined
 }
 
@@ -158,6 +159,7 @@ export class QuorumWorld {
             return node.wasVoter === true
           },
           setWasVoter: (wasVoter) => void (node.wasVoter = wasVoter),
+          isRestored: () => node.isRestored === true,
         },
       },
     )

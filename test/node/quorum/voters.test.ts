@@ -195,6 +195,26 @@ t.test('a backup of a directory that has been replaced becomes a voter again', a
   t.equal(voterDirectory(), backup.self.directoryId)
 })
 
+t.test('a backup becomes a voter again if a new directory has removed its entry but never added its own', async (t) => {
+  const world = new QuorumWorld(seed, autoJoin)
+  await world.form(3)
+  const leader = await world.leader()
+  const node = world.node(leader === 3 ? 2 : 3)
+  const { id, directoryId } = node.self
+  const isVoter = () => world.quorum(leader).image.voters.voters.some((voter) => voter.directoryId === directoryId)
+  await world.settled()
+  world.kill(id)
+  await world.done('the removal', world.quorum(leader).request({ kind: 'removeVoter', id, directoryId }))
+  await world.start(id)
+  await world.clock.pass(10_000)
+  t.notOk(isVoter(), 'the original directory stays an observer')
+  world.kill(id)
+  node.isRestored = true
+  await world.start(id)
+  await world.clock.pass(10_000)
+  t.ok(isVoter())
+})
+
 t.test('a running node that an operator has replaced does not take its vote back', async (t) => {
   const world = new QuorumWorld(seed, autoJoin)
   await world.form(3)

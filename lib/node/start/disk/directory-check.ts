@@ -64,6 +64,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   #history: DirectoryHistory
   #quorum: CheckedQuorum | undefined
   #hasJoined = false
+  #wasDistrusted = false
 
   constructor(node: CheckedNode, deps: DirectoryCheckDeps, history: DirectoryHistory) {
     this.#node = node
@@ -110,6 +111,10 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     if (wasVoter !== this.wasVoter) void this.#save({ ...this.#history, wasVoter })
   }
 
+  isRestored(image: MetadataImage): boolean {
+    return this.#wasDistrusted || this.isOutdated(image)
+  }
+
   own(): PeerHistory {
     const { runNumber, origin, voterRuns } = this.#history
     return { runNumber: this.#node.isController ? runNumber : 0, origin: origin ?? undefined, voterRuns }
@@ -145,6 +150,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   }
 
   #distrust(suspicion: 'copied' | 'outdated'): void {
+    this.#wasDistrusted = true
     this.#quorum?.markUnverified()
     const cause =
       suspicion === 'copied'
