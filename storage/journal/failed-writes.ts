@@ -60,15 +60,16 @@ export class FailedWrites {
   }
 
   async #copy(info: JournalFile, from: Position): Promise<JournalFile | undefined> {
+    // If the last process was killed before it learned of a failed writeback, the next fsync of the file reports it.
+    await info.file.sync().catch(() => this.mark(info.end))
     try {
       return await copyEntries(this.#folder, info, from)
     } catch (error) {
       const failure = storageError(error, `copying ${info.name}`)
       if (failure.kind !== 'full') this.mark(info.end)
       if (failure.kind !== 'full' || this.#journalEnd > 0) throw failure
-      // There is no space for a copy. An fsync is sufficient here, because no write has failed.
+      // There is no space for a copy. The fsync above is sufficient, because no write has failed.
       await this.#folder.remove(copyName)
-      await info.file.sync()
       // The previous process may have been killed before it synced the name of the file.
       await this.#folder.sync()
       return undefined
@@ -79,6 +80,7 @@ export class FailedWrites {
   mark(end: Position): void {
     const name = `${String(end).padStart(16, '0')}.failed`
     this.#marks.push(name)
+    this.#journalEnd = Math.max(this.#journalEnd, end)
     try {
       this.#folder.create(name)
     } catch {

@@ -31,7 +31,7 @@ interface Expected {
 type Pause = 'nothing' | 'some memory needed' | 'all memory needed' | 'power loss'
 
 const pauses: readonly Pause[] = ['nothing', 'some memory needed', 'all memory needed', 'power loss']
-/** After a kill, a failed write leaves no mark file, so missing pages look like corruption. */
+/** If the killed process had received the error but had not written a mark file, missing pages look like corruption. */
 const pausesAfterUnknownFailure: readonly Pause[] = ['nothing', 'power loss']
 
 class Machine {
@@ -233,6 +233,21 @@ t.test('after a startup fails with an I/O error, the next startup reports possib
   const store = await machine.open()
   t.notOk(store.keptLogs)
   t.notOk((await store.logs.open(partition(1))).isDamaged, 'shorter, as after a power loss')
+})
+
+t.test('a failed writeback that the killed process never learned of is not mistaken for corruption', async (t) => {
+  const machine = new Machine(seeded(3), immortal(await openMemory()), false)
+  const { disk } = machine
+  const log = await (await machine.open()).logs.open(partition(1))
+  for (let i = 0; i < 50; i++) await appendOne(log, { payload: Buffer.alloc(1000, 1) })
+  machine.kill()
+  disk.isFailing = true
+  disk.writeSome()
+  disk.isFailing = false
+  disk.evict(1)
+  const store = await machine.open()
+  t.notOk(store.keptLogs)
+  t.notOk((await store.logs.open(partition(1))).isDamaged)
 })
 
 t.test('a store opens on a disk that is too full to copy the journal, unless a write has failed', async (t) => {
