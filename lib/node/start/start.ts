@@ -245,8 +245,6 @@ async function joinQuorum(
   // A node that has joined the cluster keeps running, even if another process later connects with its id.
   await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger), rejected])
   directoryCheck.joined()
-  reportStoredConfigs(quorum.image, nodeId, logger)
-  reportOverriddenMinIsr(config, quorum.image, logger)
   shutdown.pushHandover(() => quorum.resign(resignMs))
   return { quorum, peerRouter }
 }
@@ -263,6 +261,9 @@ function runningNode(context: NodeContext, { identity: { clusterId } }: NodeStor
     http: context.http && { host: context.http.host, port: context.http.port },
     dataDir: resolve(settings.dataDir),
   }
+  // In a new cluster, a broker is certain to have the initial configs only after it has registered.
+  reportStoredConfigs(quorum.image, settings.nodeId, logger)
+  reportOverriddenMinIsr(config, quorum.image, logger)
   const { client, ...fields } = node
   logger.info({ ...fields, ...client }, 'node is ready')
   const kill = (): Promise<void> => {
