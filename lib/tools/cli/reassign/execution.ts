@@ -22,7 +22,7 @@ export function keysIn(states: MoveStates, state: MoveState): readonly string[] 
 
 const pollMs = 500
 
-/** How long `elsewhere` must persist to be trusted, because the responding broker may have stale metadata. */
+/** How long a doubtful result must persist to be trusted, because a responding broker may have stale metadata. */
 const confirmationMs = 3000
 
 /** Waits up to `waitMs` for the moves to finish, and shows their progress. */
@@ -35,13 +35,13 @@ export async function waitForMoves(
   const keys = new Set(moves.map(partitionKey))
   const progress = new Progress()
   const startedAt = performance.now()
-  let elsewhereSince: number | undefined
+  let doubtfulSince: number | undefined
   for (;;) {
     const views = (await viewReassignments(cluster, timeoutMs)).filter((view) => keys.has(partitionKey(view)))
-    const states = await statesOf(cluster, moves, new Set(views.map(partitionKey)), timeoutMs)
+    const { states, isDoubtful } = await statesOf(cluster, moves, new Set(views.map(partitionKey)), timeoutMs)
     const now = performance.now()
-    elsewhereSince = keysIn(states, 'elsewhere').length === 0 ? undefined : (elsewhereSince ?? now)
-    const isUnconfirmed = elsewhereSince !== undefined && now - elsewhereSince < confirmationMs
+    doubtfulSince = isDoubtful ? (doubtfulSince ?? now) : undefined
+    const isUnconfirmed = doubtfulSince !== undefined && now - doubtfulSince < confirmationMs
     if (!isUnconfirmed && (views.length === 0 || now - startedAt >= waitMs)) {
       progress.clear()
       return states
@@ -56,21 +56,27 @@ async function statesOf(
   moves: readonly Move[],
   underWay: ReadonlySet<string>,
   timeoutMs: number,
-): Promise<MoveStates> {
+): Promise<{ readonly states: MoveStates; readonly isDoubtful: boolean }> {
   const { topics } = await cluster.retry(timeoutMs, () =>
     cluster.metadata([...new Set(moves.map(({ topic }) => topic))]),
   )
-  const replicas = new Map(
+  const infos = new Map(
     topics.flatMap(({ name: topic, partitions }) =>
-      partitions.map((info) => [partitionKey({ topic, partition: info.partition }), info.replicas.join()]),
+      partitions.map((info) => [partitionKey({ topic, partition: info.partition }), info]),
     ),
   )
-  return new Map(
-    moves.map((move) => {
-      const key = partitionKey(move)
-      return [key, underWay.has(key) ? 'underWay' : replicas.get(key) === move.replicas.join() ? 'done' : 'elsewhere']
-    }),
-  )
+  const states = new Map<string, MoveState>()
+  let isDoubtful = false
+  for (const move of moves) {
+    const key = partitionKey(move)
+    const { replicas = [], isr = [] } = infos.get(key) ?? {}
+    const state = underWay.has(key) ? 'underWay' : replicas.join() === move.replicas.join() ? 'done' : 'elsewhere'
+    states.set(key, state)
+    // A partition that only gains replicas has the requested ones from the start, before they have any records.
+    const lacksRecords = move.replicas.some((id) => !move.before.includes(id) && !isr.includes(id))
+    isDoubtful ||= state === 'elsewhere' || (state === 'done' && lacksRecords)
+  }
+  return { states, isDoubtful }
 }
 
 /** Creates the failure for the first of `count` rejected moves. */
