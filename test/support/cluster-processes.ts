@@ -249,6 +249,12 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const cluster = new ClusterProcesses(folder, nodes, (id) => ({ ...set, ...setOf(id) }))
   await cluster.configure()
   await Promise.all(nodes.map((node) => node.begin()))
-  await Promise.all(nodes.map((node) => node.ready()))
+  try {
+    await Promise.all(nodes.map((node) => node.ready()))
+  } catch (error) {
+    // The other nodes would keep the test process alive until its timeout.
+    await cluster.end()
+    throw error
+  }
   return cluster
 }

@@ -297,6 +297,7 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/testing',
   ],
   'node:child_process': ['lib/platform', 'lib/tools/cli', 'lib/tools/local-cluster', 'lib/tools/testing'],
+  'node:dgram': ['lib/tools/local-cluster'],
   'node:worker_threads': ['lib/tools/local-cluster'],
   'node:http': ['lib/node/http'],
 }

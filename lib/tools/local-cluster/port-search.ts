@@ -1,4 +1,5 @@
 /** Finds free ports on this machine, and the owners of ports in use. */
+import { createSocket, type Socket } from 'node:dgram'
 import { createServer } from 'node:net'
 import { exit, Failure } from '../common/failure.ts'
 import { ownerOfPort } from '../../platform/port-owner.ts'
@@ -39,16 +40,42 @@ function tryBind(port: number, address: string): Promise<number | string> {
  * before the node listens on it.
  */
 const [lowestFree, highestFree] = [10_000, 32_767]
-/** Each process starts its search at a different port, so that concurrent processes rarely choose the same one. */
-const portsPerProcess = 97
-let nextFree = lowestFree + ((process.pid * portsPerProcess) % (highestFree + 1 - lowestFree))
+/**
+ * The search advances through the range with the wall clock, which all processes share. A port is therefore not chosen
+ * again for several minutes, even if its node is stopped for a while.
+ */
+const msPerPort = 20
+let nextStep = 0
 
-/** Returns the next free port of the search range. The port is not reserved. */
+const maxReservations = 64
+const reservations: Socket[] = []
+
+/**
+ * Reserves a port against concurrent searches by binding the UDP port with the same number, which leaves the TCP port
+ * free for the node. Returns false if another search has reserved the port.
+ */
+function reserve(port: number): Promise<boolean> {
+  return new Promise((done) => {
+    const socket = createSocket('udp4').unref()
+    socket.once('error', (error: NodeJS.ErrnoException) => {
+      socket.close()
+      // The search also works, without reservations, where UDP is forbidden.
+      done(error.code !== 'EADDRINUSE')
+    })
+    socket.bind({ address: host, port, exclusive: true }, () => {
+      if (reservations.push(socket) > maxReservations) reservations.shift()?.close()
+      done(true)
+    })
+  })
+}
+
+/** Returns a free port that no concurrent search returns. Other programs can still take it. */
 export async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < 1000; attempt++) {
-    const port = nextFree
-    nextFree = port === highestFree ? lowestFree : port + 1
-    if (typeof (await tryListen(port)) === 'number') return port
+    const step = Math.max(nextStep, Math.floor(Date.now() / msPerPort))
+    nextStep = step + 1
+    const port = lowestFree + (step % (highestFree + 1 - lowestFree))
+    if ((await reserve(port)) && typeof (await tryListen(port)) === 'number') return port
   }
   const port = await tryListen(0)
   if (typeof port === 'number') return port

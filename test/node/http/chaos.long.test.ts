@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { Consumer } from '../../../lib/client/index.ts'
-import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
@@ -21,7 +20,7 @@ t.test('kills a leader through its own HTTP API, and watches and restarts it fro
     await samsa(['down', '--wipe', '--grace', '1', ...dir])
     await removeFolder(folder)
   })
-  const up = await samsa(['up', '--port', String(await freePort()), '--json', ...dir])
+  const up = await samsa(['up', '--port', '0', '--json', ...dir])
   t.equal(up.code, 0, up.stderr)
   const { bootstrap, nodes } = JSON.parse(up.stdout) as Cluster
   const urls = new Map(nodes.map(({ id, host, httpPort }) => [id, `http://${host}:${httpPort}`]))

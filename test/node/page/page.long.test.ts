@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Locator, Page } from 'playwright-core'
 import t, { type Test } from 'tap'
-import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { Consumer, Producer } from '../../../lib/client/index.ts'
 import { assertExcludes, assertMatch, containing } from '../../support/assertions.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
@@ -28,7 +27,7 @@ t.test(
       await removeFolder(folder)
     })
     const [up, browser] = await Promise.all([
-      samsa(['up', '--port', String(await freePort()), '--json', ...dir]),
+      samsa(['up', '--port', '0', '--json', ...dir]),
       startChromium(chromium ?? ''),
     ])
     t.teardown(() => browser.close())

@@ -55,7 +55,7 @@ async function start(t) {
     `samsa.http.connect.url=http://127.0.0.1:${connectPort}`,
   ]
   const [{ bootstrap: bootstrapServers, nodes }, browser] = await Promise.all([
-    cli(`up --port ${await freePort()} --timeout 120`, ...set.flatMap((entry) => ['--set', entry])),
+    cli('up --port 0 --timeout 120', ...set.flatMap((entry) => ['--set', entry])),
     startChromium(chromium ?? ''),
   ])
   t.teardown(() => browser.close())

@@ -33,7 +33,9 @@ import { auditConfig } from '../../../lib/config/audit.ts'
 import { parseProperties } from '../../../lib/config/parse.ts'
 import { resolveConfig } from '../../../lib/config/resolve.ts'
 import { assertMatch, assertRejects, assertThrows, containing } from '../../support/assertions.ts'
+import { startChild } from '../../support/children.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { until } from '../../support/waiting.ts'
 
 const directories = ['AAAAAAAAAAAAAAAAAAAAAQ', 'BBBBBBBBBBBBBBBBBBBBBQ', 'CCCCCCCCCCCCCCCCCCCCCQ'] as const
 
@@ -291,6 +293,14 @@ t.test('reports the owner of a port that is in use, and never assigns a port twi
   t.not(await search.takeNear(near), near)
   const row = await findFreePorts(used, 3)
   t.ok(row !== undefined && row !== used)
+})
+
+t.test('concurrent searches in different processes never return the same port', async (t) => {
+  const fixture = resolve('dist-test/tools/local-cluster/port-search.fixture.js')
+  const searches = await Promise.all([1, 2, 3].map(() => startChild(process.execPath, [fixture])))
+  t.teardown(() => searches.forEach((search) => search.process.stdin.end()))
+  await until('all searches have finished', () => searches.every((search) => search.stdout().endsWith('\n')))
+  t.equal(new Set(searches.flatMap((search) => JSON.parse(search.stdout()))).size, 3 * 60)
 })
 
 t.test('concurrent changes to the state file are serialized, and none is lost', async (t) => {

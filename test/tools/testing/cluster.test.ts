@@ -149,7 +149,8 @@ t.test('a cluster created from a snapshot has the saved records and groups, and 
 })
 
 t.test('a cluster listens on the requested ports', async (t) => {
-  const port = (await findFreePorts(20_000 + (process.pid % 10_000), 3)) ?? 0
+  // Concurrent tests use only higher ports.
+  const port = (await findFreePorts(7100, 3)) ?? 0
   await using cluster = await createCluster({ nodes: 3, port })
   t.strictSame(
     cluster.brokers,
