@@ -94,8 +94,8 @@ interface PendingRequest<R extends ControllerRequest> {
   request: R
   /** The earlier attempts whose outcome is unknown. */
   readonly earlier: R[]
-  /** The request number, which is the same in all attempts. */
-  readonly number: number
+  /** The request number, which is the same in all attempts. Undefined if a duplicate is harmless. */
+  readonly number: number | undefined
   readonly deadline: Millis
   readonly before: MetadataImage
   /** True if an earlier attempt may have taken effect. */
@@ -214,7 +214,8 @@ export class ClusterQuorum implements NodeQuorum {
       return await this.#sendUntilAnswered({
         request,
         earlier: [],
-        number: ++this.#lastNumber,
+        // These reads are frequent, and would displace changes from the controller's deduplication cache.
+        number: request.kind === 'describeQuorum' ? undefined : ++this.#lastNumber,
         deadline,
         before: this.image,
         mayHaveApplied: false,

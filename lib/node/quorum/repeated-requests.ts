@@ -19,7 +19,7 @@ const maxCachedOutcomes = 1000
 export class RepeatedRequests {
   readonly #senders = new Map<NodeId, Sender>()
 
-  /** Decides a request, or returns the cached outcome if it is a duplicate. Earlier releases send no `number`. */
+  /** Decides a request, or returns the cached outcome if it is a duplicate. Not every request has a `number`. */
   async once(
     { nodeId, incarnationId }: PeerIdentity,
     number: number | undefined,

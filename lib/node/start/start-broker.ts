@@ -38,6 +38,7 @@ import { shareOptions } from './share-settings.ts'
 import { reportMissingUsers } from './config-warnings.ts'
 import type { BrokerContext } from './context.ts'
 import { InternalTopicReplicas } from './membership/internal-topic-replicas.ts'
+import { MetadataBarrier } from './membership/metadata-barrier.ts'
 import { SuspectBrokers } from './membership/suspect-brokers.ts'
 
 /** How long pending requests may take when the node stops. */
@@ -127,8 +128,9 @@ export async function serveClients(
   const audit = new Audit(logger, clock, groupActivity)
   const authorizer = authorizerOf(context, audit)
   const services = apiServices(context, isCounted ? counters.traffic.count(broker, logger) : broker, groupActivity)
+  const barrier = new MetadataBarrier(settings.nodeId, { quorum, clock, logger })
   const apis = clientApis(services).map((api) => {
-    const wrapped = groupActivity.wrap(audit.wrap(wrapApi(api), authorizer !== undefined))
+    const wrapped = groupActivity.wrap(audit.wrap(wrapApi(barrier.wrap(api)), authorizer !== undefined))
     return isCounted ? counters.requestTimes.measure(wrapped, logger) : wrapped
   })
   const internalTopics = new InternalTopicReplicas(settings.nodeId, config, { quorum, clock, logger })

@@ -39,6 +39,7 @@ export function replayed(
   quorum: Pick<Quorum, 'image' | 'subscribe'>,
   endOffset: Offset,
   clock: Clock,
+  limitMs: Millis = logIntervalMs,
 ): Promise<boolean> {
   if (quorum.image.endOffset >= endOffset) return Promise.resolve(true)
   return new Promise((resolve) => {
@@ -50,6 +51,6 @@ export function replayed(
     const unsubscribe = quorum.subscribe((_, image) => {
       if (image.endOffset >= endOffset) finish(true)
     })
-    const timer = clock.after(logIntervalMs, () => finish(false))
+    const timer = clock.after(limitMs, () => finish(false))
   })
 }

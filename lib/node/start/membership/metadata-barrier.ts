@@ -1,0 +1,99 @@
+/**
+ * Makes a broker catch up with the active controller before it describes the cluster. Otherwise a script that creates a
+ * topic through one broker could be told by another that the topic does not exist.
+ *
+ * Availability takes precedence. If the controller or the local disk is slow, the broker responds from its current
+ * metadata, and briefly stops waiting.
+ */
+import { ApiError } from '../../../common/errors.ts'
+import type { Millis, NodeId } from '../../../common/ids.ts'
+import type { Clock, Logger } from '../../../common/deps.ts'
+import type { Quorum } from '../../quorum/types.ts'
+import type { ApiHandler } from '../../server/handler.ts'
+import { replayed } from './quorum-wait.ts'
+
+/** The time limit of one attempt to catch up. */
+const limitMs: Millis = 400
+/** How long requests do not wait after an attempt has timed out. Attempts continue, and a success ends the period. */
+const bypassMs: Millis = 2000
+
+const describingApis: ReadonlySet<string> = new Set([
+  'Metadata',
+  'DescribeAcls',
+  'DescribeConfigs',
+  'ListPartitionReassignments',
+  'DescribeClientQuotas',
+  'DescribeUserScramCredentials',
+  'DescribeCluster',
+  'ListConfigResources',
+  'DescribeTopicPartitions',
+  'DescribePartitionHistory',
+])
+
+interface BarrierDeps {
+  readonly quorum: Pick<Quorum, 'image' | 'leader' | 'request' | 'subscribe'>
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** Sends one request to the controller at a time, on behalf of all clients that are waiting. */
+export class MetadataBarrier {
+  readonly #nodeId: NodeId
+  readonly #deps: BarrierDeps
+  #running: Promise<void> | undefined
+  #next: Promise<void> | undefined
+  #bypassUntil: Millis = -Infinity
+
+  constructor(nodeId: NodeId, deps: BarrierDeps) {
+    this.#nodeId = nodeId
+    this.#deps = deps
+  }
+
+  /** Puts the barrier in front of an API that describes the metadata, and returns other APIs unchanged. */
+  wrap(api: ApiHandler): ApiHandler {
+    if (!describingApis.has(api.schema.name)) return api
+    return {
+      ...api,
+      handle: (request, context) =>
+        this.catchUp()?.then(() => api.handle(request, context)) ?? api.handle(request, context),
+    }
+  }
+
+  /**
+   * Resolves once the changes that were committed before the call are replayed. Returns undefined instead of waiting.
+   */
+  catchUp(): Promise<void> | undefined {
+    const { leader } = this.#deps.quorum
+    if (leader === undefined || leader === this.#nodeId) return undefined
+    const isBypassed = this.#deps.clock.monotonic() < this.#bypassUntil
+    if (this.#running === undefined) {
+      const attempt = this.#start()
+      return isBypassed ? undefined : attempt
+    }
+    if (isBypassed) return undefined
+    // The running attempt may have asked the controller before a change that this caller knows of.
+    return (this.#next ??= this.#running.then(() => {
+      this.#next = undefined
+      return this.catchUp()
+    }))
+  }
+
+  #start(): Promise<void> {
+    return (this.#running = this.#attempt().then((isInTime) => {
+      this.#running = undefined
+      this.#bypassUntil = isInTime ? -Infinity : this.#deps.clock.monotonic() + bypassMs
+    }))
+  }
+
+  async #attempt(): Promise<boolean> {
+    const { quorum, clock, logger } = this.#deps
+    const deadline = clock.monotonic() + limitMs
+    try {
+      const { highWatermark } = await quorum.request({ kind: 'describeQuorum' }, limitMs)
+      return await replayed(quorum, highWatermark, clock, Math.max(0, deadline - clock.monotonic()))
+    } catch (error) {
+      if (!(error instanceof ApiError)) logger.error({ err: error }, 'internal error in a request to the controller')
+      return false
+    }
+  }
+}
