@@ -63,7 +63,8 @@ async function start(t) {
   const ask = askAt(url)
   await using producer = new Producer({ bootstrapServers })
   for (const name of ['orders', 'refunds']) {
-    await ask('POST', '/api/topics', { name, partitions: 1 })
+    // The first retention check would delete these old records.
+    await ask('POST', '/api/topics', { name, partitions: 1, configs: { 'retention.ms': '-1' } })
     await producer.send(
       name,
       Array.from({ length: 600 }, (_, n) => ({ value: `{"n":${n}}`, timestamp: 1000 + n })),
