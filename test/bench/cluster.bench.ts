@@ -8,7 +8,7 @@
  *   npm run bench -- --peer PROGRAM       compare with a cluster that the program starts and stops (see clusters.ts)
  *   npm run bench -- --peer FOLDER        compare with another build of Samsa
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
- *   npm run bench -- --rounds 5 --seconds 5 --warm-up-minutes 20 --peer-warm-up-seconds 120 --read-megabytes 600
+ *   npm run bench -- --rounds 5 --seconds 5 --warm-up-minutes 20 --min-warm-up-seconds 120 --read-megabytes 600
  *
  * The following workloads run on a new cluster in each round, without a warm-up. They start Kafka only with
  * `--peer kafka` or `--kafka-libs`.
@@ -45,7 +45,7 @@ const { values: options } = parseArgs({
     only: { type: 'string', default: Object.keys(workloads).join(',') },
     'kafka-libs': { type: 'string' },
     'warm-up-minutes': { type: 'string', default: '20' },
-    'peer-warm-up-seconds': { type: 'string', default: '120' },
+    'min-warm-up-seconds': { type: 'string', default: '120' },
     'read-megabytes': { type: 'string', default: '600' },
     rounds: { type: 'string', default: '5' },
     partitions: { type: 'string', default: '6' },
@@ -250,7 +250,7 @@ async function compareWarmClusters(): Promise<void> {
     const comparison = await compare(create(settings), clusters, {
       rounds: Number(options.rounds),
       warmUpSeconds,
-      peerWarmUpSeconds: Number(options['peer-warm-up-seconds']),
+      minWarmUpSeconds: Number(options['min-warm-up-seconds']),
     })
     comparisons.push(comparison)
     for (const series of comparison.series) secondsLeft -= series.warmUpSeconds

@@ -28,10 +28,9 @@ export interface Schedule {
   /** The time limit for the warm-ups of all clusters together. */
   readonly warmUpSeconds: number
   /**
-   * The minimum warm-up time of every cluster except the first. A JVM's results can plateau for a while and then
-   * improve.
+   * The minimum warm-up time of each cluster. With a JIT compiler, results can plateau for a while and then improve.
    */
-  readonly peerWarmUpSeconds: number
+  readonly minWarmUpSeconds: number
 }
 
 const windowRuns = 3
@@ -62,7 +61,7 @@ async function runOnce(prepared: PreparedWorkload, label: string): Promise<Trial
 export async function compare(
   workload: Workload,
   targets: readonly Target[],
-  { rounds, warmUpSeconds, peerWarmUpSeconds }: Schedule,
+  { rounds, warmUpSeconds, minWarmUpSeconds }: Schedule,
 ): Promise<Comparison> {
   console.error(workload.title)
   const entries: { readonly series: Series; readonly prepared: PreparedWorkload }[] = []
@@ -79,8 +78,7 @@ export async function compare(
       series.warmUpSeconds += secondsSince(begun)
     }
     improving = improving.filter(
-      ({ series }) =>
-        !hasConverged(series.warmUp) || (series.target !== targets[0] && series.warmUpSeconds < peerWarmUpSeconds),
+      ({ series }) => !hasConverged(series.warmUp) || series.warmUpSeconds < minWarmUpSeconds,
     )
   } while (improving.length > 0 && secondsSince(warmUpBegun) < warmUpSeconds)
   for (let round = 0; round < rounds; round++) {
