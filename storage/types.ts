@@ -97,7 +97,7 @@ export interface PartitionLog {
    * end, if it contains that offset. Anything else throws an AssertionError.
    * Offsets, epochs and producers are updated immediately. The promise resolves when the batches are stored; appends to
    * all partitions are combined into one write. If the promise rejects with StorageError, the append has been rolled
-   * back. The store owns the buffers from now on.
+   * back. The store owns the buffers from now on, and releases those in pooled memory once they are stored.
    */
   append(batches: readonly Buffer[]): Promise<void>
 

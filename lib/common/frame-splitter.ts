@@ -2,6 +2,7 @@
  * Splits a byte stream into frames, each prefixed with an int32 length. Both client and inter-node connections use this
  * framing. After a BadFrameError, the rest of the stream cannot be read.
  */
+import type { ReusableMemory } from './reusable-memory.ts'
 
 /** A frame whose length or content is invalid. */
 export class BadFrameError extends Error {
@@ -22,10 +23,14 @@ export class BadFrameError extends Error {
 const preallocatedBytes = 1 << 20
 const trustedBytes = 8 << 20
 
+/** The size of the buffer for chunks that are not read directly into their frame. */
+const readBufferBytes = 16 << 10
+
 /** Reassembles the frames of one connection. */
 export class FrameSplitter {
   #maxBytes: number
-  readonly #copies: boolean
+  readonly #pool: ReusableMemory | undefined
+  #readBuffer: Buffer | undefined
   readonly #length = Buffer.alloc(4)
   #lengthBytes = 0
   /** Size of the incomplete frame; 0 between frames. */
@@ -35,11 +40,19 @@ export class FrameSplitter {
 
   /**
    * `maxBytes` is the largest accepted frame, excluding its length prefix. A frame that fits in one chunk is returned
-   * as a view, unless `chunks` is `reused`. Other frames are copied.
+   * as a view, unless the chunk is from `nextBuffer`. Other frames get a buffer of their own, from `pool` if it is
+   * given.
    */
-  constructor(maxBytes: number, chunks: 'kept' | 'reused' = 'kept') {
+  constructor(maxBytes: number, pool?: ReusableMemory) {
     this.#maxBytes = maxBytes
-    this.#copies = chunks === 'reused'
+    this.#pool = pool
+  }
+
+  /** Returns a buffer to read the next chunk into. Most of a large frame is read in place, and need not be copied. */
+  nextBuffer(): Buffer {
+    const partial = this.#partial
+    if (partial !== undefined && partial.length - this.#filled >= readBufferBytes) return partial.subarray(this.#filled)
+    return (this.#readBuffer ??= Buffer.allocUnsafeSlow(readBufferBytes))
   }
 
   /** Changes the limit for the next frames. */
@@ -66,13 +79,14 @@ export class FrameSplitter {
 
   /** Like `push`, but passes each frame to `take` before parsing the next one. */
   split(chunk: Buffer, take: (frame: Buffer) => void): void {
+    const isReused = this.#readBuffer !== undefined && chunk.buffer === this.#readBuffer.buffer
     let position = 0
     while (position < chunk.length) {
       if (this.#size === 0) {
         position = this.#takeLength(chunk, position)
         if (this.#size === 0) break
       }
-      if (this.#partial === undefined && !this.#copies && chunk.length - position >= this.#size) {
+      if (this.#partial === undefined && !isReused && chunk.length - position >= this.#size) {
         const frame = chunk.subarray(position, position + this.#size)
         position += this.#size
         this.#size = 0
@@ -115,13 +129,22 @@ export class FrameSplitter {
     const count = Math.min(this.#size - this.#filled, chunk.length - position)
     const needed = this.#filled + count
     if (this.#partial === undefined || this.#partial.length < needed) {
-      const grown = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
-      const larger = Buffer.allocUnsafe(Math.min(this.#size, grown))
+      const larger = this.#allocate(needed)
       this.#partial?.copy(larger, 0, 0, this.#filled)
       this.#partial = larger
     }
-    chunk.copy(this.#partial, this.#filled, position, position + count)
+    const partial = this.#partial
+    const isInPlace =
+      chunk.buffer === partial.buffer && chunk.byteOffset + position === partial.byteOffset + this.#filled
+    if (!isInPlace) chunk.copy(partial, this.#filled, position, position + count)
     this.#filled = needed
     return count
+  }
+
+  #allocate(needed: number): Buffer {
+    const pooled = this.#pool?.tryTake(this.#size)
+    if (pooled !== undefined) return pooled
+    const grown = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
+    return Buffer.allocUnsafe(Math.min(this.#size, grown))
   }
 }

@@ -1,10 +1,12 @@
 /** Append-only files, in a directory or in memory. Operating system errors are passed through unchanged. */
+import { retainable } from '../../lib/common/reusable-memory.ts'
 
 /** An append-only file. */
 export interface GrowingFile {
   /**
    * Writes the parts consecutively, starting at `offset`. With `now`, the write may block the event loop, and a result
-   * of undefined means that it has already completed. A failed write may leave some bytes in the file.
+   * of undefined means that it has already completed. A failed write may leave some bytes in the file. Parts in
+   * pooled memory are overwritten after the write.
    */
   write(parts: readonly Buffer[], offset: number, now: boolean): Promise<void> | undefined
   /** Reads into the parts until they are full or the file ends. Resolves with the number of bytes read. */
@@ -126,7 +128,7 @@ class MemoryFile implements GrowingFile {
   write(parts: readonly Buffer[], offset: number): undefined {
     this.truncate(offset)
     for (const bytes of parts) {
-      this.#parts.push({ offset: this.bytes, bytes })
+      this.#parts.push({ offset: this.bytes, bytes: retainable(bytes) })
       this.bytes += bytes.length
     }
   }

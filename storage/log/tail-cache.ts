@@ -9,6 +9,7 @@
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { Offset } from '../../lib/common/ids.ts'
+import { isReusable, retainable } from '../../lib/common/reusable-memory.ts'
 import type { Position } from '../journal/entry.ts'
 
 /** A cached batch. */
@@ -81,7 +82,13 @@ export class CachedTail {
       if ((this.#batches[middle] as CachedBatch).end > offset) high = middle
       else low = middle + 1
     }
-    for (let i = low; i < this.#batches.length; i++) yield this.#batches[i] as CachedBatch
+    for (let i = low; i < this.#batches.length; i++) {
+      const batch = this.#batches[i] as CachedBatch
+      // A batch that is cached only until it is stored may be in memory that is reused afterwards.
+      yield batch.end <= this.#uncountedEnd && isReusable(batch.bytes)
+        ? { ...batch, bytes: Buffer.from(batch.bytes) }
+        : batch
+    }
   }
 
   /** Removes the oldest batch. */
@@ -146,7 +153,9 @@ export class TailCache {
   add(tail: CachedTail, base: Offset, end: Offset, position: Position, bytes: Buffer): void {
     if (!tail.hasReaders) return tail.push({ base, end, position, bytes, isRemoved: false })
     const owned =
-      bytes.length < copyBelowBytes && bytes.buffer.byteLength > 2 * bytes.length ? Buffer.from(bytes) : bytes
+      bytes.length < copyBelowBytes && bytes.buffer.byteLength > 2 * bytes.length
+        ? Buffer.from(bytes)
+        : retainable(bytes)
     const batch = { base, end, position, bytes: owned, isRemoved: false }
     tail.push(batch)
     this.#queue.push({ tail, batch })

@@ -3,6 +3,7 @@
  * write, are stored with a single write.
  */
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
+import { release } from '../../lib/common/reusable-memory.ts'
 import { storageError } from '../database.ts'
 import { type Deferred, deferred, rejected } from '../deferred.ts'
 import { type Entry, entryBytes, entryKind, type Position } from '../journal/entry.ts'
@@ -201,6 +202,7 @@ export class WriteQueue {
       for (const end of group.ends) end.log.stored(end.endOffset)
       group.written.resolve()
       this.#afterWrite(group.entries)
+      for (const { kind, value } of group.entries) if (kind === entryKind.batch) release(value)
     }
     this.#writing = false
   }

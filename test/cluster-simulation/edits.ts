@@ -66,6 +66,7 @@ const sizes: readonly Change[] = [
   ],
   ['storage/log/page-store.ts', 'const cachedPages = 256\n', `const cachedPages = ${cachedPages}\n`],
   ['lib/common/reusable-memory.ts', 'const smallestBytes = 64 << 10\n', 'const smallestBytes = 64\n'],
+  ['lib/common/frame-splitter.ts', 'const readBufferBytes = 16 << 10\n', 'const readBufferBytes = 256\n'],
   ['lib/config/topic-configs.ts', 'minSegmentBytes = 1048576\n', 'minSegmentBytes = 1024\n'],
   [
     'lib/node/broker/cleanup/cleaning-round.ts',

@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
 import { BadFrameError, FrameSplitter } from '../../lib/common/frame-splitter.ts'
+import { isReusable, ReusableMemory } from '../../lib/common/reusable-memory.ts'
 import { assertThrows } from '../support/assertions.ts'
 import { chooseSeed } from '../support/seed.ts'
 
@@ -25,11 +26,13 @@ t.test('the same frames are returned regardless of how the byte stream is split 
   const cuts = fc.infiniteStream(fc.integer({ min: 1, max: 40 }))
   const property = fc.property(bodies, cuts, fc.boolean(), (expected, sizes, isReused) => {
     const stream = Buffer.concat(expected.map(frameOf))
-    const splitter = new FrameSplitter(1000, isReused ? 'reused' : 'kept')
+    const splitter = new FrameSplitter(1000)
     const frames: Buffer[] = []
     for (let position = 0; position < stream.length;) {
       const size = sizes.next().value as number
-      const chunk = Buffer.from(stream.subarray(position, position + size))
+      const bytes = stream.subarray(position, position + size)
+      const chunk = isReused ? splitter.nextBuffer().subarray(0, bytes.length) : Buffer.alloc(bytes.length)
+      bytes.copy(chunk)
       frames.push(...splitter.push(chunk))
       if (isReused) chunk.fill(0xff)
       position += size
@@ -39,6 +42,26 @@ t.test('the same frames are returned regardless of how the byte stream is split 
   })
   const result = fc.check(property, { seed, numRuns: 300 })
   t.notOk(result.failed, fc.defaultReportMessage(result) ?? 'every cut', { repeat })
+})
+
+t.test('large frames are read in place, into pooled memory if their size allows it', async (t) => {
+  const expected = [100_000, 10, 20_000, 9 << 20, 100_000].map((size, i) => Buffer.alloc(size, `frame ${i}`))
+  const stream = Buffer.concat(expected.map(frameOf))
+  const splitter = new FrameSplitter(16 << 20, new ReusableMemory())
+  const frames: Buffer[] = []
+  let reads = 0
+  for (let position = 0; position < stream.length; reads++) {
+    const buffer = splitter.nextBuffer()
+    const count = stream.copy(buffer, 0, position)
+    frames.push(...splitter.push(buffer.subarray(0, count)))
+    position += count
+  }
+  t.strictSame(
+    frames.map((frame, i) => frame.equals(expected[i])),
+    [true, true, true, true, true],
+  )
+  t.strictSame(frames.map(isReusable), [true, false, false, false, true])
+  t.ok(reads < 20, `${reads} reads`)
 })
 
 t.test('a frame within one chunk is returned without copying, and a frame across chunks is copied', async (t) => {

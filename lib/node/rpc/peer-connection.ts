@@ -8,6 +8,7 @@ import type { Socket } from 'node:net'
 import { messageOf, socketErrorMessage } from '../../common/errors.ts'
 import { BadFrameError, FrameSplitter } from '../../common/frame-splitter.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
+import { ReusableMemory } from '../../common/reusable-memory.ts'
 import { FaultLine } from './fault-line.ts'
 import {
   decodeHello,
@@ -56,10 +57,10 @@ export type Side =
   | { readonly kind: 'accepted' }
 
 /**
- * Opens the socket of a connection, or adopts an accepted socket. `receive` is called with incoming bytes. For a
- * dialled connection, their buffer is reused after the call.
+ * Opens the socket of a connection, or adopts an accepted socket. `receive` is called with incoming bytes, which may be
+ * read into the result of `nextBuffer`.
  */
-export type OpenSocket = (receive: (chunk: Buffer) => void) => Socket
+export type OpenSocket = (receive: (chunk: Buffer) => void, nextBuffer: () => Buffer) => Socket
 
 /** The reason why a connection closed. `rejected` is set if the handshake failed. */
 export interface Ending {
@@ -107,8 +108,12 @@ export class PeerConnection {
   constructor(open: OpenSocket, side: Side, owner: ConnectionOwner) {
     const { clock, faults } = owner.deps
     this.side = side
-    this.#splitter = new FrameSplitter(maxHelloBytes, side.kind === 'dialled' ? 'reused' : 'kept')
-    const socket = open((chunk) => this.#contain(() => this.#received(chunk)))
+    const pool = side.kind === 'dialled' && side.channel === 'data' ? new ReusableMemory() : undefined
+    this.#splitter = new FrameSplitter(maxHelloBytes, pool)
+    const socket = open(
+      (chunk) => this.#contain(() => this.#received(chunk)),
+      () => this.#splitter.nextBuffer(),
+    )
     this.#socket = socket
     this.#owner = owner
     this.#keepAlive = new KeepAlive(owner.limits, clock)

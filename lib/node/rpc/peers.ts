@@ -53,9 +53,6 @@ export interface PeerNode extends Peers {
 /** The maximum number of connections of one channel to one node. Beyond it, the oldest connection is closed. */
 const maxConnectionsPerChannel = 4
 
-/** Size of the read buffer of a dialled connection. */
-const readBufferBytes = 256 * 1024
-
 /**
  * The maximum number of cluster ids to collect. More than one is already an error, and a few suffice for its message.
  */
@@ -198,9 +195,9 @@ class PeerConnections implements PeerNode, LinkOwner {
     }
     let attempt: ConnectAttempt | undefined
     const connection: PeerConnection = new PeerConnection(
-      (receive) => {
+      (receive, nextBuffer) => {
         const onTimeout = (reason: string): void => connection.close(reason)
-        attempt = this.#connector.connect(parsed, { onTimeout, onread: readInto(receive) })
+        attempt = this.#connector.connect(parsed, { onTimeout, onread: readInto(nextBuffer, receive) })
         return attempt.socket
       },
       { kind: 'dialled', wanted: link.nodeId < 0 ? undefined : link.nodeId, channel },
@@ -384,16 +381,12 @@ class PeerConnections implements PeerNode, LinkOwner {
   }
 }
 
-/**
- * Reads into one reusable buffer, because Node.js would otherwise allocate a new buffer for every 64 KB. Connections
- * cannot share the buffer, because Windows reads ahead.
- */
-function readInto(receive: (chunk: Buffer) => void): OnReadOpts {
-  const buffer = Buffer.allocUnsafeSlow(readBufferBytes)
+/** Reads into the given buffers, because Node.js would otherwise allocate a new buffer for every 64 KB. */
+function readInto(nextBuffer: () => Buffer, receive: (chunk: Buffer) => void): OnReadOpts {
   return {
-    buffer,
-    callback: (bytes) => {
-      receive(buffer.subarray(0, bytes))
+    buffer: nextBuffer,
+    callback: (bytes, buffer) => {
+      receive((buffer as Buffer).subarray(0, bytes))
       return true
     },
   }

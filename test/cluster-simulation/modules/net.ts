@@ -216,9 +216,9 @@ export class Socket extends Duplex {
 }
 
 function readInto({ buffer, callback }: OnReadOpts, bytes: Buffer): void {
-  const target = typeof buffer === 'function' ? buffer() : buffer
-  for (let at = 0; at < bytes.length; at += target.length) {
-    const piece = bytes.subarray(at, at + target.length)
+  for (let at = 0; at < bytes.length;) {
+    const target = typeof buffer === 'function' ? buffer() : buffer
+    const piece = bytes.subarray(at, (at += target.length))
     target.set(piece)
     callback(piece.length, target)
   }

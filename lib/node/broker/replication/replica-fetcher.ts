@@ -5,6 +5,7 @@
 import { backoffMs } from '../../../common/backoff.ts'
 import type { BrokerEpoch, Millis, NodeId, TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import { releaseBefore } from '../../../common/reusable-memory.ts'
 import type { FetchResponse, FetchPosition, SessionRequest } from '../../replication/fetch-messages.ts'
 import { FetchSessionHandler } from '../../replication/fetch-session-handler.ts'
 import { MalformedMessageError } from '../../rpc/message-codec.ts'
@@ -157,6 +158,8 @@ export class ReplicaFetcher {
       if (this.#failures++ > 0) this.#backOff()
     } else {
       this.#succeeded()
+      // The store releases the batches, and the response's memory can then be reused.
+      if (payload.attachments[0] !== undefined) releaseBefore(payload.attachments[0])
       this.#apply(received)
     }
     this.#deps.scheduleSend(this)

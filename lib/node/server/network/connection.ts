@@ -13,7 +13,7 @@ import { assert } from '../../../common/assert.ts'
 import { BadFrameError, FrameSplitter } from '../../../common/frame-splitter.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
-import { isReusable, sent } from '../../../common/reusable-memory.ts'
+import { isReusable, release } from '../../../common/reusable-memory.ts'
 import type { BadFrames } from './bad-frames.ts'
 import type { ConnectionContext, Reply, RequestDispatcher } from './dispatch.ts'
 import type { FrameReader, RequestMemory } from './request-memory.ts'
@@ -277,7 +277,7 @@ export class Connection implements FrameReader {
       setImmediate(() => this.#flush())
     }
     for (const piece of pieces) {
-      if (isReusable(piece)) this.#socket.write(piece, (error) => error ?? sent(piece))
+      if (isReusable(piece)) this.#socket.write(piece, (error) => error ?? release(piece))
       else this.#socket.write(piece)
     }
   }

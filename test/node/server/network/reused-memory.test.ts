@@ -3,7 +3,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
-import { ReusableMemory, sent } from '../../../../lib/common/reusable-memory.ts'
+import { release, ReusableMemory } from '../../../../lib/common/reusable-memory.ts'
 import { buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
 import { fetchOnce, writeBatches } from '../../../support/topics.ts'
@@ -18,14 +18,14 @@ t.test('a buffer is reused only after all of it has been sent, exactly once and 
   const first = memory.take(100_000)
   const second = memory.take(100_000)
   t.not(second.buffer, first.buffer)
-  sent(first.subarray(0, 50_000))
+  release(first.subarray(0, 50_000))
   t.not(memory.take(100_000).buffer, first.buffer, 'half of it is not sent yet')
-  sent(first.subarray(50_000))
+  release(first.subarray(50_000))
   const again = memory.take(120_000)
   t.equal(again.buffer, first.buffer)
   t.equal(again.length, 120_000)
-  sent(second.subarray(0, 50_000))
-  sent(second.subarray(0, 50_000))
+  release(second.subarray(0, 50_000))
+  release(second.subarray(0, 50_000))
   t.not(memory.take(100_000).buffer, second.buffer, 'a part was sent twice')
 })
 
