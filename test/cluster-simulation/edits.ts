@@ -16,8 +16,6 @@ const ofNodes: readonly Change[] = [
   ['broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 2000\n'],
   ['rpc/deps.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
   ['rpc/deps.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
-  // Every connection attempt allocates this buffer, so a large one would keep the garbage collector busy.
-  ['rpc/peers.ts', 'readBufferBytes = 256 * 1024\n', 'readBufferBytes = 2048\n'],
   // These sizes are not configurable.
   [
     'start/start.ts',
