@@ -38,7 +38,7 @@ async function writeSoundLog(random: Seeded, ending: 'kill' | 'stop'): Promise<S
       wire,
       'sound',
       0,
-      buildBatch([{ key: Buffer.from(`${i}`), value: random.bytes(3000), timestamp: 1_700_000_000_000 }]),
+      buildBatch([{ key: Buffer.from(`${i}`), value: random.bytes(3000), timestamp: Date.now() }]),
     )
   }
   const batches = await readPartition(wire, 'sound', 0)

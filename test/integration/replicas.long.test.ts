@@ -51,6 +51,7 @@ async function createTopic(cluster: ClusterProcesses, name: string, minInSync: n
       cluster.node(partition.leaderId)
     )
   })
+  for (const other of cluster.nodes) await until(`node ${other.id} knows ${name}`, () => describe(other, name))
   return { name, id: topics[0]?.topicId ?? '', leader, followers: cluster.nodes.filter(({ id }) => id !== leader.id) }
 }
 
@@ -60,7 +61,7 @@ async function write(
   options: Parameters<typeof buildBatch>[1] = {},
   timeoutMs = 10_000,
 ) {
-  const records = buildBatch([{ timestamp: 1_600_000_000_000, value: Buffer.from('v') }], options)
+  const records = buildBatch([{ timestamp: Date.now(), value: Buffer.from('v') }], options)
   const { responses } = await (
     await node.wire()
   ).request(produce, 12, { acks: -1, timeoutMs, topicData: [{ name, partitionData: [{ index: 0, records }] }] })

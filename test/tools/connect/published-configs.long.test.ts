@@ -76,10 +76,13 @@ async function add({ name, config, unknown = [] }: PublishedConfig): Promise<voi
     const { json } = await worker.ask('GET', `/connectors/${name}/status`)
     return JSON.stringify(json).includes('"tasks":[{"id":0,"state":"RUNNING"')
   })
-  const warnings = worker.child
-    .stderr()
-    .split('\n')
-    .filter((line) => line.includes('unknown config keys') && line.includes(`"${name}"`))
+  const warnings = await until(`${name} warns of unknown keys`, () => {
+    const lines = worker.child
+      .stderr()
+      .split('\n')
+      .filter((line) => line.includes('unknown config keys') && line.includes(`"${name}"`))
+    return (unknown.length === 0 || lines.length > 0) && lines
+  })
   // A restarted task repeats its warning.
   const [warning, ...others] = new Set(warnings.map((line) => /"keys":\[.*?\]/.exec(line)?.[0]))
   t.strictSame(others, [])

@@ -78,6 +78,7 @@ t.test('the audit log records denied requests and changes, but no secrets', asyn
   t.strictSame(await nodesIgnoringAcls([place], 5000), [])
   await node.stop()
   node = await node.restart({ set: {} })
+  await until('the startup is logged', () => node.child.stdout().includes('node is ready'))
   assertMatch(t, node.child.stdout(), containing('authorizer.class.name is not set: ACLs have no effect on this node'))
   t.strictSame(await nodesIgnoringAcls([place], 5000), [1])
 })
