@@ -76,8 +76,8 @@ export const latentMutants: readonly Mutant[] = [
     file: 'lib/node/server/network/connection.ts',
     edits: [
       [
-        'this.#socket.write(piece, (error) => error ?? sent(piece))',
-        'this.#socket.write(piece), setImmediate(() => sent(piece))',
+        'this.#socket.write(piece, (error) => error ?? release(piece))',
+        'this.#socket.write(piece), setImmediate(() => release(piece))',
       ],
     ],
   },

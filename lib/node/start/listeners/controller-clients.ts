@@ -11,7 +11,8 @@ import { inRange, type RequestOf, type ResponseInput } from '../../../protocol/s
 import { apiVersions } from '../../../protocol/schemas/18-api-versions.ts'
 import { describeQuorum } from '../../../protocol/schemas/55-describe-quorum.ts'
 import { describeCluster } from '../../../protocol/schemas/60-describe-cluster.ts'
-import { type NodeQuorum, noMajority } from '../../quorum/quorum.ts'
+import { noMajority } from '../../quorum/no-majority.ts'
+import type { NodeQuorum } from '../../quorum/quorum.ts'
 import { featureFields } from '../../server/apis/18-api-versions.ts'
 import { quorumResponse } from '../../server/apis/55-describe-quorum.ts'
 

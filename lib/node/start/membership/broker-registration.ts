@@ -8,7 +8,7 @@ import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../co
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import type { ControllerResponses } from '../../controller/requests.ts'
 import type { Endpoint } from '../../metadata/records.ts'
-import { noMajority } from '../../quorum/quorum.ts'
+import { noMajority } from '../../quorum/no-majority.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import { type LogStore, StorageError, type Store } from '../../../../storage/types.ts'
 import type { DirectoryCheck } from '../disk/directory-check.ts'

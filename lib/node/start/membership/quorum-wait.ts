@@ -2,7 +2,7 @@
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
-import { noMajority } from '../../quorum/quorum.ts'
+import { noMajority } from '../../quorum/no-majority.ts'
 import type { Quorum } from '../../quorum/types.ts'
 
 const logIntervalMs: Millis = 5000
