@@ -1,20 +1,4 @@
-/**
- * Runs one seed, or many until one fails. Prints the results, and the command that reproduces a failure.
- *
- *   npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep] [--upgrade FOLDER]
- *
- * With --upgrade, nodes start on the release whose sources are in the folder.
- *
- * With --wrong-disk TEXT, runs the cases in wrong-disks/cases.ts whose names contain TEXT, instead of seeds.
- *
- * With --seed:
- *   --trace       prints every event
- *   --shrink      searches for the smallest set of faults that still fails
- *   --only 3,8    injects only the faults with these indexes
- *   --luck N      varies the random delays
- *   --bug NAME    enables a planted bug from mutants.ts
- *   --causes      counts events by the code that caused them
- */
+/** Runs one seed, or many until one fails. Prints the results, and the command that reproduces a failure. */
 import { parseArgs } from 'node:util'
 import { loadSimulator } from './bundle.ts'
 import { earlierRelease } from './edits.ts'
@@ -23,6 +7,20 @@ import { describeFault } from './planned-fault.ts'
 import type { Outcome, SimulationOptions } from './run.ts'
 import { switchable } from './switches.ts'
 import { wrongDiskCases } from './wrong-disks/cases.ts'
+
+const usage = `Usage: npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep] [--upgrade FOLDER]
+
+With --upgrade, nodes start on the release whose sources are in the folder.
+
+With --wrong-disk TEXT, runs the cases in wrong-disks/cases.ts whose names contain TEXT, instead of seeds.
+
+With --seed:
+  --trace       prints every event
+  --shrink      searches for the smallest set of faults that still fails
+  --only 3,8    injects only the faults with these indexes
+  --luck N      varies the random delays
+  --bug NAME    enables a planted bug from mutants.ts
+  --causes      counts events by the code that caused them`
 
 const { values } = parseArgs({
   options: {
@@ -38,8 +36,13 @@ const { values } = parseArgs({
     'wrong-disk': { type: 'string' },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
   },
 })
+if (values.help) {
+  console.log(usage)
+  process.exit()
+}
 const { bug, upgrade } = values
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
   throw new Error(`no planted bug is called ${bug}; there are ${mutants.map(({ name }) => name).join(', ')}`)

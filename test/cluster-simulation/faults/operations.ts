@@ -2,7 +2,7 @@
 import type { SimulatedNode } from '../cluster.ts'
 import type { PlannedFault } from '../planned-fault.ts'
 import type { Disk } from '../world/disk.ts'
-import type { Injector, Scene } from './scene.ts'
+import { type Injector, othersOf, type Scene } from './scene.ts'
 
 /** Moves all replicas off a node. Returns a function that moves them back. */
 function drain(node: SimulatedNode, { cluster, operator, replicas }: Scene): () => void {
@@ -59,9 +59,17 @@ export const operatorFaults = {
     let copy: Disk | undefined
     scene.cluster.stop(node, () => {
       copy = node.machine.disk.copy('files')
+      scene.internals.forgetWitnesses(node)
       scene.cluster.start(node)
     })
-    return () => (copy === undefined ? undefined : startFrom(copy, node, fault, scene))
+    return () => {
+      // Only a voter that knows of a later run can detect the backup. If another voter does not, the operator keeps the
+      // intact nodes running, as docs/recovery.md requires.
+      const isKnown = othersOf(node, scene).every(
+        (other) => !other.isController || scene.internals.isWitness(other, node),
+      )
+      if (copy !== undefined) startFrom(copy, node, isKnown ? fault : { ...fault, size: 0 }, scene)
+    }
   },
   'restored-file-copy'(node, fault, scene) {
     const copy = node.machine.disk.copy('files')

@@ -38,6 +38,7 @@ export class Internals implements Invariants {
   readonly #cluster: SimulatedCluster
   readonly #byProcess = new Map<Process | undefined, Inside>()
   readonly #compactedTo = new Map<string, Offset>()
+  readonly #witnesses = new Map<NodeId, Set<NodeId>>()
   #waiting: { readonly node: SimulatedNode; readonly moment: CriticalMoment; readonly call: () => void }[] = []
 
   constructor(cluster: SimulatedCluster) {
@@ -59,6 +60,19 @@ export class Internals implements Invariants {
   storeOpened(store: NodeLogStore): void {
     this.#byProcess.set(currentWorld().events.current, { store, partitions: new Map() })
     this.#reached('store opened')
+  }
+
+  peerConnected(id: NodeId): void {
+    this.#witnesses.get(id)?.add(this.node.id)
+  }
+
+  forgetWitnesses({ id }: SimulatedNode): void {
+    this.#witnesses.set(id, new Set())
+  }
+
+  /** Whether `witness` has been in contact with `node` since `forgetWitnesses`. */
+  isWitness(witness: SimulatedNode, node: SimulatedNode): boolean {
+    return this.#witnesses.get(node.id)?.has(witness.id) === true
   }
 
   logShortened(): void {

@@ -3,7 +3,7 @@
  * bundle.ts makes the broker import two functions from this file. Nodes of an earlier release use their own classes, so
  * they report nothing.
  */
-import type { Offset, ProducerId, TopicPartition } from '../../../lib/common/ids.ts'
+import type { NodeId, Offset, ProducerId, TopicPartition } from '../../../lib/common/ids.ts'
 import { lastOffsetDelta } from '../../../lib/common/record-batch.ts'
 import { ReusableMemory } from '../../../lib/common/reusable-memory.ts'
 import { Partition } from '../../../lib/node/broker/partition.ts'
@@ -12,6 +12,7 @@ import { ProducerIds } from '../../../lib/node/broker/produce/producer-ids.ts'
 import { writeMarkers as realWriteMarkers } from '../../../lib/node/broker/transactions/write-markers.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
+import { DirectoryCheck } from '../../../lib/node/start/disk/directory-check.ts'
 import type { Position } from '../../../storage/journal/entry.ts'
 import { Journal } from '../../../storage/journal/journal.ts'
 import { LogState } from '../../../storage/log/log-state.ts'
@@ -37,6 +38,8 @@ export interface Probes {
   acknowledged(what: 'batch' | 'marker', topicPartition: TopicPartition, end: Offset): void
   metadataReplayed(image: MetadataImage): void
   producerIdIssued(id: ProducerId): void
+  /** The node has recorded the current run of another node. */
+  peerConnected(id: NodeId): void
 }
 
 let listeners: readonly Partial<Probes>[] = []
@@ -89,6 +92,7 @@ after(StoredLog.prototype, 'deleteTo', (log, _, storing) => {
 after(Partition.prototype, 'applyMetadata', (partition) => report('partitionAssigned', partition))
 after(Partition.prototype, 'roleChanged', (partition) => report('roleChanged', partition))
 after(Partition.prototype, 'highWatermarkRaised', (partition, [to]) => report('highWatermarkRaised', partition, to))
+after(DirectoryCheck.prototype, 'connected', (_, [peer]) => report('peerConnected', peer.nodeId))
 after(ProducerIds.prototype, 'next', (_, __, issuing) => onSuccess(issuing, (id) => report('producerIdIssued', id)))
 
 const followed = new WeakSet<MetadataLoader>()
