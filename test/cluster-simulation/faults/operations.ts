@@ -63,12 +63,12 @@ export const operatorFaults = {
       scene.cluster.start(node)
     })
     return () => {
-      // Only a voter that knows of a later run can detect the backup. If another voter does not, the operator keeps the
-      // intact nodes running, as docs/recovery.md requires.
+      // Only a voter that knows of a later run can detect the backup. If another voter does not, it can form a majority
+      // with the restored one and lose metadata changes, which is a limit that docs/recovery.md describes.
       const isKnown = othersOf(node, scene).every(
         (other) => !other.isController || scene.internals.isWitness(other, node),
       )
-      if (copy !== undefined) startFrom(copy, node, isKnown ? fault : { ...fault, size: 0 }, scene)
+      if (copy !== undefined && isKnown) startFrom(copy, node, fault, scene)
     }
   },
   'restored-file-copy'(node, fault, scene) {
