@@ -89,7 +89,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
         ...deps,
         format: groupFormat,
         commitTimeoutMs,
-        context: (hasRoomFor) => this.#context(hasRoomFor),
+        context: (hasRoomFor, hasFollowers) => this.#context(hasRoomFor, hasFollowers),
         onEvent: (rebalance) => this.#logRebalance(rebalance),
       },
       image,
@@ -120,7 +120,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     this.#service.leadershipMayHaveChanged()
   }
 
-  #context(hasRoomFor: ShardContext['hasRoomFor']): ShardContext {
+  #context(hasRoomFor: ShardContext['hasRoomFor'], hasFollowers: boolean): ShardContext {
     const { clock } = this.#deps
     const image = this.#image
     return {
@@ -128,6 +128,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
       topics: this.#topics,
       settingsOf: (groupId) => this.#options.settingsOf(groupId, image),
       hasRoomFor,
+      hasFollowers,
     }
   }
 

@@ -150,6 +150,15 @@ t.test('offsets from an older producer epoch are rejected without affecting the 
   t.equal(await commit(w, 1, 'h', 1), 'NONE')
 })
 
+t.test('stable offsets are returned only after the followers have confirmed the coordinator', async (t) => {
+  const { w } = await groupsWorld()
+  t.equal(await commit(w, 1, 'g', 1), 'NONE')
+  w.logs.get(2).held = true
+  const stable = watched(committed(w, 1, 'g'))
+  await advance(w, 6000)
+  t.equal(stable.result(), 'COORDINATOR_NOT_AVAILABLE')
+})
+
 t.test("a fenced producer's error is not returned to other clients whose requests are pending", async (t) => {
   const { w } = await groupsWorld({}, { participation: new Coordinator() })
   t.equal(await pend(w, 1, 1, 5, 3), 'NONE')
