@@ -3,6 +3,7 @@ import { throwError } from '../../../lib/client/admin/changes.ts'
 import { earliestTimestamp, type Isolation, latestTimestamp, listOffsets } from '../../../lib/client/admin/offsets.ts'
 import { createTopics } from '../../../lib/client/admin/topics.ts'
 import type { Cluster } from '../../../lib/client/cluster.ts'
+import { ResponseError } from '../../../lib/client/errors.ts'
 import { Fetcher } from '../../../lib/client/consumer/fetcher.ts'
 import type { ConsumedRecord } from '../../../lib/client/consumer/fetched-batches.ts'
 import type { Connect } from '../../../lib/client/deps.ts'
@@ -88,15 +89,38 @@ export async function eventually(
   }
 }
 
-/** Creates a topic with one partition and the default replication factor. */
+/**
+ * Creates a topic with one partition and the default replication factor. Without a timeout, it outlasts disk faults.
+ */
 export async function createTopic(
   cluster: Cluster,
   name: string,
   configs: Readonly<Record<string, string>>,
-  timeoutMs: Millis = 60_000,
+  timeoutMs?: Millis,
 ): Promise<void> {
-  throwError(await createTopics(cluster, [{ name, partitions: 1, replicationFactor: -1, configs }], timeoutMs))
+  const create = async (limitMs: Millis): Promise<void> =>
+    throwError(await createTopics(cluster, [{ name, partitions: 1, replicationFactor: -1, configs }], limitMs))
+  if (timeoutMs !== undefined) return create(timeoutMs)
+  let attempts = 0
+  await despiteDiskFaults(cluster, async (limitMs) => {
+    attempts++
+    // An attempt that was rejected in the end may have taken effect before.
+    await create(limitMs).catch((error: unknown) => {
+      if (attempts === 1 || !hasCode(error, 'TOPIC_ALREADY_EXISTS')) throw error
+    })
+  })
 }
+
+/** Repeats a change that a job needs in order to start, because the client does not retry after a disk fault. */
+export function despiteDiskFaults<T>(cluster: Cluster, change: (timeoutMs: Millis) => Promise<T>): Promise<T> {
+  return cluster.retry(
+    60_000,
+    () => change(60_000),
+    (error) => hasCode(error, 'KAFKA_STORAGE_ERROR'),
+  )
+}
+
+const hasCode = (error: unknown, code: string): boolean => error instanceof ResponseError && error.error === code
 
 /** Creates an idempotent producer whose delivery timeout is longer than any fault. */
 export const patientProducer = (cluster: Cluster): BatchingProducer =>

@@ -11,6 +11,7 @@ import { delay } from '../../../lib/tools/chaos/deps.ts'
 import { shareLockMs } from '../plan.ts'
 import {
   createTopic,
+  despiteDiskFaults,
   eventually,
   type Job,
   type JobDeps,
@@ -33,7 +34,9 @@ export const shareGroup: Job = async (deps) => {
     { name: 'share.auto.offset.reset', value: 'earliest' },
     { name: 'errors.deadletterqueue.topic.name', value: deadLetters },
   ]
-  await alterConfigs(cluster, { type: 'group', name: groupId }, configs, 60_000)
+  await despiteDiskFaults(cluster, (timeoutMs) =>
+    alterConfigs(cluster, { type: 'group', name: groupId }, configs, timeoutMs),
+  )
   await delay(deps.clock, metadataKnownMs)
   const producer = patientProducer(cluster)
   const stopProducing = repeat(deps, topic, 2, async () => {
