@@ -7,10 +7,10 @@ import type { Clock, Logger } from '../../lib/common/deps.ts'
  */
 const stallMs: Millis = 5000
 /**
- * The additional delay before a stall is reported. When a suspended process resumes, its timers fire before its I/O
- * completions arrive.
+ * The time is counted in steps of this length. A step that ends late counts as one step, so that the time for which the
+ * process was suspended is not blamed on the disk.
  */
-const confirmMs: Millis = 200
+const stepMs: Millis = 1000
 
 /** Watches the disk operations of one store. */
 export class StallDetector {
@@ -30,13 +30,15 @@ export class StallDetector {
   /** Returns `operation`, and reports a stall for as long as it is overdue. */
   watch<T>(operation: Promise<T>): Promise<T> {
     let isOverdue = false
-    let timer = this.#clock.after(stallMs - confirmMs, () => {
-      timer = this.#clock.after(confirmMs, () => {
-        isOverdue = true
-        if (this.#stalledOperations++ === 0)
-          this.#logger.error({ stallMs }, 'disk stalled: handing over the partitions that other replicas can lead')
-      })
-    })
+    let waitedMs = 0
+    const step = (): void => {
+      waitedMs += stepMs
+      isOverdue = waitedMs >= stallMs
+      if (!isOverdue) timer = this.#clock.after(stepMs, step)
+      else if (this.#stalledOperations++ === 0)
+        this.#logger.error({ stallMs }, 'disk stalled: handing over the partitions that other replicas can lead')
+    }
+    let timer = this.#clock.after(stepMs, step)
     const ended = (): void => {
       timer.cancel()
       if (isOverdue && --this.#stalledOperations === 0) this.#logger.info({}, 'disk is no longer stalled')

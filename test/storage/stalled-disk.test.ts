@@ -1,9 +1,10 @@
 /** Tests that a store reports a stall while a read, a write or a client-requested flush has taken over five seconds. */
 import t, { type Test } from 'tap'
 import { changedFile, wrapFolder } from '../../storage/journal/folder.ts'
+import { StallDetector } from '../../storage/log/stall-detector.ts'
 import type { DiskFault } from '../../storage/types.ts'
 import { SimulatedClock } from '../node/quorum/simulated-time.ts'
-import { appendOne, openTestStore, partition } from './stores.ts'
+import { appendOne, keepingLogger, openTestStore, partition } from './stores.ts'
 
 async function slowStore(t: Test) {
   const clock = new SimulatedClock()
@@ -60,4 +61,19 @@ t.test('a slow read is reported as a stall until it completes', async (t) => {
   const reading = log.read(0, { maxBytes: 1 << 20, endOffset: log.logEndOffset, atLeastOne: true })
   t.strictSame(await stalls(), [false, true, false])
   t.equal((await reading).nextOffset, log.logEndOffset)
+})
+
+t.test('the time for which the process was suspended does not count towards a stall', async (t) => {
+  let now = 0
+  let timer
+  const clock = { after: (ms, fire) => (timer = { at: now + ms, fire, cancel: () => undefined }) }
+  const stalls = new StallDetector(clock, keepingLogger())
+  void stalls.watch(new Promise(() => undefined))
+  // The process resumes after a minute.
+  now = 60_000
+  while (!stalls.isStalled) {
+    now = Math.max(now, timer.at)
+    timer.fire()
+  }
+  t.equal(now, 64_000)
 })
