@@ -40,8 +40,7 @@ export class FrameSplitter {
 
   /**
    * `maxBytes` is the largest accepted frame, excluding its length prefix. A frame that fits in one chunk is returned
-   * as a view, unless the chunk is from `nextBuffer`. Other frames get a buffer of their own, from `pool` if it is
-   * given.
+   * as a view, unless the chunk is from `nextBuffer`. Other frames get a separate buffer, from `pool` if it is given.
    */
   constructor(maxBytes: number, pool?: ReusableMemory) {
     this.#maxBytes = maxBytes

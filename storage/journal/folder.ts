@@ -4,9 +4,9 @@ import { retainable } from '../../lib/common/reusable-memory.ts'
 /** An append-only file. */
 export interface GrowingFile {
   /**
-   * Writes the parts consecutively, starting at `offset`. With `now`, the write may block the event loop, and a result
-   * of undefined means that it has already completed. A failed write may leave some bytes in the file. Parts in
-   * pooled memory are overwritten after the write.
+   * Writes the parts consecutively, starting at `offset`. With `now`, the write may block the event loop.
+   * The method returns undefined if the write has already completed. A failed write may leave some bytes in the file.
+   * Parts in pooled memory are overwritten after the write.
    */
   write(parts: readonly Buffer[], offset: number, now: boolean): Promise<void> | undefined
   /** Reads into the parts until they are full or the file ends. Resolves with the number of bytes read. */
