@@ -18,7 +18,10 @@ export interface ReadLimits {
   readonly atLeastOne: boolean
 }
 
-/** Consecutive record batches as stored. The first may begin below the requested offset. */
+/**
+ * Consecutive record batches as stored. The first may begin below the requested offset. The reader has a reference to
+ * each batch, which it may release (lib/common/buffer-pool.ts).
+ */
 export interface LogSlice {
   readonly batches: readonly Buffer[]
   readonly sizeBytes: number
@@ -51,6 +54,9 @@ export interface SegmentLimits {
   /** The topic's `segment.ms`. */
   readonly segmentMs: Millis
 }
+
+/** Called when an append is stored, or with the error after which it was rolled back. It must not throw. */
+export type WriteDone = (error: StorageError | undefined) => void
 
 /**
  * The log of one partition replica. Operations take effect in the order of the calls. Methods that return no promise
@@ -97,9 +103,14 @@ export interface PartitionLog {
    * end, if it contains that offset. Anything else throws an AssertionError.
    * Offsets, epochs and producers are updated immediately. The promise resolves when the batches are stored; appends to
    * all partitions are combined into one write. If the promise rejects with StorageError, the append has been rolled
-   * back. The store owns the buffers from now on, and releases those in pooled memory once they are stored.
+   * back. The buffers must not change afterwards. The store retains pooled buffers for as long as it needs them.
    */
   append(batches: readonly Buffer[]): Promise<void>
+  /**
+   * Like `append` for at least one batch, but calls `done` in the same pass as the write, and never before it returns.
+   * The batches are valid until `done` returns.
+   */
+  write(batches: readonly Buffer[], done: WriteDone): void
 
   /**
    * Reads from the tail cache; undefined if the batch at `from` is not cached. The caller checks that the offset is in
@@ -191,6 +202,8 @@ export interface LogStore {
   readonly state: StoreState
   /** Whether a read, a write, or a call of `flush` has been in progress for several seconds. */
   readonly isStalled: boolean
+  /** The size of the appends of all logs that are not stored yet. */
+  readonly unstoredBytes: number
   /** Lists all logs of the node, whether or not they are open. */
   partitions(): readonly TopicPartition[]
   /** Opens a log, or creates an empty one at offset 0. The same partition always returns the same object. */

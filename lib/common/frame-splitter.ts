@@ -2,7 +2,7 @@
  * Splits a byte stream into frames, each prefixed with an int32 length. Both client and inter-node connections use this
  * framing. After a BadFrameError, the rest of the stream cannot be read.
  */
-import type { ReusableMemory } from './reusable-memory.ts'
+import { takeBuffer, viewOf } from './buffer-pool.ts'
 
 /** A frame whose length or content is invalid. */
 export class BadFrameError extends Error {
@@ -20,18 +20,37 @@ export class BadFrameError extends Error {
  * The length prefix is untrusted, so the buffer of a frame larger than this grows eightfold as data arrives. After
  * `trustedBytes` have arrived, the whole frame is allocated, because larger copies would block other connections.
  */
-const preallocatedBytes = 1 << 20
+const preallocatedBytes = 1280 << 10
 const trustedBytes = 8 << 20
 
 /** The size of the buffer for chunks that are not read directly into their frame. */
-const readBufferBytes = 16 << 10
+const readBufferBytes = 64 << 10
+/** The part of that buffer that is used after a large frame, so that little of the next large frame is copied. */
+const shortReadBytes = readBufferBytes >> 4
+
+/** The read buffer of all connections that can share one. It is only in use while a chunk is being split. */
+let sharedBuffers: ReadBuffers | undefined
+
+interface ReadBuffers {
+  readonly whole: Buffer
+  readonly short: Buffer
+}
+
+function newReadBuffers(bytes: number): ReadBuffers {
+  const whole = Buffer.allocUnsafeSlow(bytes)
+  return { whole, short: whole.subarray(0, shortReadBytes) }
+}
 
 /** Reassembles the frames of one connection. */
 export class FrameSplitter {
   #maxBytes: number
-  readonly #pool: ReusableMemory | undefined
+  #ownBuffers: ReadBuffers | undefined
+  /** The last read buffer, and the rest of the incomplete frame, as `nextBuffer` has returned them. */
   #readBuffer: Buffer | undefined
-  readonly #length = Buffer.alloc(4)
+  #inPlace: Buffer | undefined
+  #wasLarge = false
+  /** The part of the length prefix that has arrived, and its number of bytes. */
+  #length = 0
   #lengthBytes = 0
   /** Size of the incomplete frame; 0 between frames. */
   #size = 0
@@ -40,18 +59,25 @@ export class FrameSplitter {
 
   /**
    * `maxBytes` is the largest accepted frame, excluding its length prefix. A frame that fits in one chunk is returned
-   * as a view, unless the chunk is from `nextBuffer`. Other frames get a separate buffer, from `pool` if it is given.
+   * as a view, unless the chunk is from `nextBuffer`. Other frames get a separate buffer, which may be pooled. The
+   * receiver of a frame may `release` it.
    */
-  constructor(maxBytes: number, pool?: ReusableMemory) {
+  constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
-    this.#pool = pool
   }
 
-  /** Returns a buffer to read the next chunk into. Most of a large frame is read in place, and need not be copied. */
-  nextBuffer(): Buffer {
+  /**
+   * Returns a buffer to read the next chunk into. Most of a large frame is read in place, and need not be copied. With
+   * `mayShare`, other connections use the same buffer, so the chunk must be split as soon as it has been read.
+   */
+  nextBuffer(mayShare = false): Buffer {
     const partial = this.#partial
-    if (partial !== undefined && partial.length - this.#filled >= readBufferBytes) return partial.subarray(this.#filled)
-    return (this.#readBuffer ??= Buffer.allocUnsafeSlow(readBufferBytes))
+    if (partial !== undefined && partial.length - this.#filled >= shortReadBytes)
+      return (this.#inPlace = viewOf(partial, this.#filled, partial.length))
+    const { whole, short } = mayShare
+      ? (sharedBuffers ??= newReadBuffers(readBufferBytes))
+      : (this.#ownBuffers ??= newReadBuffers(readBufferBytes >> 2))
+    return (this.#readBuffer = mayShare && this.#wasLarge ? short : whole)
   }
 
   /** Changes the limit for the next frames. */
@@ -76,74 +102,57 @@ export class FrameSplitter {
     return frames
   }
 
-  /** Like `push`, but passes each frame to `take` before parsing the next one. */
-  split(chunk: Buffer, take: (frame: Buffer) => void): void {
-    const isReused = this.#readBuffer !== undefined && chunk.buffer === this.#readBuffer.buffer
+  /** Like `push`, but passes each frame to `take` before parsing the next one. The chunk ends at `length`. */
+  split(chunk: Buffer, take: (frame: Buffer) => void, length = chunk.length): void {
+    const isInPlace = chunk === this.#inPlace
+    this.#inPlace = undefined
     let position = 0
-    while (position < chunk.length) {
+    while (position < length) {
       if (this.#size === 0) {
-        position = this.#takeLength(chunk, position)
-        if (this.#size === 0) break
+        while (this.#lengthBytes < 4 && position < length) {
+          this.#length = (this.#length << 8) | (chunk[position++] as number)
+          this.#lengthBytes++
+        }
+        if (this.#lengthBytes < 4) return
+        if (this.#length <= 0 || this.#length > this.#maxBytes) throw this.#badLength()
+        this.#size = this.#length
+        this.#lengthBytes = 0
+        if (position === length) return
       }
-      if (this.#partial === undefined && !isReused && chunk.length - position >= this.#size) {
-        const frame = chunk.subarray(position, position + this.#size)
-        position += this.#size
-        this.#size = 0
-        take(frame)
-        continue
+      const size = this.#size
+      const end = Math.min(length, position + size - this.#filled)
+      let frame: Buffer
+      if (end - position === size && chunk !== this.#readBuffer) frame = viewOf(chunk, position, end)
+      else if (end - position === size) (frame = takeBuffer(size)).set(viewOf(chunk, position, end))
+      else {
+        const needed = this.#filled + end - position
+        frame = this.#partial !== undefined && this.#partial.length >= needed ? this.#partial : this.#grow(needed)
+        if (!isInPlace) frame.set(viewOf(chunk, position, end), this.#filled)
+        this.#filled = needed
+        if (needed < size) return
       }
-      position += this.#collect(chunk, position)
-      if (this.#partial === undefined || this.#filled < this.#size) continue
-      const frame = this.#partial
+      position = end
       this.#partial = undefined
       this.#filled = 0
       this.#size = 0
+      this.#wasLarge = size > readBufferBytes
       take(frame)
     }
   }
 
-  #takeLength(chunk: Buffer, from: number): number {
-    let position = from
-    if (this.#lengthBytes === 0 && chunk.length - position >= 4) {
-      this.#size = this.#checked(chunk.readInt32BE(position))
-      return position + 4
-    }
-    while (this.#lengthBytes < 4 && position < chunk.length)
-      this.#length[this.#lengthBytes++] = chunk[position++] as number
-    if (this.#lengthBytes === 4) {
-      this.#size = this.#checked(this.#length.readInt32BE(0))
-      this.#lengthBytes = 0
-    }
-    return position
+  #badLength(): BadFrameError {
+    const size = this.#length
+    if (size <= 0) return new BadFrameError(`invalid frame length ${size}`, size)
+    return new BadFrameError(`frame of ${size} bytes exceeds the limit of ${this.#maxBytes}`, size)
   }
 
-  #checked(size: number): number {
-    if (size <= 0) throw new BadFrameError(`invalid frame length ${size}`, size)
-    if (size > this.#maxBytes)
-      throw new BadFrameError(`frame of ${size} bytes exceeds the limit of ${this.#maxBytes}`, size)
-    return size
-  }
-
-  #collect(chunk: Buffer, position: number): number {
-    const count = Math.min(this.#size - this.#filled, chunk.length - position)
-    const needed = this.#filled + count
-    if (this.#partial === undefined || this.#partial.length < needed) {
-      const larger = this.#allocate(needed)
-      this.#partial?.copy(larger, 0, 0, this.#filled)
-      this.#partial = larger
-    }
-    const partial = this.#partial
-    const isInPlace =
-      chunk.buffer === partial.buffer && chunk.byteOffset + position === partial.byteOffset + this.#filled
-    if (!isInPlace) chunk.copy(partial, this.#filled, position, position + count)
-    this.#filled = needed
-    return count
-  }
-
-  #allocate(needed: number): Buffer {
-    const pooled = this.#pool?.tryTake(this.#size)
-    if (pooled !== undefined) return pooled
+  /** Replaces the buffer of the incomplete frame by one of at least `needed` bytes. */
+  #grow(needed: number): Buffer {
     const grown = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
-    return Buffer.allocUnsafe(Math.min(this.#size, grown))
+    // Only receivers that read in place release their frames.
+    const isForPool = grown >= this.#size && this.#readBuffer !== undefined
+    const larger = isForPool ? takeBuffer(this.#size) : Buffer.allocUnsafe(Math.min(this.#size, grown))
+    this.#partial?.copy(larger, 0, 0, this.#filled)
+    return (this.#partial = larger)
   }
 }

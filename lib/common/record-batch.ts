@@ -2,7 +2,8 @@
  * Accessors for the header of a record batch (magic 2, 61 bytes), for code that does not need to decode the records.
  * lib/protocol/records decodes them.
  */
-import { crc32c } from './crc32c.ts'
+import { int32At, int64At, putInt32, putInt64 } from './big-endian.ts'
+import { crc32cOfRange } from './crc32c.ts'
 import type { LeaderEpoch, Offset, ProducerId, Timestamp } from './ids.ts'
 
 /** Size of the header. */
@@ -14,30 +15,91 @@ export const currentMagic = 2
 
 const attributesAt = 21
 
+/** The flags in a batch's attributes. */
+export const batchFlags = { codec: 7, logAppendTime: 8, transactional: 16, control: 32 } as const
+
+/** The fields of a header. Code that runs for every batch decodes them once, instead of calling the accessors. */
+export interface BatchHeader {
+  readonly baseOffset: Offset
+  /** The offset after the last record. */
+  readonly nextOffset: Offset
+  /** The size of the batch according to its length field. */
+  readonly sizeBytes: number
+  readonly leaderEpoch: LeaderEpoch
+  readonly magic: number
+  readonly crc: number
+  readonly attributes: number
+  readonly lastOffsetDelta: number
+  readonly baseTimestamp: Timestamp
+  readonly maxTimestamp: Timestamp
+  readonly producerId: ProducerId
+  readonly producerEpoch: number
+  readonly baseSequence: number
+  readonly lastSequence: number
+  readonly recordCount: number
+}
+
+const headerCopy = new Uint8Array(batchHeaderBytes)
+const headerView = new DataView(headerCopy.buffer)
+
+/** Decodes the header of a batch, without validating it. Throws RangeError if the batch is shorter than a header. */
+export function readHeader(batch: Buffer): BatchHeader {
+  if (batch.length < batchHeaderBytes) throw new RangeError(`a batch of ${batch.length} bytes has no header`)
+  // Copying the header is faster than creating a view of it, and much faster than the methods of Buffer.
+  for (let i = 0; i < batchHeaderBytes; i++) headerCopy[i] = batch[i] as number
+  const view = headerView
+  const base = view.getInt32(0) * 4294967296 + view.getUint32(4)
+  const delta = view.getInt32(23)
+  const sequence = view.getInt32(53)
+  return {
+    baseOffset: base,
+    nextOffset: base + delta + 1,
+    sizeBytes: view.getInt32(8) + batchOverheadBytes,
+    leaderEpoch: view.getInt32(12),
+    magic: view.getInt8(16),
+    crc: view.getUint32(17),
+    attributes: view.getInt16(attributesAt),
+    lastOffsetDelta: delta,
+    baseTimestamp: view.getInt32(27) * 4294967296 + view.getUint32(31),
+    maxTimestamp: view.getInt32(35) * 4294967296 + view.getUint32(39),
+    producerId: view.getInt32(43) * 4294967296 + view.getUint32(47),
+    producerEpoch: view.getInt16(51),
+    baseSequence: sequence,
+    // Sequence numbers wrap from 2³¹ - 1 to 0.
+    lastSequence: sequence < 0 ? -1 : (sequence + delta) % 0x80000000,
+    recordCount: view.getInt32(57),
+  }
+}
+
 /** Returns the size of the batch at `position`, according to its header. The caller must validate it. */
 export function batchSizeBytes(bytes: Buffer, position = 0): number {
-  return bytes.readInt32BE(position + 8) + batchOverheadBytes
+  return int32At(bytes, position + 8) + batchOverheadBytes
 }
 
 /** Base offset of the batch. After compaction, its first record may have a higher offset. */
 export function baseOffset(batch: Buffer, position = 0): Offset {
-  return batch.readInt32BE(position) * 4294967296 + batch.readUInt32BE(position + 4)
+  return int64At(batch, position)
 }
 
 /** Sets the base offset; the CRC does not cover it. */
 export function setBaseOffset(batch: Buffer, offset: Offset): void {
-  batch.writeInt32BE(Math.floor(offset / 4294967296), 0)
-  batch.writeUInt32BE(offset % 4294967296, 4)
+  putInt64(batch, 0, offset)
 }
 
 /** Leader epoch in which the batch was appended. */
 export function partitionLeaderEpoch(batch: Buffer, position = 0): LeaderEpoch {
-  return batch.readInt32BE(position + 12)
+  return int32At(batch, position + 12)
 }
 
 /** Sets the leader epoch; the CRC does not cover it. */
 export function setPartitionLeaderEpoch(batch: Buffer, epoch: LeaderEpoch): void {
-  batch.writeInt32BE(epoch, 12)
+  putInt32(batch, 12, epoch)
+}
+
+/** Sets the two fields that a leader assigns. */
+export function assignOffset(batch: Buffer, offset: Offset, epoch: LeaderEpoch): void {
+  putInt64(batch, 0, offset)
+  putInt32(batch, 12, epoch)
 }
 
 /** Format version. */
@@ -47,12 +109,12 @@ export function magic(batch: Buffer, position = 0): number {
 
 /** The stored CRC-32C, which covers the attributes and everything after them. */
 export function storedCrc(batch: Buffer): number {
-  return batch.readUInt32BE(17)
+  return int32At(batch, 17) >>> 0
 }
 
 /** Computes the CRC-32C that the batch should have. */
 export function computedCrc(batch: Buffer): number {
-  return crc32c(batch.subarray(attributesAt))
+  return crc32cOfRange(batch, attributesAt, batch.length)
 }
 
 /** Updates the stored CRC after a change. */
@@ -67,7 +129,7 @@ export function attributes(batch: Buffer): number {
 
 /** Codec: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd; 5–7 are unknown. */
 export function codecOf(batch: Buffer): number {
-  return attributes(batch) & 7
+  return attributes(batch) & batchFlags.codec
 }
 
 /** Sets the codec; the CRC covers it. */
@@ -77,22 +139,22 @@ export function setCodec(batch: Buffer, codec: number): void {
 
 /** Whether the broker set the timestamps (log append time). */
 export function isLogAppendTime(batch: Buffer): boolean {
-  return (attributes(batch) & 8) !== 0
+  return (attributes(batch) & batchFlags.logAppendTime) !== 0
 }
 
 /** Whether the batch is part of a transaction. */
 export function isTransactional(batch: Buffer): boolean {
-  return (attributes(batch) & 16) !== 0
+  return (attributes(batch) & batchFlags.transactional) !== 0
 }
 
 /** Whether the batch has control records, such as transaction markers. */
 export function isControl(batch: Buffer): boolean {
-  return (attributes(batch) & 32) !== 0
+  return (attributes(batch) & batchFlags.control) !== 0
 }
 
 /** Last offset minus base offset. */
 export function lastOffsetDelta(batch: Buffer): number {
-  return batch.readInt32BE(23)
+  return int32At(batch, 23)
 }
 
 /** Offset of the last record (inclusive). */
@@ -107,12 +169,12 @@ export function nextOffset(batch: Buffer): Offset {
 
 /** The base timestamp, to which the records' timestamp deltas are added. */
 export function baseTimestamp(batch: Buffer): Timestamp {
-  return batch.readInt32BE(27) * 4294967296 + batch.readUInt32BE(31)
+  return int64At(batch, 27)
 }
 
 /** Largest timestamp of the batch; -1 if it has none. */
 export function maxTimestamp(batch: Buffer): Timestamp {
-  return batch.readInt32BE(35) * 4294967296 + batch.readUInt32BE(39)
+  return int64At(batch, 35)
 }
 
 /** Sets the largest timestamp; the CRC covers it. */
@@ -128,7 +190,7 @@ export function setLogAppendTime(batch: Buffer, on: boolean): void {
 
 /** Id of the idempotent producer, or -1. */
 export function producerId(batch: Buffer): ProducerId {
-  return batch.readInt32BE(43) * 4294967296 + batch.readUInt32BE(47)
+  return int64At(batch, 43)
 }
 
 /** Epoch of the idempotent producer, or -1. */
@@ -138,7 +200,7 @@ export function producerEpoch(batch: Buffer): number {
 
 /** Sequence number of the first record, or -1. */
 export function baseSequence(batch: Buffer): number {
-  return batch.readInt32BE(53)
+  return int32At(batch, 53)
 }
 
 /** Sets producer, epoch and first sequence number; the CRC covers them. */
@@ -150,15 +212,12 @@ export function setProducer(batch: Buffer, id: ProducerId, epoch: number, sequen
 
 /** Sequence number of the last record, or -1; wraps from 2³¹ - 1 to 0. */
 export function lastSequence(batch: Buffer): number {
-  const base = baseSequence(batch)
-  if (base < 0) return -1
-  const last = base + lastOffsetDelta(batch)
-  return last > 0x7fffffff ? last - 0x80000000 : last
+  return readHeader(batch).lastSequence
 }
 
 /** Number of records, as stated in the header. */
 export function recordCount(batch: Buffer): number {
-  return batch.readInt32BE(57)
+  return int32At(batch, 57)
 }
 
 /**

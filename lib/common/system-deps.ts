@@ -5,8 +5,9 @@ import type { Clock, Random } from './deps.ts'
 
 /** The real clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
-  now: () => Date.now(),
-  monotonic: () => performance.now(),
+  now: Date.now,
+  // The global `performance` is a getter, which a node would otherwise call twenty times for each request.
+  monotonic: performance.now.bind(performance),
   after(delayMs, callback) {
     // setTimeout fires immediately if the delay exceeds 31 bits.
     const timer = setTimeout(callback, Math.min(Math.max(0, delayMs), 0x7fffffff))

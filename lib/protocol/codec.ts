@@ -7,10 +7,12 @@ import type { Writer } from './writer.ts'
 
 /** Decodes and encodes one version of a message. */
 export interface Codec<F extends Fields = Fields> {
+  /** Whether this version has tagged fields and compact lengths. */
+  readonly isFlexible: boolean
   /** Decodes a message. Bytes and records are views into the reader's frame. Throws DecodeError. */
-  decode(reader: Reader): Decoded<F>
+  readonly decode: (reader: Reader) => Decoded<F>
   /** Encodes a message. Throws AssertionError if a value is out of range for its type. */
-  encode(writer: Writer, value: Encodable<F>): void
+  readonly encode: (writer: Writer, value: Encodable<F>) => void
 }
 
 const cache = new WeakMap<MessageSchema, Codec[]>()

@@ -46,7 +46,7 @@ export function readRequestHeader(frame: Buffer): RequestHeader {
   const correlationId = body.int32()
   const api = apiByKey(apiKey)
   if (api === undefined) return { apiKey, apiVersion, correlationId, clientId: null, api, body }
-  const clientId = body.nullableString(false)
+  const clientId = body.string(false, true)
   if (inRange(api.request.flexible, apiVersion)) body.skipTags()
   return { apiKey, apiVersion, correlationId, clientId, api, body }
 }
@@ -73,7 +73,7 @@ export function encodeRequest<A extends ApiSchema>(
   else writer.string(clientId, false)
   if (inRange(api.request.flexible, version)) writer.uvarint(0)
   codec(api.request, version).encode(writer, value)
-  return withLength(writer)
+  return writer.finishFrame()
 }
 
 /** Encodes a response frame as a list of buffers. Large buffers are not copied. */
@@ -86,16 +86,10 @@ export function encodeResponse<A extends ApiSchema>(
   const writer = new Writer()
   writer.int32(0)
   writer.int32(correlationId)
-  if (hasTagsInResponseHeader(api, version)) writer.uvarint(0)
-  codec(api.response, version).encode(writer, value)
-  return withLength(writer)
-}
-
-function withLength(writer: Writer): Buffer[] {
-  const size = writer.size - 4
-  const pieces = writer.finish()
-  pieces[0]?.writeInt32BE(size, 0)
-  return pieces
+  const { isFlexible, encode } = codec(api.response, version)
+  if (isFlexible && api.key !== apiVersions.key) writer.uvarint(0)
+  encode(writer, value)
+  return writer.finishFrame()
 }
 
 /** The correlation id of a response frame (without its length). Throws DecodeError. */
@@ -107,10 +101,7 @@ export function correlationIdOf(frame: Buffer): number {
 export function decodeResponse<A extends ApiSchema>(api: A, version: number, frame: Buffer): ResponseOf<A> {
   const reader = new Reader(frame)
   reader.int32()
-  if (hasTagsInResponseHeader(api, version)) reader.skipTags()
-  return codec(api.response, version).decode(reader) as ResponseOf<A>
-}
-
-function hasTagsInResponseHeader(api: ApiSchema, version: number): boolean {
-  return api.key !== apiVersions.key && inRange(api.response.flexible, version)
+  const { isFlexible, decode } = codec(api.response, version)
+  if (isFlexible && api.key !== apiVersions.key) reader.skipTags()
+  return decode(reader) as ResponseOf<A>
 }

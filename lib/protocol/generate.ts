@@ -12,11 +12,11 @@ import { type Field, type Fields, type FieldType, inRange } from './schema.ts'
  */
 const maxMessageLength = 10_000
 
-/** The body of a function with the parameter `empty`, an empty buffer, that returns {decode, encode}. */
+/** The body of a function with the parameter `empty`, an empty buffer, that returns a codec. */
 export function generateSource(fields: Fields, version: number, flexible: boolean): string {
   const generator = new Generator(version, flexible)
   const root = generator.struct(fields)
-  return `'use strict'\n${generator.functions.join('\n')}\nreturn { decode: d${root}, encode: e${root} }`
+  return `'use strict'\n${generator.functions.join('\n')}\nreturn { isFlexible: ${flexible}, decode: d${root}, encode: e${root} }`
 }
 
 interface NamedField {
@@ -63,7 +63,7 @@ class Generator {
     tagged: readonly NamedField[],
   ): string {
     const lines: string[] = []
-    for (const { name, field } of plain) lines.push(`const v_${name} = ${this.#read(field)}`)
+    for (const { name, field } of plain) lines.push(this.#readInto(`v_${name}`, field))
     for (const { name, field } of tagged) lines.push(`let v_${name} = ${this.#fallback(field)}`)
     if (this.#flexible && tagged.length === 0) lines.push('r.skipTags()')
     if (this.#flexible && tagged.length > 0) {
@@ -137,6 +137,25 @@ class Generator {
     return typeof fallback === 'bigint' ? `${fallback}n` : JSON.stringify(fallback)
   }
 
+  /** Returns statements that declare a variable with the field's value. */
+  #readInto(variable: string, field: Field): string {
+    const { type } = field
+    if (type.kind !== 'array') return `const ${variable} = ${this.#read(field)}`
+    return this.#readArray(
+      variable,
+      type.element,
+      inRange(field.nullable, this.#version),
+      this.#flexible && !field.inflexible,
+    )
+  }
+
+  #readArray(variable: string, element: FieldType, nullable: boolean, flexible: boolean): string {
+    const count = `r.count(${flexible}, ${minimalBytes(element, this.#version, this.#flexible)})`
+    const none = nullable ? `${variable} = null` : 'throw r.unexpectedNull()'
+    const read = this.#readType(element, false, flexible)
+    return `let ${variable} = []\n{ const n = ${count}; if (n < 0) ${none}; for (let i = 0; i < n; i++) ${variable}.push(${read}) }`
+  }
+
   #read(field: Field): string {
     // In a tagged field, Kafka writes a null struct as 0 instead of -1.
     if (field.type.kind === 'struct' && this.#isTagged(field) && inRange(field.nullable, this.#version))
@@ -158,7 +177,7 @@ class Generator {
       case 'uuid':
         return `r.${type.kind}()`
       case 'string':
-        return `r.${nullable ? 'nullableString' : 'string'}(${flexible})`
+        return `r.string(${flexible}, ${nullable})`
       case 'bytes':
       case 'records':
         return `r.${nullable ? 'nullableSized' : 'sized'}(${flexible})`
@@ -168,12 +187,8 @@ class Generator {
       }
       case 'array': {
         const id = this.#structs++
-        const count = `r.count(${flexible}, ${minimalBytes(type.element, this.#version, this.#flexible)})`
-        const none = nullable ? 'return null' : 'throw r.unexpectedNull()'
-        const element = this.#readType(type.element, false, flexible)
-        this.functions.push(
-          `function d${id}(r) {\nconst n = ${count}\nif (n < 0) ${none}\nconst a = []\nfor (let i = 0; i < n; i++) a.push(${element})\nreturn a\n}`,
-        )
+        const read = this.#readArray('a', type.element, nullable, flexible)
+        this.functions.push(`function d${id}(r) {\n${read}\nreturn a\n}`)
         return `d${id}(r)`
       }
       default:
@@ -218,12 +233,12 @@ class Generator {
           : `e${id}(w, ${value})`
       }
       case 'array': {
-        const id = this.#structs++
-        const element = this.#writeType(type.element, false, flexible, 'x')
-        this.functions.push(
-          `function e${id}(w, a) {\nw.length(a.length, ${flexible}, false)\nfor (let i = 0; i < a.length; i++) { const x = a[i]; ${element} }\n}`,
+        // Nested arrays need different variable names.
+        const item = `${value}_`
+        const element = this.#writeType(type.element, false, flexible, item)
+        return orNull(
+          `{ w.length(${value}.length, ${flexible}, false); for (const ${item} of ${value}) { ${element} } }`,
         )
-        return orNull(`e${id}(w, ${value})`)
       }
       default:
         return unreachable(type)

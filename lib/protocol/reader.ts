@@ -1,4 +1,6 @@
 /** Reads the protocol's primitive types from a frame, never beyond its end. */
+import { int32At } from '../common/big-endian.ts'
+import { viewOf } from '../common/buffer-pool.ts'
 import { uuidText } from './uuid-text.ts'
 
 /** Thrown if the input does not match the schema, for example because of an invalid length or an overlong varint. */
@@ -46,24 +48,17 @@ export class Reader {
   }
 
   int16(): number {
-    return (this.uint16() << 16) >> 16
+    const position = this.#take(2)
+    const { bytes } = this
+    return (((bytes[position] as number) << 24) >> 16) | (bytes[position + 1] as number)
   }
 
   uint16(): number {
-    const position = this.#take(2)
-    const { bytes } = this
-    return ((bytes[position] as number) << 8) | (bytes[position + 1] as number)
+    return this.int16() & 0xffff
   }
 
   int32(): number {
-    const position = this.#take(4)
-    const { bytes } = this
-    return (
-      ((bytes[position] as number) << 24) |
-      ((bytes[position + 1] as number) << 16) |
-      ((bytes[position + 2] as number) << 8) |
-      (bytes[position + 3] as number)
-    )
+    return int32At(this.bytes, this.#take(4))
   }
 
   uint32(): number {
@@ -91,15 +86,6 @@ export class Reader {
 
   /** Reads an unsigned 32-bit varint of at most 5 bytes. */
   uvarint(): number {
-    const first = this.bytes[this.position]
-    if (first !== undefined && first < 0x80) {
-      this.position++
-      return first
-    }
-    return this.#longUvarint()
-  }
-
-  #longUvarint(): number {
     let value = 0
     for (let shift = 0; shift < 28; shift += 7) {
       const byte = this.bytes[this.#take(1)] as number
@@ -125,7 +111,7 @@ export class Reader {
   count(flexible: boolean, elementBytes: number): number {
     const count = this.length(flexible, false)
     if (count > 0) {
-      if (count * elementBytes > this.remaining)
+      if (count * elementBytes > this.end - this.position)
         throw new DecodeError(`array of ${count} elements, but only ${this.remaining} bytes remain`)
       this.#elements -= count
       if (this.#elements < 0) throw new DecodeError('too many array elements in one message')
@@ -134,38 +120,29 @@ export class Reader {
   }
 
   /** Reads a string. As in Kafka, invalid UTF-8 becomes U+FFFD. */
-  text(length: number): string {
-    const position = this.#take(length)
-    return this.bytes.toString('utf8', position, position + length)
-  }
-
-  string(flexible: boolean): string {
+  string(flexible: boolean, nullable?: false): string
+  string(flexible: boolean, nullable: boolean): string | null
+  string(flexible: boolean, nullable = false): string | null {
     const length = this.length(flexible, true)
-    if (length < 0) throw this.unexpectedNull()
-    return this.text(length)
-  }
-
-  nullableString(flexible: boolean): string | null {
-    const length = this.length(flexible, true)
-    return length < 0 ? null : this.text(length)
-  }
-
-  /** Returns the next bytes as a view into the frame, without copying them. */
-  view(length: number): Buffer {
+    if (length < 0 && !nullable) throw this.unexpectedNull()
+    if (length < 0) return null
     const position = this.#take(length)
-    return this.bytes.subarray(position, position + length)
+    // The default encoding is UTF-8, and Node.js does not have to look it up.
+    return this.bytes.toString(undefined, position, position + length)
   }
 
   /** Reads length-prefixed bytes as a view into the frame. */
   sized(flexible: boolean): Buffer {
-    const length = this.length(flexible, false)
-    if (length < 0) throw this.unexpectedNull()
-    return this.view(length)
+    const bytes = this.nullableSized(flexible)
+    if (bytes === null) throw this.unexpectedNull()
+    return bytes
   }
 
   nullableSized(flexible: boolean): Buffer | null {
     const length = this.length(flexible, false)
-    return length < 0 ? null : this.view(length)
+    if (length < 0) return null
+    const position = this.#take(length)
+    return viewOf(this.bytes, position, position + length)
   }
 
   skip(length: number): void {

@@ -1,8 +1,13 @@
 /** Writes the protocol's primitive types. A frame is a list of buffers, so that large buffers need not be copied. */
 import { assert, AssertionError } from '../common/assert.ts'
+import { putInt32, putInt64 } from '../common/big-endian.ts'
+import { allocate, viewOf } from '../common/buffer-pool.ts'
 
 /** Buffers of at least this size are referenced instead of copied. */
 const referenceFromBytes = 2048
+
+/** ASCII strings up to this length are copied in JavaScript, which is faster than a call into Node.js. */
+const shortStringLength = 64
 
 function outOfRange(what: string, value: number): AssertionError {
   return new AssertionError(`invalid ${what}: ${value}`)
@@ -35,7 +40,7 @@ export class Writer {
   #pieceBytes = 0
 
   constructor(sizeHint = 256) {
-    this.#buffer = Buffer.allocUnsafe(sizeHint)
+    this.#buffer = allocate(sizeHint)
   }
 
   /** Bytes written so far. */
@@ -76,52 +81,33 @@ export class Writer {
 
   int16(value: number): void {
     if ((value << 16) >> 16 !== value) throw outOfRange('int16', value)
-    this.#put16(value)
+    const position = this.#reserve(2)
+    this.#buffer[position] = value >>> 8
+    this.#buffer[position + 1] = value
   }
 
   uint16(value: number): void {
     if ((value & 0xffff) !== value) throw outOfRange('uint16', value)
-    this.#put16(value)
-  }
-
-  #put16(value: number): void {
-    const position = this.#reserve(2)
-    const buffer = this.#buffer
-    buffer[position] = value >>> 8
-    buffer[position + 1] = value
+    this.int16((value << 16) >> 16)
   }
 
   int32(value: number): void {
     if ((value | 0) !== value) throw outOfRange('int32', value)
-    this.#put32(value)
+    const position = this.#reserve(4)
+    putInt32(this.#buffer, position, value)
   }
 
   uint32(value: number): void {
     if (value >>> 0 !== value) throw outOfRange('uint32', value)
-    this.#put32(value)
-  }
-
-  #put32(value: number): void {
-    const position = this.#reserve(4)
-    const buffer = this.#buffer
-    buffer[position] = value >>> 24
-    buffer[position + 1] = value >>> 16
-    buffer[position + 2] = value >>> 8
-    buffer[position + 3] = value
+    this.int32(value | 0)
   }
 
   /** Writes a number as an int64. It is exact up to 2^53, and values outside the int64 range are clamped. */
   int64(value: number): void {
     if (!Number.isInteger(value)) throw outOfRange('int64', value)
-    const high = Math.floor(value / 4294967296)
-    if (high > 0x7fffffff) return this.#put64(0x7fffffff, 0xffffffff)
-    if (high < -0x80000000) return this.#put64(-0x80000000, 0)
-    this.#put64(high, value - high * 4294967296)
-  }
-
-  #put64(high: number, low: number): void {
-    this.#put32(high)
-    this.#put32(low)
+    if (Math.abs(value) >= 2 ** 63) return this.bits64(value > 0 ? 2n ** 63n - 1n : -(2n ** 63n))
+    const position = this.#reserve(8)
+    putInt64(this.#buffer, position, value)
   }
 
   /** Writes a bigint as an int64. Throws RangeError if it is out of range. */
@@ -141,12 +127,11 @@ export class Writer {
   }
 
   uvarint(value: number): void {
-    let rest = value
-    while (rest > 0x7f) {
-      this.#put8((rest & 0x7f) | 0x80)
-      rest = Math.floor(rest / 128)
+    for (let rest = value; ; rest = Math.floor(rest / 128)) {
+      const position = this.#reserve(1)
+      this.#buffer[position] = rest > 0x7f ? (rest & 0x7f) | 0x80 : rest
+      if (rest <= 0x7f) return
     }
-    this.#put8(rest)
   }
 
   /** Writes the length of a string, byte array or array. -1 means null. */
@@ -157,11 +142,14 @@ export class Writer {
   }
 
   string(value: string, flexible: boolean): void {
-    const size = Buffer.byteLength(value)
+    let isShortAscii = value.length <= shortStringLength
+    for (let i = 0; isShortAscii && i < value.length; i++) isShortAscii = value.charCodeAt(i) < 0x80
+    const size = isShortAscii ? value.length : Buffer.byteLength(value)
     if (!flexible && size > 0x7fff) throw outOfRange('length of a string', size)
     this.length(size, flexible, true)
     const position = this.#reserve(size)
-    this.#buffer.write(value, position, size, 'utf8')
+    if (isShortAscii) for (let i = 0; i < size; i++) this.#buffer[position + i] = value.charCodeAt(i)
+    else this.#buffer.write(value, position, size, 'utf8')
   }
 
   /** Writes length-prefixed bytes. A list of buffers is written as one value. */
@@ -197,7 +185,7 @@ export class Writer {
   raw(bytes: Buffer): void {
     if (bytes.length < referenceFromBytes) {
       const position = this.#reserve(bytes.length)
-      bytes.copy(this.#buffer, position)
+      this.#buffer.set(bytes, position)
       return
     }
     this.#cut()
@@ -207,9 +195,16 @@ export class Writer {
 
   #cut(): void {
     if (this.#position === this.#start) return
-    this.#pieces.push(this.#buffer.subarray(this.#start, this.#position))
+    this.#pieces.push(viewOf(this.#buffer, this.#start, this.#position))
     this.#pieceBytes += this.#position - this.#start
     this.#start = this.#position
+  }
+
+  /** Like `finish`, and fills in the frame's length. The first four bytes must have been reserved for it. */
+  finishFrame(): Buffer[] {
+    this.#cut()
+    putInt32(this.#pieces[0] as Buffer, 0, this.#pieceBytes - 4)
+    return this.#pieces
   }
 
   /** Returns the buffers of the frame. The writer must not be used afterwards. */

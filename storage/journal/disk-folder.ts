@@ -86,9 +86,11 @@ class DiskFile implements GrowingFile {
   write(parts: readonly Buffer[], offset: number, now: boolean): Promise<void> | undefined {
     if (!now) return this.#writeLater(parts, offset)
     this.#isUnsynced = true
-    const written = writevSync(this.descriptor(), parts, offset)
-    const rest = remaining(parts, written)
-    return rest.length === 0 ? undefined : this.write(rest, offset + written, true)
+    // A file with unsynced writes stays open, so its place in the order of use does not matter.
+    const written = writevSync(this.#descriptor ?? this.descriptor(), parts, offset)
+    let bytes = 0
+    for (const part of parts) bytes += part.length
+    return written === bytes ? undefined : this.write(remaining(parts, written), offset + written, true)
   }
 
   async #writeLater(parts: readonly Buffer[], offset: number): Promise<void> {

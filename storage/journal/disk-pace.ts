@@ -36,8 +36,8 @@ export class DiskPace {
   }
 
   /** Whether a write of `bytes` may block the event loop when `unsynced` bytes are waiting for an fsync. */
-  mayBlock(bytes: number, unsynced: number): boolean {
-    return bytes <= directBytes && unsynced < directUnsyncedBytes && this.#clock.monotonic() >= this.#isSlowUntil
+  mayBlock(bytes: number, unsynced: number, now: Millis): boolean {
+    return bytes <= directBytes && unsynced < directUnsyncedBytes && now >= this.#isSlowUntil
   }
 
   /** Records the end of a synchronous write. */

@@ -7,10 +7,11 @@
  *
  * Both checksums are CRC-32C. The value CRC is 0 for a batch, because a batch contains its own checksum.
  */
-import { crc32c } from '../../lib/common/crc32c.ts'
+import { putInt32, putInt64 } from '../../lib/common/big-endian.ts'
+import { crc32c, crc32cOfRange } from '../../lib/common/crc32c.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import type { LogNumber } from '../keys.ts'
-import { readLong, writeLong } from '../longs.ts'
+import { readLong } from '../longs.ts'
 import { checkBatch } from './batch-check.ts'
 
 /**
@@ -71,26 +72,24 @@ export function entryBytes(valueBytes: number): number {
   return headerBytes + valueBytes
 }
 
-const isBatch = (kind: number): boolean => kind === entryKind.batch || kind === entryKind.staged
-
 /** Writes the header of an entry into `target`. */
 export function writeHeader(target: Buffer, start: number, entry: Entry, position: Position, synced: Position): void {
   const { kind, log, offset, epoch, value } = entry
-  target.writeUInt32BE(value.length, start + 4)
-  writeLong(target, position, start + 8)
-  writeLong(target, synced, start + 16)
-  target.writeUInt32BE(log, start + 24)
-  target.writeUInt32BE(kind * 0x1000000, start + 28)
-  writeLong(target, offset, start + 32)
-  target.writeInt32BE(epoch, start + 40)
-  target.writeUInt32BE(isBatch(kind) ? 0 : crc32c(value), start + 44)
-  target.writeUInt32BE(crc32c(target.subarray(start + 4, start + headerBytes)), start)
+  putInt32(target, start + 4, value.length)
+  putInt64(target, start + 8, position)
+  putInt64(target, start + 16, synced)
+  putInt32(target, start + 24, log)
+  putInt32(target, start + 28, kind << 24)
+  putInt64(target, start + 32, offset)
+  putInt32(target, start + 40, epoch)
+  putInt32(target, start + 44, kind === entryKind.batch || kind === entryKind.staged ? 0 : crc32c(value))
+  putInt32(target, start, crc32cOfRange(target, start + 4, start + headerBytes))
 }
 
 /** Returns the length of the value if `bytes` has an intact header for `position` at `start`, or else undefined. */
 export function valueBytesAt(bytes: Buffer, start: number, position: Position): number | undefined {
   if (bytes.length - start < headerBytes || readLong(bytes, start + 8) !== position) return undefined
-  const isIntact = bytes.readUInt32BE(start) === crc32c(bytes.subarray(start + 4, start + headerBytes))
+  const isIntact = bytes.readUInt32BE(start) === crc32cOfRange(bytes, start + 4, start + headerBytes)
   return isIntact ? bytes.readUInt32BE(start + 4) : undefined
 }
 
@@ -111,6 +110,6 @@ export function entryAt(bytes: Buffer, start: number): StoredEntry {
 
 /** Whether the value of an entry matches its checksum. */
 export function hasIntactValue({ kind, value, offset, epoch, valueCrc }: StoredEntry): boolean {
-  if (!isBatch(kind)) return crc32c(value) === valueCrc
+  if (kind !== entryKind.batch && kind !== entryKind.staged) return crc32c(value) === valueCrc
   return checkBatch(value, { base: offset, size: value.length, epoch }) === undefined
 }

@@ -1,5 +1,5 @@
 /** Append-only files, in a directory or in memory. Operating system errors are passed through unchanged. */
-import { retainable } from '../../lib/common/reusable-memory.ts'
+import { isPooled } from '../../lib/common/buffer-pool.ts'
 
 /** An append-only file. */
 export interface GrowingFile {
@@ -128,7 +128,7 @@ class MemoryFile implements GrowingFile {
   write(parts: readonly Buffer[], offset: number): undefined {
     this.truncate(offset)
     for (const bytes of parts) {
-      this.#parts.push({ offset: this.bytes, bytes: retainable(bytes) })
+      this.#parts.push({ offset: this.bytes, bytes: isPooled(bytes) ? Buffer.from(bytes) : bytes })
       this.bytes += bytes.length
     }
   }

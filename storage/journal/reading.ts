@@ -1,6 +1,6 @@
 /** Reads batches by their location in the journal, and combines adjacent batches into one read. */
+import { release, retain, takeBuffer } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
-import { ReusableMemory } from '../../lib/common/reusable-memory.ts'
 import { storageError } from '../database.ts'
 import type { LogNumber } from '../keys.ts'
 import { headerBytes, type Position } from './entry.ts'
@@ -67,7 +67,6 @@ const startOf = ({ position }: BatchLocation): Position => position + headerByte
  */
 export class BatchReads {
   readonly #fileOf: (position: Position) => JournalFile | undefined
-  readonly #memory = new ReusableMemory()
   #requests: ReadRequest[] = []
   #begun: Promise<void> | undefined
 
@@ -75,9 +74,12 @@ export class BatchReads {
     this.#fileOf = fileOf
   }
 
-  /** See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer. */
+  /**
+   * See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer.
+   * The caller gets a reference to each batch.
+   */
   async read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
-    const memory = this.#memory.take(locations.reduce((sum, { size }) => sum + size, 0))
+    const memory = takeBuffer(locations.reduce((sum, { size }) => sum + size, 0))
     let offset = 0
     const requests = locations.map((location): ReadRequest => {
       const target = memory.subarray(offset, (offset += location.size))
@@ -92,6 +94,8 @@ export class BatchReads {
     })
     await this.#begun
     await Promise.all(new Set(requests.map(({ run }) => run)))
+    for (const { target, isComplete } of requests) if (isComplete) retain(target)
+    release(memory)
     return requests.map(({ target, isComplete }) => (isComplete ? target : undefined))
   }
 

@@ -49,7 +49,9 @@ export class IndexPage {
 
   /** The position of the oldest batch, or Infinity if the page is empty. */
   get oldestPosition(): Position {
-    return this.positions.reduce((min, entryPosition) => (entryPosition < min ? entryPosition : min), Infinity)
+    let oldest = Infinity
+    for (const position of this.positions) if (position < oldest) oldest = position
+    return oldest
   }
 
   /**
@@ -57,11 +59,15 @@ export class IndexPage {
    * batches have newer positions.
    */
   get newestPosition(): Position {
-    return this.positions.reduce((max, s) => (s > max ? s : max), 0)
+    let newest = 0
+    for (const position of this.positions) if (position > newest) newest = position
+    return newest
   }
 
   get maxTimestamp(): Timestamp {
-    return this.timestamps.reduce((max, t) => (t > max ? t : max), -1)
+    let largest = -1
+    for (const timestamp of this.timestamps) if (timestamp > largest) largest = timestamp
+    return largest
   }
 
   /** Returns the largest timestamp of the entries that overlap [from, to), or -1 if there are none. */

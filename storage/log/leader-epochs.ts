@@ -27,34 +27,30 @@ const none: readonly EpochStart[] = []
 /** The leader epoch cache of one log. Checkpoints save its `entries`. */
 export class LeaderEpochs {
   /** Invariant: epochs and start offsets strictly increase. */
-  #entries: readonly EpochStart[]
+  entries: readonly EpochStart[]
 
   constructor(entries: readonly EpochStart[] = none) {
-    this.#entries = entries
-  }
-
-  get entries(): readonly EpochStart[] {
-    return this.#entries
+    this.entries = entries
   }
 
   /** The latest epoch; undefined for a log that never had a batch. */
   get latest(): LeaderEpoch | undefined {
-    return this.#entries.at(-1)?.epoch
+    return this.entries.at(-1)?.epoch
   }
 
   /**
    * Records a batch of `epoch` at `startOffset`; `after` is the log end before it. Returns true if the epoch is new.
    */
   assign(epoch: LeaderEpoch, startOffset: Offset, after = startOffset): boolean {
-    const last = this.#entries.at(-1)
+    const last = this.entries.at(-1)
     if (last !== undefined && last.epoch === epoch) return false
     assert(
       last === undefined || (epoch > last.epoch && startOffset >= last.startOffset),
       `leader epoch ${epoch} at ${startOffset} is out of order`,
     )
     // Start offsets must increase, so this replaces an epoch that began here but has no records.
-    const kept = last !== undefined && last.startOffset === startOffset ? this.#entries.slice(0, -1) : this.#entries
-    this.#entries = [
+    const kept = last !== undefined && last.startOffset === startOffset ? this.entries.slice(0, -1) : this.entries
+    this.entries = [
       ...kept,
       after < startOffset && kept.length > 0 ? { epoch, startOffset, after } : { epoch, startOffset },
     ]
@@ -79,8 +75,8 @@ export class LeaderEpochs {
   }
 
   #endOf(epoch: LeaderEpoch, logEndOffset: Offset, endBefore: (next: EpochStart) => Offset): EpochEnd | undefined {
-    for (let i = this.#entries.length - 1; i >= 0; i--) {
-      const [entry, next] = [this.#entries[i] as EpochStart, this.#entries[i + 1]]
+    for (let i = this.entries.length - 1; i >= 0; i--) {
+      const [entry, next] = [this.entries[i] as EpochStart, this.entries[i + 1]]
       if (entry.epoch <= epoch)
         return { epoch: entry.epoch, endOffset: next === undefined ? logEndOffset : endBefore(next) }
     }
@@ -89,14 +85,14 @@ export class LeaderEpochs {
 
   /** Restores an earlier list of entries, and trims it to the current log start `startOffset`. */
   restore(entries: readonly EpochStart[], startOffset: Offset): void {
-    this.#entries = entries
+    this.entries = entries
     this.deleteTo(startOffset)
   }
 
   /** Removes epochs that begin at `offset` or above. */
   truncateTo(offset: Offset): void {
-    const first = this.#entries.findIndex((entry) => entry.startOffset >= offset)
-    if (first !== -1) this.#entries = this.#entries.slice(0, first)
+    const first = this.entries.findIndex((entry) => entry.startOffset >= offset)
+    if (first !== -1) this.entries = this.entries.slice(0, first)
   }
 
   /**
@@ -105,12 +101,12 @@ export class LeaderEpochs {
    */
   deleteTo(offset: Offset): void {
     let first = 0
-    while (first + 1 < this.#entries.length && (this.#entries[first + 1] as EpochStart).startOffset <= offset) first++
-    const head = this.#entries[first]
+    while (first + 1 < this.entries.length && (this.entries[first + 1] as EpochStart).startOffset <= offset) first++
+    const head = this.entries[first]
     if (head === undefined || (first === 0 && head.startOffset >= offset)) return
-    this.#entries = [
+    this.entries = [
       { epoch: head.epoch, startOffset: Math.max(head.startOffset, offset) },
-      ...this.#entries.slice(first + 1),
+      ...this.entries.slice(first + 1),
     ]
   }
 }

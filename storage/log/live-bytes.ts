@@ -1,6 +1,6 @@
 /** Tracks how many bytes of each journal file are still in use, and by which logs. */
 import type { LogNumber } from '../keys.ts'
-import { type Entry, entryBytes, entryKind, type Position } from '../journal/entry.ts'
+import { type Entry, entryBytes, entryKind, headerBytes, type Position } from '../journal/entry.ts'
 import type { JournalFile } from '../journal/journal-file.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { IndexPage } from './index-page.ts'
@@ -24,7 +24,7 @@ export class LiveBytes {
   /** Adds entries that were written to `file`. Staged batches are added by `addPage`. */
   wrote(file: JournalFile, entries: readonly Entry[]): void {
     for (const { kind, log, value } of entries)
-      if (kind === entryKind.batch) this.#change(log, file, entryBytes(value.length))
+      if (kind === entryKind.batch) this.#change(log, file, headerBytes + value.length)
   }
 
   /** Prevents the deletion of the files that hold the staged batches of `page`, including batches added to it later. */

@@ -51,7 +51,8 @@ const noObsoletePages: readonly { readonly firstOffset: Offset }[] = []
 export class OffsetIndex {
   /** Summaries of the full pages, in order. */
   #full: PageSummary[] = noPages
-  #tail: IndexPage
+  /** The last page. Only this class may change it. */
+  tail: IndexPage
   /** Full pages that are not saved yet, by first offset. */
   #unsaved: Map<Offset, IndexPage> | undefined
   /**
@@ -62,12 +63,12 @@ export class OffsetIndex {
   #isTailSaved = true
 
   constructor(startOffset: Offset) {
-    this.#tail = new IndexPage(startOffset)
+    this.tail = new IndexPage(startOffset)
   }
 
   /** End of the last batch (exclusive), or of the gap after it. */
   get endOffset(): Offset {
-    return this.#tail.endOffset
+    return this.tail.endOffset
   }
 
   /**
@@ -75,12 +76,12 @@ export class OffsetIndex {
    * which is higher if a gap follows the last batch.
    */
   get lastBatchEnd(): Offset {
-    return this.#tail.ends.at(-1) ?? this.#full.at(-1)?.endOffset ?? this.#tail.firstOffset
+    return this.tail.ends.at(-1) ?? this.#full.at(-1)?.endOffset ?? this.tail.firstOffset
   }
 
   /** Start of the first page. Batches below it are deleted. */
   get firstOffset(): Offset {
-    return this.#full[0]?.firstOffset ?? this.#tail.firstOffset
+    return this.#full[0]?.firstOffset ?? this.tail.firstOffset
   }
 
   /** Number of pages, including the last one. */
@@ -90,8 +91,8 @@ export class OffsetIndex {
 
   /** Adds a saved page during recovery, in order. */
   restore(page: IndexPage): void {
-    if (this.#tail.count > 0 || this.#tail.endOffset > this.#tail.firstOffset) this.#addFull(this.#tail)
-    this.#tail = page
+    if (this.tail.count > 0 || this.tail.endOffset > this.tail.firstOffset) this.#addFull(this.tail)
+    this.tail = page
   }
 
   #addFull(page: IndexPage): void {
@@ -100,12 +101,12 @@ export class OffsetIndex {
   }
 
   add(base: Offset, end: Offset, position: Position, size: number, epoch: LeaderEpoch, timestamp: Timestamp): void {
-    if (this.#tail.count >= pageEntries) {
-      this.#addFull(this.#tail)
-      if (!this.#isTailSaved) (this.#unsaved ??= new Map<Offset, IndexPage>()).set(this.#tail.firstOffset, this.#tail)
-      this.#tail = new IndexPage(this.#tail.endOffset)
+    if (this.tail.bases.length >= pageEntries) {
+      this.#addFull(this.tail)
+      if (!this.#isTailSaved) (this.#unsaved ??= new Map<Offset, IndexPage>()).set(this.tail.firstOffset, this.tail)
+      this.tail = new IndexPage(this.tail.endOffset)
     }
-    this.#tail.add(base, end, position, size, epoch, timestamp)
+    this.tail.add(base, end, position, size, epoch, timestamp)
     this.#isTailSaved = false
   }
 
@@ -122,12 +123,12 @@ export class OffsetIndex {
 
   /** Returns the summary of a page without loading the page. */
   summaryOf(number: number): PageSummary {
-    return this.#full[number] ?? summary(this.#tail)
+    return this.#full[number] ?? summary(this.tail)
   }
 
   /** Returns a page if it is in memory. */
   inMemory(number: number): IndexPage | undefined {
-    if (number >= this.#full.length) return this.#tail
+    if (number >= this.#full.length) return this.tail
     return this.#unsaved?.get((this.#full[number] as PageSummary).firstOffset)
   }
 
@@ -151,7 +152,7 @@ export class OffsetIndex {
     const obsolete: { readonly firstOffset: Offset }[] = []
     let end = Math.min(offset, this.endOffset)
     let number = this.#full.length
-    let page = this.#tail
+    let page = this.tail
     let keep = page.find(offset)
     while (true) {
       // A batch that contains the offset is removed too.
@@ -170,8 +171,8 @@ export class OffsetIndex {
     if (number < this.#full.length) this.#full = this.#full.slice(0, number)
     this.#obsolete = [...this.#obsolete, ...obsolete]
     // Use a copy, because a checkpoint may be saving the page.
-    this.#tail = page.slice(0, keep)
-    this.#tail.endOffset = Math.max(end, page.firstOffset)
+    this.tail = page.slice(0, keep)
+    this.tail.endOffset = Math.max(end, page.firstOffset)
     this.#isTailSaved = false
     return gone
   }
@@ -220,7 +221,7 @@ export class OffsetIndex {
     const isTail = last === this.#full.length
     const full = isTail ? pages.slice(0, -1) : pages
     if (isTail) {
-      this.#tail = pages.at(-1) as IndexPage
+      this.tail = pages.at(-1) as IndexPage
       this.#isTailSaved = false
     }
     for (const page of full) (this.#unsaved ??= new Map<Offset, IndexPage>()).set(page.firstOffset, page)
@@ -260,7 +261,7 @@ export class OffsetIndex {
   /** Returns an empty index at `offset` to replace this index. Saving the new index deletes the old pages. */
   emptyAt(offset: Offset): OffsetIndex {
     const next = new OffsetIndex(offset)
-    next.#obsolete = [...this.#obsolete, ...this.#full, this.#tail].map(({ firstOffset }) => ({ firstOffset }))
+    next.#obsolete = [...this.#obsolete, ...this.#full, this.tail].map(({ firstOffset }) => ({ firstOffset }))
     return next
   }
 
@@ -283,13 +284,13 @@ export class OffsetIndex {
    */
   unsaved(): UnsavedPages {
     const pages = [...(this.#unsaved?.values() ?? [])]
-    if (!this.#isTailSaved) pages.push(this.#tail)
+    if (!this.#isTailSaved) pages.push(this.tail)
     const taken = new Set(this.#obsolete)
     const kept = new Set(pages.map((page) => page.firstOffset))
     const obsolete = this.#obsolete
       .map((obsoletePage) => obsoletePage.firstOffset)
       .filter((offset) => !kept.has(offset))
-    const [tail, count, end] = [this.#tail, this.#tail.count, this.#tail.endOffset]
+    const [tail, count, end] = [this.tail, this.tail.count, this.tail.endOffset]
     const isTailUnchanged = (): boolean => tail.count === count && tail.endOffset === end
     return {
       pages: pages.map((page) => ({ firstOffset: page.firstOffset, packed: page.pack() })),
@@ -297,10 +298,10 @@ export class OffsetIndex {
       saved: () => {
         for (const page of pages)
           if (page !== tail && this.#unsaved?.get(page.firstOffset) === page) this.#unsaved?.delete(page.firstOffset)
-        if (this.#tail === tail && isTailUnchanged()) this.#isTailSaved = true
+        if (this.tail === tail && isTailUnchanged()) this.#isTailSaved = true
         // The tail page was closed after the save began, but no entry was added to it, so its saved version is
         // complete.
-        if (this.#tail !== tail && isTailUnchanged() && this.#unsaved?.get(tail.firstOffset) === tail)
+        if (this.tail !== tail && isTailUnchanged() && this.#unsaved?.get(tail.firstOffset) === tail)
           this.#unsaved?.delete(tail.firstOffset)
         this.#obsolete = this.#obsolete.filter((obsoletePage) => !taken.has(obsoletePage))
       },

@@ -8,8 +8,8 @@
  * collection.
  */
 import { assert } from '../../lib/common/assert.ts'
+import { release, retain, viewOf } from '../../lib/common/buffer-pool.ts'
 import type { Offset } from '../../lib/common/ids.ts'
-import { isReusable, retainable } from '../../lib/common/reusable-memory.ts'
 import type { Position } from '../journal/entry.ts'
 
 /** A cached batch. */
@@ -40,16 +40,12 @@ export class CachedTail {
   /**
    * Becomes false when the cache evicts a batch that was appended after the last read, and true again at the next read.
    */
-  #hasReaders = true
+  hasReaders = true
   /**
    * End of the last batch that was added without readers. The cache neither counts nor evicts such a batch, so the tail
-   * must drop it when it is stored, even if a reader has arrived in the meantime.
+   * must drop it when it is stored, even if a reader has arrived in the meantime. Only the write queue retains it.
    */
   #uncountedEnd: Offset = 0
-
-  get hasReaders(): boolean {
-    return this.#hasReaders
-  }
 
   /** Base offset of the first cached batch; undefined if none. */
   get firstOffset(): Offset | undefined {
@@ -60,18 +56,19 @@ export class CachedTail {
     if (this.#batches === noBatches) this.#batches = []
     this.#batches.push(batch)
     this.#end = batch.end
-    if (!this.#hasReaders) this.#uncountedEnd = batch.end
+    if (!this.hasReaders) this.#uncountedEnd = batch.end
   }
 
   /** Records that the log is being read, from the cache or from disk. */
   noteRead(): void {
-    this.#hasReaders = true
+    this.hasReaders = true
     this.#endAtRead = this.#end
   }
 
   /** Records that all batches below `end` are stored, and drops those that were cached only until then. */
   stored(end: Offset): void {
-    this.dropBelow(this.#hasReaders ? Math.min(end, this.#uncountedEnd) : end)
+    const below = this.hasReaders ? Math.min(end, this.#uncountedEnd) : end
+    if (below > (this.#batches[this.#first]?.base ?? Infinity)) this.dropBelow(below)
   }
 
   /** Yields the batch that contains `offset` and all later batches. */
@@ -82,19 +79,13 @@ export class CachedTail {
       if ((this.#batches[middle] as CachedBatch).end > offset) high = middle
       else low = middle + 1
     }
-    for (let i = low; i < this.#batches.length; i++) {
-      const batch = this.#batches[i] as CachedBatch
-      // A batch that is cached only until it is stored may be in memory that is reused afterwards.
-      yield batch.end <= this.#uncountedEnd && isReusable(batch.bytes)
-        ? { ...batch, bytes: Buffer.from(batch.bytes) }
-        : batch
-    }
+    for (let i = low; i < this.#batches.length; i++) yield this.#batches[i] as CachedBatch
   }
 
   /** Removes the oldest batch. */
   dropOldest(batch: CachedBatch): void {
     assert(this.#batches[this.#first] === batch, 'the cache must evict the batches of a log in order')
-    if (batch.base >= this.#endAtRead) this.#hasReaders = false
+    if (batch.base >= this.#endAtRead) this.hasReaders = false
     this.#batches[this.#first++] = removed
     if (this.#first === this.#batches.length) {
       this.#batches = noBatches
@@ -124,9 +115,13 @@ export class CachedTail {
 }
 
 /**
- * Batches below this size are copied if they are part of a much larger buffer, which would otherwise stay in memory.
+ * Batches below this size are copied into chunks that hold nothing else. A small batch is a view of a request or of
+ * Node.js's shared allocation buffer, and would keep all of that in memory.
  */
 const copyBelowBytes = 32 * 1024
+const chunkBytes = 8 * copyBelowBytes
+/** The heap memory that the objects of a cached batch take, which is more than a small batch itself. */
+export const batchOverheadBytes = 256
 
 /** The cached batches of all logs, with their total size. */
 export class TailCache {
@@ -140,6 +135,9 @@ export class TailCache {
    * one Produce request.
    */
   readonly #allocations = new Map<ArrayBufferLike, number>()
+  /** The chunk that receives the next small batch, and the number of bytes in it. */
+  #chunk: Buffer | undefined
+  #chunkFill = 0
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
@@ -152,27 +150,35 @@ export class TailCache {
 
   add(tail: CachedTail, base: Offset, end: Offset, position: Position, bytes: Buffer): void {
     if (!tail.hasReaders) return tail.push({ base, end, position, bytes, isRemoved: false })
-    const owned =
-      bytes.length < copyBelowBytes && bytes.buffer.byteLength > 2 * bytes.length
-        ? Buffer.from(bytes)
-        : retainable(bytes)
-    const batch = { base, end, position, bytes: owned, isRemoved: false }
+    const isSmall = bytes.length < copyBelowBytes
+    const batch = { base, end, position, bytes: isSmall ? this.#copy(bytes) : bytes, isRemoved: false }
     tail.push(batch)
     this.#queue.push({ tail, batch })
-    this.#count(owned, 1)
+    if (isSmall) this.#bytes += bytes.length + batchOverheadBytes
+    else this.#countLarge(bytes, 1)
+  }
+
+  #copy(bytes: Buffer): Buffer {
+    if (this.#chunk === undefined || this.#chunkFill + bytes.length > chunkBytes) {
+      this.#chunk = Buffer.allocUnsafeSlow(chunkBytes)
+      this.#chunkFill = 0
+    }
+    const copy = viewOf(this.#chunk, this.#chunkFill, this.#chunkFill + bytes.length)
+    copy.set(bytes)
+    this.#chunkFill += bytes.length
+    return copy
   }
 
   /** A large batch is not copied, so its whole allocation is counted, but only once for all batches that share it. */
-  #count({ length, buffer }: Buffer, change: 1 | -1): void {
-    if (length < copyBelowBytes) {
-      this.#bytes += change * length
-      return
-    }
+  #countLarge(bytes: Buffer, change: 1 | -1): void {
+    const { buffer } = bytes
     const before = this.#allocations.get(buffer) ?? 0
     const after = before + change
     if (after === 0) this.#allocations.delete(buffer)
     else this.#allocations.set(buffer, after)
     if (before === 0 || after === 0) this.#bytes += change * buffer.byteLength
+    if (change === 1) retain(bytes)
+    else release(bytes)
   }
 
   /** Evicts the oldest batches if the cache is too large, but none at or above `storedEnd`. */
@@ -181,7 +187,9 @@ export class TailCache {
       const oldest = this.#queue[this.#first]
       if (oldest === undefined || (oldest.batch.position >= storedEnd && !oldest.batch.isRemoved)) break
       this.#first++
-      this.#count(oldest.batch.bytes, -1)
+      const { bytes } = oldest.batch
+      if (bytes.length < copyBelowBytes) this.#bytes -= bytes.length + batchOverheadBytes
+      else this.#countLarge(bytes, -1)
       if (!oldest.batch.isRemoved) oldest.tail.dropOldest(oldest.batch)
       oldest.batch = removed
     }

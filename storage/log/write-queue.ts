@@ -1,15 +1,16 @@
 /**
- * The only writer of the journal. The entries of all partitions that are queued in one event loop turn, or during a
- * write, are stored with a single write.
+ * The only writer of the journal. The entries of all partitions that are queued in one pass (lib/io/pass.ts), or
+ * during a write, are stored with a single write.
  */
+import { release, retain } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
-import { release } from '../../lib/common/reusable-memory.ts'
+import { Task } from '../../lib/io/pass.ts'
 import { storageError } from '../database.ts'
 import { type Deferred, deferred, rejected } from '../deferred.ts'
-import { type Entry, entryBytes, entryKind, type Position } from '../journal/entry.ts'
+import { type Entry, entryKind, headerBytes, type Position } from '../journal/entry.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { LogNumber } from '../keys.ts'
-import type { StorageError } from '../types.ts'
+import type { StorageError, WriteDone } from '../types.ts'
 import type { StallDetector } from './stall-detector.ts'
 
 /** A log that the queue notifies, in append order, when its batches are stored. */
@@ -32,14 +33,15 @@ interface Group {
   readonly entries: Entry[]
   bytes: number
   readonly ends: { readonly log: StoredListener; endOffset: Offset }[]
-  readonly written: Deferred
+  readonly callbacks: WriteDone[]
+  /** The result of `stored`. It is created on demand. */
+  written: Deferred | undefined
 }
 
 /** Called after a failed write; the queue stops until `resume`. */
 export type WriteFailure = (error: StorageError) => void
 
 const noValue = Buffer.alloc(0)
-const resolved = Promise.resolve()
 
 /** Queues the journal entries of a store and writes them in groups. */
 export class WriteQueue {
@@ -48,23 +50,20 @@ export class WriteQueue {
   readonly #onFailure: WriteFailure
   #groups: Group[] = []
   #writing = false
-  #scheduled = false
+  readonly #write = new Task(this.#writeGroups.bind(this))
   /** True if the write in flight was rolled back, so it must be undone when it completes. */
   #undoesWrite = false
-  #stopped: StorageError | undefined
-  #end: Position
+  /** The error that has stopped the queue, or undefined while it is running. */
+  stopped: StorageError | undefined
+  /** End of all queued entries. */
+  end: Position
   #afterWrite: (entries: readonly Entry[]) => void = () => undefined
 
   constructor(journal: Journal, stalls: StallDetector, onFailure: WriteFailure) {
     this.#journal = journal
     this.#stalls = stalls
-    this.#end = journal.end
+    this.end = journal.end
     this.#onFailure = onFailure
-  }
-
-  /** End of all queued entries. */
-  get end(): Position {
-    return this.#end
   }
 
   /** End of all stored entries. */
@@ -72,41 +71,49 @@ export class WriteQueue {
     return this.#journal.end
   }
 
-  /** The error that has stopped the queue, or undefined while it is running. */
-  get stopped(): StorageError | undefined {
-    return this.#stopped
-  }
-
   /** Calls `listener` after every write, once the logs have been notified. */
   afterWrite(listener: (entries: readonly Entry[]) => void): void {
     this.#afterWrite = listener
   }
 
-  /** Queues a batch that ends at `end`; `log` is notified when it is stored. Returns its position. */
-  addBatch(log: StoredListener, number: LogNumber, { base, epoch, bytes }: NewBatch, end: Offset): Position {
-    const group = this.#group()
+  /**
+   * Queues a batch that ends at `end`, and returns its position. When the batch is stored, `log` is notified, and then
+   * `done` is called.
+   */
+  addBatch(log: StoredListener, entry: Entry, end: Offset, done: WriteDone | undefined): Position {
+    const position = this.#add(entry)
+    const group = this.#groups.at(-1) as Group
     const last = group.ends.at(-1)
     if (last?.log === log) last.endOffset = end
     else group.ends.push({ log, endOffset: end })
-    return this.#add(group, { kind: entryKind.batch, log: number, offset: base, epoch, value: bytes })
+    if (done !== undefined) group.callbacks.push(done)
+    retain(entry.value)
+    return position
   }
 
   /** Queues a batch that is part of the log only once a replace marker lists it. */
   stageBatch(number: LogNumber, { base, epoch, bytes }: NewBatch): Position {
-    return this.#add(this.#group(), { kind: entryKind.staged, log: number, offset: base, epoch, value: bytes })
+    return this.#add({ kind: entryKind.staged, log: number, offset: base, epoch, value: bytes })
   }
 
   /** Queues a marker. If the disk is full, it stays queued until there is space. */
   addMarker(number: LogNumber, kind: number, offset: Offset, value: Buffer = noValue): Position {
-    return this.#add(this.#group(), { kind, log: number, offset, epoch: 0, value })
+    return this.#add({ kind, log: number, offset, epoch: 0, value })
   }
 
-  #add(group: Group, entry: Entry): Position {
-    const position = this.#end
-    const bytes = entryBytes(entry.value.length)
+  #add(entry: Entry): Position {
+    const position = this.end
+    const bytes = headerBytes + entry.value.length
+    let group = this.#groups.at(-1)
+    const isWriting = this.#writing && this.#groups.length === 1
+    if (group === undefined || isWriting || group.bytes >= groupBytes) {
+      group = { position, entries: [], bytes: 0, ends: [], callbacks: [], written: undefined }
+      this.#groups.push(group)
+      this.#write.schedule()
+    }
     group.entries.push(entry)
     group.bytes += bytes
-    this.#end += bytes
+    this.end += bytes
     return position
   }
 
@@ -118,14 +125,15 @@ export class WriteQueue {
 
   /** Resolves when everything queued so far is stored. Callers may ignore the promise. */
   stored(): Promise<void> {
-    if (this.#stopped !== undefined) return rejected(this.#stopped)
-    return this.#groups.at(-1)?.written.promise ?? Promise.resolve()
+    if (this.stopped !== undefined) return rejected(this.stopped)
+    const last = this.#groups.at(-1)
+    return last === undefined ? Promise.resolve() : (last.written ??= deferred()).promise
   }
 
   /** Resumes writing after a failed write. */
   resume(): void {
-    this.#stopped = undefined
-    this.#schedule()
+    this.stopped = undefined
+    this.#write.schedule()
   }
 
   /**
@@ -134,76 +142,84 @@ export class WriteQueue {
    * batches from the logs.
    */
   rollBack(error: StorageError): void {
-    this.#stopped = error
+    this.stopped = error
     const groups = this.#groups
     this.#groups = []
     this.#undoesWrite = this.#writing
-    this.#end = this.#journal.end
+    this.end = this.#journal.end
     for (const { entries } of groups)
       for (const entry of entries)
-        if (entry.kind !== entryKind.batch && entry.kind !== entryKind.staged) this.#add(this.#group(), entry)
-    for (const group of groups) group.written.reject(error)
+        if (entry.kind !== entryKind.batch && entry.kind !== entryKind.staged) this.#add(entry)
+    for (const group of groups) reject(group, error)
   }
 
   /** Rejects all queued and later entries. */
   stop(error: StorageError): void {
-    this.#stopped = error
+    this.stopped = error
     const groups = this.#groups
     this.#groups = []
-    for (const group of groups) group.written.reject(error)
+    for (const group of groups) reject(group, error)
   }
 
-  #group(): Group {
-    const last = this.#groups.at(-1)
-    const isWriting = this.#writing && this.#groups.length === 1
-    if (last !== undefined && !isWriting && last.bytes < groupBytes) return last
-    const group: Group = { position: this.#end, entries: [], bytes: 0, ends: [], written: deferred() }
-    this.#groups.push(group)
-    this.#schedule()
-    return group
+  /** Writes the queued groups. Small writes to a healthy disk complete synchronously. */
+  #writeGroups(): void {
+    while (!this.#writing && this.stopped === undefined) {
+      const group = this.#groups[0]
+      if (group === undefined) return
+      this.#writing = true
+      let writing: Promise<void> | undefined
+      try {
+        writing = this.#journal.append(group.entries)
+      } catch (error) {
+        return this.#failed(error)
+      }
+      if (writing === undefined) this.#written(group)
+      else this.#awaitWrite(writing, group)
+    }
   }
 
-  #schedule(): void {
-    if (this.#scheduled || this.#writing || this.#stopped !== undefined || this.#groups.length === 0) return
-    this.#scheduled = true
-    // queueMicrotask would be slower, because it creates an AsyncResource.
-    void resolved.then(() => {
-      this.#scheduled = false
-      void this.#run()
+  #awaitWrite(writing: Promise<void>, group: Group): void {
+    void this.#stalls.watch(writing).then(
+      () => {
+        this.#written(group)
+        this.#write.schedule()
+      },
+      (error: unknown) => this.#failed(error),
+    )
+  }
+
+  #written(group: Group): void {
+    this.#writing = false
+    if (this.#undoesWrite) {
+      this.#undoesWrite = false
+      return this.#journal.undo(group.position)
+    }
+    // The queue was stopped during the write, and stopping it has already rejected the group.
+    if (this.#groups[0] !== group) return
+    this.#groups.shift()
+    for (const end of group.ends) end.log.stored(end.endOffset)
+    group.written?.resolve()
+    this.#afterWrite(group.entries)
+    for (const done of group.callbacks) done(undefined)
+    for (const { kind, value } of group.entries) if (kind === entryKind.batch) release(value)
+  }
+
+  #failed(error: unknown): void {
+    // The rollback will truncate the logs, so first let the replicas process the notifications of earlier writes.
+    setImmediate(() => {
+      this.#writing = false
+      this.#undoesWrite = false
+      this.stopped = storageError(error, 'writing the journal')
+      this.#onFailure(this.stopped)
     })
   }
+}
 
-  async #run(): Promise<void> {
-    if (this.#writing) return
-    this.#writing = true
-    while (this.#stopped === undefined) {
-      const group = this.#groups[0]
-      if (group === undefined) break
-      try {
-        const writing = this.#journal.append(group.entries)
-        if (writing !== undefined) await this.#stalls.watch(writing)
-      } catch (error) {
-        // The rollback will truncate the logs, so first let the replicas process the notifications of earlier writes.
-        await new Promise<void>((resolve) => setImmediate(resolve))
-        this.#writing = false
-        this.#undoesWrite = false
-        this.#stopped = storageError(error, 'writing the journal')
-        this.#onFailure(this.#stopped)
-        return
-      }
-      if (this.#undoesWrite) {
-        this.#undoesWrite = false
-        this.#journal.undo(group.position)
-        continue
-      }
-      // The queue was stopped during the write, and stopping it has already rejected the group.
-      if (this.#groups[0] !== group) break
-      this.#groups.shift()
-      for (const end of group.ends) end.log.stored(end.endOffset)
-      group.written.resolve()
-      this.#afterWrite(group.entries)
-      for (const { kind, value } of group.entries) if (kind === entryKind.batch) release(value)
-    }
-    this.#writing = false
-  }
+/**
+ * Reports a failure asynchronously, when the logs have been rolled back. The batches are never released, because a
+ * write may still be reading them.
+ */
+function reject({ written, callbacks }: Group, error: StorageError): void {
+  written?.reject(error)
+  for (const done of callbacks) void rejected(error).catch(done)
 }

@@ -49,8 +49,8 @@ const simulatedMachine: Plugin = {
       if (pure.has(path) || importer.startsWith(modules)) return { path, external: true }
       return module === undefined ? { path, namespace: 'absent' } : { path: join(modules, `${module}.ts`) }
     })
-    // Functions cannot be wrapped at run time like methods, so the broker imports these two from the probes.
-    bundler.onResolve({ filter: /\/(produce|write-markers)\.ts$/ }, ({ importer }) =>
+    // Functions cannot be wrapped at run time like methods, so the broker imports this one from the probes.
+    bundler.onResolve({ filter: /\/write-markers\.ts$/ }, ({ importer }) =>
       importer === resolve('lib/node/broker/broker.ts') ? { path: resolve(folder, 'invariants/probes.ts') } : undefined,
     )
     bundler.onLoad({ filter: /./, namespace: 'absent' }, ({ path }) => ({ contents: absentModule(path) }))
@@ -64,7 +64,7 @@ export async function loadSimulator(name = 'plain', edits: readonly Edit[] = [])
   const outdir = mkdtempSync(resolve('dist-test/simulated-'))
   try {
     const outfile = join(outdir, 'run.mjs')
-    await bundleMutant(name, [...usualEdits, ...edits], {
+    await bundleMutant(name, [...edits, ...usualEdits], {
       entryPoints: [`${folder}/run.ts`],
       outfile,
       inject: [`${folder}/modules/globals.ts`],

@@ -63,8 +63,16 @@ const sizes: readonly Change[] = [
     'export let pageEntries = 128\nglobalThis.setPageEntries = (count) => (pageEntries = count)\n',
   ],
   ['storage/log/page-store.ts', 'const cachedPages = 256\n', `const cachedPages = ${cachedPages}\n`],
-  ['lib/common/reusable-memory.ts', 'const smallestBytes = 64 << 10\n', 'const smallestBytes = 64\n'],
-  ['lib/common/frame-splitter.ts', 'const readBufferBytes = 16 << 10\n', 'const readBufferBytes = 256\n'],
+  ['lib/common/buffer-pool.ts', 'const smallestBytes = 16 << 10\n', 'const smallestBytes = 64\n'],
+  ['lib/common/frame-splitter.ts', 'const readBufferBytes = 64 << 10\n', 'const readBufferBytes = 256\n'],
+  ['lib/io/socket-writes.ts', 'const joinedBytes = 4000\n', 'const joinedBytes = 100\n'],
+  ['storage/log/tail-cache.ts', 'const copyBelowBytes = 32 * 1024\n', 'const copyBelowBytes = 256\n'],
+  ['lib/node/broker/replication/outgoing-streams.ts', 'const windowBytes = 4 << 20\n', 'const windowBytes = 4 << 10\n'],
+  [
+    'lib/node/broker/replication/replica-driver.ts',
+    'const maxUnstoredBytes = 8 << 20\n',
+    'const maxUnstoredBytes = 8 << 10\n',
+  ],
   ['lib/config/topic-configs.ts', 'minSegmentBytes = 1048576\n', 'minSegmentBytes = 1024\n'],
   [
     'lib/node/broker/cleanup/cleaning-round.ts',

@@ -33,9 +33,7 @@ export const latentMutants: readonly Mutant[] = [
     name: 'duplicate-acknowledged-at-once',
     about: 'a retried batch is acknowledged before it is replicated',
     file: 'lib/node/broker/produce/produce.ts',
-    edits: [
-      ['if (acks !== -1) return result\n', 'if (acks !== -1 || appended.duplicateTimestamp !== -1) return result\n'],
-    ],
+    edits: [['if (acks !== -1) return done', 'if (acks !== -1 || appended.duplicateTimestamp !== -1) return done']],
   },
   {
     name: 'marker-not-replicated',
@@ -60,7 +58,7 @@ export const latentMutants: readonly Mutant[] = [
     about: 'a write that ends after a sync has begun counts as synced',
     file: 'storage/journal/journal.ts',
     edits: [
-      ['    const writing = info.file.write(', '    info.isSynced = false\n    const writing = info.file.write('],
+      ['      const writing = info.file.write(', '      info.isSynced = false\n      const writing = info.file.write('],
       ['may not have covered the write.\n    info.isSynced = false\n', 'may not have covered the write.\n'],
     ],
   },
@@ -75,10 +73,7 @@ export const latentMutants: readonly Mutant[] = [
     about: 'a read buffer is reused before the socket has sent it (KAFKA-19012)',
     file: 'lib/node/server/network/connection.ts',
     edits: [
-      [
-        'this.#socket.write(piece, (error) => error ?? release(piece))',
-        'this.#socket.write(piece), setImmediate(() => release(piece))',
-      ],
+      ['writePieces(this.#socket, pieces, held)', 'writePieces(this.#socket, pieces, []), held.forEach(release)'],
     ],
   },
   {
@@ -111,8 +106,8 @@ export const latentMutants: readonly Mutant[] = [
     file: 'storage/log/tail-cache.ts',
     edits: [
       [
-        'this.dropBelow(this.#hasReaders ? Math.min(end, this.#uncountedEnd) : end)',
-        'if (!this.#hasReaders) this.dropBelow(end)',
+        'const below = this.hasReaders ? Math.min(end, this.#uncountedEnd) : end',
+        'const below = this.hasReaders ? 0 : end',
       ],
       [
         "assert(this.#batches[this.#first] === batch, 'the cache must evict the batches of a log in order')",

@@ -2,6 +2,7 @@
 import { programMutants } from '../tools/chaos/mutants.ts'
 import { latentMutants } from './latent-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { streamMutants } from './stream-mutants.ts'
 
 /** Bugs outside the Raft and replication cores: in the store, the broker, the quorum and the client. */
 const between: readonly Mutant[] = [
@@ -89,7 +90,7 @@ const between: readonly Mutant[] = [
     name: 'lost-leader-acknowledges',
     about: 'a leader that was replaced acknowledges what waits for replicas',
     file: 'lib/node/broker/produce/ack-waits.ts',
-    edits: [['      wait.resolve(error)\n', "      wait.resolve('NONE')\n"]],
+    edits: [['this.end(error, Infinity)', "this.end('NONE', Infinity)"]],
   },
   {
     name: 'damaged-left-out',
@@ -164,6 +165,7 @@ const ofTheCore = 'old-leader-answers'
 /** All planted bugs of this simulator, including the ones shared with chaos runs. */
 export const mutants: readonly Mutant[] = [
   ...latentMutants,
+  ...streamMutants,
   ...between,
   ...programMutants.filter(({ name }) => name !== ofTheCore),
 ]

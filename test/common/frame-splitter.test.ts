@@ -2,8 +2,8 @@
 import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
+import { isPooled } from '../../lib/common/buffer-pool.ts'
 import { BadFrameError, FrameSplitter } from '../../lib/common/frame-splitter.ts'
-import { isReusable, ReusableMemory } from '../../lib/common/reusable-memory.ts'
 import { assertThrows } from '../support/assertions.ts'
 import { chooseSeed } from '../support/seed.ts'
 
@@ -31,9 +31,8 @@ t.test('the same frames are returned regardless of how the byte stream is split 
     for (let position = 0; position < stream.length;) {
       const size = sizes.next().value as number
       const bytes = stream.subarray(position, position + size)
-      const chunk = isReused ? splitter.nextBuffer().subarray(0, bytes.length) : Buffer.alloc(bytes.length)
-      bytes.copy(chunk)
-      frames.push(...splitter.push(chunk))
+      const chunk = isReused ? splitter.nextBuffer(true) : Buffer.alloc(bytes.length)
+      splitter.split(chunk, (frame) => frames.push(frame), bytes.copy(chunk))
       if (isReused) chunk.fill(0xff)
       position += size
     }
@@ -45,22 +44,22 @@ t.test('the same frames are returned regardless of how the byte stream is split 
 })
 
 t.test('large frames are read in place, into pooled memory if their size allows it', async (t) => {
-  const expected = [100_000, 10, 20_000, 9 << 20, 100_000].map((size, i) => Buffer.alloc(size, `frame ${i}`))
+  const expected = [100_000, 10, 10_000, 9 << 20, 100_000].map((size, i) => Buffer.alloc(size, `frame ${i}`))
   const stream = Buffer.concat(expected.map(frameOf))
-  const splitter = new FrameSplitter(16 << 20, new ReusableMemory())
+  const splitter = new FrameSplitter(16 << 20)
   const frames: Buffer[] = []
   let reads = 0
   for (let position = 0; position < stream.length; reads++) {
-    const buffer = splitter.nextBuffer()
+    const buffer = splitter.nextBuffer(true)
     const count = stream.copy(buffer, 0, position)
-    frames.push(...splitter.push(buffer.subarray(0, count)))
+    splitter.split(buffer, (frame) => frames.push(frame), count)
     position += count
   }
   t.strictSame(
     frames.map((frame, i) => frame.equals(expected[i])),
     [true, true, true, true, true],
   )
-  t.strictSame(frames.map(isReusable), [true, false, false, false, true])
+  t.strictSame(frames.map(isPooled), [true, false, false, false, true])
   t.ok(reads < 20, `${reads} reads`)
 })
 

@@ -167,7 +167,7 @@ function stringPair(flexible: boolean, nullable: boolean): Pair {
   return {
     decode(reader) {
       const length = reader.length(flexible, true)
-      if (length >= 0) return reader.text(length)
+      if (length >= 0) return take(reader, length).toString()
       if (!nullable) throw new DecodeError('null where a string must be')
       return null
     },
@@ -183,7 +183,7 @@ function bytesPair(flexible: boolean, nullable: boolean): Pair {
   return {
     decode(reader) {
       const length = reader.length(flexible, false)
-      if (length >= 0) return reader.view(length)
+      if (length >= 0) return take(reader, length)
       if (!nullable) throw new DecodeError('null where bytes must be')
       return null
     },
@@ -235,4 +235,9 @@ function nullableStructPair(pair: Pair): Pair {
       if (value !== null) pair.encode(writer, value)
     },
   }
+}
+
+function take(reader: Reader, length: number): Buffer {
+  reader.skip(length)
+  return reader.bytes.subarray(reader.position - length, reader.position)
 }

@@ -5,13 +5,14 @@ import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
 import t from 'tap'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
-import { CachedTail, TailCache } from '../../storage/log/tail-cache.ts'
+import { batchOverheadBytes, CachedTail, TailCache } from '../../storage/log/tail-cache.ts'
 import { chooseSeed } from '../support/seed.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'
 
+setFlagsFromString('--expose-gc')
+const collect = runInNewContext('gc') as () => void
+
 t.test('evicted batches are garbage collected', async (t) => {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
   const size = 40_000
   const cache = new TailCache(10 * size)
   const tail = new CachedTail()
@@ -32,9 +33,30 @@ t.test('evicted batches are garbage collected', async (t) => {
   t.equal([...tail.from(0)].length, 10)
 })
 
+t.test('small batches keep no more memory alive than the limit, whatever they are views of', async (t) => {
+  const limit = 8 << 20
+  const used = async (): Promise<number> => {
+    // The memory of buffers is freed some time after a collection.
+    for (let i = 0; i < 3; i++) await setImmediate(collect())
+    const { heapUsed, arrayBuffers } = process.memoryUsage()
+    return heapUsed + arrayBuffers
+  }
+  const before = await used()
+  const [cache, tail] = [new TailCache(limit), new CachedTail()]
+  for (let offset = 0; offset < 200_000; offset++) {
+    // A node allocates a response between any two batches.
+    Buffer.allocUnsafe(1000)
+    cache.add(tail, offset, offset + 1, offset, Buffer.allocUnsafe(100))
+    tail.noteRead()
+    cache.evict(offset + 1)
+  }
+  const bytes = (await used()) - before
+  t.ok(bytes < 1.25 * limit, `${bytes} bytes are in use for a cache of ${cache.bytes}`)
+})
+
 t.test('a log without readers leaves the cache space to other logs', async (t) => {
   const size = 100
-  const cache = new TailCache(10 * size)
+  const cache = new TailCache(10 * (size + batchOverheadBytes))
   const [read, unread] = [new CachedTail(), new CachedTail()]
   let position = 0
   const append = (tail: CachedTail, offset: number): void => {
@@ -82,7 +104,7 @@ t.test('the cache limit holds for stored batches in any order of appends, reads 
     log: fc.nat(2),
   })
   const property = fc.property(fc.array(step, { minLength: 200, maxLength: 300 }), (steps) => {
-    const cache = new TailCache(maxBatches * size)
+    const cache = new TailCache(maxBatches * (size + batchOverheadBytes))
     const logs = [0, 1, 2].map(() => ({ tail: new CachedTail(), end: 0 }))
     let position = 0
     for (const { action, log: index } of steps) {

@@ -53,6 +53,7 @@ async function execute({ name, variation }: TestRun): Promise<{ output: string; 
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
       ...environment,
+      SAMSA_POISON_BUFFERS: '1',
       ...(variation && { SEED: String(variation.seed), ROUNDS_FACTOR: String(variation.factor) }),
       TAP_TIMEOUT: String(limitSeconds),
       NPM_CA_CERTS: certificates,

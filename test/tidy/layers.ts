@@ -15,13 +15,14 @@ const nodeStart = [
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
   bin: ['lib/tools/cli'],
   raft: ['lib/common'],
-  storage: ['lib/common', 'lib/platform'],
+  storage: ['lib/common', 'lib/io', 'lib/platform'],
   'lib/platform': [],
   'lib/common': [],
+  'lib/io': ['lib/common'],
   'lib/config': ['lib/common'],
   'lib/protocol': ['lib/common'],
   'lib/node/tls': ['lib/common'],
-  'lib/node/rpc': ['lib/common', 'lib/node/tls'],
+  'lib/node/rpc': ['lib/common', 'lib/io', 'lib/node/tls'],
   'lib/node/metadata': ['lib/common'],
   'lib/node/authorizer': ['lib/common'],
   'lib/node/quotas': ['lib/common', 'lib/node/metadata'],
@@ -40,6 +41,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/node/broker': [
     'lib/common',
+    'lib/io',
     'lib/config',
     'lib/node/replication',
     'lib/node/coordinator',
@@ -51,6 +53,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/node/server': [
     'lib/common',
+    'lib/io',
     'lib/node/tls',
     'lib/node/authorizer',
     'lib/node/quotas',
@@ -167,6 +170,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/local-cluster',
     'lib/tools/chaos',
     ...nodeStart,
+    'lib/io/later.ts',
     'lib/node/server/handler.ts', // errors that a test injects
     'lib/node/start/membership/quorum-wait.ts',
     'storage/memory-disk.ts',
@@ -285,6 +289,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
 /** Node.js modules that use the network or start processes or threads, and the source folders that may import them. */
 export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   'node:net': [
+    'lib/io',
     'lib/platform',
     'lib/node/server',
     'lib/node/tls',

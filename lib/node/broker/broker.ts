@@ -10,6 +10,7 @@ import type { Payload } from '../rpc/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
 import { type CleanupOptions, startCleanup } from './cleanup/cleanup.ts'
 import { fetch, type FetchDeps } from './fetch/fetch.ts'
+import { FetchWaits } from './fetch/fetch-wait.ts'
 import type { FindPartition } from './shards/coordinator-service.ts'
 import { deleteRecords, endOffsetForEpoch, listOffset } from './fetch/offsets.ts'
 import { consumerProtocol } from './groups/consumer-protocol.ts'
@@ -21,8 +22,7 @@ import { inspectLogs } from './log-inspection.ts'
 import type { MetadataQuorum } from './metadata-quorum.ts'
 import type { ControllerContact, PartitionDeps } from './partition.ts'
 import { activeProducers } from './produce/active-producers.ts'
-import { AppendPacer } from './produce/append-pacer.ts'
-import { produce, type ProduceDeps } from './produce/produce.ts'
+import { ProduceService } from './produce/produce.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
 import { type LogConflictDeps, LogConflicts } from './recovery/log-conflicts.ts'
 import { LogReporter } from './recovery/log-reporter.ts'
@@ -96,7 +96,7 @@ export interface BrokerDeps {
    * Whether the broker's session has expired according to the clock. It is checked on demand, because
    * `controllerContactChanged` may be called late. By default, the session never expires.
    */
-  readonly isSessionExpired?: (() => boolean) | undefined
+  readonly session?: { readonly isSessionExpired: boolean } | undefined
   /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
   readonly participation?: Participation | undefined
 }
@@ -108,7 +108,13 @@ const ticksPerLag = 4
 const defaultMaxSectionBytes = 8 * 1024 * 1024
 
 const nothing = (): void => undefined
-const noReplicator: Replicator = { scheduleFetch: nothing, wakeFollowers: nothing, remove: nothing }
+const noReplicator: Replicator = {
+  scheduleFetch: nothing,
+  wakeFollowers: nothing,
+  push: nothing,
+  endStreams: nothing,
+  remove: nothing,
+}
 
 /** A broker, extended with the methods that its node calls. */
 export interface NodeBroker extends Broker {
@@ -128,7 +134,7 @@ export interface NodeBroker extends Broker {
 export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Promise<NodeBroker> {
   const { quorum, logs, clock, logger } = deps
   const agingClock = deps.agingClock ?? agingBy(clock)
-  const contact = new Contact(deps.isSessionExpired)
+  const contact = new Contact(deps.session)
   const shared = replicaDeps(options, deps, contact, (topicPartition) => replicas.get(topicPartition)?.replica)
   const replicas: LocalReplicas = localReplicas(options, deps, shared)
   const reporter = new LogReporter({ ...recoveryDeps(options, deps), partitions: () => replicas.all() })
@@ -212,15 +218,15 @@ function agingBy(clock: Clock): AgingClock {
 }
 
 class Contact implements ControllerContact {
-  readonly #isSessionExpired: (() => boolean) | undefined
+  readonly #session: BrokerDeps['session']
   isReportedLost = false
 
-  constructor(isSessionExpired: (() => boolean) | undefined) {
-    this.#isSessionExpired = isSessionExpired
+  constructor(session: BrokerDeps['session']) {
+    this.#session = session
   }
 
   get isLost(): boolean {
-    return this.isReportedLost || this.#isSessionExpired?.() === true
+    return this.isReportedLost || this.#session?.isSessionExpired === true
   }
 }
 
@@ -269,12 +275,11 @@ function clientRequests(
   const { nodeId, fetchMaxBytes, maxSectionBytes = defaultMaxSectionBytes } = options
   const { quorum, logs, clock } = deps
   const producerIds = new ProducerIds(quorum, nodeId)
-  const pacer = new AppendPacer(clock)
-  const produceDeps: ProduceDeps = { nodeId, replicas, logs, clock, pacer, maxSectionBytes, joins }
-  const fetchDeps: FetchDeps = { replicas, clock, maxBytes: fetchMaxBytes }
+  const produces = new ProduceService({ nodeId, replicas, logs, clock, maxSectionBytes, joins })
+  const fetchDeps: FetchDeps = { replicas, clock, waits: new FetchWaits(clock), maxBytes: fetchMaxBytes }
   return {
     nodeId,
-    produce: (request) => produce(produceDeps, request),
+    produce: produces.produce.bind(produces),
     fetch: (request, abandoned) => fetch(fetchDeps, request, abandoned),
     listOffset: (topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower) =>
       listOffset(replicas, topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower),

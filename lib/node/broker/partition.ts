@@ -9,14 +9,14 @@ import type { Logger } from '../../common/deps.ts'
 import type { TransactionMarker } from '../../common/transaction-marker.ts'
 import type { PartitionImage } from '../metadata/image.ts'
 import { hasSpareCopies } from '../metadata/log-repair.ts'
+import { isUnderMinIsr } from '../replication/leader.ts'
 import type { ClusterView, ReplicationOptions, Role } from '../replication/state.ts'
 import { isCorruption, type PartitionLog, StorageError } from '../../../storage/types.ts'
 import { endOfEpoch } from './fetch/epoch-end.ts'
 import { type ReadListener, Readers } from './fetch/readers.ts'
 import { type LogConfig, segmentLimitsOf } from './log-config.ts'
-import { AckWaits } from './produce/ack-waits.ts'
+import { AckWaits, type WaitDone } from './produce/ack-waits.ts'
 import { type Appended, appendAsLeader, appendMarker } from './produce/leader-append.ts'
-import { WriteWaits } from './produce/write-waits.ts'
 import { isDispensable, type LogDefect, type Resignations } from './recovery/resignations.ts'
 import type { ReplicaOwner, ReplicaDeps } from './replication/driver-deps.ts'
 import type { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
@@ -52,7 +52,6 @@ export type ReplicaChoice = 'leader' | 'anyReplica'
 export type Need = 'now' | 'wait' | 'acksAll'
 
 const noCallbacks: readonly (() => void)[] = []
-const alreadyReplicated: Promise<ErrorName> = Promise.resolve('NONE')
 
 /**
  * A local partition. It opens with `online`, and ends with `offline` if its log is unusable or with `close` if the
@@ -61,8 +60,11 @@ const alreadyReplicated: Promise<ErrorName> = Promise.resolve('NONE')
 export class Partition implements ReplicaOwner {
   readonly topicPartition: TopicPartition
   readonly topicName: string
+  /** Topic and index, such as "orders-0". */
+  readonly name: string
+  /** The configs of the topic. Only `configure` changes them. */
+  config: LogConfig
   readonly #deps: PartitionDeps
-  #config: LogConfig
   #state: 'opening' | 'online' | 'offline' | 'closed' = 'opening'
   #replica: ReplicaDriver | undefined
   #whenOpened = noCallbacks
@@ -72,14 +74,11 @@ export class Partition implements ReplicaOwner {
   #isCorrupt = false
   #image: PartitionImage | undefined
   #cluster: ClusterView | undefined
-  /** Last stable offset that readers were notified of. */
-  #notifiedLastStable: Offset = 0
-  /** Whether `#notifiedLastStable` was below the high watermark. */
-  #isHeldBack = false
   readonly #ackWaits: AckWaits
   /** The clients that wait until all in-sync replicas have deleted records. It is created on demand. */
   #deletionWaits: AckWaits | undefined
-  #writeWaits: WriteWaits | undefined
+  /** The clients that wait for the local disk. If the disk stalls, they must be redirected to another leader. */
+  #writeWaits: Set<WaitDone> | undefined
   readonly #readers = new Readers()
   #reported: Set<string> | undefined
   #lowestTruncation: Offset = Infinity
@@ -87,14 +86,10 @@ export class Partition implements ReplicaOwner {
   constructor(topicPartition: TopicPartition, topicName: string, config: LogConfig, deps: PartitionDeps) {
     this.topicPartition = topicPartition
     this.topicName = topicName
-    this.#config = config
+    this.name = `${topicName}-${topicPartition.partition}`
+    this.config = config
     this.#deps = deps
     this.#ackWaits = new AckWaits(deps.clock)
-  }
-
-  /** Topic and index, such as "orders-0". */
-  get name(): string {
-    return `${this.topicName}-${this.topicPartition.partition}`
   }
 
   // State
@@ -105,27 +100,30 @@ export class Partition implements ReplicaOwner {
    */
   servingError(choice: ReplicaChoice, need: Need, currentLeaderEpoch: LeaderEpoch = -1): ErrorName {
     if (this.#state === 'closed') return 'UNKNOWN_TOPIC_OR_PARTITION'
-    const { leaderEpoch } = this
-    if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== leaderEpoch)
-      return currentLeaderEpoch < leaderEpoch ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH'
-    if (!this.#isChosen(choice) || this.#state === 'opening') return 'NOT_LEADER_OR_FOLLOWER'
+    if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== this.leaderEpoch)
+      return currentLeaderEpoch < this.leaderEpoch ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH'
+    const replica = this.#replica
+    const isLeader = replica?.state.role.kind === 'leader'
+    if ((!isLeader && !this.#isChosen(choice)) || this.#state === 'opening') return 'NOT_LEADER_OR_FOLLOWER'
     if (this.#state === 'offline') return 'KAFKA_STORAGE_ERROR'
     if (need === 'now') return 'NONE'
-    if (this.#mayHaveNewLeader) return 'NOT_LEADER_OR_FOLLOWER'
-    return need === 'acksAll' && this.#replica?.isUnderMinIsr === true ? 'NOT_ENOUGH_REPLICAS' : 'NONE'
+    if (this.#deps.controllerContact.isLost && this.#hasOtherCandidates) return 'NOT_LEADER_OR_FOLLOWER'
+    return need === 'acksAll' && isLeader && isUnderMinIsr(replica.state, replica.state.role)
+      ? 'NOT_ENOUGH_REPLICAS'
+      : 'NONE'
   }
 
+  /** Whether a replica that is not the leader is among the choice. */
   #isChosen(choice: ReplicaChoice): boolean {
     const { role } = this
-    if (role === 'leader') return true
     if (choice === 'anyReplica') return role === 'follower'
     // If this node is the leader but its log failed to open, accept the request so that it gets a storage error.
     return role === undefined && this.#image?.leader === this.#deps.nodeId
   }
 
-  /** Whether another replica may have been elected without this node knowing. */
-  get #mayHaveNewLeader(): boolean {
-    if (!this.#deps.controllerContact.isLost || this.#image === undefined) return false
+  /** Whether another replica could be elected, which this node would not learn while it has lost contact. */
+  get #hasOtherCandidates(): boolean {
+    if (this.#image === undefined) return false
     const { isr, elr } = this.#image
     return [...isr, ...elr].some((replica) => replica !== this.#deps.nodeId)
   }
@@ -135,8 +133,10 @@ export class Partition implements ReplicaOwner {
    * leader.
    */
   contactLost(): void {
-    if (!this.#mayHaveNewLeader) return
-    this.#writeWaits?.end('NOT_LEADER_OR_FOLLOWER')
+    if (!this.#deps.controllerContact.isLost || !this.#hasOtherCandidates) return
+    const writeWaits = [...(this.#writeWaits ?? [])]
+    this.#writeWaits?.clear()
+    for (const done of writeWaits) done('NOT_LEADER_OR_FOLLOWER')
     this.#endWaits()
   }
 
@@ -160,10 +160,6 @@ export class Partition implements ReplicaOwner {
     return this.#replica?.role.kind
   }
 
-  get config(): LogConfig {
-    return this.#config
-  }
-
   /** The partition in the metadata. */
   get image(): PartitionImage | undefined {
     return this.#image
@@ -175,7 +171,7 @@ export class Partition implements ReplicaOwner {
 
   /** The offset below which all in-sync replicas have every record. */
   get highWatermark(): Offset {
-    return this.#replica?.highWatermark ?? 0
+    return this.#replica?.state.highWatermark ?? 0
   }
 
   /** Exclusive end of what a `read_committed` consumer may read. */
@@ -238,7 +234,7 @@ export class Partition implements ReplicaOwner {
   /** Brings the partition online once its log is open. */
   online(log: PartitionLog): void {
     if (this.#state === 'closed') return
-    log.setSegmentLimits(segmentLimitsOf(this.#config))
+    log.setSegmentLimits(segmentLimitsOf(this.config))
     if (log.isDamaged && this.#mayResetLog) return this.#resetLog(log)
     if (log.isDamaged) this.#deps.resignations.add(this)
     const highWatermark = this.#deps.logs.savedHighWatermark(this.topicPartition)
@@ -311,7 +307,7 @@ export class Partition implements ReplicaOwner {
 
   /** Resolves when all writes have finished. */
   async idle(): Promise<void> {
-    await this.#replica?.idle()
+    await this.#replica?.writes.idle()
   }
 
   /** Resumes the partition after the disk has started to accept writes again. */
@@ -356,8 +352,8 @@ export class Partition implements ReplicaOwner {
   }
 
   configure(config: LogConfig): void {
-    const before = this.#config
-    this.#config = config
+    const before = this.config
+    this.config = config
     this.#replica?.log.setSegmentLimits(segmentLimitsOf(config))
     const ofReplication = ['minInSyncReplicas', 'compacted', 'flushMessages', 'flushMs'] as const
     if (ofReplication.some((name) => config[name] !== before[name]))
@@ -365,12 +361,8 @@ export class Partition implements ReplicaOwner {
   }
 
   #replicationOptions(): ReplicationOptions {
-    const { minInSyncReplicas, flushMessages, compacted: isCompacted } = this.#config
+    const { minInSyncReplicas, flushMessages, compacted: isCompacted } = this.config
     return { ...this.#deps.replication, minInSyncReplicas, flushMessages, isCompacted }
-  }
-
-  get flushMs(): Millis {
-    return this.#config.flushMs
   }
 
   // Produce
@@ -380,7 +372,7 @@ export class Partition implements ReplicaOwner {
    * producer sequences checked before this returns, so batches keep the order of the calls.
    */
   append(batch: Buffer): Appended {
-    return appendAsLeader(this.#opened, batch)
+    return appendAsLeader(this.#replica ?? this.#opened, batch)
   }
 
   /** Appends a marker, after `servingError` returned NONE. */
@@ -388,23 +380,30 @@ export class Partition implements ReplicaOwner {
     return appendMarker(this.#opened, marker, transactionVersion, this.#deps.clock.now())
   }
 
-  /** Resolves when this replica has stored an append, or with an error as soon as another replica may be the leader. */
-  stored({ stored }: Appended): Promise<ErrorName> {
-    return (this.#writeWaits ??= new WriteWaits()).add(stored)
+  /** Calls `done` when this replica has stored an append, or with an error as soon as another replica may lead. */
+  whenStored({ stored }: Appended, done: WaitDone): void {
+    const waits = (this.#writeWaits ??= new Set()).add(done)
+    stored.listen((error) => (waits.delete(done) ? done(error) : undefined))
   }
 
   /**
-   * Resolves with NONE when all in-sync replicas hold everything below `endOffset` that was appended in `leaderEpoch`,
-   * or with an error when this node can no longer determine the outcome.
+   * Calls `done` with NONE when all in-sync replicas hold everything below `endOffset` that was appended in
+   * `leaderEpoch`, or with an error when this node can no longer determine the outcome.
    */
+  whenReplicated(endOffset: Offset, leaderEpoch: LeaderEpoch, timeoutMs: Millis, done: WaitDone): void {
+    const isReplicated = (this.#replica?.state.highWatermark ?? 0) >= endOffset
+    if (
+      this.servingError('leader', isReplicated ? 'now' : 'wait') !== 'NONE' ||
+      leaderEpoch !== this.#image?.leaderEpoch
+    )
+      done('NOT_LEADER_OR_FOLLOWER')
+    else if (!isReplicated) this.#ackWaits.add(endOffset, timeoutMs, done)
+    else done(this.#opened.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' : 'NONE')
+  }
+
+  /** Resolves with the result of `whenReplicated`. */
   replicated(endOffset: Offset, leaderEpoch: LeaderEpoch, timeoutMs: Millis): Promise<ErrorName> {
-    if (this.servingError('leader', 'now') !== 'NONE' || leaderEpoch !== this.leaderEpoch)
-      return Promise.resolve('NOT_LEADER_OR_FOLLOWER')
-    if (this.highWatermark < endOffset)
-      return this.servingError('leader', 'wait') === 'NONE'
-        ? this.#ackWaits.add(endOffset, timeoutMs)
-        : Promise.resolve('NOT_LEADER_OR_FOLLOWER')
-    return this.#opened.isUnderMinIsr ? Promise.resolve('NOT_ENOUGH_REPLICAS_AFTER_APPEND') : alreadyReplicated
+    return new Promise((resolve) => this.whenReplicated(endOffset, leaderEpoch, timeoutMs, resolve))
   }
 
   /** Expires the producers that have written nothing since `timestamp`. */
@@ -441,21 +440,18 @@ export class Partition implements ReplicaOwner {
     const error = this.servingError('leader', 'wait')
     if (error !== 'NONE') return Promise.resolve(error)
     const { role } = this.#opened
-    if (role.kind === 'leader' && role.lowWatermark >= offset) return alreadyReplicated
-    this.#deletionWaits ??= new AckWaits(this.#deps.clock)
-    return this.#deletionWaits.add(offset, timeoutMs)
+    if (role.kind === 'leader' && role.lowWatermark >= offset) return Promise.resolve('NONE')
+    const waits = (this.#deletionWaits ??= new AckWaits(this.#deps.clock))
+    return new Promise((resolve) => waits.add(offset, timeoutMs, resolve))
   }
 
   // Replica events
 
   highWatermarkRaised(to: Offset): void {
     this.#ackWaits.end('NONE', to)
-    this.log.transactions.replicated(to)
-    const [before, wasHeldBack] = [this.#notifiedLastStable, this.#isHeldBack]
-    this.#notifiedLastStable = this.lastStableOffset
-    this.#isHeldBack = this.#notifiedLastStable < to
-    if (!wasHeldBack && !this.#isHeldBack) this.#readers.highWatermarkRaised(to, 'withHighWatermark')
-    else this.#readers.highWatermarkRaised(to, this.#notifiedLastStable > before ? 'advanced' : 'unchanged')
+    const { log } = this.#replica ?? this.#opened
+    log.transactions.replicated(to)
+    this.#readers.highWatermarkRaised(to, lastStableOffset(log, to))
     this.#deps.highWatermarks.schedule(this)
   }
 
@@ -485,15 +481,14 @@ export class Partition implements ReplicaOwner {
 
   /** Fails all waiting requests, so that their clients look up the current leader. */
   #endWaits(): void {
-    this.#ackWaits.end('NOT_LEADER_OR_FOLLOWER', Infinity)
-    this.#deletionWaits?.end('NOT_LEADER_OR_FOLLOWER', Infinity)
+    this.#ackWaits.endAll('NOT_LEADER_OR_FOLLOWER')
+    this.#deletionWaits?.endAll('NOT_LEADER_OR_FOLLOWER')
     this.#readers.changed()
   }
 
   /** Recomputes the last stable offset after the log was opened or truncated. */
   #resetLastStable(): void {
     this.log.transactions.replicated(this.highWatermark)
-    this.#notifiedLastStable = this.lastStableOffset
-    this.#isHeldBack = this.#notifiedLastStable < this.highWatermark
+    this.#readers.resetOffsets(this.highWatermark, this.lastStableOffset)
   }
 }

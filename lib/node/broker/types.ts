@@ -4,6 +4,7 @@
  */
 import type { ErrorName } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, Offset, ProducerId, Timestamp, TopicPartition } from '../../common/ids.ts'
+import type { Later } from '../../io/later.ts'
 import type { LocalGroupCoordinator } from './groups/group-coordinator.ts'
 import type { LogInspection } from './log-inspection.ts'
 import type { LocalShareGroups } from './share/types.ts'
@@ -16,7 +17,7 @@ export interface ProducePartition {
   readonly topicPartition: TopicPartition
   /**
    * The record batch. The broker writes the offset and epoch into this buffer and the store keeps it, so the caller
-   * must not reuse it.
+   * must not change it. A pooled buffer may be released once the result is available.
    */
   readonly records: Buffer
   /** If it is set, the batch is rejected with OFFSET_NOT_AVAILABLE unless it would get this offset. */
@@ -94,6 +95,7 @@ export interface FetchResult {
   readonly abortedTransactions: readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined
   readonly preferredReadReplica: NodeId
+  /** The caller has a reference to each batch, which it may release. */
   readonly records: readonly Buffer[]
 }
 
@@ -137,9 +139,9 @@ export interface Broker {
    * Appends batches, and resolves as `acks` requires. acks=0 waits like acks=1 until the batches are stored, which
    * bounds pending writes and lets the client's next request see the records.
    */
-  produce(request: ProduceRequest): Promise<readonly ProduceResult[]>
+  produce(request: ProduceRequest): Later<readonly ProduceResult[]>
   /** Waits up to `maxWaitMs` for `minBytes`; `abandoned` ends the wait when the connection closes. */
-  fetch(request: FetchRequest, abandoned: AbortSignal): Promise<readonly FetchResult[]>
+  fetch(request: FetchRequest, abandoned: AbortSignal): Later<readonly FetchResult[]>
   /**
    * `timestamp` may be one of ListOffsets' special values, -1 to -6. Returns OFFSET_NOT_AVAILABLE until a new leader
    * knows the end of its log (KIP-207).

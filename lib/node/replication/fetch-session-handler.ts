@@ -36,6 +36,15 @@ export class FetchSessionHandler<Key> {
     else this.#changed.add(key)
   }
 
+  /** Lists the partition in the next request, because the leader's idea of its position is unknown. */
+  relist(key: Key): void {
+    const reported = this.#reported.get(key)
+    if (reported === undefined) return
+    // The entry stays, so that the leader is told if the partition leaves the session.
+    this.#reported.set(key, { ...reported, fetchOffset: -1 })
+    this.#changed.add(key)
+  }
+
   /** Returns the next request, or undefined if there is nothing to send now. */
   nextRequest(): SessionRequest<Key> | undefined {
     const inFlight = this.#inFlight.size

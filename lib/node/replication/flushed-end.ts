@@ -18,8 +18,9 @@ const maxRememberedTruncations = 8
 
 /** Tracks the flushed end of a log. Invariant: all records currently in the log below `endOffset` are flushed. */
 export class FlushedEnd {
-  #endOffset: Offset
-  #startOffset: Offset = 0
+  endOffset: Offset
+  /** The flushed log start. No crash can resurrect records below it. */
+  startOffset: Offset = 0
   #truncations = 0
   /**
    * The truncations that are at a lower offset than every later truncation, so their offsets increase. A flush
@@ -28,16 +29,7 @@ export class FlushedEnd {
   #lowest: { readonly number: number; readonly offset: Offset }[] = []
 
   constructor(endOffset: Offset) {
-    this.#endOffset = endOffset
-  }
-
-  get endOffset(): Offset {
-    return this.#endOffset
-  }
-
-  /** The flushed log start. No crash can resurrect records below it. */
-  get startOffset(): Offset {
-    return this.#startOffset
+    this.endOffset = endOffset
   }
 
   /** Call before a flush begins. */
@@ -48,8 +40,8 @@ export class FlushedEnd {
   /** Records that the flush that started at `mark` has finished. */
   flushed(mark: FlushMark): void {
     const lowest = this.#lowest.find((truncation) => truncation.number > mark.truncations)?.offset ?? Infinity
-    this.#endOffset = Math.max(this.#endOffset, Math.min(mark.endOffset, lowest))
-    this.#startOffset = Math.max(this.#startOffset, Math.min(mark.startOffset, lowest))
+    this.endOffset = Math.max(this.endOffset, Math.min(mark.endOffset, lowest))
+    this.startOffset = Math.max(this.startOffset, Math.min(mark.startOffset, lowest))
   }
 
   /** Records that the log was truncated to `offset`, or was emptied and now starts there. */
@@ -60,7 +52,7 @@ export class FlushedEnd {
     // Merge the two oldest truncations. A flush that began between them then advances the flushed offset less.
     if (this.#lowest.length > maxRememberedTruncations && oldest !== undefined && next !== undefined)
       this.#lowest.splice(0, 2, { number: next.number, offset: oldest.offset })
-    this.#endOffset = Math.min(this.#endOffset, offset)
-    this.#startOffset = Math.min(this.#startOffset, offset)
+    this.endOffset = Math.min(this.endOffset, offset)
+    this.startOffset = Math.min(this.startOffset, offset)
   }
 }

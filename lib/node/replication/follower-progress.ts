@@ -82,7 +82,7 @@ export function recordFetch(
  * Updates the time at which the follower was caught up. Under constant load a follower never quite reaches the log end,
  * so marks are used to measure its lag in time.
  */
-function updateCaughtUp(progress: FollowerProgress, endOffset: Offset, now: Millis): void {
+export function updateCaughtUp(progress: FollowerProgress, endOffset: Offset, now: Millis): void {
   if (progress.heldEndOffset >= endOffset) {
     progress.caughtUpAt = now
     progress.mark = undefined

@@ -4,12 +4,12 @@
  */
 import { AssertionError } from '../../common/assert.ts'
 import { maximalIsr } from './isr.ts'
-import { heldEndOffset, type Leader, type State } from './state.ts'
+import { heldEndOffset, type Effect, type Leader, type State } from './state.ts'
 
-/** Throws AssertionError if an invariant is violated. */
-export function checkInvariants(state: State): void {
+/** Returns the effects of a call. Throws AssertionError if the call has violated an invariant. */
+export function checked(state: State, effects: readonly Effect[]): readonly Effect[] {
   const { log, highWatermark, role } = state
-  if (state.truncating !== undefined) return
+  if (state.truncating !== undefined) return effects
   const held = Math.max(heldEndOffset(state), log.logStartOffset)
   if (log.logStartOffset > highWatermark) fail(`high watermark ${highWatermark} below log start ${log.logStartOffset}`)
   if (highWatermark > held) fail(`high watermark ${highWatermark} is above the end offset of the held records, ${held}`)
@@ -18,6 +18,7 @@ export function checkInvariants(state: State): void {
   if (role.leaderEpoch !== -1 && (log.epochs.latest ?? -1) > role.leaderEpoch)
     fail(`record of epoch ${log.epochs.latest} in leader epoch ${role.leaderEpoch}`)
   if (role.kind === 'leader') checkLeader(state, role)
+  return effects
 }
 
 function checkLeader({ self, log, replicas, partitionEpoch }: State, role: Leader): void {
@@ -25,7 +26,7 @@ function checkLeader({ self, log, replicas, partitionEpoch }: State, role: Leade
   if (!isr.isr.includes(self)) fail('the leader is not in the ISR')
   if (isr.partitionEpoch > partitionEpoch) fail('the ISR is newer than the metadata')
   const maximal = maximalIsr(isr)
-  if (maximal.some((id, i) => maximal.indexOf(id) !== i)) fail('a replica is in the ISR twice')
+  for (const id of maximal) if (maximal.indexOf(id) !== maximal.lastIndexOf(id)) fail('a replica is in the ISR twice')
   if (isr.kind === 'pendingShrink' && isr.removed.includes(self)) fail('the leader removes itself from the ISR')
   for (const { id, heldEndOffset: held } of followers.values()) {
     if (id === self || !replicas.includes(id)) fail(`node ${id} is not a follower`)

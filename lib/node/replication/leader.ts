@@ -3,7 +3,14 @@ import { assert } from '../../common/assert.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import { compare } from './divergence.ts'
 import type { FetchPosition, FetchResult } from './fetch-messages.ts'
-import { initialProgress, isCaughtUp, recordFetch, recordGrowth, type FollowerProgress } from './follower-progress.ts'
+import {
+  initialProgress,
+  isCaughtUp,
+  recordFetch,
+  recordGrowth,
+  updateCaughtUp,
+  type FollowerProgress,
+} from './follower-progress.ts'
 import { maximalIsr, proposalOf, refused, type IsrMember, type IsrProposal } from './isr.ts'
 import { heldEndOffset, raiseHighWatermark, type Assignment, type Effect, type Leader, type State } from './state.ts'
 
@@ -60,7 +67,7 @@ function updateFollowers(state: State, role: Leader, { replicas, isr }: Assignme
 export function logGrew(state: State, role: Leader, now: Millis, effects: Effect[]): void {
   for (const progress of role.followers.values()) recordGrowth(progress, state.log.storedEndOffset, now)
   effects.push({ kind: 'serve' })
-  updateCommitted(state, role, now, effects)
+  offsetsRose(state, role, now, effects)
 }
 
 /**
@@ -109,6 +116,59 @@ export function updateFollower(
   assert(progress !== undefined, 'a replica whose fetch position was accepted must be a follower')
   recordFetch(progress, brokerEpoch, position, state.log.storedEndOffset, now)
   updateCommitted(state, role, now, effects)
+}
+
+/**
+ * Returns the progress of a follower if the leader has accepted `position` from this process, and still counts what the
+ * follower reports in these epochs. A stream may continue from such a position.
+ */
+export function streamProgress(
+  state: State,
+  role: Leader,
+  from: NodeId,
+  brokerEpoch: BrokerEpoch,
+  position: FetchPosition,
+): FollowerProgress | undefined {
+  const progress = role.followers.get(from)
+  const isCurrent =
+    position.leaderEpoch === role.leaderEpoch &&
+    progress?.brokerEpoch === brokerEpoch &&
+    progress.partitionEpoch === position.partitionEpoch &&
+    brokerEpoch >= (state.cluster.brokers.get(from)?.brokerEpoch ?? -1)
+  return isCurrent ? progress : undefined
+}
+
+/** Whether the leader may push its records to a follower, starting at `position`. */
+export function mayStream(
+  state: State,
+  role: Leader,
+  from: NodeId,
+  brokerEpoch: BrokerEpoch,
+  position: FetchPosition,
+): boolean {
+  return (
+    checkPosition(state, role, from, brokerEpoch, position) === 'agrees' &&
+    streamProgress(state, role, from, brokerEpoch, position) !== undefined
+  )
+}
+
+/**
+ * Handles an acknowledgement in a stream. The logs need not be compared, because they agreed when the stream was
+ * opened, and the follower has since appended only what this leader has stored in this epoch.
+ */
+export function followerHolds(
+  state: State,
+  role: Leader,
+  progress: FollowerProgress,
+  heldEnd: Offset,
+  now: Millis,
+  effects: Effect[],
+): void {
+  const { storedEndOffset } = state.log
+  assert(heldEnd <= storedEndOffset, 'a follower cannot hold records that were not pushed')
+  progress.heldEndOffset = Math.max(progress.heldEndOffset, heldEnd)
+  updateCaughtUp(progress, storedEndOffset, now)
+  offsetsRose(state, role, now, effects)
 }
 
 /**
@@ -166,6 +226,20 @@ function checkPosition(
 
 function registeredEpoch({ cluster }: State, id: NodeId): BrokerEpoch {
   return cluster.brokers.get(id)?.brokerEpoch ?? -1
+}
+
+/**
+ * Reacts to a higher end offset of the leader or a follower. In the steady state, that can only move the high
+ * watermark: no replica is left to join the ISR, and the log start is settled. Ticks detect a follower that lags.
+ */
+function offsetsRose(state: State, role: Leader, now: Millis, effects: Effect[]): void {
+  const isSteady =
+    role.isr.kind === 'committed' &&
+    role.isr.isr.length > role.followers.size &&
+    state.highWatermark >= role.epochStartOffset &&
+    role.lowWatermark >= state.flushed.startOffset
+  if (isSteady) maybeAdvanceHighWatermark(state, role, now, effects)
+  else updateCommitted(state, role, now, effects)
 }
 
 /** Updates the ISR, the high watermark and the low watermark. */
@@ -265,7 +339,7 @@ function maybeAdvanceHighWatermark(state: State, role: Leader, now: Millis, effe
       (isEligible(state, progress) && isCaughtUp(progress, state.log.storedEndOffset, now, state.options.lagMs))
     if (counts) offset = Math.min(offset, progress.heldEndOffset)
   }
-  if (isr.some((id) => id !== state.self && !role.followers.has(id))) return
+  for (const id of isr) if (id !== state.self && !role.followers.has(id)) return
   raiseHighWatermark(state, offset, effects)
 }
 

@@ -8,11 +8,12 @@ import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { FetchResponse, FetchPosition, FetchResult } from './fetch-messages.ts'
 import type { FlushMark } from './flushed-end.ts'
 import { applyResponse, applyLeaderOffsets, becomeFollower, fetchPosition, logTruncated } from './follower.ts'
-import { checkInvariants } from './invariants.ts'
+import { checked } from './invariants.ts'
 import type { IsrProposal } from './isr.ts'
 import {
   responseFor,
   becomeLeader,
+  followerHolds,
   isEndKnown,
   isrProposal,
   isrRefused,
@@ -21,6 +22,8 @@ import {
   logGrew,
   logShrank,
   logStartRose,
+  mayStream,
+  streamProgress,
   tickLeader,
   updateAssignment,
   updateFollower,
@@ -39,6 +42,8 @@ import {
 
 /** The state machine of one partition replica. All times passed to it must come from the same monotonic clock. */
 export class PartitionReplica {
+  /** The current state, for reading only. */
+  readonly state: Readonly<State>
   readonly #state: State
 
   /**
@@ -46,7 +51,7 @@ export class PartitionReplica {
    * advances once the in-sync replicas have fetched.
    */
   constructor(self: NodeId, log: ReplicaLog, options: ReplicationOptions, highWatermark?: Offset) {
-    this.#state = initialState(self, log, options, highWatermark)
+    this.state = this.#state = initialState(self, log, options, highWatermark)
   }
 
   get role(): Role {
@@ -100,7 +105,7 @@ export class PartitionReplica {
       role.refused = false
       effects.push({ kind: 'fetch' })
     }
-    return this.#leave(effects)
+    return checked(state, effects)
   }
 
   configure(options: ReplicationOptions, now: Millis): readonly Effect[] {
@@ -113,12 +118,20 @@ export class PartitionReplica {
     const state = this.#enter()
     const effects: Effect[] = []
     if (state.role.kind === 'leader') tickLeader(state, state.role, now, effects)
-    return this.#leave(effects)
+    return checked(state, effects)
   }
 
   /** Reports that the log's stored end offset has advanced. */
   stored(now: Millis): readonly Effect[] {
-    return this.#heldEndRose(this.#enter(), now)
+    const state = this.#enter()
+    const effects: Effect[] = []
+    const { role } = state
+    if (role.kind === 'leader') logGrew(state, role, now, effects)
+    if (role.kind === 'follower') {
+      applyLeaderOffsets(state, role, effects)
+      effects.push({ kind: 'fetch' })
+    }
+    return checked(state, effects)
   }
 
   /**
@@ -129,7 +142,7 @@ export class PartitionReplica {
     const effects: Effect[] = []
     if (state.role.kind === 'leader') logShrank(state, state.role, now, effects)
     if (state.role.kind === 'follower') effects.push({ kind: 'fetch' })
-    return this.#leave(effects)
+    return checked(state, effects)
   }
 
   /** Whether stored records must be flushed before they are acknowledged. */
@@ -153,9 +166,8 @@ export class PartitionReplica {
 
   /** Reports that the flush that started at `mark` has finished. */
   flushed(mark: FlushMark, now: Millis): readonly Effect[] {
-    const state = this.#enter()
-    state.flushed.flushed(mark)
-    return this.#heldEndRose(state, now)
+    this.#enter().flushed.flushed(mark)
+    return this.stored(now)
   }
 
   /** Reports that a `reset` effect has been stored. */
@@ -163,18 +175,7 @@ export class PartitionReplica {
     const state = this.#enter()
     assert(state.pendingResets > 0, 'no reset is pending')
     state.pendingResets--
-    return this.#heldEndRose(state, now)
-  }
-
-  #heldEndRose(state: State, now: Millis): readonly Effect[] {
-    const effects: Effect[] = []
-    const { role } = state
-    if (role.kind === 'leader') logGrew(state, role, now, effects)
-    if (role.kind === 'follower') {
-      applyLeaderOffsets(state, role, effects)
-      effects.push({ kind: 'fetch' })
-    }
-    return this.#leave(effects)
+    return this.stored(now)
   }
 
   /** Reports that retention or DeleteRecords has raised the log start, which must not exceed the high watermark. */
@@ -182,7 +183,7 @@ export class PartitionReplica {
     const state = this.#enter()
     const effects: Effect[] = []
     if (state.role.kind === 'leader') logStartRose(state, state.role, effects)
-    return this.#leave(effects)
+    return checked(state, effects)
   }
 
   /** On a leader, records a follower's fetch at `position`. Call `pendingResponse` for the response. */
@@ -190,7 +191,30 @@ export class PartitionReplica {
     const state = this.#enter()
     const effects: Effect[] = []
     if (state.role.kind === 'leader') updateFollower(state, state.role, from, brokerEpoch, position, now, effects)
-    return this.#leave(effects)
+    return checked(state, effects)
+  }
+
+  /** On a leader, whether a stream may be opened at a follower's position, which was passed to `updateFollower`. */
+  mayStream(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): boolean {
+    const { role } = this.#state
+    return role.kind === 'leader' && mayStream(this.#state, role, from, brokerEpoch, position)
+  }
+
+  /** On a leader, records that a follower holds the records below `heldEnd` of the stream that began at `opened`. */
+  followerHolds(
+    from: NodeId,
+    brokerEpoch: BrokerEpoch,
+    opened: FetchPosition,
+    heldEnd: Offset,
+    now: Millis,
+  ): readonly Effect[] {
+    const state = this.#enter()
+    const { role } = state
+    const effects: Effect[] = []
+    if (role.kind !== 'leader') return effects
+    const progress = streamProgress(state, role, from, brokerEpoch, opened)
+    if (progress !== undefined) followerHolds(state, role, progress, heldEnd, now, effects)
+    return checked(state, effects)
   }
 
   /**
@@ -217,7 +241,7 @@ export class PartitionReplica {
     const state = this.#enter()
     const effects: Effect[] = []
     if (state.role.kind === 'follower') applyResponse(state, state.role, response, effects)
-    return this.#leave(effects)
+    return checked(state, effects)
   }
 
   /** Reports that a `truncate` or `reset` effect has been applied to the log. */
@@ -226,7 +250,7 @@ export class PartitionReplica {
     assert(state.truncating !== undefined, 'no truncation is pending')
     const effects: Effect[] = []
     logTruncated(state, effects)
-    return this.#leave(effects)
+    return checked(state, effects)
   }
 
   /**
@@ -245,22 +269,17 @@ export class PartitionReplica {
     const state = this.#enter()
     const effects: Effect[] = []
     if (state.role.kind === 'leader') isrRefused(state, state.role, proposal, now, effects)
-    return this.#leave(effects)
+    return checked(state, effects)
   }
 
   /** Throws AssertionError if an invariant is violated. */
   invariants(): void {
-    checkInvariants(this.#state)
+    checked(this.#state, [])
   }
 
   #enter(): State {
     assert(this.#state.truncating === undefined, 'the log has to be truncated first')
     return this.#state
-  }
-
-  #leave(effects: readonly Effect[]): readonly Effect[] {
-    checkInvariants(this.#state)
-    return effects
   }
 }
 

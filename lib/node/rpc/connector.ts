@@ -2,7 +2,7 @@
  * Opens sockets to other nodes. The timeout of an attempt starts after the DNS lookup, which has the resolver's own
  * timeouts. It doubles after each attempt that has timed out, so that slow links work without delaying fast ones.
  */
-import { isIP, type LookupFunction, type OnReadOpts, type Socket } from 'node:net'
+import { isIP, type LookupFunction, type Socket } from 'node:net'
 import { type Address, formatAddress } from '../../common/address.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -27,7 +27,6 @@ export interface AttemptOptions {
   readonly onTimeout: (reason: string) => void
   /** A fixed timeout, instead of the one that grows. */
   readonly timeoutMs?: Millis | undefined
-  readonly onread?: OnReadOpts
 }
 
 /** Opens the outgoing sockets of a node. */
@@ -47,7 +46,7 @@ export class Connector {
   }
 
   /** Starts connecting. */
-  connect(address: Address, { onTimeout, onread, ...options }: AttemptOptions): ConnectAttempt {
+  connect(address: Address, { onTimeout, ...options }: AttemptOptions): ConnectAttempt {
     const key = formatAddress(address)
     const earlier = this.#timeouts.get(key) ?? 0
     const { connectTimeoutMs: firstMs, maxConnectTimeoutMs } = this.#limits
@@ -69,7 +68,6 @@ export class Connector {
       // If a host name has two addresses, each gets half of the timeout. The Node.js default of 250 ms is too short on
       // a busy machine.
       autoSelectFamilyAttemptTimeout: Math.ceil(timeoutMs / 2),
-      ...(onread === undefined ? {} : { onread }),
     })
     if (isIP(address.host) !== 0) startTimer()
     const finish = (outcome: 'succeeded' | 'failed'): void => {

@@ -13,6 +13,8 @@ export type FaultDecision = 'pass' | 'drop' | { readonly delayMs: Millis }
  * undefined while only its address is known.
  */
 export interface PeerFaults {
+  /** False while every frame passes. */
+  readonly hasLinkFaults: boolean
   outgoing(to: NodeId | undefined): FaultDecision
   incoming(from: NodeId | undefined): FaultDecision
 }

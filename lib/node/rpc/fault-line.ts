@@ -1,31 +1,39 @@
 /** Applies injected faults to one direction of a connection: frames are delivered, dropped or delayed, in order. */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock } from '../../common/deps.ts'
-import type { FaultDecision } from './deps.ts'
+import type { PeerFaults } from './deps.ts'
 
 /** One direction of a connection. */
 export class FaultLine {
-  readonly #decide: ((nodeId: NodeId | undefined) => FaultDecision) | undefined
+  readonly #faults: PeerFaults | undefined
+  readonly #direction: 'incoming' | 'outgoing'
   readonly #clock: Clock
   readonly #delayed: { readonly deliverAt: Millis; readonly deliver: () => void }[] = []
 
-  /** Without a `decide` function, no frame is dropped or delayed. */
-  constructor(decide: ((nodeId: NodeId | undefined) => FaultDecision) | undefined, clock: Clock) {
-    this.#decide = decide
+  /** Without `faults`, no frame is dropped or delayed. */
+  constructor(faults: PeerFaults | undefined, direction: 'incoming' | 'outgoing', clock: Clock) {
+    this.#faults = faults
+    this.#direction = direction
     this.#clock = clock
   }
 
-  /** Delivers a frame now, later or never. */
-  pass(nodeId: NodeId | undefined, deliver: () => void): void {
-    const decision = this.#decide === undefined ? 'pass' : this.#decide(nodeId)
-    if (decision === 'drop') return
+  /** Whether a frame may be delivered without calling `pass`. */
+  get isClear(): boolean {
+    return this.#faults === undefined || (this.#faults.hasLinkFaults === false && this.#delayed.length === 0)
+  }
+
+  /** Delivers a frame now, later or never. Returns false if it is dropped. */
+  pass(nodeId: NodeId | undefined, deliver: () => void): boolean {
+    const decision = this.#faults?.[this.#direction](nodeId) ?? 'pass'
+    if (decision === 'drop') return false
     if (decision === 'pass' && this.#delayed.length === 0) {
       deliver()
-      return
+      return true
     }
     // Only the first frame has a timer, which preserves the order even if later frames have shorter delays.
     this.#delayed.push({ deliverAt: this.#clock.monotonic() + (decision === 'pass' ? 0 : decision.delayMs), deliver })
     if (this.#delayed.length === 1) this.#wait()
+    return true
   }
 
   #wait(): void {

@@ -20,6 +20,9 @@ export const frameKinds = {
   ping: 7,
   pong: 8,
   introduction: 9,
+  /** The frames of replication streams, which have their own layout after the kind. */
+  push: 10,
+  ack: 11,
 } as const
 
 /** The correlation id of a connection's first frame, "SMSA" in ASCII, which distinguishes nodes from other clients. */

@@ -174,8 +174,8 @@ export class PeerLink {
   }
 
   /**
-   * Chooses the connection for a request. It prefers a connection that this node dialled, which reads large responses,
-   * such as fetched records, more cheaply than an accepted connection does.
+   * Chooses the connection for a request. It prefers a connection that this node dialled, so that its requests do not
+   * wait behind the records that it sends to the other node.
    */
   #forRequest(state: ChannelState, address: string | undefined): PeerConnection | undefined {
     const own = this.#connections.findLast((each) => each.side.kind === 'dialled' && each.carries(state.channel))

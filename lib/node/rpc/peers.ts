@@ -1,10 +1,10 @@
 /** Manages the connections to all other nodes: accepts them, dials them, and routes messages to the right one. */
-import { createServer, type AddressInfo, type OnReadOpts, type Server, type Socket } from 'node:net'
+import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { parseAddress } from '../../common/address.ts'
 import { assert } from '../../common/assert.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
-import { type ConnectAttempt, Connector } from './connector.ts'
+import { Connector } from './connector.ts'
 import type { Dial } from './dialer.ts'
 import { DuplicateCheck } from './duplicate-check.ts'
 import { FailureLog } from './failure-log.ts'
@@ -193,19 +193,12 @@ class PeerConnections implements PeerNode, LinkOwner {
       )
       return { abandon: () => timer.cancel() }
     }
-    let attempt: ConnectAttempt | undefined
-    const connection: PeerConnection = new PeerConnection(
-      (receive, nextBuffer) => {
-        const onTimeout = (reason: string): void => connection.close(reason)
-        attempt = this.#connector.connect(parsed, { onTimeout, onread: readInto(nextBuffer, receive) })
-        return attempt.socket
-      },
-      { kind: 'dialled', wanted: link.nodeId < 0 ? undefined : link.nodeId, channel },
-      owner,
-    )
+    const attempt = this.#connector.connect(parsed, { onTimeout: (reason) => connection.close(reason) })
+    const side = { kind: 'dialled', wanted: link.nodeId < 0 ? undefined : link.nodeId, channel } as const
+    const connection: PeerConnection = new PeerConnection(attempt.socket, side, owner)
     this.#handshaking.set(connection, {
       done: (ending) => {
-        attempt?.finish(ending === undefined ? 'succeeded' : 'failed')
+        attempt.finish(ending === undefined ? 'succeeded' : 'failed')
         this.#logDial(link.nodeId, address, ending)
         if (ending?.rejected?.kind === 'duplicate') owner.local.onDuplicate?.(ending.rejected.reason)
         link.dialled(channel, ending)
@@ -266,7 +259,7 @@ class PeerConnections implements PeerNode, LinkOwner {
       this.#watch(socket)
       return
     }
-    const connection = new PeerConnection((receive) => socket.on('data', receive), { kind: 'accepted' }, this.#owner)
+    const connection = new PeerConnection(socket, { kind: 'accepted' }, this.#owner)
     const timer = clock.after(handshakeTimeoutMs, () =>
       connection.close(`no handshake message received within ${handshakeTimeoutMs} ms`),
     )
@@ -378,16 +371,5 @@ class PeerConnections implements PeerNode, LinkOwner {
   #logDial(nodeId: NodeId | undefined, address: string, failure: Ending | undefined): void {
     if (failure === undefined) this.#failures.reached(address)
     else if (!this.#stopped) this.#failures.dialFailed(nodeId, address, failure)
-  }
-}
-
-/** Reads into the given buffers, because Node.js would otherwise allocate a new buffer for every 64 KB. */
-function readInto(nextBuffer: () => Buffer, receive: (chunk: Buffer) => void): OnReadOpts {
-  return {
-    buffer: nextBuffer,
-    callback: (bytes, buffer) => {
-      receive((buffer as Buffer).subarray(0, bytes))
-      return true
-    },
   }
 }

@@ -2,8 +2,9 @@
 import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { Fault } from '../../common/faults.ts'
-import type { NodeId, Uuid } from '../../common/ids.ts'
+import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
+import type { Later } from '../../io/later.ts'
 import type { Broker } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
@@ -33,6 +34,8 @@ export interface RequestContext {
   readonly remote: string
   /** Aborted when the connection closes or the listener stops: the response is no longer needed. */
   readonly signal: AbortSignal
+  /** Passes references to pooled buffers to the connection, which releases them once it has sent the response. */
+  readonly releaseWhenSent?: ((buffers: readonly Buffer[]) => void) | undefined
 }
 
 /** Space on the device with the data directory, in bytes. */
@@ -94,6 +97,15 @@ export interface FaultControl {
  */
 export type ApiResponse<Response> = Response | 'none' | 'close'
 
+/** A result that may not be available yet. */
+export type Eventually<T> = T | Promise<T> | Later<T>
+
+/** Measures how long the requests of an API take. */
+export interface RequestTiming {
+  readonly now: () => Millis
+  finished(startedAt: Millis): void
+}
+
 /** A type-erased handler, as the dispatcher stores it. */
 export interface ApiHandler {
   readonly schema: ApiSchema
@@ -107,7 +119,10 @@ export interface ApiHandler {
    * time.
    */
   readonly waits: boolean
-  handle(request: unknown, context: RequestContext): ApiResponse<unknown> | Promise<ApiResponse<unknown>>
+  /** Whether the request's memory may be reused after the response. The handler must retain what it still needs. */
+  readonly releasesRequest: boolean
+  readonly timing?: RequestTiming
+  handle(request: unknown, context: RequestContext): Eventually<ApiResponse<unknown>>
   /** Builds a response that reports `error` for every item in the request. */
   errorResponse(request: unknown, error: ErrorName, message: string, context: RequestContext): unknown
 }
@@ -117,10 +132,8 @@ export interface ApiDefinition<Request extends Fields, Response extends Fields> 
   readonly schema: ApiSchema<Request, Response>
   readonly overlaps?: boolean
   readonly waits?: boolean
-  handle(
-    request: Decoded<Request>,
-    context: RequestContext,
-  ): ApiResponse<Encodable<Response>> | Promise<ApiResponse<Encodable<Response>>>
+  readonly releasesRequest?: boolean
+  handle(request: Decoded<Request>, context: RequestContext): Eventually<ApiResponse<Encodable<Response>>>
   errorResponse(
     request: Decoded<Request>,
     error: ErrorName,
@@ -136,12 +149,13 @@ export interface ApiDefinition<Request extends Fields, Response extends Fields> 
 export function defineApi<Request extends Fields, Response extends Fields>(
   definition: ApiDefinition<Request, Response>,
 ): ApiHandler {
-  const { schema, overlaps = false, waits = false } = definition
+  const { schema, overlaps = false, waits = false, releasesRequest = false } = definition
   return {
     schema,
     overlaps,
     waits,
-    handle: (request, context) => definition.handle(request as Decoded<Request>, context),
+    releasesRequest,
+    handle: definition.handle.bind(definition) as ApiHandler['handle'],
     errorResponse: (request, error, message, context) =>
       definition.errorResponse(request as Decoded<Request>, error, message, context),
   }

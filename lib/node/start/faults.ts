@@ -35,9 +35,10 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
    * The combined link faults, cached per peer. The key undefined is for peers that have not identified themselves yet.
    */
   readonly #links = new Map<NodeId | undefined, LinkFaults>()
-  #hasLinkFaults = false
+  hasLinkFaults = false
   #disk: DiskFault = 'pass'
-  #skewMs: Millis = 0
+  /** The skew that is added to the wall clock. */
+  skewMs: Millis = 0
 
   constructor(random: Random) {
     this.#random = random
@@ -45,11 +46,6 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
 
   get faults(): readonly Fault[] {
     return [...this.#inForce.values()]
-  }
-
-  /** The skew that is added to the wall clock. */
-  get skewMs(): Millis {
-    return this.#skewMs
   }
 
   inject(faults: readonly Fault[]): void {
@@ -69,11 +65,11 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   }
 
   outgoing(to: NodeId | undefined): FaultDecision {
-    return this.#hasLinkFaults ? this.#decide(this.#link(to).out) : 'pass'
+    return this.hasLinkFaults ? this.#decide(this.#link(to).out) : 'pass'
   }
 
   incoming(from: NodeId | undefined): FaultDecision {
-    return this.#hasLinkFaults ? this.#decide(this.#link(from).in) : 'pass'
+    return this.hasLinkFaults ? this.#decide(this.#link(from).in) : 'pass'
   }
 
   write(): DiskFault {
@@ -105,14 +101,14 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   #update(): void {
     const all = this.faults
     this.#links.clear()
-    this.#hasLinkFaults = all.some(isLinkFault)
+    this.hasLinkFaults = all.some(isLinkFault)
     const slow = all.find((fault) => fault.kind === 'diskSlow')
     this.#disk = all.some(({ kind }) => kind === 'diskFull')
       ? 'full'
       : slow === undefined
         ? 'pass'
         : { delayMs: slow.delayMs }
-    this.#skewMs = all.find((fault) => fault.kind === 'skew')?.skewMs ?? 0
+    this.skewMs = all.find((fault) => fault.kind === 'skew')?.skewMs ?? 0
   }
 }
 
@@ -120,7 +116,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
 export function skewedClock(clock: Clock, faults: Pick<NodeFaults, 'skewMs'>): Clock {
   return {
     now: () => clock.now() + faults.skewMs,
-    monotonic: () => clock.monotonic(),
+    monotonic: clock.monotonic.bind(clock),
     after: (delayMs, callback) => clock.after(delayMs, callback),
   }
 }

@@ -3,6 +3,7 @@
  * the broker registers them, and early connections wait until the node is ready.
  */
 import { existsSync } from 'node:fs'
+import { poisonReleasedBuffers } from '../../common/buffer-pool.ts'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -50,6 +51,8 @@ const resignMs: Millis = 1000
  * leaves nothing running and rejects, with a StartError if an operator can fix the problem.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
+  // Samsa's own test runner sets this variable.
+  if (process.env['SAMSA_POISON_BUFFERS'] === '1') poisonReleasedBuffers()
   const { dataDir } = quorumSettings(options.config)
   const shutdown = new ShutdownStack(options.clock ?? systemClock, options.logger)
   try {

@@ -4,7 +4,7 @@
  * timestamp delta, varint offset delta, varint key length (-1 for null) and key, varint value length and value, varint
  * header count, and a length-prefixed key and value for each header.
  */
-import { baseOffset, baseTimestamp, isLogAppendTime, maxTimestamp, recordCount } from '../../common/record-batch.ts'
+import { baseTimestamp, isLogAppendTime, maxTimestamp, readHeader } from '../../common/record-batch.ts'
 import type { Offset, Timestamp } from '../../common/ids.ts'
 import { DecodeError } from '../reader.ts'
 
@@ -24,6 +24,8 @@ export class RecordCursor {
   #remaining: number
   #at = 0
 
+  /** The number of records according to the batch's header. */
+  readonly count: number
   /** Index in the batch. */
   index = -1
   /** The byte range of the record, including its length prefix. `end` is exclusive. */
@@ -47,8 +49,9 @@ export class RecordCursor {
   constructor(batch: Buffer, section: Buffer) {
     this.#bytes = section
     this.#batch = batch
-    this.#baseOffset = baseOffset(batch)
-    this.#remaining = recordCount(batch)
+    const header = readHeader(batch)
+    this.#baseOffset = header.baseOffset
+    this.#remaining = this.count = header.recordCount
   }
 
   /** Advances to the next record, or returns false after the last one. Throws DecodeError. */
@@ -112,6 +115,8 @@ export class RecordCursor {
 
   /** Throws DecodeError unless the record ends where its headers do. */
   checkHeaders(): void {
+    // Most records have no headers.
+    if (this.#at + 1 === this.end && this.#bytes[this.#at] === 0) return
     for (let left = this.#headerCount(); left > 0; left--) {
       const keyLength = this.#varint()
       if (keyLength < 0) throw this.#malformed()

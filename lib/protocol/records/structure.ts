@@ -1,5 +1,4 @@
 /** Checks the structure of records from a producer; lib/node/broker/produce checks them against the topic's configs. */
-import { recordCount } from '../../common/record-batch.ts'
 import { DecodeError } from '../reader.ts'
 import { RecordCursor } from './record-cursor.ts'
 
@@ -32,7 +31,7 @@ export interface RecordsStructure {
 /** Validates the records of a batch in about 15 ns per record. `section` is the result of `recordsSection`. */
 export function checkStructure(batch: Buffer, section: Buffer): RecordsStructure {
   const cursor = new RecordCursor(batch, section)
-  const count = recordCount(batch)
+  const { count } = cursor
   let max = -Infinity
   let maxAt = -1
   let min = Infinity

@@ -1,4 +1,5 @@
 /** Simulates SIGSTOP for an in-process node, while the test process keeps running. */
+import { Later } from '../../io/later.ts'
 import type { ApiHandler } from '../../node/server/handler.ts'
 
 /** One pause of a node, which lasts until it is resumed. */
@@ -19,7 +20,8 @@ export function withPauses(api: ApiHandler, paused: () => Promise<void> | undefi
     handle: (request, context) => {
       const handle = (): unknown => api.handle(request, context)
       const response = paused()?.then(handle) ?? handle()
-      return response instanceof Promise ? response.then((resolved: unknown) => afterPause(resolved)) : response
+      const isPending = response instanceof Promise || response instanceof Later
+      return isPending ? response.then((resolved: unknown) => afterPause(resolved)) : response
     },
   }
 }

@@ -1,13 +1,13 @@
 /**
  * Reports events inside nodes. Public methods of Samsa's classes are wrapped when the simulator is loaded, and
- * bundle.ts makes the broker import two functions from this file. Nodes of an earlier release use their own classes, so
+ * bundle.ts makes the broker import one function from this file. Nodes of an earlier release use their own classes, so
  * they report nothing.
  */
+import { poisonReleasedBuffers } from '../../../lib/common/buffer-pool.ts'
 import type { NodeId, Offset, ProducerId, TopicPartition } from '../../../lib/common/ids.ts'
 import { lastOffsetDelta } from '../../../lib/common/record-batch.ts'
-import { ReusableMemory } from '../../../lib/common/reusable-memory.ts'
 import { Partition } from '../../../lib/node/broker/partition.ts'
-import { produce as realProduce } from '../../../lib/node/broker/produce/produce.ts'
+import { ProduceService } from '../../../lib/node/broker/produce/produce.ts'
 import { ProducerIds } from '../../../lib/node/broker/produce/producer-ids.ts'
 import { writeMarkers as realWriteMarkers } from '../../../lib/node/broker/transactions/write-markers.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
@@ -104,20 +104,17 @@ for (const name of ['commitTo', 'install'] as const)
     loader.subscribe((_, image) => report('metadataReplayed', image))
   })
 
-// Overwrite freed memory, as a debugging allocator does, so that a use after free shows without a well-timed read.
-after(ReusableMemory.prototype, 'giveBack', (_, [memory]) => void memory.fill(0xdb))
+poisonReleasedBuffers()
 
-export const produce: typeof realProduce = (deps, request) => {
-  const producing = realProduce(deps, request)
-  onSuccess(producing, (results) => {
+after(ProduceService.prototype, 'produce', (_, [request], producing) =>
+  producing.listen((results) => {
     for (const [at, { topicPartition, error, baseOffset }] of results.entries()) {
       const batch = request.partitions[at]?.records
       if (request.acks === -1 && error === 'NONE' && batch !== undefined)
         report('acknowledged', 'batch', topicPartition, baseOffset + lastOffsetDelta(batch) + 1)
     }
-  })
-  return producing
-}
+  }),
+)
 
 export const writeMarkers: typeof realWriteMarkers = (deps, markers) => {
   const writing = realWriteMarkers(deps, markers)

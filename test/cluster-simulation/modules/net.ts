@@ -16,12 +16,18 @@ const connectRetryMs = 1000
 const socketError = (code: string, call: string, port: number): Error =>
   Object.assign(new Error(`${call} ${code} ${localAddress}:${port}`), { code, syscall: call, port })
 
+/** The private fields through which a socket of Node.js reads into given buffers (lib/io/socket-reads.ts). */
+const [kBuffer, kBufferCb, kBufferGen] = [Symbol('kBuffer'), Symbol('kBufferCb'), Symbol('kBufferGen')]
+
 /** One end of a connection. */
 export class Socket extends Duplex {
+  [kBuffer]: Buffer | null = null;
+  [kBufferCb]: ((length: number, bytes: Buffer) => void) | null = null;
+  [kBufferGen]: (() => Buffer) | null = null
+  readonly _handle: { readonly useUserBuffer?: () => void }
   readonly remoteAddress = localAddress
   remotePort = 0
   readonly #owner: Process
-  readonly #onread: OnReadOpts | undefined
   readonly #forget: () => void
   #way: Way | undefined
   #other: Socket | undefined
@@ -39,9 +45,21 @@ export class Socket extends Duplex {
   constructor(owner: Process, allowHalfOpen: boolean, onread?: OnReadOpts) {
     super({ allowHalfOpen })
     this.#owner = owner
-    this.#onread = onread
+    // Every fifth process runs on a Node.js that has only `data` events.
+    this._handle = owner.number % 5 === 0 ? {} : { useUserBuffer: () => undefined }
     this.#forget = owner.onEnd(() => this.#tellOther())
-    if (onread !== undefined) this.resume()
+    if (onread === undefined) return
+    // Earlier releases use the public option.
+    const { buffer, callback } = onread
+    const next = () => (typeof buffer === 'function' ? buffer() : buffer) as Buffer
+    Object.assign(this, { [kBuffer]: next(), [kBufferCb]: callback, [kBufferGen]: next })
+    this.resume()
+  }
+
+  override resume(): this {
+    if (this[kBuffer] !== null && this.#received.length > 0)
+      currentWorld().events.after(0, () => this.#take(), this.#owner)
+    return super.resume()
   }
 
   setNoDelay(): this {
@@ -103,7 +121,8 @@ export class Socket extends Duplex {
 
   override _read(): void {
     this.#isReading = true
-    this.#take()
+    if (this[kBuffer] === null) this.#take()
+    else if (this.#received.length > 0) currentWorld().events.after(0, () => this.#take(), this.#owner)
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
@@ -190,17 +209,25 @@ export class Socket extends Duplex {
       return
     }
     this.#received.push(bytes)
-    if (this.#isReading || this.#onread !== undefined) this.#take()
+    this.#take()
   }
 
   /** Delivers received data for as long as the process is reading. */
   #take(): void {
-    while (this.#received.length > 0 && (this.#isReading || this.#onread !== undefined)) {
+    while (this.#received.length > 0 && !this.destroyed) {
+      const target = this[kBuffer]
+      if (target === null ? !this.#isReading : this.isPaused()) return
       const bytes = this.#received.shift() as Buffer | null
-      if (bytes !== null) this.#taken(bytes.length)
-      if (bytes !== null && this.#onread !== undefined) readInto(this.#onread, bytes)
-      else this.#isReading = this.push(bytes)
-      if (this.destroyed) return
+      if (bytes === null || target === null) {
+        if (bytes !== null) this.#taken(bytes.length)
+        this.#isReading = this.push(bytes)
+        continue
+      }
+      const length = bytes.copy(target)
+      if (length < bytes.length) this.#received.unshift(bytes.subarray(length))
+      this.#taken(length)
+      this[kBufferCb]?.(length, target)
+      this[kBuffer] = this[kBufferGen]?.() ?? target
     }
   }
 
@@ -212,15 +239,6 @@ export class Socket extends Duplex {
     const unblock = other.#unblock
     other.#unblock = undefined
     currentWorld().events.after(0, unblock, other.#owner)
-  }
-}
-
-function readInto({ buffer, callback }: OnReadOpts, bytes: Buffer): void {
-  for (let at = 0; at < bytes.length;) {
-    const target = typeof buffer === 'function' ? buffer() : buffer
-    const piece = bytes.subarray(at, (at += target.length))
-    target.set(piece)
-    callback(piece.length, target)
   }
 }
 

@@ -139,7 +139,7 @@ export class World implements MemoryNetwork {
         logger: this.#options.logger ?? silent,
         onFailure: raise,
         participation: this.#options.participation,
-        isSessionExpired: () => this.sessionsOver.has(id),
+        session: sessionOf(this.sessionsOver, id),
         createReplicator: (findReplica) => {
           const replicator = new MemoryReplicator(id, brokerEpoch, findReplica, this)
           this.replicators.set(id, replicator)
@@ -486,3 +486,9 @@ export function contents(w: World, id: NodeId, topicPartition: TopicPartition): 
 export function settled(): Promise<void> {
   return turns(20)
 }
+
+const sessionOf = (expired: ReadonlySet<NodeId>, id: NodeId) => ({
+  get isSessionExpired() {
+    return expired.has(id)
+  },
+})

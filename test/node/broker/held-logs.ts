@@ -19,6 +19,7 @@ import {
   type SegmentLimits,
   StorageError,
   type StoreState,
+  type WriteDone,
 } from '../../../storage/types.ts'
 
 interface Write {
@@ -32,6 +33,7 @@ interface Write {
 export class HeldLogs implements LogStore {
   state: StoreState = 'open'
   isStalled = false
+  unstoredBytes = 0
   /** While true, writes wait for `release`. */
   held = false
   /** Whether records are read from memory, or asynchronously as from disk. */
@@ -239,6 +241,10 @@ export class HeldLog implements PartitionLog {
       this.#store.writes.push({ log: this, resolve, reject, endOffset: this.logEndOffset })
       if (!this.#store.held) setImmediate(() => this.#store.release())
     })
+  }
+
+  write(batches: readonly Buffer[], done: WriteDone): void {
+    this.append(batches).then(() => done(undefined), done)
   }
 
   #updateProducers(batch: Buffer): void {

@@ -4,6 +4,7 @@
  */
 import { ApiError, type ErrorName } from '../../../lib/common/errors.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
+import { Later, laterOf } from '../../../lib/io/later.ts'
 import type { LocalGroupCoordinator } from '../../../lib/node/broker/groups/group-coordinator.ts'
 import type { LocalShareGroups, SessionRequest } from '../../../lib/node/broker/share/types.ts'
 import type { LocalTransactionCoordinator } from '../../../lib/node/broker/transactions/transaction-coordinator.ts'
@@ -215,17 +216,19 @@ const elsewhere = (
   groups,
   share: shareGroupsElsewhere(replicas, groups),
   transactions,
-  produce: async ({ partitions }) =>
-    partitions.map(({ topicPartition }) => ({
-      topicPartition,
-      error: replicas.error,
-      message: null,
-      baseOffset: -1,
-      logAppendTimeMs: -1,
-      logStartOffset: -1,
-      recordErrors: [],
-    })),
-  fetch: (request) => replicas.fetch(request),
+  produce: ({ partitions }) =>
+    Later.of(
+      partitions.map(({ topicPartition }) => ({
+        topicPartition,
+        error: replicas.error,
+        message: null,
+        baseOffset: -1,
+        logAppendTimeMs: -1,
+        logStartOffset: -1,
+        recordErrors: [],
+      })),
+    ),
+  fetch: (request) => laterOf(replicas.fetch(request)),
   listOffset: (_partition, _timestamp, _epoch, _isolation, fromFollower) => replicas.lookUp(fromFollower),
   endOffsetForEpoch: () => ({ error: replicas.error, leaderEpoch: -1, endOffset: -1 }),
   activeProducers: () => ({ error: replicas.error, producers: [] }),

@@ -30,7 +30,7 @@ export const programMutants: readonly ProgramMutant[] = [
     about: 'the leader acknowledges what only it holds',
     faults: 'pause,isolate,kill',
     file: 'lib/node/broker/produce/produce.ts',
-    edits: [['if (acks !== -1) return result\n', 'if (acks < 2) return result\n']],
+    edits: [['if (acks !== -1) return done', 'if (acks < 2) return done']],
   },
   {
     name: 'isr-not-counted',
@@ -129,8 +129,8 @@ export const programMutants: readonly ProgramMutant[] = [
     file: 'lib/node/broker/produce/leader-append.ts',
     edits: [
       [
-        "stored = replica.storedUpTo(endOffset)\n      return { error: 'NONE', baseOffset, ",
-        "stored = replica.storedUpTo(endOffset)\n      return { error: 'NONE', baseOffset: log.logEndOffset, ",
+        "storedUpTo(endOffset)\n      return { error: 'NONE', baseOffset, ",
+        "storedUpTo(endOffset)\n      return { error: 'NONE', baseOffset: log.logEndOffset, ",
       ],
     ],
   },

@@ -1,6 +1,7 @@
 /** A Fetch that waits for records. It costs nothing until one of its partitions changes. */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
+import { Task } from '../../../io/pass.ts'
 import type { Waitable } from './fetch-pass.ts'
 import type { ReadListener } from './readers.ts'
 
@@ -17,54 +18,112 @@ export type WaitEnd =
   /** The client has disconnected. */
   | 'abandoned'
 
-/** Waits up to `waitMs` until the partitions have received another `missingBytes`. */
-export function waitForBytes(
-  clock: Clock,
-  partitions: readonly Waitable[],
-  committedOnly: boolean,
-  missingBytes: number,
-  waitMs: Millis,
-  abandoned: AbortSignal,
-): Promise<WaitEnd> {
-  return new Promise((resolve) => {
-    if (abandoned.aborted) resolve('abandoned')
-    // A partition may have changed between the pass and now, when no listener was registered.
-    else if (partitions.some((waitable) => endOf(waitable, committedOnly) !== waitable.endOffset)) resolve('changed')
-    else new FetchWait(partitions, committedOnly, missingBytes, abandoned, resolve).start(clock, waitMs)
-  })
+/** A wait until the partitions have received another `missingBytes`. */
+export interface WaitRequest {
+  readonly partitions: readonly Waitable[]
+  readonly committedOnly: boolean
+  readonly missingBytes: number
+  /** A time of the monotonic clock. */
+  readonly deadline: Millis
+  /** Called at the end of the pass in which the wait ends. */
+  readonly done: (end: WaitEnd) => void
 }
 
-function endOf({ partition }: Waitable, committedOnly: boolean): number {
-  return committedOnly ? partition.lastStableOffset : partition.highWatermark
+/** The waiting fetches of a broker. */
+export class FetchWaits {
+  readonly #clock: Clock
+  readonly #byConnection = new WeakMap<AbortSignal, ConnectionWaits>()
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Starts a wait for the connection that `abandoned` belongs to. */
+  wait(request: WaitRequest, abandoned: AbortSignal, now: Millis): void {
+    let connection = this.#byConnection.get(abandoned)
+    if (connection === undefined)
+      this.#byConnection.set(abandoned, (connection = new ConnectionWaits(this.#clock, abandoned)))
+    const wait = new FetchWait(request, connection)
+    if (connection.isAbandoned) return wait.end('abandoned')
+    // A partition may have changed between the pass and now, when no listener was registered.
+    for (const { partition, endOffset } of request.partitions)
+      if ((request.committedOnly ? partition.lastStableOffset : partition.highWatermark) !== endOffset)
+        return wait.end('changed')
+    wait.start()
+    connection.add(wait, now)
+  }
+}
+
+/**
+ * The waits of one connection. A consumer at the end of a log waits again after every batch, so its waits share one
+ * abort listener, and one timer that keeps running between them.
+ */
+class ConnectionWaits {
+  isAbandoned: boolean
+  readonly #waits = new Set<FetchWait>()
+  readonly #clock: Clock
+  #timer: Timer | undefined
+  #timerAt: Millis = Infinity
+
+  constructor(clock: Clock, abandoned: AbortSignal) {
+    this.#clock = clock
+    this.isAbandoned = abandoned.aborted
+    abandoned.addEventListener('abort', () => this.#abandon(), { once: true })
+  }
+
+  add(wait: FetchWait, now: Millis): void {
+    this.#waits.add(wait)
+    if (wait.deadline >= this.#timerAt) return
+    this.#timer?.cancel()
+    this.#timerAt = wait.deadline
+    this.#timer = this.#clock.after(wait.deadline - now, () => this.#expire())
+  }
+
+  remove(wait: FetchWait, end: WaitEnd): void {
+    this.#waits.delete(wait)
+    if (end === 'filled' || this.#waits.size > 0) return
+    this.#timer?.cancel()
+    this.#timerAt = Infinity
+  }
+
+  #expire(): void {
+    const now = Math.max(this.#timerAt, this.#clock.monotonic())
+    this.#timerAt = Infinity
+    for (const wait of [...this.#waits]) {
+      if (wait.deadline <= now) wait.expire()
+      else this.add(wait, now)
+    }
+  }
+
+  #abandon(): void {
+    this.isAbandoned = true
+    this.#timer?.cancel()
+    for (const wait of this.#waits) wait.end('abandoned')
+  }
 }
 
 class FetchWait {
-  readonly #watched: PartitionWait[]
-  readonly #abandoned: AbortSignal
-  readonly #resolve: (end: WaitEnd) => void
-  readonly #onAbandoned = (): void => this.end('abandoned')
+  readonly deadline: Millis
+  readonly #request: WaitRequest
+  readonly #connection: ConnectionWaits
+  readonly #watched: PartitionWait[] = []
   #missingBytes: number
   #gained = false
-  #timer: Timer | undefined
   #ended = false
 
-  constructor(
-    partitions: readonly Waitable[],
-    committedOnly: boolean,
-    missingBytes: number,
-    abandoned: AbortSignal,
-    resolve: (end: WaitEnd) => void,
-  ) {
-    this.#missingBytes = missingBytes
-    this.#abandoned = abandoned
-    this.#resolve = resolve
-    this.#watched = partitions.map((waitable) => new PartitionWait(this, waitable, committedOnly))
+  constructor(request: WaitRequest, connection: ConnectionWaits) {
+    this.deadline = request.deadline
+    this.#request = request
+    this.#connection = connection
+    this.#missingBytes = request.missingBytes
   }
 
-  start(clock: Clock, waitMs: Millis): void {
-    for (const partitionWait of this.#watched) partitionWait.start()
-    this.#abandoned.addEventListener('abort', this.#onAbandoned)
-    this.#timer = clock.after(waitMs, () => this.end(this.#gained ? 'expired' : 'expiredUnchanged'))
+  start(): void {
+    for (const waitable of this.#request.partitions) {
+      const partitionWait = new PartitionWait(this, waitable, this.#request.committedOnly)
+      this.#watched.push(partitionWait)
+      partitionWait.start()
+    }
   }
 
   gain(bytes: number): void {
@@ -73,13 +132,17 @@ class FetchWait {
     if (this.#missingBytes <= 0) this.end('filled')
   }
 
+  expire(): void {
+    this.end(this.#gained ? 'expired' : 'expiredUnchanged')
+  }
+
   end(end: WaitEnd): void {
     if (this.#ended) return
     this.#ended = true
-    this.#timer?.cancel()
-    this.#abandoned.removeEventListener('abort', this.#onAbandoned)
+    this.#connection.remove(this, end)
     for (const partitionWait of this.#watched) partitionWait.stop()
-    this.#resolve(end)
+    // The partition is in the middle of a change, and other partitions may change in the same pass.
+    new Task(() => this.#request.done(end)).schedule()
   }
 }
 

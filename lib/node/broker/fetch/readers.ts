@@ -17,12 +17,6 @@ export interface ReadListener {
   changed(): void
 }
 
-/**
- * How the last stable offset changed when the high watermark advanced: it followed the high watermark, it advanced to a
- * different offset because of a transaction, or it stayed unchanged.
- */
-export type LsoChange = 'withHighWatermark' | 'advanced' | 'unchanged'
-
 /** The maximum number of appends whose sizes are tracked separately. Further appends are merged into the last one. */
 const maxAppends = 1024
 
@@ -32,6 +26,9 @@ export class Readers {
   /** End offsets and sizes of appends above the high watermark, oldest first. */
   #ends: Offset[] | undefined
   #sizes: number[] | undefined
+  /** The last stable offset that the listeners were notified of, and whether it was below the high watermark. */
+  #lastStable: Offset = 0
+  #isHeldBack = false
 
   /** Calls `listener` on changes until `unwatch`. */
   watch(listener: ReadListener): void {
@@ -64,13 +61,24 @@ export class Readers {
     }
   }
 
+  /** Sets the offsets without notifying the listeners, after the log was opened or truncated. */
+  resetOffsets(highWatermark: Offset, lastStable: Offset): void {
+    this.#lastStable = lastStable
+    this.#isHeldBack = lastStable < highWatermark
+  }
+
   /** Notifies the listeners that the high watermark has advanced to `to`. */
-  highWatermarkRaised(to: Offset, lastStable: LsoChange): void {
+  highWatermarkRaised(to: Offset, lastStable: Offset): void {
     const bytes = this.#takeUpTo(to)
+    // While a transaction holds back the last stable offset, the new bytes say nothing about committed records.
+    const isHeldBack = this.#isHeldBack || lastStable < to
+    const hasAdvanced = lastStable > this.#lastStable
+    this.#lastStable = lastStable
+    this.#isHeldBack = lastStable < to
     if (this.#listeners === undefined || this.#listeners.size === 0) return
     for (const listener of this.#listeners) {
-      if (listener.committedOnly && lastStable !== 'withHighWatermark') {
-        if (lastStable === 'advanced') listener.changed()
+      if (listener.committedOnly && isHeldBack) {
+        if (hasAdvanced) listener.changed()
       } else if (bytes > 0) listener.grown(bytes)
       // The sizes of records appended by an earlier process are unknown.
       else listener.changed()

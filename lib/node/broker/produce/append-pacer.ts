@@ -5,42 +5,41 @@
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
 
-/** Once appends have taken this long in one event loop turn, further appends wait for the next turn. */
+/** Each time that appends have taken this long, further appends wait for the next turn of the event loop. */
 const maxTurnMs: Millis = 100
 
 /** Limits the time that a broker spends on appends in one turn of the event loop. */
-export class AppendPacer {
+export class AppendPacer<Append> {
   readonly #clock: Clock
-  /** Time spent on appends in this turn. */
+  readonly #run: (append: Append) => void
+  /**
+   * Time spent on appends since the last pause. It may span many turns, because noticing each new turn would cost more
+   * than a needless pause does.
+   */
   #spentMs: Millis = 0
-  #waiting: (() => void)[] = []
+  #waiting: Append[] = []
 
-  constructor(clock: Clock) {
+  /** `run` must not throw. */
+  constructor(clock: Clock, run: (append: Append) => void) {
     this.#clock = clock
+    this.#run = run
   }
 
-  /** Calls `append` immediately, or in a later turn if this turn's time is used up. */
-  start<T>(append: () => Promise<T>): Promise<T> {
-    if (this.#spentMs < maxTurnMs && this.#waiting.length === 0) return this.#run(append)
-    return new Promise((resolve) => {
-      this.#waiting.push(() => resolve(this.#run(append)))
-    })
-  }
-
-  #run<T>(append: () => Promise<T>): Promise<T> {
+  /** Runs an append immediately, or in a later turn if this turn's time is used up. */
+  start(append: Append): void {
+    if (this.#spentMs >= maxTurnMs) return void this.#waiting.push(append)
     const began = this.#clock.monotonic()
-    const appended = append()
-    const tookMs = this.#clock.monotonic() - began
-    if (this.#spentMs === 0 && tookMs > 0) setImmediate(() => this.#nextTurn())
-    this.#spentMs += tookMs
-    return appended
+    this.#run(append)
+    this.#spentMs += this.#clock.monotonic() - began
+    if (this.#spentMs >= maxTurnMs) setImmediate(() => this.#nextTurn())
   }
 
   #nextTurn(): void {
-    this.#spentMs = 0
     const waiting = this.#waiting
-    let index = 0
-    while (index < waiting.length && this.#spentMs < maxTurnMs) waiting[index++]?.()
-    if (index > 0) this.#waiting = waiting.slice(index)
+    this.#spentMs = 0
+    this.#waiting = []
+    let started = 0
+    while (started < waiting.length && this.#spentMs < maxTurnMs) this.start(waiting[started++] as Append)
+    this.#waiting = waiting.slice(started)
   }
 }

@@ -3,7 +3,14 @@
  * before all other checks of the partition, even of `acks`, and trailing bytes that cannot be a batch are ignored.
  * batch-validation.ts then checks the batch itself.
  */
-import { batchOverheadBytes, batchSizeBytes, currentMagic, magic } from '../../../common/record-batch.ts'
+import {
+  batchHeaderBytes,
+  batchOverheadBytes,
+  batchSizeBytes,
+  currentMagic,
+  magic,
+  readHeader,
+} from '../../../common/record-batch.ts'
 import { type BatchRejection, rejectBatch } from './batch-rejection.ts'
 
 /** The smallest valid length field in any format, which is the overhead of a magic 0 message. */
@@ -27,6 +34,8 @@ function formatAt(records: Buffer, position: number): Format {
 
 /** Returns the batch as a view of `records`, or a rejection. */
 export function singleBatch(records: Buffer): Buffer | BatchRejection {
+  const header = records.length < batchHeaderBytes ? undefined : readHeader(records)
+  if (header?.sizeBytes === records.length && header.magic === currentMagic) return records
   switch (formatAt(records, 0)) {
     case 'incomplete':
       return rejectBatch('INVALID_RECORD')

@@ -7,6 +7,7 @@
  * replication/follower-append.ts checks batches from the leader, and storage/journal/batch-check.ts checks batches read
  * from disk.
  */
+import { viewOf } from '../../../common/buffer-pool.ts'
 import type { Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import { largestSectionBytes, recordsSection } from '../../../protocol/records/batch-reader.ts'
@@ -29,6 +30,8 @@ export interface ValidBatch {
 
 /** The highest valid codec id, which is Zstandard. */
 const lastCodec = 4
+const flags = recordBatch.batchFlags
+type BatchHeader = recordBatch.BatchHeader
 
 /**
  * Validates a batch from `singleBatch`. The decompressed records may take `maxSectionBytes`, or `max.message.bytes` if
@@ -42,10 +45,17 @@ export function validateBatch(
   maxSectionBytes: number,
   partitionName: string,
 ): ValidBatch | BatchRejection {
-  const headerError = validateHeader(batch, config)
+  if (batch.length < recordBatch.batchHeaderBytes)
+    return recordBatch.baseOffset(batch) !== 0 ? rejectAtLog('INVALID_RECORD') : rejectBatch('CORRUPT_MESSAGE')
+  const header = recordBatch.readHeader(batch)
+  const headerError = validateHeader(batch, header, config)
   if (headerError !== undefined) return headerError
-  const section = sectionOf(batch, Math.min(Math.max(maxSectionBytes, config.maxMessageBytes), largestSectionBytes))
-  if (!Buffer.isBuffer(section)) return section
+  const maxBytes = Math.min(Math.max(maxSectionBytes, config.maxMessageBytes), largestSectionBytes)
+  const isCompressed = (header.attributes & flags.codec) !== 0
+  const section = isCompressed
+    ? decompressed(batch, maxBytes)
+    : viewOf(batch, recordBatch.batchHeaderBytes, batch.length)
+  if (!(section instanceof Uint8Array)) return section
   const structure = checkStructure(batch, section)
   if (structure.fault !== 'none') {
     // Kafka does not catch the exception that an invalid length causes, so it responds with UNKNOWN_SERVER_ERROR.
@@ -53,27 +63,26 @@ export function validateBatch(
   }
   if (config.maxRecordBytes !== Infinity && hasLargerRecord(batch, section, config.maxRecordBytes))
     return rejectAtLog('INVALID_RECORD', `a record takes more than ${config.maxRecordBytes} bytes when decompressed`)
-  if (needsRecordValidation(batch, structure, config, now)) {
+  if (needsRecordValidation(header, structure, config, now)) {
     const rejection = validateRecords(batch, section, config, now, partitionName)
     if (rejection !== undefined) return rejection
   }
-  return applyTopicConfig(batch, section, structure, config, now)
+  return applyTopicConfig(batch, header, section, structure, config, now)
 }
 
-function validateHeader(batch: Buffer, config: LogConfig): BatchRejection | undefined {
-  if (recordBatch.baseOffset(batch) !== 0) return rejectAtLog('INVALID_RECORD')
+function validateHeader(batch: Buffer, header: BatchHeader, config: LogConfig): BatchRejection | undefined {
+  const { attributes, recordCount: count } = header
+  if (header.baseOffset !== 0) return rejectAtLog('INVALID_RECORD')
   if (batch.length > config.maxMessageBytes) return rejectBatch('MESSAGE_TOO_LARGE')
-  if (batch.length < recordBatch.batchHeaderBytes || recordBatch.storedCrc(batch) !== recordBatch.computedCrc(batch))
-    return rejectBatch('CORRUPT_MESSAGE')
-  if (recordBatch.codecOf(batch) > lastCodec) return rejectAtLog('UNKNOWN_SERVER_ERROR')
-  const count = recordBatch.recordCount(batch)
-  if (count <= 0 || recordBatch.lastOffsetDelta(batch) !== count - 1) return rejectAtLog('INVALID_RECORD')
-  if (recordBatch.isControl(batch)) return rejectAtLog('INVALID_RECORD')
-  if (recordBatch.producerId(batch) >= 0 && recordBatch.baseSequence(batch) < 0) return rejectAtLog('INVALID_RECORD')
+  if (header.crc !== recordBatch.computedCrc(batch)) return rejectBatch('CORRUPT_MESSAGE')
+  if ((attributes & flags.codec) > lastCodec) return rejectAtLog('UNKNOWN_SERVER_ERROR')
+  if (count <= 0 || header.lastOffsetDelta !== count - 1) return rejectAtLog('INVALID_RECORD')
+  if ((attributes & flags.control) !== 0) return rejectAtLog('INVALID_RECORD')
+  if (header.producerId >= 0 && header.baseSequence < 0) return rejectAtLog('INVALID_RECORD')
   return undefined
 }
 
-function sectionOf(batch: Buffer, maxSectionBytes: number): Buffer | BatchRejection {
+function decompressed(batch: Buffer, maxSectionBytes: number): Buffer | BatchRejection {
   try {
     return recordsSection(batch, maxSectionBytes)
   } catch (error) {
@@ -97,10 +106,15 @@ function hasLargerRecord(batch: Buffer, section: Buffer, maxBytes: number): bool
 }
 
 /** Whether the records have to be validated one by one; false for almost every batch. */
-function needsRecordValidation(batch: Buffer, structure: RecordsStructure, config: LogConfig, now: Timestamp): boolean {
+function needsRecordValidation(
+  header: BatchHeader,
+  structure: RecordsStructure,
+  config: LogConfig,
+  now: Timestamp,
+): boolean {
   if (config.compacted && structure.firstNullKeyAt >= 0) return true
-  if (config.timestamps === 'LogAppendTime') return recordBatch.isLogAppendTime(batch)
-  const base = recordBatch.baseTimestamp(batch)
+  if (config.timestamps === 'LogAppendTime') return (header.attributes & flags.logAppendTime) !== 0
+  const base = header.baseTimestamp
   const newest = base + structure.maxTimestampDelta
   const oldest = base + structure.minTimestampDelta
   if (!Number.isSafeInteger(newest) || !Number.isSafeInteger(oldest)) return true
@@ -110,6 +124,7 @@ function needsRecordValidation(batch: Buffer, structure: RecordsStructure, confi
 /** Applies the topic's timestamp type and codec to the batch. */
 function applyTopicConfig(
   batch: Buffer,
+  header: BatchHeader,
   section: Buffer,
   structure: RecordsStructure,
   config: LogConfig,
@@ -117,8 +132,8 @@ function applyTopicConfig(
 ): ValidBatch | BatchRejection {
   const appendTime = config.timestamps === 'LogAppendTime'
   // -1 means no timestamp. Lower values are never stored.
-  const newest = appendTime ? now : Math.max(-1, recordBatch.baseTimestamp(batch) + structure.maxTimestampDelta)
-  const changes = recordBatch.maxTimestamp(batch) !== newest || recordBatch.isLogAppendTime(batch) !== appendTime
+  const newest = appendTime ? now : Math.max(-1, header.baseTimestamp + structure.maxTimestampDelta)
+  const changes = header.maxTimestamp !== newest || ((header.attributes & flags.logAppendTime) !== 0) !== appendTime
   if (changes) {
     recordBatch.setMaxTimestamp(batch, newest)
     recordBatch.setLogAppendTime(batch, appendTime)

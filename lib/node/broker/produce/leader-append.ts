@@ -7,6 +7,7 @@ import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Offset, Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import { buildMarker, type TransactionMarker } from '../../../common/transaction-marker.ts'
+import { Later } from '../../../io/later.ts'
 import type { ReplicaDriver } from '../replication/replica-driver.ts'
 
 /** The result of an append. */
@@ -15,19 +16,21 @@ export interface Appended {
   readonly baseOffset: Offset
   /** The end offset of the batch (exclusive). */
   readonly endOffset: Offset
+  readonly logStartOffset: Offset
   /** The leader epoch of the append. A later leader may have different records at these offsets. */
   readonly leaderEpoch: LeaderEpoch
   /** The timestamp of the original batch if this batch is a duplicate, or -1 otherwise. */
   readonly duplicateTimestamp: Timestamp
   /** Resolves with NONE when this replica has stored the batch, or with an error. */
-  readonly stored: Promise<ErrorName>
+  readonly stored: Later<ErrorName>
 }
 
-const alreadyStored: Promise<ErrorName> = Promise.resolve('NONE')
+const alreadyStored = Later.of<ErrorName>('NONE')
 
 /** Appends a batch that `validateBatch` accepted. The log keeps the buffer. */
 export function appendAsLeader(replica: ReplicaDriver, batch: Buffer): Appended {
-  const { role, log } = replica
+  const { log, state } = replica
+  const { role } = state
   assert(role.kind === 'leader', 'only a leader appends')
   const { leaderEpoch } = role
   const check = log.producers.check(batch)
@@ -37,8 +40,9 @@ export function appendAsLeader(replica: ReplicaDriver, batch: Buffer): Appended 
     case 'duplicate': {
       const { firstOffset: baseOffset, lastOffset, timestamp: duplicateTimestamp } = check.batch
       const endOffset = lastOffset + 1
-      const stored = replica.storedUpTo(endOffset)
-      return { error: 'NONE', baseOffset, endOffset, leaderEpoch, duplicateTimestamp, stored }
+      const { logStartOffset } = log
+      const stored = replica.writes.storedUpTo(endOffset)
+      return { error: 'NONE', baseOffset, endOffset, logStartOffset, leaderEpoch, duplicateTimestamp, stored }
     }
     case 'outOfOrder':
       return notAppended('OUT_OF_ORDER_SEQUENCE_NUMBER')
@@ -70,14 +74,21 @@ export function appendMarker(
 }
 
 function append(replica: ReplicaDriver, leaderEpoch: LeaderEpoch, batch: Buffer): Appended {
-  const baseOffset = replica.log.logEndOffset
-  recordBatch.setBaseOffset(batch, baseOffset)
-  recordBatch.setPartitionLeaderEpoch(batch, leaderEpoch)
-  const endOffset = recordBatch.nextOffset(batch)
-  const stored = replica.append(batch, endOffset)
-  return { error: 'NONE', baseOffset, endOffset, leaderEpoch, duplicateTimestamp: -1, stored }
+  const { logEndOffset: baseOffset, logStartOffset } = replica.log
+  recordBatch.assignOffset(batch, baseOffset, leaderEpoch)
+  const endOffset = recordBatch.readHeader(batch).nextOffset
+  const stored = replica.writes.append([batch], endOffset, batch.length)
+  return { error: 'NONE', baseOffset, endOffset, logStartOffset, leaderEpoch, duplicateTimestamp: -1, stored }
 }
 
 function notAppended(error: ErrorName): Appended {
-  return { error, baseOffset: -1, endOffset: -1, leaderEpoch: -1, duplicateTimestamp: -1, stored: alreadyStored }
+  return {
+    error,
+    baseOffset: -1,
+    endOffset: -1,
+    logStartOffset: -1,
+    leaderEpoch: -1,
+    duplicateTimestamp: -1,
+    stored: alreadyStored,
+  }
 }

@@ -13,11 +13,9 @@ export type Append = (part: ProducePartition, check?: () => BatchRejection | und
 
 /** Whether the producer marked the batch as part of a transaction. */
 export function isTransactionalBatch({ records }: ProducePartition): boolean {
-  return (
-    records.length >= recordBatch.batchHeaderBytes &&
-    recordBatch.magic(records) === recordBatch.currentMagic &&
-    recordBatch.isTransactional(records)
-  )
+  if (records.length < recordBatch.batchHeaderBytes) return false
+  const { magic, attributes } = recordBatch.readHeader(records)
+  return magic === recordBatch.currentMagic && (attributes & recordBatch.batchFlags.transactional) !== 0
 }
 
 /** Returns the results in partition order, or the rejection of the whole request. */

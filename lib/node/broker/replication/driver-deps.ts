@@ -1,7 +1,8 @@
 /** The dependencies of a ReplicaDriver: its partition, and the services that all replicas of a node share. */
-import type { Millis, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
+import type { NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { LogStore } from '../../../../storage/types.ts'
+import type { LogConfig } from '../log-config.ts'
 import type { ResolveConflict } from '../recovery/truncation-guard.ts'
 import type { FlushScheduler } from './flush-scheduler.ts'
 import type { IsrChanges } from './isr-changes.ts'
@@ -15,8 +16,7 @@ import type { ReplicaTicks } from './replica-ticks.ts'
 export interface ReplicaOwner {
   readonly topicPartition: TopicPartition
   readonly topicName: string
-  /** `flush.ms`: the maximum time before a record is flushed, or Infinity for no limit. */
-  readonly flushMs: Millis
+  readonly config: Pick<LogConfig, 'flushMs'>
   highWatermarkRaised(to: Offset): void
   /** Called when all in-sync replicas have flushed this log start. */
   lowWatermarkRaised(to: Offset): void

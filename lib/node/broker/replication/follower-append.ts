@@ -20,13 +20,14 @@ export function appendFault(
 ): string | undefined {
   const { result, fetchOffset, leaderEpoch } = response
   const endOffset = result.kind === 'records' ? result.endOffset : fetchOffset
-  let [nextOffset, epoch] = [fetchOffset, lastEpoch]
+  let nextOffset = fetchOffset
+  let epoch = lastEpoch
   for (const batch of batches) {
-    const fault = batchFault(batch)
+    if (batch.length < recordBatch.batchHeaderBytes) return `batch of ${batch.length} bytes is too short`
+    const header = recordBatch.readHeader(batch)
+    const fault = batchFault(batch, header)
     if (fault !== undefined) return fault
-    const base = recordBatch.baseOffset(batch)
-    const end = recordBatch.nextOffset(batch)
-    const batchEpoch = recordBatch.partitionLeaderEpoch(batch)
+    const { baseOffset: base, nextOffset: end, leaderEpoch: batchEpoch } = header
     // An empty log may start inside a batch, which is sent whole.
     const startsInside =
       nextOffset === fetchOffset && nextOffset === logStartOffset && base < nextOffset && end > nextOffset
@@ -40,17 +41,13 @@ export function appendFault(
   return nextOffset === endOffset ? undefined : `batches end at ${nextOffset}, expected ${endOffset}`
 }
 
-function batchFault(batch: Buffer): string | undefined {
-  if (batch.length < recordBatch.batchHeaderBytes) return `batch of ${batch.length} bytes is too short`
-  const bytes = recordBatch.batchSizeBytes(batch)
+function batchFault(batch: Buffer, header: recordBatch.BatchHeader): string | undefined {
+  const { sizeBytes: bytes, magic, baseOffset: base, lastOffsetDelta: delta } = header
   if (bytes !== batch.length) return `batch of ${batch.length} bytes has a length field of ${bytes}`
-  const magic = recordBatch.magic(batch)
   if (magic !== recordBatch.currentMagic) return `unsupported batch magic ${magic}`
-  const base = recordBatch.baseOffset(batch)
-  const delta = recordBatch.lastOffsetDelta(batch)
   if (base < 0 || delta < 0 || !Number.isSafeInteger(base + delta + 1))
     return `invalid offsets: base ${base}, last offset delta ${delta}`
-  if (recordBatch.storedCrc(batch) !== recordBatch.computedCrc(batch)) return `wrong checksum of the batch at ${base}`
+  if (header.crc !== recordBatch.computedCrc(batch)) return `wrong checksum of the batch at ${base}`
   return undefined
 }
 

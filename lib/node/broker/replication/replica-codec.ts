@@ -29,6 +29,7 @@ import type {
 } from '../../replication/fetch-messages.ts'
 import { MalformedMessageError, messageCodec } from '../../rpc/message-codec.ts'
 import type { Payload } from '../../rpc/types.ts'
+import type { StreamHandle } from './stream-frames.ts'
 
 /**
  * The follower's limits: `replica.fetch.wait.max.ms`, `replica.fetch.response.max.bytes`, `replica.fetch.max.bytes`.
@@ -54,12 +55,15 @@ export interface OfPartition {
 export interface ReceivedRequest {
   readonly request: SessionRequest<TopicPartition>
   readonly limits: SessionLimits | undefined
+  /** The handle of the stream that each changed position offers. Earlier releases offer none. */
+  readonly handles: readonly StreamHandle[]
 }
 
 /** A decoded response, with the batches of each of its partitions. */
 export interface ReceivedResponse {
   readonly response: SessionResponse<TopicPartition>
   readonly batches: readonly (readonly Buffer[])[]
+  readonly endedStreams: readonly StreamHandle[]
 }
 
 /**
@@ -100,6 +104,8 @@ const requestCodec = messageCodec(
      * omit it.
      */
     heldStartOffsets: [8, list(sint64)],
+    /** One stream handle for each row of `changed`. Earlier releases omit and ignore it, and so never get a stream. */
+    handles: [9, list(uint32)],
   }),
 )
 
@@ -123,11 +129,17 @@ const responseCodec = messageCodec(
      * rows of `partitions`.
      */
     leaderLogs: [6, list(message({ row: [1, uint32], leader: [2, leaderLog] }))],
+    /** The streams that the leader has ended. It sends nothing for their partitions until a request lists them. */
+    endedStreams: [7, list(uint32)],
   }),
 )
 
 /** Encodes a request. */
-export function encodeRequest(request: SessionRequest<OfPartition>, limits: SessionLimits | undefined): Payload {
+export function encodeRequest(
+  request: SessionRequest<OfPartition>,
+  limits: SessionLimits | undefined,
+  handles: readonly StreamHandle[] = [],
+): Payload {
   const { brokerEpoch, sessionId, sequence, seen, changed, forgotten } = request
   const positions = new Rows()
   const removed = new Rows()
@@ -158,6 +170,7 @@ export function encodeRequest(request: SessionRequest<OfPartition>, limits: Sess
     changed: positions.all,
     forgotten: removed.all,
     heldStartOffsets,
+    handles,
   })
   return { header, attachments: [] }
 }
@@ -176,8 +189,8 @@ export function decodeRequest({ header, attachments }: Payload): ReceivedRequest
   })
   const forgotten: TopicPartition[] = []
   eachRow(fields.forgotten, rowLengths.forgotten, (key) => forgotten.push(key))
-  const { brokerEpoch, sessionId, sequence, seen, limits } = fields
-  return { request: { brokerEpoch, sessionId, sequence, seen, changed, forgotten }, limits }
+  const { brokerEpoch, sessionId, sequence, seen, limits, handles } = fields
+  return { request: { brokerEpoch, sessionId, sequence, seen, changed, forgotten }, limits, handles }
 }
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] }
@@ -198,6 +211,7 @@ function positionAt(numbers: readonly number[], start: number): Mutable<FetchPos
 export function encodeResponse<Key extends OfPartition>(
   response: SessionResponse<Key>,
   batchesOf: (key: Key) => readonly Buffer[],
+  endedStreams: readonly StreamHandle[] = [],
 ): Payload {
   const { brokerEpoch, sessionId, sequence, unknown } = response
   const partitionRows = new Rows()
@@ -231,6 +245,7 @@ export function encodeResponse<Key extends OfPartition>(
       unknown,
       partitions: partitionRows.all,
       leaderLogs,
+      endedStreams,
     }),
     attachments,
   }
@@ -278,8 +293,8 @@ export function decodeResponse({ header, attachments }: Payload): ReceivedRespon
       fail(`row ${row} has information about the leader's log, but its result is neither diverging nor out of range`)
     partition.response = { ...partition.response, result: { ...result, leader } }
   }
-  const { brokerEpoch, sessionId, sequence, unknown } = fields
-  return { response: { brokerEpoch, sessionId, sequence, unknown, partitions }, batches }
+  const { brokerEpoch, sessionId, sequence, unknown, endedStreams } = fields
+  return { response: { brokerEpoch, sessionId, sequence, unknown, partitions }, batches, endedStreams }
 }
 
 function responseAt(numbers: readonly number[], start: number): FetchResponse {

@@ -88,6 +88,11 @@ export class ReplicaThrottle {
     this.#lists = new Map([...texts].map(([topicName, text]) => [topicName, parseThrottledReplicas(text)]))
   }
 
+  /** Whether any topic has throttled replicas. */
+  get isInUse(): boolean {
+    return this.#lists.size > 0
+  }
+
   /** Whether this node's replica is throttled. */
   appliesTo(topicName: string, { partition }: TopicPartition): boolean {
     return this.#lists.size > 0 && this.#lists.get(topicName)?.has(partition, this.#nodeId) === true

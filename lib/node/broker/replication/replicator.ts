@@ -16,12 +16,22 @@ export interface NextFetch {
 export interface Replica {
   readonly topicPartition: TopicPartition
   readonly topicName: string
+  readonly state: {
+    readonly highWatermark: Offset
+    readonly log: { readonly logStartOffset: Offset; readonly storedEndOffset: Offset }
+  }
+  /** Follower: false while the disk is too far behind for the leader to send records unasked. */
+  readonly acceptsPushes: boolean
   /** Follower: returns the next fetch, or undefined if the replica is not fetching. */
   nextFetch(): NextFetch | undefined
-  /** Follower: applies a response, and appends its batches after checking them. The replica keeps the buffers. */
+  /** Follower: applies a response, and appends its batches after checking them. It retains what it keeps. */
   applyResponse(response: FetchResponse, batches: readonly Buffer[]): void
   /** Leader: records that a follower is fetching at `position`. */
   updateFollower(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): void
+  /** Leader: whether a stream may be opened at the follower's last position. */
+  mayStream(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): boolean
+  /** Leader: records an acknowledgement in the stream that began at `opened`. */
+  followerHolds(from: NodeId, brokerEpoch: BrokerEpoch, opened: FetchPosition, heldEndOffset: Offset): void
   /**
    * Leader: returns the response for a follower at `position`, or undefined while there is nothing new. In a `records`
    * result, `endOffset` is the upper limit of what may be sent.
@@ -43,6 +53,10 @@ export interface Replicator {
   scheduleFetch(replica: Replica): void
   /** Signals that `pendingResponse` may have changed for any follower. */
   wakeFollowers(replica: Replica): void
+  /** Pushes the batches that a leader has just stored after `fetchOffset`. They are valid during the call. */
+  push(replica: Replica, fetchOffset: Offset, batches: readonly Buffer[]): void
+  /** Signals that a leader's epochs, replicas or brokers may have changed, which ends its streams. */
+  endStreams(replica: Replica): void
   /** Signals that the replica was closed. */
   remove(replica: Replica): void
 }

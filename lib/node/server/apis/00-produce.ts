@@ -10,14 +10,14 @@
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { batchHeaderBytes, codecOf, currentMagic, magic } from '../../../common/record-batch.ts'
-import { isInternalTopic } from '../../../config/internal-topics.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { ProducePartition, ProduceResult } from '../../broker/types.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { currentLeader, findPartition, findTopic, nodeEndpoints } from './shared/topics.ts'
+import { currentLeader, nodeEndpoints } from './shared/topics.ts'
 import { mayUseTransaction } from './shared/transactions.ts'
+import { WritableTopics } from './shared/writable-topics.ts'
 
 type Request = RequestOf<typeof produce>
 type Response = ResponseInput<typeof produce>
@@ -25,6 +25,8 @@ type PartitionResponse = Response['responses'][number]['partitionResponses'][num
 
 /** The only client id that Kafka lets write to internal topics, for repairs. */
 const adminClientId = '__admin_client'
+
+const none: readonly never[] = []
 
 /** A partition in the response: an error, or the index of the broker's result. */
 interface Slot {
@@ -40,18 +42,18 @@ interface Plan {
 }
 
 export function produceApi({ broker, quorum }: Services): ApiHandler {
+  const topics = new WritableTopics(quorum)
   return defineApi({
     schema: produce,
     overlaps: true,
+    releasesRequest: true,
     handle(request, context) {
       const { acks, timeoutMs, transactionalId } = request
       if (transactionalId !== null && !mayUseTransaction(context, 'write', transactionalId)) {
         if (acks === 0) return 'close'
         throw new ApiError('TRANSACTIONAL_ID_AUTHORIZATION_FAILED')
       }
-      const image = quorum.image
-      const plan = planProduce(request, image, context)
-      if (plan.partitions.length === 0) return buildResponse(request, plan, [], image, context)
+      const plan = planProduce(request, topics, context)
       const pending = broker.produce({
         acks,
         timeoutMs,
@@ -60,7 +62,7 @@ export function produceApi({ broker, quorum }: Services): ApiHandler {
         knowsAbortable: context.apiVersion >= 11,
         partitions: plan.partitions,
       })
-      return pending.then((results) => buildResponse(request, plan, results, quorum.image, context))
+      return pending.map((results) => buildResponse(request, plan, results, quorum, context))
     },
     errorResponse(request, error) {
       return {
@@ -74,16 +76,18 @@ export function produceApi({ broker, quorum }: Services): ApiHandler {
   })
 }
 
-function planProduce(request: Request, image: MetadataImage, context: RequestContext): Plan {
+function planProduce(request: Request, topics: WritableTopics, context: RequestContext): Plan {
   const plan: Plan = { partitions: [], topics: [] }
-  for (const { name, topicId, partitionData } of request.topicData) {
-    const topic = findTopic(image, { name, topicId }, context.apiVersion >= 13, context, 'write')
+  for (const topicData of request.topicData) {
+    const { name, topicId, partitionData } = topicData
+    const topic = topics.find(topicData, context.apiVersion >= 13, context)
     const slots: Slot[] = []
     for (const { index, records } of partitionData) {
-      const { found, error } = findPartition(topic, index)
-      if (topic.found === undefined || found === undefined) {
-        slots.push({ index, error, at: -1 })
-      } else if (isInternalTopic(topic.found.name) && context.clientId !== adminClientId) {
+      if (typeof topic === 'string') {
+        slots.push({ index, error: topic, at: -1 })
+      } else if (topic.image.partitions[index] === undefined) {
+        slots.push({ index, error: 'UNKNOWN_TOPIC_OR_PARTITION', at: -1 })
+      } else if (topic.isInternal && context.clientId !== adminClientId) {
         slots.push({ index, error: 'INVALID_TOPIC_EXCEPTION', at: -1 })
       } else if (records === null) {
         // Kafka sends no response at all if the records are null. Samsa returns an error instead.
@@ -91,13 +95,13 @@ function planProduce(request: Request, image: MetadataImage, context: RequestCon
       } else if (context.apiVersion < 7 && isZstd(records)) {
         slots.push({ index, error: 'UNSUPPORTED_COMPRESSION_TYPE', at: -1 })
       } else {
-        const part: ProducePartition = { topicPartition: { topicId: topic.found.topicId, partition: index }, records }
+        const part: ProducePartition = { topicPartition: { topicId: topic.image.topicId, partition: index }, records }
         // If a partition is listed twice, only the last entry is used, as in Kafka.
         const duplicate =
           partitionData.length > 1 ? slots.findIndex((slot) => slot.index === index && slot.at >= 0) : -1
         const slot = slots[duplicate]
         if (slot !== undefined) plan.partitions[slot.at] = part
-        else slots.push({ index, error, at: plan.partitions.push(part) - 1 })
+        else slots.push({ index, error: 'NONE', at: plan.partitions.push(part) - 1 })
       }
     }
     if (slots.length > 0) plan.topics.push({ name, topicId, slots })
@@ -114,7 +118,7 @@ function buildResponse(
   request: Request,
   plan: Plan,
   results: readonly ProduceResult[],
-  image: MetadataImage,
+  quorum: Services['quorum'],
   context: RequestContext,
 ): Response | 'none' | 'close' {
   if (request.acks === 0) {
@@ -122,19 +126,34 @@ function buildResponse(
       results.some(({ error }) => error !== 'NONE') || plan.topics.some(({ slots }) => slots.some(({ at }) => at < 0))
     return failed ? 'close' : 'none'
   }
-  const leaders = new Set<number>()
-  const responses = plan.topics.map(({ name, topicId, slots }) => ({
-    name,
-    topicId,
-    partitionResponses: slots.map((slot) => {
-      const result = results[slot.at]
-      return result === undefined ? failure(slot.index, slot.error) : partitionResponse(result, image, leaders)
-    }),
-  }))
-  return { responses, nodeEndpoints: nodeEndpoints(image, leaders, context.listener) }
+  let leaders: Set<number> | undefined
+  const responses: Response['responses'][number][] = []
+  for (const { name, topicId, slots } of plan.topics) {
+    const partitionResponses: PartitionResponse[] = []
+    for (const { index, error, at } of slots) {
+      const result = results[at]
+      if (result === undefined) partitionResponses.push(failure(index, error))
+      else if (result.error !== 'NONE')
+        partitionResponses.push(rejection(result, quorum.image, (leaders ??= new Set())))
+      else {
+        const { baseOffset, logAppendTimeMs, logStartOffset } = result
+        partitionResponses.push({
+          index,
+          errorCode: 0,
+          baseOffset,
+          logAppendTimeMs,
+          logStartOffset,
+          recordErrors: none,
+        })
+      }
+    }
+    responses.push({ name, topicId, partitionResponses })
+  }
+  if (leaders === undefined) return { responses, nodeEndpoints: none }
+  return { responses, nodeEndpoints: nodeEndpoints(quorum.image, leaders, context.listener) }
 }
 
-function partitionResponse(result: ProduceResult, image: MetadataImage, leaders: Set<number>): PartitionResponse {
+function rejection(result: ProduceResult, image: MetadataImage, leaders: Set<number>): PartitionResponse {
   const { topicPartition, error, message, baseOffset, logAppendTimeMs, logStartOffset, recordErrors } = result
   const response: PartitionResponse = {
     index: topicPartition.partition,

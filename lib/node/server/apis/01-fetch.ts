@@ -62,7 +62,7 @@ export function fetchApi(services: Services): ApiHandler {
   return defineApi({
     schema: fetch,
     waits: true,
-    async handle(request, context) {
+    handle(request, context) {
       const { isolationLevel } = request
       if (isolationLevel !== 0 && isolationLevel !== 1) return errorResponse(request, 'UNKNOWN_SERVER_ERROR')
       const scope = fetchSessions.begin(
@@ -86,22 +86,20 @@ export function fetchApi(services: Services): ApiHandler {
         return buildResponse(scope, partitionResponses, new Set<number>(), quorum.image, context)
       }
       const plan = planOf(scope.partitions, context)
-      const results =
-        plan.partitions.length === 0
-          ? []
-          : await broker.fetch(
-              {
-                maxWaitMs: Math.max(0, request.maxWaitMs),
-                minBytes: request.minBytes,
-                maxBytes: Math.min(request.maxBytes, context.usage?.fetchBytes ?? Infinity),
-                isolation: isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
-                rack: request.rackId,
-                fromFollower: context.apiVersion >= firstVersionFromFollowers,
-                partitions: plan.partitions,
-              },
-              context.signal,
-            )
-      return merge(scope, plan, results, quorum.image, context)
+      if (plan.partitions.length === 0) return merge(scope, plan, [], quorum.image, context)
+      const pending = broker.fetch(
+        {
+          maxWaitMs: Math.max(0, request.maxWaitMs),
+          minBytes: request.minBytes,
+          maxBytes: Math.min(request.maxBytes, context.usage?.fetchBytes ?? Infinity),
+          isolation: isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
+          rack: request.rackId,
+          fromFollower: context.apiVersion >= firstVersionFromFollowers,
+          partitions: plan.partitions,
+        },
+        context.signal,
+      )
+      return pending.map((results) => merge(scope, plan, results, quorum.image, context))
     },
     errorResponse: errorResponse,
   })
@@ -174,6 +172,9 @@ function merge(
   context: RequestContext,
 ): Response {
   const leaders = new Set<number>()
+  const batches: Buffer[] = []
+  for (const { records } of results) for (const batch of records) batches.push(batch)
+  if (batches.length > 0) context.releaseWhenSent?.(batches)
   let resultIndex = 0
   const partitionResponses = scope.partitions.map((requestedPartition, i) => {
     const error = plan.errors[i] ?? 'UNKNOWN_SERVER_ERROR'
@@ -196,7 +197,8 @@ function buildResponse(
   const { session, kind, partitions } = scope
   const responses: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = []
   let last: (typeof responses)[number] | undefined
-  for (const [i, requestedPartition] of partitions.entries()) {
+  for (let i = 0; i < partitions.length; i++) {
+    const requestedPartition = partitions[i] as RequestedPartition
     const response = partitionResponses[i] as PartitionResponse
     const isChanged = session?.update(requestedPartition, toPartitionUpdate(response)) ?? true
     if (kind === 'incremental' && !isChanged) continue

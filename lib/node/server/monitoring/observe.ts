@@ -1,10 +1,16 @@
 /** Observes requests for metrics and logging. An error in an observer is logged, and never changes the response. */
 import type { Logger } from '../../../common/deps.ts'
+import { Later } from '../../../io/later.ts'
 
 /** Receives the outcome of a request. */
 export interface Observer<T> {
   answered(response: T): void
   failed(error: unknown): void
+}
+
+/** Logs the error of an observer. */
+export function logObserverError(logger: Logger, error: unknown): void {
+  logger.error({ err: error }, 'could not count or log a request')
 }
 
 /** Runs `handle` and returns its result. `observer` is notified before any caller that awaits the result. */
@@ -13,7 +19,7 @@ export function observe<A>(handle: () => A, observer: Observer<Awaited<A>>, logg
     try {
       call()
     } catch (error) {
-      logger.error({ err: error }, 'could not count or log a request')
+      logObserverError(logger, error)
     }
   }
   let response: A
@@ -23,13 +29,10 @@ export function observe<A>(handle: () => A, observer: Observer<Awaited<A>>, logg
     notify(() => observer.failed(error))
     throw error
   }
-  if (response instanceof Promise) {
-    void response.then(
-      (settled: Awaited<A>) => notify(() => observer.answered(settled)),
-      (error: unknown) => notify(() => observer.failed(error)),
-    )
-  } else {
-    notify(() => observer.answered(response as Awaited<A>))
-  }
+  const answered = (settled: Awaited<A>): void => notify(() => observer.answered(settled))
+  const failed = (error: unknown): void => notify(() => observer.failed(error))
+  if (response instanceof Later) (response as Later<Awaited<A>>).listen(answered, failed)
+  else if (response instanceof Promise) void response.then(answered, failed)
+  else answered(response as Awaited<A>)
   return response
 }

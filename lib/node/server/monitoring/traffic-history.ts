@@ -57,7 +57,8 @@ export class TrafficHistory {
   }
 
   #countsOf(topicId: TopicId): TrafficCounts {
-    this.#advance()
+    const elapsedMs = this.#clock.now() - this.#start
+    if (elapsedMs < 0 || elapsedMs >= intervalMs) this.#advance()
     let counts = this.#current.get(topicId)
     if (counts === undefined) this.#current.set(topicId, (counts = noTraffic()))
     return counts

@@ -3,9 +3,11 @@
  * response or a closed connection. The same applies to a request that fails unexpectedly, whose error is logged.
  */
 import type { Authorizer } from '../../authorizer/authorizer.ts'
+import { retain } from '../../../common/buffer-pool.ts'
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
+import { Later } from '../../../io/later.ts'
 import { decodeRequest, encodeResponse, readRequestHeader, type RequestHeader } from '../../../protocol/frames.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import { inRange, type ResponseInput, type ApiSchema } from '../../../protocol/schema.ts'
@@ -13,7 +15,7 @@ import { fetch } from '../../../protocol/schemas/01-fetch.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
 import { apiVersions } from '../../../protocol/schemas/18-api-versions.ts'
 import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
-import type { ApiResponse, ApiHandler, RequestContext } from '../handler.ts'
+import type { ApiResponse, ApiHandler, Eventually, RequestContext } from '../handler.ts'
 import { messageOf } from '../apis/shared/error-messages.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
 
@@ -27,7 +29,10 @@ export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' |
 }
 
 /** The part of a dispatcher that a connection uses. */
-export type RequestDispatcher = Pick<Dispatcher, 'overlaps' | 'waits' | 'dispatch'>
+export type RequestDispatcher = Pick<Dispatcher, 'traitsOf' | 'dispatch'>
+
+/** How a connection treats the requests of an API. */
+export type RequestTraits = Pick<ApiHandler, 'overlaps' | 'waits' | 'releasesRequest'>
 
 /** Limits memory usage if clients keep changing their client ids. */
 const maxLoggedRejections = 1000
@@ -49,21 +54,16 @@ export class Dispatcher {
     this.#throttling = throttling
   }
 
-  /** Whether the request in `frame` belongs to an API whose requests may run concurrently on one connection. */
-  overlaps(frame: Buffer): boolean {
-    return this.#handlerOf(frame)?.overlaps === true
-  }
-
-  /** Whether the response to `frame` may wait for other clients. */
-  waits(frame: Buffer): boolean {
-    return this.#handlerOf(frame)?.waits === true
+  /** Returns the traits of the API that the request in `frame` belongs to, if it is supported. */
+  traitsOf(frame: Buffer): RequestTraits | undefined {
+    return frame.length < 2 ? undefined : this.#handlers.get(((frame[0] as number) << 8) | (frame[1] as number))
   }
 
   /**
    * Handles one request. All order-dependent work happens before this method returns. It throws only if even the error
    * response cannot be built, in which case the connection must be closed.
    */
-  dispatch(frame: Buffer, connection: ConnectionContext): Reply | Promise<Reply> {
+  dispatch(frame: Buffer, connection: ConnectionContext): Eventually<Reply> {
     let header: RequestHeader
     let request: unknown
     let handler: ApiHandler | undefined
@@ -81,27 +81,41 @@ export class Dispatcher {
     const { apiVersion, clientId } = header
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
-    const { principal, host, listener, remote, signal } = connection
+    const { principal, host, listener, remote, signal, releaseWhenSent } = connection
     const authorizer = this.#authorizer
     // The fields are listed explicitly, because a spread followed by other fields takes V8 several microseconds.
-    const context = { principal, host, listener, remote, signal, apiVersion, clientId, authorizer, usage }
-    const exchange: Exchange = { handler, header, request, context, connection, bytes: frame.length }
+    const context = {
+      principal,
+      host,
+      listener,
+      remote,
+      signal,
+      releaseWhenSent,
+      apiVersion,
+      clientId,
+      authorizer,
+      usage,
+    }
+    const exchange: Exchange = {
+      handler,
+      header,
+      request,
+      context,
+      connection,
+      frame,
+      startedAt: handler.timing?.now(),
+    }
     let response
     try {
       response = handler.handle(request, context)
     } catch (error) {
       return this.#failed(exchange, error)
     }
-    if (!(response instanceof Promise)) return this.#reply(exchange, response)
+    if (!(response instanceof Later || response instanceof Promise)) return this.#reply(exchange, response)
     usage?.wait()
-    return response.then(
-      (settled) => this.#reply(exchange, settled),
-      (error: unknown) => this.#failed(exchange, error),
-    )
-  }
-
-  #handlerOf(frame: Buffer): ApiHandler | undefined {
-    return frame.length < 2 ? undefined : this.#handlers.get(frame.readInt16BE(0))
+    const reply = this.#reply.bind(this, exchange)
+    const failed = this.#failed.bind(this, exchange)
+    return response instanceof Later ? response.map(reply, failed) : response.then(reply, failed)
   }
 
   #reply(exchange: Exchange, response: ApiResponse<unknown>): Reply {
@@ -113,35 +127,32 @@ export class Dispatcher {
   }
 
   #encode(exchange: Exchange, response: ApiResponse<unknown>): Reply {
-    return exchange.context.usage === undefined
-      ? this.#encodeResponse(exchange, response)
-      : this.#throttled(exchange, exchange.context.usage, response)
+    if (exchange.startedAt !== undefined) exchange.handler.timing?.finished(exchange.startedAt)
+    exchange.startedAt = undefined
+    const { usage } = exchange.context
+    return usage === undefined ? encodeReply(exchange, response) : this.#throttled(exchange, usage, response)
   }
 
   /** Encodes a response. If the client has exceeded a quota, throttles the connection and sets the throttle time. */
   #throttled(exchange: Exchange, usage: RequestUsage, response: ApiResponse<unknown>): Reply {
     usage.resume()
-    const reply = this.#encodeResponse(exchange, response)
+    const reply = encodeReply(exchange, response)
     const { schema } = exchange.handler
-    if (schema === produce) usage.produced(exchange.bytes)
+    if (schema === produce) usage.produced(exchange.frame.length)
     if ((schema === fetch || schema === shareFetch) && typeof reply !== 'string')
       usage.fetched(reply.reduce((sum, { length }) => sum + length, 0))
     const pauseMs = usage.finish()
     if (pauseMs === 0) return reply
     exchange.connection.pause(pauseMs)
     return typeof response === 'object' && response !== null
-      ? this.#encodeResponse(exchange, { ...response, throttleTimeMs: pauseMs })
+      ? encodeReply(exchange, { ...response, throttleTimeMs: pauseMs })
       : reply
-  }
-
-  #encodeResponse(exchange: Exchange, response: ApiResponse<unknown>): Reply {
-    if (response === 'none' || response === 'close') return response
-    const { handler, header } = exchange
-    return encodeResponse(handler.schema, header.apiVersion, header.correlationId, response as ResponseInput<ApiSchema>)
   }
 
   #failed(exchange: Exchange, error: unknown): Reply {
     const { handler, request, context } = exchange
+    // The handler may have left work behind that still reads the request.
+    retain(exchange.frame)
     if (error instanceof ApiError)
       return this.#encode(exchange, handler.errorResponse(request, error.error, error.message, context))
     this.#logger.error(
@@ -196,12 +207,18 @@ export class Dispatcher {
   }
 }
 
+function encodeReply({ handler, header }: Exchange, response: ApiResponse<unknown>): Reply {
+  if (response === 'none' || response === 'close') return response
+  return encodeResponse(handler.schema, header.apiVersion, header.correlationId, response as ResponseInput<ApiSchema>)
+}
+
 interface Exchange {
   readonly handler: ApiHandler
   readonly header: RequestHeader
   readonly request: unknown
   readonly context: RequestContext
   readonly connection: ConnectionContext
-  /** Size of the request frame. */
-  readonly bytes: number
+  readonly frame: Buffer
+  /** Undefined if the API is not timed, or the time has been recorded. */
+  startedAt: Millis | undefined
 }

@@ -53,7 +53,7 @@ export class RequestMemory {
   finish(bytes: number): void {
     this.#processing--
     this.#held -= bytes
-    this.#resumeReaders()
+    if (this.#blocked.size > 0) this.#resumeReaders()
   }
 
   /** Whether `reader` may continue reading; if not, its `resumeReading` is called later. */

@@ -1,7 +1,7 @@
 /** The node's handlers for requests from other nodes. */
 import { unreachable } from '../../../common/assert.ts'
 import type { NodeId } from '../../../common/ids.ts'
-import type { Payload, PeerHandlers, PeerIdentity, PeerService } from '../../rpc/types.ts'
+import type { Payload, PeerHandlers, PeerIdentity, PeerService, StreamLink } from '../../rpc/types.ts'
 
 /** A listener for connections to other nodes. `disconnected` is also called after each failed attempt to connect. */
 export interface ConnectionListener {
@@ -11,7 +11,8 @@ export interface ConnectionListener {
 
 /** Serves the replicas of other brokers. */
 export interface ReplicaHandlers extends ConnectionListener {
-  request(from: PeerIdentity, payload: Payload): Promise<Payload>
+  request(from: PeerIdentity, payload: Payload, link: StreamLink | undefined): Promise<Payload>
+  streamFrame(from: PeerIdentity, frame: Buffer, link: StreamLink): void
 }
 
 /** Handles the requests about transactions and share groups from other brokers. */
@@ -19,6 +20,7 @@ export type CoordinatorHandlers = Readonly<Record<'transaction' | 'share', (payl
 
 /** Passes requests from other nodes to the quorum, or to the broker once it has started. */
 export class PeerRouter implements PeerHandlers {
+  streamFrame: PeerHandlers['streamFrame']
   readonly #quorum: PeerHandlers
   readonly #listeners: ConnectionListener[] = []
   readonly #connected = new Set<NodeId>()
@@ -32,6 +34,7 @@ export class PeerRouter implements PeerHandlers {
   /** Sets the handlers for follower fetches. While they are undefined, fetches are rejected. */
   serveReplicas(replicas: ReplicaHandlers | undefined): void {
     this.#replicas = replicas
+    this.streamFrame = replicas?.streamFrame.bind(replicas)
   }
 
   /** Sets the handlers for transactions and share groups. While they are undefined, such requests are rejected. */
@@ -50,13 +53,15 @@ export class PeerRouter implements PeerHandlers {
     if (service === 'raft' || service === 'controller') this.#quorum.message(from, service, payload)
   }
 
-  request(from: PeerIdentity, service: PeerService, payload: Payload): Promise<Payload> {
+  request(from: PeerIdentity, service: PeerService, payload: Payload, link?: StreamLink): Promise<Payload> {
     switch (service) {
       case 'raft':
       case 'controller':
         return this.#quorum.request(from, service, payload)
       case 'replica':
-        return this.#replicas?.request(from, payload) ?? Promise.reject(new Error('no broker is running on this node'))
+        return (
+          this.#replicas?.request(from, payload, link) ?? Promise.reject(new Error('no broker is running on this node'))
+        )
       case 'transaction':
       case 'share':
         return this.#coordinators?.[service](payload) ?? Promise.reject(new Error('no broker is running on this node'))

@@ -1,18 +1,24 @@
 /** Measures request latency per API, from the decoded request to its response, including long-poll waits. */
-import type { Clock, Logger } from '../../../common/deps.ts'
+import type { Millis } from '../../../common/ids.ts'
+import type { Clock } from '../../../common/deps.ts'
 import type { Sample } from '../../http/metrics/families.ts'
-import type { ApiHandler } from '../../server/handler.ts'
-import { observe } from '../../server/monitoring/observe.ts'
+import type { ApiHandler, RequestTiming } from '../../server/handler.ts'
 
 /** The inclusive upper bounds of the histogram buckets, in milliseconds. */
 const boundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000] as const
 
 /** The latency histogram of one API. */
-class Histogram {
+class Histogram implements RequestTiming {
+  readonly now: () => Millis
   readonly counts = new Array<number>(boundsMs.length + 1).fill(0)
   sumMs = 0
 
-  add(ms: number): void {
+  constructor(clock: Clock) {
+    this.now = clock.monotonic.bind(clock)
+  }
+
+  finished(startedAt: Millis): void {
+    const ms = this.now() - startedAt
     let bucket = 0
     while (bucket < boundsMs.length && ms > (boundsMs[bucket] as number)) bucket++
     this.counts[bucket] = (this.counts[bucket] as number) + 1
@@ -29,18 +35,11 @@ export class RequestTimes {
     this.#clock = clock
   }
 
-  /** Wraps a handler so that its requests are timed. */
-  measure(api: ApiHandler, logger: Logger): ApiHandler {
-    const histogram = new Histogram()
-    this.#byApi.set(api.schema.name, histogram)
-    return {
-      ...api,
-      handle: (request, context) => {
-        const startedAt = this.#clock.monotonic()
-        const end = (): void => histogram.add(this.#clock.monotonic() - startedAt)
-        return observe(() => api.handle(request, context), { answered: end, failed: end }, logger)
-      },
-    }
+  /** Returns a handler whose requests are timed. */
+  measure(api: ApiHandler): ApiHandler {
+    const timing = new Histogram(this.#clock)
+    this.#byApi.set(api.schema.name, timing)
+    return { ...api, timing }
   }
 
   /** Yields the histogram samples in seconds, omitting APIs that have had no requests. */

@@ -5,7 +5,7 @@ import type { FetchRequest, FetchResult } from '../../../../lib/node/broker/type
 import type { TopicPartition } from '../../../../lib/common/ids.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize } from '../batches.ts'
-import { waitForBytes } from '../../../../lib/node/broker/fetch/fetch-wait.ts'
+import { FetchWaits } from '../../../../lib/node/broker/fetch/fetch-wait.ts'
 import { Partition } from '../../../../lib/node/broker/partition.ts'
 import {
   type FetchOptions,
@@ -368,7 +368,9 @@ t.test('a completed delayed fetch removes its callbacks', async (t) => {
   const watching = new Set<object>()
   partition.watch = (reader) => void watching.add(reader)
   partition.unwatch = (reader) => void watching.delete(reader)
-  const wait = waitForBytes(clock, [{ partition, endOffset: 0, room: 10 }], false, 1, 500, never)
+  const now = clock.monotonic()
+  const request = { partitions: [{ partition, endOffset: 0, room: 10 }], committedOnly: false, missingBytes: 1 }
+  const wait = new Promise((done) => new FetchWaits(clock).wait({ ...request, deadline: now + 500, done }, never, now))
   t.equal(watching.size, 1)
   clock.advance(500)
   t.equal(await wait, 'expiredUnchanged')

@@ -42,14 +42,12 @@ t.test('a fetch of a thousand idle partitions is cheap, and costs nothing while 
     broker.fetch({ ...request, partitions: [partitions[i % 1000]!] }, never),
   )
   await turns(1)
-  t.equal(clock.timers, 5001)
+  t.equal(clock.timers, 2, 'the fetches of one connection share a timer')
+  let completed = 0
+  for (const waiter of waiters) waiter.listen(() => completed++)
   await produce({ ...first, partition: 7 }, batchOf(1))
   await turns(1)
-  t.equal(
-    clock.timers,
-    5001 - 5 + 2,
-    'only fetches of the partition wake; two other timers are for the high watermark checkpoint and ticks',
-  )
+  t.equal(completed, 5, 'only fetches of the partition wake')
   clock.advance(500)
   const results = (await Promise.all(waiters)).flat()
   t.equal(results.filter((r) => r.records.length === 1).length, 5)

@@ -1,53 +1,25 @@
 /**
- * Limits the work for one replicated Produce. The test counts operations instead of measuring time, and stops the
- * nodes' clock so that heartbeats and other background work do not affect the counts.
+ * Limits the work for one replicated Produce, which determines its CPU time (docs/adr/0005-push-replication.md). The
+ * test counts calls instead of measuring time, so it does not depend on the speed of the machine.
  */
-import { createHook } from 'node:async_hooks'
+import { once } from 'node:events'
+import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import type { Clock } from '../../../../lib/common/deps.ts'
-import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
+import { systemRandom } from '../../../../lib/common/system-deps.ts'
+import { buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
 import { freePort } from '../../../../lib/tools/local-cluster/port-search.ts'
 import { connectTo, createTopicOn } from '../../../bench/target.ts'
-import { batchOf, testNode } from '../../server/node.ts'
+import { temporaryDirectory } from '../../../storage/stores.ts'
+import { startChild } from '../../../support/children.ts'
 
-/** The real clock, except that time stands still and timers wait between `pause` and `resume`. */
-class PausableClock implements Clock {
-  startedTimers = 0
-  #pausedAt: number | undefined
-  readonly #due = new Set<() => void>()
+const fixture = 'dist-test/node/broker/produce/counted-node.fixture.js'
+const requests = 500
 
-  now = () => systemClock.now()
-  monotonic = () => this.#pausedAt ?? systemClock.monotonic()
-
-  after(delayMs: number, callback: () => void) {
-    this.startedTimers++
-    const fire = (): void => callback()
-    const timer = systemClock.after(delayMs, () => (this.#pausedAt === undefined ? fire() : this.#due.add(fire)))
-    return {
-      cancel: () => {
-        timer.cancel()
-        this.#due.delete(fire)
-      },
-    }
-  }
-
-  pause(): void {
-    this.#pausedAt = systemClock.monotonic()
-  }
-
-  resume(): void {
-    this.#pausedAt = undefined
-    for (const fire of this.#due) fire()
-    this.#due.clear()
-  }
-}
-
-/** Starts a controller that is also a broker, and two more brokers. Returns their addresses. */
-async function startBrokers(t: Test, clock: Clock): Promise<string[]> {
-  const controllerPort = await freePort()
-  const clusterId = systemRandom.uuid()
-  const addresses: string[] = []
+/** Starts a controller that is also a broker, and two more brokers, with the features that `samsa up` enables. */
+async function startNodes(t: Test) {
+  const [folder, controllerPort, clusterId] = [temporaryDirectory(), await freePort(), systemRandom.uuid()]
+  const nodes = []
   for (const id of [1, 2, 3]) {
     const configs = {
       'node.id': String(id),
@@ -55,51 +27,62 @@ async function startBrokers(t: Test, clock: Clock): Promise<string[]> {
       listeners: `PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:${id === 1 ? controllerPort : await freePort()}`,
       'controller.listener.names': 'CONTROLLER',
       'controller.quorum.bootstrap.servers': id === 1 ? '' : `127.0.0.1:${controllerPort}`,
-      'controlled.shutdown.enable': 'false',
+      'log.dirs': join(folder, `node-${id}`),
+      'chaos.enabled': 'true',
+      'samsa.http.listener': `http://127.0.0.1:${await freePort()}`,
     }
-    addresses.push(`127.0.0.1:${(await testNode(t, configs, { clock, clusterId })).port}`)
+    const child = await startChild(process.execPath, [fixture, JSON.stringify(configs), clusterId], {
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    })
+    t.teardown(() => (child.process.kill('SIGKILL'), child.ended))
+    const next = async () => {
+      const exited = child.ended.then(() => Promise.reject(new Error(`node ${id} has exited: ${child.stderr()}`)))
+      return (await Promise.race([once(child.process, 'message'), exited]))[0]
+    }
+    const { port } = await next()
+    nodes.push({ address: `127.0.0.1:${port}`, ask: (command: string) => (child.process.send(command), next()) })
   }
-  return addresses
+  return nodes
 }
 
-t.test('a replicated Produce needs a limited number of timers, callbacks and promises', async (t) => {
-  const clock = new PausableClock()
-  const addresses = await startBrokers(t, clock)
+t.test('a small replicated Produce runs a limited amount of code, without timers or promises', async (t) => {
+  const nodes = await startNodes(t)
+  const addresses = nodes.map(({ address }) => address)
   const [leader] = await createTopicOn({ name: 'the cluster', addresses, pids: [] }, 'orders', 1)
   const wire = await connectTo(leader?.address ?? '')
   t.teardown(() => wire.close())
-  const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: batchOf('one record') }] }]
-  const write = async (): Promise<number | undefined> => {
-    const { responses } = await wire.request(produce, 9, {
-      transactionalId: null,
-      acks: -1,
-      timeoutMs: 30_000,
-      topicData,
-    })
-    return responses[0]?.partitionResponses[0]?.baseOffset
+  let sequence = 0
+  const write = async (count: number): Promise<void> => {
+    for (const end = sequence + count; sequence < end; sequence++) {
+      const records = buildBatch([{ value: Buffer.alloc(100), timestamp: 1 }], {
+        producerId: 7,
+        producerEpoch: 0,
+        baseSequence: sequence,
+      })
+      const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }]
+      const request = { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData }
+      const [response] = (await wire.request(produce, 10, request)).responses[0]?.partitionResponses ?? []
+      if (response?.errorCode !== 0 || response.baseOffset !== sequence) throw new Error(JSON.stringify(response))
+    }
   }
-  await write()
+  const askAll = (command: string) => Promise.all(nodes.map(({ ask }) => ask(command)))
+  await write(100)
+  await askAll('pause')
+  await write(100)
+  await askAll('pause')
 
-  const requests = 100
-  const created = new Map<string, number>()
-  const hook = createHook({ init: (_, type) => created.set(type, (created.get(type) ?? 0) + 1) })
-  clock.pause()
-  clock.startedTimers = 0
-  hook.enable()
-  let lastOffset
-  for (let i = 0; i < requests; i++) lastOffset = await write()
-  hook.disable()
-  const timers = clock.startedTimers
-  clock.resume()
+  await write(requests)
+  const calls: (readonly [string, number])[][] = await askAll('calls')
+  const total = Math.round(calls.flat().reduce((sum, [, count]) => sum + count, 0) / requests)
+  t.ok(total <= 1600, `${total} calls on the three nodes; the limit is 1,600`)
+  const onLeader = (calls[addresses.indexOf(leader?.address ?? '')] ?? []).filter(([, count]) => count > requests / 2)
+  const functions = onLeader.map(([name, count]) => `${name} ${Math.round(count / requests)}`).join(', ')
+  t.ok(onLeader.length <= 250, `${onLeader.length} functions on the leader; the limit is 250`, { functions })
 
-  t.equal(lastOffset, requests)
-  // Each limit applies to the sum over the leader, both followers and the test's client.
-  for (const [what, total, limit] of [
-    ['timers', timers, 3],
-    ['setImmediate callbacks', created.get('Immediate'), 5],
-    ['promises', created.get('PROMISE'), 45],
-  ] as const) {
-    const perRequest = Math.round((total ?? NaN) / requests)
-    t.ok(perRequest <= limit, `${perRequest} ${what} per request; the limit is ${limit}`)
+  await write(requests)
+  const resources: Record<string, number>[] = await askAll('resources')
+  for (const kind of ['timers', 'Immediate', 'TickObject', 'PROMISE']) {
+    const count = resources.reduce((sum, counts) => sum + (counts[kind] ?? 0), 0)
+    t.equal(Math.round(count / requests), 0, `no ${kind} for a request`)
   }
 })

@@ -55,6 +55,10 @@ export class MemoryReplicator implements Replicator {
     this.#schedule()
   }
 
+  /** This replicator has no streams. */
+  push(): void {}
+  endStreams(): void {}
+
   remove(replica: Replica): void {
     this.#changed.delete(replica)
     for (const session of this.#leaders.values()) session.setPosition(partitionKey(replica.topicPartition), undefined)

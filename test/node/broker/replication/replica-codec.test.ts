@@ -60,14 +60,15 @@ t.test('requests and responses survive a round trip', async (t) => {
       random.below(2) === 0
         ? undefined
         : { maxWaitMs: random.below(1000), maxBytes: random.below(2 ** 31), maxPartitionBytes: random.below(2 ** 31) }
-    const request = decodeRequest(encodeRequest({ ...numbers, seen, changed, forgotten }, limits))
+    const handles = changed.map(() => random.below(2 ** 32))
+    const request = decodeRequest(encodeRequest({ ...numbers, seen, changed, forgotten }, limits, handles))
     const plain = {
       ...numbers,
       seen,
       changed: changed.map(({ key, position }) => ({ key: key.topicPartition, position })),
       forgotten: forgotten.map((key) => key.topicPartition),
     }
-    if (!t.strictSame(request, { request: plain, limits }, repeat)) return
+    if (!t.strictSame(request, { request: plain, limits, handles }, repeat)) return
 
     const batches = new Map<OfPartition, readonly Buffer[]>()
     const result = (key: OfPartition, fetchOffset: number): FetchResult => {

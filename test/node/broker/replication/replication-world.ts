@@ -110,7 +110,7 @@ export class ModelReplica implements Replica {
       result.kind !== 'records'
     )
       return
-    for (const batch of batches) this.log.push(batch)
+    for (const batch of batches) this.log.push(Buffer.from(batch))
     this.leaderHighWatermark = Math.max(this.leaderHighWatermark, result.highWatermark)
     if (!this.holdStore && this.storeMs === 0) this.stored = this.log.length
     if (this.storeMs > 0) this.#home.clock.after(this.storeMs, () => this.holdStore || this.store())

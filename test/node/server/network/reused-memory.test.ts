@@ -3,7 +3,6 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
-import { release, ReusableMemory } from '../../../../lib/common/reusable-memory.ts'
 import { buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
 import { fetchOnce, writeBatches } from '../../../support/topics.ts'
@@ -12,22 +11,6 @@ import { createTopic, testNode } from '../node.ts'
 const partitions = 3
 const batchesEach = 30
 const recordBytes = 40_000
-
-t.test('a buffer is reused only after all of it has been sent, exactly once and in order', async (t) => {
-  const memory = new ReusableMemory()
-  const first = memory.take(100_000)
-  const second = memory.take(100_000)
-  t.not(second.buffer, first.buffer)
-  release(first.subarray(0, 50_000))
-  t.not(memory.take(100_000).buffer, first.buffer, 'half of it is not sent yet')
-  release(first.subarray(50_000))
-  const again = memory.take(120_000)
-  t.equal(again.buffer, first.buffer)
-  t.equal(again.length, 120_000)
-  release(second.subarray(0, 50_000))
-  release(second.subarray(0, 50_000))
-  t.not(memory.take(100_000).buffer, second.buffer, 'a part was sent twice')
-})
 
 t.test('slow and fast readers both receive exactly the data that was written', async (t) => {
   const seed = chooseSeed()

@@ -12,7 +12,8 @@ import { inRange } from '../../../../protocol/schema.ts'
 import { saslHandshake } from '../../../../protocol/schemas/17-sasl-handshake.ts'
 import { apiVersions } from '../../../../protocol/schemas/18-api-versions.ts'
 import { saslAuthenticate } from '../../../../protocol/schemas/36-sasl-authenticate.ts'
-import type { ConnectionContext, Reply, RequestDispatcher } from '../../network/dispatch.ts'
+import type { Eventually } from '../../handler.ts'
+import type { ConnectionContext, Reply, RequestDispatcher, RequestTraits } from '../../network/dispatch.ts'
 import type { SaslExchange, SaslStep } from './exchange.ts'
 
 /** The SASL settings of a listener. */
@@ -48,6 +49,8 @@ interface Session {
   readonly mechanism: string
   readonly principal: string
   readonly expiresAt: Millis
+  /** The connection's context with this principal. It is created for the first request. */
+  context?: ConnectionContext
 }
 
 /** Authenticates one connection, and then passes its requests to the dispatcher. */
@@ -64,15 +67,11 @@ export class SaslAuthenticator implements RequestDispatcher {
     this.#outcome = outcome
   }
 
-  overlaps(frame: Buffer): boolean {
-    return this.#session !== undefined && this.#exchange === undefined && this.#dispatcher.overlaps(frame)
+  traitsOf(frame: Buffer): RequestTraits | undefined {
+    return this.#session !== undefined && this.#exchange === undefined ? this.#dispatcher.traitsOf(frame) : undefined
   }
 
-  waits(frame: Buffer): boolean {
-    return this.#session !== undefined && this.#exchange === undefined && this.#dispatcher.waits(frame)
-  }
-
-  dispatch(frame: Buffer, connection: ConnectionContext): Reply | Promise<Reply> {
+  dispatch(frame: Buffer, connection: ConnectionContext): Eventually<Reply> {
     const session = this.#session
     const exchange = this.#exchange
     if (exchange?.isRaw === true) return this.#proceed(exchange, frame, connection, undefined)
@@ -81,7 +80,7 @@ export class SaslAuthenticator implements RequestDispatcher {
       if (key === saslHandshake.key) return this.#handleSaslRequest(frame, connection)
       if (key === apiVersions.key) return this.#dispatcher.dispatch(frame, connection)
       if (session !== undefined && this.#options.clock.monotonic() < session.expiresAt)
-        return this.#dispatcher.dispatch(frame, { ...connection, principal: session.principal })
+        return this.#dispatcher.dispatch(frame, (session.context ??= { ...connection, principal: session.principal }))
     } else if (key === saslAuthenticate.key) {
       return this.#handleSaslRequest(frame, connection)
     }

@@ -1,0 +1,111 @@
+/**
+ * Reference-counted buffers for large reads from sockets and from the disk. Without the pool, every read would allocate
+ * new pages and increase garbage collection.
+ *
+ * A view of a pooled buffer is valid for as long as its holder has a reference. Code that keeps a view after the call
+ * that passed it must `retain` it. Releasing is optional: a buffer that is never released is garbage collected instead
+ * of reused. All functions accept other buffers too, and ignore them.
+ */
+import { assert } from './assert.ts'
+
+/** Only buffers within this size range are pooled. */
+const smallestBytes = 16 << 10
+const largestBytes = 8 << 20
+
+interface Block {
+  readonly memory: Buffer
+  /** The pool holds free blocks weakly, so that an idle node returns their memory. */
+  readonly weak: WeakRef<Buffer>
+  references: number
+}
+
+const blocks = new WeakMap<ArrayBufferLike, Block>()
+/** Free blocks by size. The most recently freed one is last, and is the most likely to be in the CPU's cache. */
+const free = new Map<number, WeakRef<Buffer>[]>()
+let poisons = false
+
+/** Makes the pool overwrite released buffers, so that a test fails as soon as one is used too late. */
+export function poisonReleasedBuffers(): void {
+  poisons = true
+}
+
+/** Buffer's constructor for views, which skips the argument checks that make `subarray` and `allocUnsafe` slow. */
+const BufferView = (Buffer as typeof Buffer & { readonly [Symbol.species]: ViewConstructor })[Symbol.species]
+type ViewConstructor = new (memory: ArrayBufferLike, byteOffset: number, length: number) => Buffer
+
+/** Like `bytes.subarray(start, end)`, for a range that is within `bytes`. */
+export function viewOf(bytes: Uint8Array, start: number, end: number): Buffer {
+  if (start < 0 || end < start || end > bytes.length)
+    throw new RangeError(`${start} to ${end} of ${bytes.length} bytes`)
+  return new BufferView(bytes.buffer, bytes.byteOffset + start, end - start)
+}
+
+/** Small buffers are cut from a shared slab, which is never reused. */
+const slabBytes = 8 << 10
+const largestSlabPiece = slabBytes >> 1
+let slab: ArrayBufferLike = new ArrayBuffer(0)
+let slabLeft = 0
+
+/** Like `Buffer.allocUnsafe`: returns an uninitialized buffer that is not pooled. */
+export function allocate(bytes: number): Buffer {
+  if (bytes > largestSlabPiece) return Buffer.allocUnsafeSlow(bytes)
+  if (bytes >= slabLeft) {
+    slab = Buffer.allocUnsafeSlow(slabBytes).buffer
+    slabLeft = slabBytes
+  }
+  slabLeft -= bytes
+  return new BufferView(slab, slabLeft, bytes)
+}
+
+/** Returns an uninitialized buffer with one reference. */
+export function takeBuffer(bytes: number): Buffer {
+  if (bytes < smallestBytes || bytes > largestBytes) return allocate(bytes)
+  // There are four sizes for each power of two, because batches are often slightly larger than one.
+  const step = 1 << (29 - Math.clz32(bytes))
+  const size = Math.ceil(bytes / step) * step
+  const block = takeFree(size) ?? newBlock(size)
+  block.references = 1
+  return viewOf(block.memory, 0, bytes)
+}
+
+function takeFree(size: number): Block | undefined {
+  const list = free.get(size)
+  while (list !== undefined && list.length > 0) {
+    const memory = list.pop()?.deref()
+    if (memory !== undefined) return blocks.get(memory.buffer)
+  }
+  return undefined
+}
+
+function newBlock(size: number): Block {
+  const memory = Buffer.allocUnsafeSlow(size)
+  const block = { memory, weak: new WeakRef(memory), references: 0 }
+  blocks.set(memory.buffer, block)
+  return block
+}
+
+/** Adds a reference to the buffer that `bytes` is a view of. */
+export function retain(bytes: Uint8Array): void {
+  const block = blocks.get(bytes.buffer)
+  if (block === undefined) return
+  assert(block.references > 0, 'a released buffer must not be retained')
+  block.references++
+}
+
+/** Removes a reference. After the last one, the buffer is overwritten. */
+export function release(bytes: Uint8Array): void {
+  const block = blocks.get(bytes.buffer)
+  if (block === undefined) return
+  assert(block.references > 0, 'a buffer must not be released more often than it was retained')
+  if (--block.references > 0) return
+  const { memory, weak } = block
+  if (poisons) memory.fill(0xdb)
+  const list = free.get(memory.length)
+  if (list === undefined) free.set(memory.length, [weak])
+  else list.push(weak)
+}
+
+/** Whether `bytes` is a view of a pooled buffer. */
+export function isPooled(bytes: Uint8Array): boolean {
+  return blocks.has(bytes.buffer)
+}

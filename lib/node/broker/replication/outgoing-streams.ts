@@ -1,0 +1,226 @@
+/**
+ * The leader's side of the streams to one follower node (docs/adr/0005-push-replication.md). A stream pushes each batch
+ * of a partition as soon as the leader has stored it. It handles only the steady state. Anything else ends the stream,
+ * and the follower's next fetch determines how replication continues.
+ */
+import { retain } from '../../../common/buffer-pool.ts'
+import { BadFrameError } from '../../../common/frame-splitter.ts'
+import type { BrokerEpoch, Millis, NodeId, Offset } from '../../../common/ids.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
+import { readHeader } from '../../../common/record-batch.ts'
+import { Task } from '../../../io/pass.ts'
+import type { FetchPosition } from '../../replication/fetch-messages.ts'
+import type { StreamLink } from '../../rpc/types.ts'
+import type { Replica } from './replicator.ts'
+import { decodeAcks, encodePushHeader, type StreamHandle } from './stream-frames.ts'
+
+/** The maximum number of bytes that may wait in the leader's memory for a follower to read them. */
+const windowBytes = 4 << 20
+
+/** The stream of one partition. */
+export interface OutgoingStream {
+  readonly owner: OutgoingStreams
+  /** Called when the leader ends the stream. If it was active, the follower's last position is outdated. */
+  readonly ended: (wasActive: boolean) => void
+  readonly replica: Replica
+  readonly handle: StreamHandle
+  /** The follower's position when the stream was opened. The stream is valid only in its epochs. */
+  readonly opened: FetchPosition
+  /** The end of the records that were pushed. */
+  endOffset: Offset
+  /** The leader's offsets as the follower will know them. */
+  highWatermark: Offset
+  logStartOffset: Offset
+  /** `waiting` until the first push, so that an idle partition costs nothing. */
+  state: 'waiting' | 'active' | 'ended'
+  /** Whether the follower has acknowledged anything since the last sweep. */
+  isAlive: boolean
+  /** Whether the stream is listed for an update of the offsets, and whether it has pushed since the last round. */
+  isListed: boolean
+  hasPushed: boolean
+}
+
+/** The follower, and the timing of its streams. */
+export interface StreamOptions {
+  readonly follower: NodeId
+  readonly brokerEpoch: BrokerEpoch
+  readonly link: StreamLink
+  /** An active stream ends if nothing is acknowledged for one such period, whether it is idle or has lost a frame. */
+  readonly sweepMs: Millis
+  /** A new high watermark waits at least this long for a batch to carry it. */
+  readonly offsetUpdateDelayMs: Millis
+}
+
+/** The open streams of each leader replica, to all followers. The lists are replaced instead of changed. */
+export type StreamIndex = Map<Replica, readonly OutgoingStream[]>
+
+/** The streams on one connection. */
+export class OutgoingStreams {
+  readonly link: StreamLink
+  readonly #options: StreamOptions
+  readonly #clock: Clock
+  readonly #index: StreamIndex
+  readonly #open = new Set<OutgoingStream>()
+  readonly #active = new Map<StreamHandle, OutgoingStream>()
+  #sweep: Timer | undefined
+  #offsetUpdates: OutgoingStream[] = []
+  #offsetUpdateTimer: Timer | undefined
+  // The frames of this pass
+  #pieces: Buffer[] = []
+  #batches: Buffer[] = []
+  #queuedBytes = 0
+  readonly #send = new Task(this.#sendFrames.bind(this))
+
+  constructor(options: StreamOptions, clock: Clock, index: StreamIndex) {
+    this.link = options.link
+    this.#options = options
+    this.#clock = clock
+    this.#index = index
+  }
+
+  /** Whether another batch may be pushed. */
+  get hasRoom(): boolean {
+    return this.link.unsentBytes + this.#queuedBytes < windowBytes
+  }
+
+  /** Opens a stream at a position that the replica has accepted. */
+  open(replica: Replica, handle: StreamHandle, opened: FetchPosition, ended: OutgoingStream['ended']): OutgoingStream {
+    const stream: OutgoingStream = {
+      owner: this,
+      ended,
+      replica,
+      handle,
+      opened,
+      endOffset: opened.fetchOffset,
+      highWatermark: replica.state.highWatermark,
+      logStartOffset: replica.state.log.logStartOffset,
+      state: 'waiting',
+      isAlive: true,
+      isListed: false,
+      hasPushed: false,
+    }
+    this.#open.add(stream)
+    this.#index.set(replica, [...(this.#index.get(replica) ?? []), stream])
+    return stream
+  }
+
+  /** Pushes stored batches that follow `fetchOffset` in the leader's log, or ends the stream if it cannot. */
+  push(stream: OutgoingStream, fetchOffset: Offset, batches: readonly Buffer[]): void {
+    if (fetchOffset !== stream.endOffset || !this.hasRoom) return this.end(stream)
+    for (const batch of batches) this.#queue(stream, batch)
+  }
+
+  /** Handles a change of the replica's stored end, high watermark or log start. */
+  wake(stream: OutgoingStream): void {
+    const { highWatermark, log } = stream.replica.state
+    // Records were stored without being pushed, such as the writes of an earlier leader epoch.
+    if (log.storedEndOffset !== stream.endOffset) return this.end(stream)
+    if (stream.isListed || (highWatermark === stream.highWatermark && log.logStartOffset === stream.logStartOffset))
+      return
+    stream.isListed = true
+    this.#offsetUpdates.push(stream)
+    this.#offsetUpdateTimer ??= this.#scheduleOffsetUpdates()
+  }
+
+  /** Applies an ack frame, unless it has arrived on another connection. Throws BadFrameError. */
+  acknowledge(frame: Buffer, link: StreamLink): void {
+    if (link !== this.link) return
+    const { follower, brokerEpoch } = this.#options
+    for (const { handle, heldEndOffset } of decodeAcks(frame)) {
+      // The stream may have ended while the acknowledgement was in flight.
+      const stream = this.#active.get(handle)
+      if (stream === undefined) continue
+      if (heldEndOffset < 0 || heldEndOffset > stream.endOffset)
+        throw new BadFrameError(`acknowledgement of offset ${heldEndOffset}, but ${stream.endOffset} was pushed`)
+      stream.isAlive = true
+      stream.replica.followerHolds(follower, brokerEpoch, stream.opened, heldEndOffset)
+    }
+  }
+
+  end(stream: OutgoingStream): void {
+    const wasActive = stream.state === 'active'
+    this.drop(stream)
+    stream.ended(wasActive)
+  }
+
+  endAll(): void {
+    for (const stream of this.#open) this.end(stream)
+  }
+
+  /** Ends a stream that the follower has already given up. */
+  drop(stream: OutgoingStream): void {
+    if (stream.state === 'active') this.#active.delete(stream.handle)
+    stream.state = 'ended'
+    this.#open.delete(stream)
+    const others = this.#index.get(stream.replica)?.filter((other) => other !== stream) ?? []
+    if (others.length > 0) this.#index.set(stream.replica, others)
+    else this.#index.delete(stream.replica)
+  }
+
+  close(): void {
+    this.#sweep?.cancel()
+    this.#offsetUpdateTimer?.cancel()
+    for (const stream of this.#open) this.drop(stream)
+  }
+
+  #queue(stream: OutgoingStream, batch: Buffer | undefined): void {
+    const { highWatermark, log } = stream.replica.state
+    const { logStartOffset } = log
+    const { handle, endOffset: fetchOffset } = stream
+    if (stream.state === 'waiting') this.#activate(stream)
+    stream.highWatermark = highWatermark
+    stream.logStartOffset = logStartOffset
+    stream.hasPushed = true
+    this.#pieces.push(encodePushHeader({ handle, fetchOffset, highWatermark, logStartOffset, batch }))
+    this.#send.schedule()
+    if (batch === undefined) return
+    stream.endOffset = readHeader(batch).nextOffset
+    retain(batch)
+    this.#pieces.push(batch)
+    this.#batches.push(batch)
+    this.#queuedBytes += batch.length
+  }
+
+  #sendFrames(): void {
+    const pieces = this.#pieces
+    const batches = this.#batches
+    this.#pieces = []
+    this.#batches = []
+    this.#queuedBytes = 0
+    this.link.sendFrames(pieces, batches)
+  }
+
+  #activate(stream: OutgoingStream): void {
+    stream.state = 'active'
+    this.#active.set(stream.handle, stream)
+    this.#sweep ??= this.#scheduleSweep()
+  }
+
+  #scheduleSweep(): Timer {
+    return this.#clock.after(this.#options.sweepMs, () => {
+      for (const stream of this.#active.values()) {
+        if (stream.isAlive) stream.isAlive = false
+        else this.end(stream)
+      }
+      this.#sweep = this.#active.size > 0 ? this.#scheduleSweep() : undefined
+    })
+  }
+
+  #scheduleOffsetUpdates(): Timer {
+    return this.#clock.after(this.#options.offsetUpdateDelayMs, () => {
+      this.#offsetUpdates = this.#offsetUpdates.filter((stream) => this.#updateOffsets(stream))
+      this.#offsetUpdateTimer = this.#offsetUpdates.length > 0 ? this.#scheduleOffsetUpdates() : undefined
+    })
+  }
+
+  /** Sends the offsets unless the stream is busy, so that its next batch will carry them. Returns true in that case. */
+  #updateOffsets(stream: OutgoingStream): boolean {
+    if (stream.state === 'ended') return false
+    const { highWatermark, log } = stream.replica.state
+    const isOutdated = highWatermark !== stream.highWatermark || log.logStartOffset !== stream.logStartOffset
+    stream.isListed = isOutdated && stream.hasPushed
+    if (isOutdated && !stream.hasPushed) this.#queue(stream, undefined)
+    stream.hasPushed = false
+    return stream.isListed
+  }
+}
