@@ -12,9 +12,11 @@ import {
 } from '../../../../lib/node/broker/replication/replication-service.ts'
 import { emptyImage, type MetadataDelta, type MetadataImage } from '../../../../lib/node/metadata/image.ts'
 import type { FetchResponse, FetchPosition, FetchResult } from '../../../../lib/node/replication/fetch-messages.ts'
+import { frameKinds } from '../../../../lib/node/rpc/peer-frames.ts'
 import { PeerError, type Payload, type Peers } from '../../../../lib/node/rpc/types.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { ModelLink } from './model-link.ts'
 
 /** The name of the only topic. */
 export const topicName = 'orders'
@@ -24,6 +26,8 @@ const epoch = 7
 /** The services that a model replica needs from its node. */
 export interface ModelHome {
   readonly clock: Clock
+  /** Whether leaders may open streams. */
+  readonly hasLinks?: boolean
   replicationOf(nodeId: NodeId): ReplicationService
 }
 
@@ -51,6 +55,7 @@ export class ModelReplica implements Replica {
   /** Batches below this offset are read from disk. */
   cachedFrom: Offset = 0
   failing = false
+  acceptsPushes = true
   reads = 0
 
   constructor(partition: number, nodeId: NodeId, home: ModelHome) {
@@ -63,7 +68,12 @@ export class ModelReplica implements Replica {
     return this.#home.replicationOf(this.nodeId)
   }
 
+  get state() {
+    return { highWatermark: this.highWatermark, log: { logStartOffset: 0, storedEndOffset: this.stored } }
+  }
+
   lead(leaderEpoch = epoch): void {
+    this.#replication.endStreams(this)
     Object.assign(this, { role: 'leader', leader: this.nodeId, leaderEpoch })
     this.heldOffsets.clear()
     this.#replication.scheduleFetch(this)
@@ -78,6 +88,7 @@ export class ModelReplica implements Replica {
   append(...batches: readonly Buffer[]): void {
     this.log.push(...batches)
     this.stored = this.log.length
+    this.#replication.push(this, this.stored - batches.length, batches)
     this.#replication.wakeFollowers(this)
   }
 
@@ -126,6 +137,15 @@ export class ModelReplica implements Replica {
     this.#replication.wakeFollowers(this)
   }
 
+  mayStream(_from: NodeId, _brokerEpoch: number, position: FetchPosition): boolean {
+    return this.role === 'leader' && position.leaderEpoch === this.leaderEpoch && this.#home.hasLinks === true
+  }
+
+  followerHolds(from: NodeId, brokerEpoch: number, opened: FetchPosition, heldEndOffset: Offset): void {
+    // The epoch is not checked, so that the tests show whether the streams end by themselves.
+    this.updateFollower(from, brokerEpoch, { ...opened, leaderEpoch: this.leaderEpoch, heldEndOffset })
+  }
+
   pendingResponse(_from: NodeId, _brokerEpoch: number, position: FetchPosition): FetchResult | undefined {
     if (this.role !== 'leader' || position.leaderEpoch > this.leaderEpoch) return undefined
     if (position.leaderEpoch < this.leaderEpoch) return { kind: 'refused', error: 'FENCED_LEADER_EPOCH' }
@@ -170,7 +190,7 @@ interface WorldNode {
 
 /** A recorded message. */
 export interface Seen {
-  readonly kind: 'request' | 'response' | 'refusal'
+  readonly kind: 'request' | 'response' | 'refusal' | 'push' | 'ack'
   readonly from: NodeId
   readonly to: NodeId
   readonly bytes: number
@@ -207,6 +227,8 @@ export class ReplicaWorld implements ModelHome {
   /** Returns whether a message is lost. */
   lose: (message: Seen) => boolean = () => false
   latencyMs = 1
+  hasLinks = false
+  readonly #links = new Map<string, ModelLink>()
   settings = plainSettings
   isr: readonly NodeId[] = [1, 2, 3]
   readonly #nodes = new Map<NodeId, WorldNode>()
@@ -235,6 +257,23 @@ export class ReplicaWorld implements ModelHome {
     let replica = replicas.get(partition)
     if (replica === undefined) replicas.set(partition, (replica = new ModelReplica(partition, nodeId, this)))
     return replica
+  }
+
+  /** Returns the end of the data connection between two nodes on which `from` sends. */
+  link(from: NodeId, to: NodeId): ModelLink {
+    const link =
+      this.#links.get(`${from}>${to}`) ??
+      new ModelLink((frames) => {
+        const bytes = frames.reduce((sum, { length }) => sum + length, 0)
+        const message: Seen = { kind: frames[0]?.[0] === frameKinds.push ? 'push' : 'ack', from, to, bytes }
+        this.seen.push(message)
+        if (this.lose(message)) return
+        this.clock.after(this.latencyMs, () => {
+          for (const frame of frames) this.replicationOf(to).streamFrame({ nodeId: from }, frame, this.link(to, from))
+        })
+      })
+    this.#links.set(`${from}>${to}`, link)
+    return link
   }
 
   /** Restarts a node. Its replicas start empty unless `keep` is true. */
@@ -359,7 +398,7 @@ export class ReplicaWorld implements ModelHome {
           if (note('request', id, to, payload)) return
           travel(() => {
             this.node(to)
-              .replication.request(identity, payload)
+              .replication.request(identity, payload, this.hasLinks ? this.link(to, id) : undefined)
               .then(
                 (response) => {
                   if (!note('response', to, id, response)) travel(() => resolve(response))
