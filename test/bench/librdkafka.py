@@ -17,7 +17,7 @@ def connect(producer, topic):
     producer.flush(30)
 
 
-def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, seconds):
+def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, seconds, settings=None):
     """Writes as fast as possible for some seconds."""
     producer = Producer(
         {
@@ -29,6 +29,7 @@ def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, se
             "compression.type": codec,
             "queue.buffering.max.messages": 200_000,
             "queue.buffering.max.kbytes": 32_768,
+            **(settings or {}),
         }
     )
     failures = []
@@ -57,10 +58,11 @@ def produce(servers, topic, partitions, acks, recordBytes, batchBytes, codec, se
     return {"bytes": records * recordBytes, "seconds": time.monotonic() - begun}
 
 
-def round_trips(servers, topic, recordBytes, seconds):
+def round_trips(servers, topic, recordBytes, seconds, settings=None):
     """Writes one record at a time, each after the acknowledgement of the previous one."""
     producer = Producer(
         {"bootstrap.servers": servers, "acks": -1, "enable.idempotence": True, "linger.ms": 0, "socket.nagle.disable": True}
+        | (settings or {})
     )
     value = os.urandom(recordBytes)
 

@@ -42,8 +42,9 @@ export const partitionsOf = (leaders: readonly Leader[]): number =>
 
 /** Returns a client that runs librdkafka through a Python interpreter with the confluent-kafka package. */
 export function librdkafka(python: string): LoadClient {
-  const run = async <T>(deed: string, { addresses }: Target, job: object): Promise<T> => {
-    const words = [resolve('test/bench/librdkafka.py'), JSON.stringify({ deed, servers: addresses.join(','), ...job })]
+  const run = async <T>(deed: string, { addresses, clientSettings }: Target, job: object): Promise<T> => {
+    const description = JSON.stringify({ deed, servers: addresses.join(','), settings: clientSettings, ...job })
+    const words = [resolve('test/bench/librdkafka.py'), description]
     const { stdout } = await promisify(execFile)(python, words, { maxBuffer: 1 << 30 })
     return JSON.parse(stdout) as T
   }

@@ -4,7 +4,7 @@ import { baseOffset, nextOffset, partitionLeaderEpoch } from '../../lib/common/r
 import { LeaderEpochs } from '../../storage/log/leader-epochs.ts'
 import { ProducerStates } from '../../storage/log/producer-states.ts'
 import { TransactionIndex } from '../../storage/log/transaction-index.ts'
-import type { LogSegment, LogSlice, LogStore, PartitionLog } from '../../storage/types.ts'
+import type { LogSegment, LogSlice, LogStore, PartitionLog, WriteDone } from '../../storage/types.ts'
 
 /** A partition log that tracks offsets but stores no batches. */
 class NullLog implements PartitionLog {
@@ -33,6 +33,10 @@ class NullLog implements PartitionLog {
     }
     this.storedEndOffset = this.logEndOffset
     return Promise.resolve()
+  }
+
+  write(batches: readonly Buffer[], done: WriteDone): void {
+    void this.append(batches).then(() => done(undefined))
   }
 
   readCached(from: number): LogSlice {
@@ -109,6 +113,7 @@ export function nullLogs(): LogStore {
   return {
     state: 'open',
     isStalled: false,
+    unstoredBytes: 0,
     partitions: () => [...logs.values()].map((log) => log.topicPartition),
     open: (topicPartition) => {
       let log = logs.get(keyOf(topicPartition))

@@ -1,4 +1,4 @@
-/** Replicas without logs, for measuring replication between nodes in isolation. */
+/** Replicas without logs, for measuring the fetch protocol between nodes in isolation. They never use streams. */
 import type { NodeId, Offset, TopicPartition } from '../../lib/common/ids.ts'
 import { ReplicationService } from '../../lib/node/broker/replication/replication-service.ts'
 import type { Replica, Replicator } from '../../lib/node/broker/replication/replicator.ts'
@@ -15,6 +15,7 @@ const topicId = 'AAAAAAAAAAAAAAAAAAAAAg'
 export class NullReplica implements Replica {
   readonly topicPartition: TopicPartition
   readonly topicName = 'bench'
+  readonly acceptsPushes = false
   readonly #leader: NodeId | undefined
   readonly #replicator: Replicator
   readonly #followers: number

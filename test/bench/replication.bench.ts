@@ -1,5 +1,5 @@
 /**
- * Measures replication between three nodes without stores. One node leads all partitions; a batch is acknowledged when
+ * Measures fetching between three nodes without stores. One node leads all partitions; a batch is acknowledged when
  * both followers have it. CPU time is the total of all three processes.
  *
  *   npm run build:test && node dist-test/bench/replication.bench.js

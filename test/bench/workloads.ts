@@ -1,7 +1,8 @@
 /** The workloads on which warm clusters are compared. Every write uses `acks=all`. */
+import type { Latencies, SteadyLoad } from './latency.ts'
 import type { BulkClient, LoadClient } from './load-client.ts'
 import { createTopicOn, deleteTopicOn, type Leader, quantile, settledCpuSeconds, type Target } from './target.ts'
-import type { Amount, Load } from './throughput.ts'
+import type { Amount, Load, RoundTrips } from './throughput.ts'
 
 /** The results of one run of a workload. */
 export interface Trial {
@@ -57,10 +58,26 @@ async function withCpu<T>({ pids }: Target, work: () => Promise<T>): Promise<rea
   return [result, (await settledCpuSeconds(pids, 200)) - before]
 }
 
-async function measureThroughput(target: Target, work: () => Promise<Amount>): Promise<Trial> {
+/** Returns the throughput of `work`, and the nodes' CPU time per GB. */
+export async function measureThroughput(target: Target, work: () => Promise<Amount>): Promise<Trial> {
   const [{ bytes, seconds }, cpu] = await withCpu(target, work)
   const cost = cpu / (bytes / 1e9)
   return { cost, results: { 'MB/s': bytes / 1e6 / seconds, 'CPU s/GB': cost } }
+}
+
+/** Returns the rate of `work`, and the nodes' CPU time per record. */
+export async function measureRoundTrips(target: Target, work: () => Promise<RoundTrips>): Promise<Trial> {
+  const [{ records, seconds }, cpu] = await withCpu(target, work)
+  const cost = (cpu * 1e6) / records
+  return { cost, results: { 'round trips/s': records / seconds, 'CPU µs/record': cost } }
+}
+
+/** Returns the latency of the acknowledgements in `work`, and the nodes' CPU time per record. */
+export async function measureLatency(target: Target, load: SteadyLoad, work: () => Promise<Latencies>): Promise<Trial> {
+  const [{ acknowledged }, cpu] = await withCpu(target, work)
+  const cost = (cpu * 1e6) / (load.recordsPerSecond * (load.warmUpSeconds + load.seconds))
+  const [p50, p99] = [quantile(acknowledged, 0.5), quantile(acknowledged, 0.99)]
+  return { cost, results: { 'p50 latency, ms': p50, 'p99 latency, ms': p99, 'CPU µs/record': cost } }
 }
 
 const bulkLoad = (topic: string, batchBytes: number, seconds: number): Load => ({
@@ -74,12 +91,9 @@ const bulkLoad = (topic: string, batchBytes: number, seconds: number): Load => (
 
 function roundTrips({ client, seconds }: WorkloadSettings): Workload {
   const run = (target: Target): Promise<Trial> =>
-    withTopic(target, 1, async (topic, leaders) => {
-      const load = { topic, recordBytes: 100, seconds }
-      const [done, cpu] = await withCpu(target, () => client.writeOneAtATime(target, load, leaders))
-      const cost = (cpu * 1e6) / done.records
-      return { cost, results: { 'round trips/s': done.records / done.seconds, 'CPU µs/record': cost } }
-    })
+    withTopic(target, 1, (topic, leaders) =>
+      measureRoundTrips(target, () => client.writeOneAtATime(target, { topic, recordBytes: 100, seconds }, leaders)),
+    )
   return { title: `one 100 B record at a time (${client.name})`, prepare: (target) => ({ run: () => run(target) }) }
 }
 
@@ -124,13 +138,10 @@ function readBack({ bulkClient, partitions, seconds, readBytes }: WorkloadSettin
 
 function pipelined({ client, partitions, seconds, recordsPerSecond }: WorkloadSettings): Workload {
   const run = (target: Target): Promise<Trial> =>
-    withTopic(target, partitions, async (topic, leaders) => {
+    withTopic(target, partitions, (topic, leaders) => {
       // The first second is not measured, because the client is still connecting to the nodes.
       const load = { topic, partitions, recordBytes, recordsPerSecond, warmUpSeconds: 1, seconds }
-      const [{ acknowledged }, cpu] = await withCpu(target, () => client.writeSteadily(target, load, leaders))
-      const cost = (cpu * 1e6) / (recordsPerSecond * (load.warmUpSeconds + seconds))
-      const [p50, p99] = [quantile(acknowledged, 0.5), quantile(acknowledged, 0.99)]
-      return { cost, results: { 'p50 latency, ms': p50, 'p99 latency, ms': p99, 'CPU µs/record': cost } }
+      return measureLatency(target, load, () => client.writeSteadily(target, load, leaders))
     })
   return {
     title: `${recordsPerSecond.toLocaleString('en-US')} single records/s, pipelined (${client.name})`,

@@ -63,6 +63,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'no-truncation': [cutOffLeader],
   'open-transactions-shown': [transactions],
   'producers-not-rebuilt': [cutOffLeader],
+  'push-acknowledged-in-earlier-epoch': [replicated],
   'read-buffer-reused-early': [smallCache, smallSockets],
   'reboot-not-noticed': [notFlushing, replicated, powerLoss],
   'rollback-keeps-producers': [faults(1, 'full-disk', 'briefly-full-disk')],
