@@ -43,6 +43,8 @@ const ofClients: readonly Change[] = [
   // The simulator injects faults without waiting for replicas to be in sync, and the run ends when the faults end.
   ['run.ts', 'if (!this.#signal.aborted && !isHealthy)', 'if (this.#recorder.now() < durationMs && !isHealthy)'],
   ['run.ts', 'this.#recorder.now() + durationMs)', 'durationMs)'],
+  // Unlike in a real run, faults may keep the cluster unreachable while the topic is being created.
+  ['run.ts', 'topics, 15_000))', 'topics, durationMs + this.#options.recoveryMs))'],
 ]
 
 /** Removes state that the public clients share within a real process, and that would outlive a simulated one. */
