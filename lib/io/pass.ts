@@ -59,7 +59,7 @@ function runTasks(): void {
     try {
       task.run()
     } catch (error) {
-      // The error is unrelated to the connection that was read. It is reported as unhandled, which ends the node.
+      // The error is unrelated to the connection that was read. It is reported as unhandled, so the node exits.
       void Promise.reject(error instanceof Error ? error : new Error(String(error)))
     }
   }

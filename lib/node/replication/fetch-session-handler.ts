@@ -40,7 +40,7 @@ export class FetchSessionHandler<Key> {
   relist(key: Key): void {
     const reported = this.#reported.get(key)
     if (reported === undefined) return
-    // The entry stays, so that the leader is told if the partition leaves the session.
+    // The entry stays, so that the leader is notified if the partition leaves the session.
     this.#reported.set(key, { ...reported, fetchOffset: -1 })
     this.#changed.add(key)
   }

@@ -25,7 +25,7 @@ export class AckWaits {
   #waits = noWaits
   /**
    * One timer checks all deadlines, and fires no later than the earliest one. It keeps running when a wait ends, so
-   * that a request does not need a timer of its own.
+   * that a request does not need its own timer.
    */
   #sweep: Timer | undefined
   #sweepAt: Millis = Infinity

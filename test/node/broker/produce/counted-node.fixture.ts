@@ -1,6 +1,6 @@
 /**
  * A node that counts its JavaScript calls, for request-cost.test.ts. Its arguments are its configs as JSON, and the
- * cluster id. After the message "pause", its clock stands still, so that timers do not affect the counts.
+ * cluster id. After the message "pause", its clock stops, so that timers do not affect the counts.
  */
 import { createHook } from 'node:async_hooks'
 import { Session } from 'node:inspector'
@@ -50,7 +50,7 @@ const commands: Record<string, () => unknown> = {
     takeCalls()
     return {}
   },
-  // The hook makes calls of its own, so resources are counted after the calls.
+  // The hook makes its own calls, so resources are counted after the calls.
   calls() {
     const calls = takeCalls()
     startedTimers = 0

@@ -142,7 +142,7 @@ export class ModelReplica implements Replica {
   }
 
   followerHolds(from: NodeId, brokerEpoch: number, opened: FetchPosition, heldEndOffset: Offset): void {
-    // The epoch is not checked, so that the tests show whether the streams end by themselves.
+    // The epoch is not checked, so that the tests show whether the streams end without that check.
     this.updateFollower(from, brokerEpoch, { ...opened, leaderEpoch: this.leaderEpoch, heldEndOffset })
   }
 

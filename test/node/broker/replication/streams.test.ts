@@ -50,7 +50,7 @@ t.test('a batch costs one push and one acknowledgement, and no fetch', async (t)
   )
   t.ok(isCopy(follower, leader))
   await world.clock.pass(20)
-  t.equal(follower.leaderHighWatermark, 21, 'the last high watermark follows in a push of its own')
+  t.equal(follower.leaderHighWatermark, 21, 'the last high watermark follows in a separate push')
 })
 
 t.test(
