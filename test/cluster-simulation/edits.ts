@@ -43,8 +43,19 @@ const ofClients: readonly Change[] = [
   // The simulator injects faults without waiting for replicas to be in sync, and the run ends when the faults end.
   ['run.ts', 'if (!this.#signal.aborted && !isHealthy)', 'if (this.#recorder.now() < durationMs && !isHealthy)'],
   ['run.ts', 'this.#recorder.now() + durationMs)', 'durationMs)'],
-  // Unlike in a real run, faults may keep the cluster unreachable while the topic is being created.
-  ['run.ts', 'topics, 15_000))', 'topics, durationMs + this.#options.recoveryMs))'],
+  // Unlike in a real run, faults may already be active while the topics are being created.
+  [
+    'run.ts',
+    'throwError(await createTopics(this.#client(), topics, 15_000))',
+    `for (const client = this.#client(); ; await delay(this.#deps.client.clock, 1000)) {
+      try {
+        const outcomes = await createTopics(client, topics, 15_000)
+        return throwError(outcomes.filter(({ error }) => error?.error !== 'TOPIC_ALREADY_EXISTS'))
+      } catch (error) {
+        if (this.#recorder.now() > durationMs + this.#options.recoveryMs) throw error
+      }
+    }`,
+  ],
 ]
 
 /** Removes state that the public clients share within a real process, and that would outlive a simulated one. */
