@@ -3,8 +3,8 @@
  * new pages and increase garbage collection.
  *
  * A view of a pooled buffer is valid for as long as its holder has a reference. Code that keeps a view after the call
- * that passed it must `retain` it. Releasing is optional: a buffer that is never released is garbage collected instead
- * of reused. All functions accept other buffers too, and ignore them.
+ * that passed it must `retain` it. Releasing is optional: a buffer that is never released is garbage collected and
+ * not reused. All functions accept other buffers too, and ignore them.
  */
 import { assert } from './assert.ts'
 

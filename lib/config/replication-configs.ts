@@ -21,9 +21,14 @@ export const replicationConfigs = {
     'Maximum bytes in one response to a follower, up to 2 MiB: larger responses would delay other messages between nodes.',
     { min: 0 },
   ),
-  'replica.fetch.wait.max.ms': define('int', '500', "Maximum time that a follower's fetch waits for records.", {
-    importance: 'high',
-  }),
+  'replica.fetch.wait.max.ms': define(
+    'int',
+    '500',
+    "Maximum time that a follower's fetch waits for records, and the interval of the check for idle replication streams.",
+    {
+      importance: 'high',
+    },
+  ),
   'replica.fetch.min.bytes': define(
     'int',
     '1',

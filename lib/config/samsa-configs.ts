@@ -24,7 +24,7 @@ export const samsaConfigs = {
   'samsa.tail.cache.bytes': define(
     'long',
     '16777216',
-    'Size of the cache for the newest batches of all partitions. It serves consumers and followers that are caught up.',
+    'Size of the cache for the newest batches of all partitions. It serves consumers and follower fetches near the log end.',
     { min: 0, importance: 'high' },
   ),
   'samsa.disk.reserve.bytes': define(

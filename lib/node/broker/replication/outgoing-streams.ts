@@ -1,6 +1,6 @@
 /**
- * The leader's side of the streams to one follower node (docs/adr/0005-push-replication.md). A stream pushes each batch
- * of a partition as soon as the leader has stored it. It handles only the steady state. Anything else ends the stream,
+ * The leader's side of the streams to one follower node (docs/adr/0005-push-replication.md). A stream pushes a
+ * partition's batches as soon as the leader has stored them. It handles only the steady state. Anything else ends it,
  * and the follower's next fetch determines how replication continues.
  */
 import { retain } from '../../../common/buffer-pool.ts'
