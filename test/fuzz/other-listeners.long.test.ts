@@ -14,7 +14,7 @@ import { encodeMessage, noAttachment } from '../../lib/node/quorum/raft-codec.ts
 import { frameKinds } from '../../lib/node/rpc/peer-frames.ts'
 import type { Payload, PeerService } from '../../lib/node/rpc/types.ts'
 import { randomRequest } from '../node/controller/random-request.ts'
-import { askAt } from '../node/http/node-http.ts'
+import { askAt } from '../web/http/node-http.ts'
 import { RawPeer } from '../node/rpc/raw-peer.ts'
 import { type NodeProcess, removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { chooseSeed, rounds, seeded, type Seeded } from '../support/seed.ts'

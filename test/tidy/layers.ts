@@ -107,18 +107,18 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/tools/chaos': ['lib/common', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
   'lib/tools/redrive': ['lib/common', 'lib/client', 'lib/tools/common'],
-  'lib/node/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql'],
+  'lib/web/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql'],
   'lib/tools/connect': [
     'lib/common',
     'lib/schema',
     'lib/config',
     'lib/client',
-    'lib/node/http/failure.ts', // its REST API shares the HTTP server's request guard and limits
-    'lib/node/http/guard.ts',
-    'lib/node/http/input.ts',
+    'lib/web/http/failure.ts', // its REST API shares the HTTP server's request guard and limits
+    'lib/web/http/guard.ts',
+    'lib/web/http/input.ts',
   ],
-  'lib/node/page': [
-    'lib/node/http', // types of the API responses
+  'lib/web/page': [
+    'lib/web/http', // types of the API responses
     'lib/client',
     'lib/common/acls.ts',
     'lib/common/quantities.ts',
@@ -155,7 +155,9 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/broker',
     'lib/node/server',
     'lib/client',
-    'lib/node/http',
+    'lib/web/http/listener.ts', // a node hosts the HTTP server, which reaches the cluster as a client
+    'lib/web/http/server.ts',
+    'lib/web/http/types.ts',
     'raft',
     'storage',
   ],
@@ -199,10 +201,10 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/disk/quarantined-logs.ts',
     'lib/node/start/disk/quorum-recovery.ts',
     'lib/node/start/process/system-refusal.ts',
-    'lib/node/http/app-server.ts', // `samsa http` runs as a separate process for any cluster
-    'lib/node/http/listener.ts',
-    'lib/node/http/types.ts',
-    'lib/node/http/server.ts',
+    'lib/web/http/app-server.ts', // `samsa http` runs as a separate process for any cluster
+    'lib/web/http/listener.ts',
+    'lib/web/http/types.ts',
+    'lib/web/http/server.ts',
   ],
 }
 
@@ -244,7 +246,7 @@ export const realWorldFolders: readonly string[] = [
   'lib/tools/cli',
   'lib/tools/local-cluster',
   'lib/tools/testing',
-  'lib/node/page',
+  'lib/web/page',
   'test',
 ]
 
@@ -274,14 +276,14 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   jose: ['lib/node/server/security/sasl'],
   re2js: ['lib/node/broker/groups'],
   '@node-rs/crc32': ['lib/common'],
-  hono: ['lib/node/http', 'lib/tools/connect'],
-  '@hono/node-server': ['lib/node/http'],
+  hono: ['lib/web/http', 'lib/tools/connect'],
+  '@hono/node-server': ['lib/web/http'],
   '@bufbuild/protobuf': ['lib/schema/protobuf', 'lib/tools/connect/registry'],
   '@cfworker/json-schema': ['lib/schema/json-schema'],
-  valibot: ['lib/node/http', 'lib/node/registry', 'lib/tools/connect'],
-  preact: ['lib/node/page'],
-  uplot: ['lib/node/page'],
-  diff: ['lib/node/page'],
+  valibot: ['lib/web/http', 'lib/node/registry', 'lib/tools/connect'],
+  preact: ['lib/web/page'],
+  uplot: ['lib/web/page'],
+  diff: ['lib/web/page'],
   '@peculiar/x509': ['lib/tools/cli/cert'],
   'reflect-metadata': ['lib/tools/cli/cert'],
 }
@@ -294,7 +296,7 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
     'lib/node/server',
     'lib/node/tls',
     'lib/client',
-    'lib/node/http',
+    'lib/web/http',
     'lib/node/rpc',
     'lib/node/start',
     'lib/tools/cli',
@@ -304,7 +306,7 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   'node:child_process': ['lib/platform', 'lib/tools/cli', 'lib/tools/local-cluster', 'lib/tools/testing'],
   'node:dgram': ['lib/tools/local-cluster'],
   'node:worker_threads': ['lib/tools/local-cluster'],
-  'node:http': ['lib/node/http'],
+  'node:http': ['lib/web/http'],
 }
 
 /** The modules that users of the package import. */
@@ -340,7 +342,7 @@ export const entries: readonly RegExp[] = [
   /^test\/.*\.fixture\.ts$/,
   /^test\/cluster-simulation\/modules\//, // the bundler substitutes them for Node.js modules
   publicEntryPoint,
-  /^lib\/node\/page\/main\.tsx$/,
+  /^lib\/web\/page\/main\.tsx$/,
 ]
 
 /** Source files and folders (with a trailing slash) that only tests use so far, with the reason for keeping each. */

@@ -30,7 +30,7 @@ export function folderOf(path: string): string {
   const [first = '', second = '', third = ''] = path.split('/')
   if (first === 'test') return 'test'
   if (first !== 'lib') return first
-  return second === 'node' || second === 'tools' ? `lib/${second}/${third}` : `lib/${second}`
+  return ['node', 'tools', 'web'].includes(second ?? '') ? `lib/${second}/${third}` : `lib/${second}`
 }
 
 const within = (path: string, places: readonly string[]): boolean =>

@@ -8,8 +8,8 @@ import type { StopVerdict } from '../../common/stop-safety.ts'
 import { isInternalTopic } from '../../config/internal-topics.ts'
 import { isHttpListener } from '../../config/listeners.ts'
 import { type BrokerConfig, dataDirOf, authenticationListener, nodeIdOf } from '../../config/resolve.ts'
-import type { LocalNode, NodeTopics, TopicWithAdding } from '../http/types.ts'
-import type { MetricFamily } from '../http/metrics/families.ts'
+import type { LocalNode, NodeTopics, TopicWithAdding } from '../../web/http/types.ts'
+import type { MetricFamily } from '../../common/metric-families.ts'
 import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
 import type { Store } from '../../../storage/types.ts'
@@ -34,7 +34,7 @@ export interface NodeParts {
   readonly isServing?: boolean
 }
 
-/** The node as lib/node/http sees it. */
+/** The node as lib/web/http sees it. */
 export class LocalNodeView implements LocalNode {
   readonly nodeId: NodeId
   readonly topics: NodeTopics = {

@@ -2,7 +2,7 @@
 import type { NodeId, Uuid } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
-import type { LocalNode } from '../http/types.ts'
+import type { LocalNode } from '../../web/http/types.ts'
 import type { Quorum } from '../quorum/types.ts'
 import type { ApiHandler, FaultControl } from '../server/handler.ts'
 import type { MemoryDisk } from '../../../storage/memory-disk.ts'

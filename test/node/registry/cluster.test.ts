@@ -9,7 +9,7 @@ import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects, containing } from '../../support/assertions.ts'
-import { askAt, nodeWithHttp } from '../http/node-http.ts'
+import { askAt, nodeWithHttp } from '../../web/http/node-http.ts'
 import { avro } from './support.ts'
 
 function connect(t, brokers: readonly string[]): Cluster {

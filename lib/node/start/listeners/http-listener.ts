@@ -1,8 +1,8 @@
 /** The HTTP listener of a node, from its config. */
 import type { Clock, Logger, Random } from '../../../common/deps.ts'
 import { type BrokerConfig, httpListener, type HttpListenerSetting } from '../../../config/resolve.ts'
-import { HttpListener, type Secure } from '../../http/listener.ts'
-import type { HttpServer } from '../../http/server.ts'
+import { HttpListener, type Secure } from '../../../web/http/listener.ts'
+import type { HttpServer } from '../../../web/http/server.ts'
 import type { Endpoint } from '../../metadata/records.ts'
 import { TlsAcceptor } from '../../tls/acceptor.ts'
 import { bindHost, bindProblem, endpointFor } from './addresses.ts'
@@ -29,7 +29,7 @@ export async function bindHttp(
   if (address === undefined || typeof address === 'string') return undefined
   const load = async (): Promise<HttpServer> => {
     const [{ HttpServer }, { httpAccess }] = await Promise.all([
-      import('../../http/server.ts'),
+      import('../../../web/http/server.ts'),
       import('../security/http-access.ts'),
     ])
     const { connect, ...access } = httpAccess(config, view, deps)

@@ -1,6 +1,6 @@
 /** Metrics for partitions and the metadata quorum, with the names that Prometheus exporters give to Kafka's metrics. */
 import type { NodeId } from '../../../common/ids.ts'
-import { type MetricFamily, single } from '../../http/metrics/families.ts'
+import { type MetricFamily, single } from '../../../common/metric-families.ts'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
 

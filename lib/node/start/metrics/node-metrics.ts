@@ -1,5 +1,5 @@
 /** Collects all metrics of a node for `/metrics`. */
-import type { MetricFamily, Sample } from '../../http/metrics/families.ts'
+import type { MetricFamily, Sample } from '../../../common/metric-families.ts'
 import type { Broker } from '../../broker/types.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { BrokerConfig } from '../../../config/resolve.ts'

@@ -2,7 +2,7 @@
 import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks'
-import { type MetricFamily, type Sample, single } from '../../http/metrics/families.ts'
+import { type MetricFamily, type Sample, single } from '../../../common/metric-families.ts'
 
 const loopResolutionMs = 20
 

@@ -1,7 +1,7 @@
 /** Measures request latency per API, from the decoded request to its response, including long-poll waits. */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
-import type { Sample } from '../../http/metrics/families.ts'
+import type { Sample } from '../../../common/metric-families.ts'
 import type { ApiHandler, RequestTiming } from '../../server/handler.ts'
 
 /** The inclusive upper bounds of the histogram buckets, in milliseconds. */

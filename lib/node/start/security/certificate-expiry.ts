@@ -10,7 +10,7 @@ import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { certificatesIn } from '../../../common/pem.ts'
 import { listenerConfig } from '../../../config/listener-configs.ts'
 import { type BrokerConfig, explicit } from '../../../config/resolve.ts'
-import type { MetricFamily } from '../../http/metrics/families.ts'
+import type { MetricFamily } from '../../../common/metric-families.ts'
 import { silentLogger } from '../process/logger.ts'
 import { KeyFiles } from './key-files.ts'
 

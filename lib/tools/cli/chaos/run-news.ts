@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
-import type { ChaosNews } from '../../../node/http/types.ts'
+import type { ChaosNews } from '../../../web/http/types.ts'
 import { count, plural } from '../../../common/quantities.ts'
 import { historiesPath } from './history-file.ts'
 import type { ScreenView } from './run-screen.ts'

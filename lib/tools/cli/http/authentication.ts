@@ -4,7 +4,7 @@ import { ResponseError } from '../../../client/errors.ts'
 import { loginOf } from '../../../client/sasl.ts'
 import type { ClientDeps } from '../../../client/deps.ts'
 import type { Address } from '../../../common/address.ts'
-import type { LogIn } from '../../../node/http/types.ts'
+import type { LogIn } from '../../../web/http/types.ts'
 
 /** Tried in this order unless the client config sets a mechanism. PLAIN is last because it sends the password. */
 const mechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const

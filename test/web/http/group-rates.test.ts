@@ -1,6 +1,6 @@
 /** A group's rates must be steady even though clients commit in steps and leaders sometimes do not respond. */
 import t from 'tap'
-import { catchUpMs, GroupRates, type Rates } from '../../../lib/node/http/live/group-rates.ts'
+import { catchUpMs, GroupRates, type Rates } from '../../../lib/web/http/live/group-rates.ts'
 
 /**
  * Simulates one partition that receives 40 records per second, and an idle one whose end offset is sometimes unknown.

@@ -2,11 +2,11 @@
 import fc from 'fast-check'
 import t from 'tap'
 import { noTraffic } from '../../../lib/common/traffic.ts'
-import { mergeTraffic, trafficPoints } from '../../../lib/node/page/charts/traffic-series.ts'
-import { drawnOffsets } from '../../../lib/node/page/live/drawn-offsets.ts'
-import { healthOf } from '../../../lib/node/page/live/health.ts'
-import { momentsOf } from '../../../lib/node/page/live/moments.ts'
-import { emptyPicture, nextPicture } from '../../../lib/node/page/live/picture.ts'
+import { mergeTraffic, trafficPoints } from '../../../lib/web/page/charts/traffic-series.ts'
+import { drawnOffsets } from '../../../lib/web/page/live/drawn-offsets.ts'
+import { healthOf } from '../../../lib/web/page/live/health.ts'
+import { momentsOf } from '../../../lib/web/page/live/moments.ts'
+import { emptyPicture, nextPicture } from '../../../lib/web/page/live/picture.ts'
 
 const cluster = (at, { down = [] as number[], isQuorumUnavailable = false } = {}) => ({
   kind: 'cluster',

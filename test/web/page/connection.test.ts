@@ -9,7 +9,7 @@ import { until } from '../../support/waiting.ts'
 /** A script that stubs the browser globals, opens a connection, and posts its events to the test. */
 const program = `
 import { parentPort, workerData } from 'node:worker_threads'
-import { Connection } from './lib/node/page/live/connection.ts'
+import { Connection } from './lib/web/page/live/connection.ts'
 Object.defineProperties(globalThis, {
   location: { value: { hash: '' } },
   sessionStorage: { value: { getItem: () => null } },

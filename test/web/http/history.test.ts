@@ -1,8 +1,8 @@
 /** Tests the recorded history of traffic and lag, and the status that is derived from repeated lag readings. */
 import t from 'tap'
 import { historyMs } from '../../../lib/common/traffic.ts'
-import { nextProgress, rateGroup } from '../../../lib/node/http/live/group-status.ts'
-import { LagHistory } from '../../../lib/node/http/live/lag-history.ts'
+import { nextProgress, rateGroup } from '../../../lib/web/http/live/group-status.ts'
+import { LagHistory } from '../../../lib/web/http/live/lag-history.ts'
 import { TrafficHistory } from '../../../lib/node/server/monitoring/traffic-history.ts'
 import { assertMatch } from '../../support/assertions.ts'
 

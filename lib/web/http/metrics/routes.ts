@@ -6,7 +6,7 @@ import type { Topology } from '../live/topology.ts'
 import type { HttpOptions } from '../types.ts'
 import { streamed, type StreamDeps } from '../stream.ts'
 import { clusterMetrics } from './cluster-metrics.ts'
-import { metricsText, metricsType, single } from './families.ts'
+import { metricsText, metricsType, single } from '../../../common/metric-families.ts'
 
 /** Creates the `/metrics` route. */
 export function metricsRoutes({ node }: HttpOptions, kafka: Kafka, topology: Topology, streams: StreamDeps): Hono {

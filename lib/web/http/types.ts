@@ -5,7 +5,7 @@ import type { Address } from '../../common/address.ts'
 import type { NodeId, Timestamp } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { StopVerdict } from '../../common/stop-safety.ts'
-import type { MetricFamily } from './metrics/families.ts'
+import type { MetricFamily } from '../../common/metric-families.ts'
 
 /** The server's options, which are fixed at startup. */
 export interface HttpOptions {

@@ -1,7 +1,7 @@
 /** Records with schemas in the HTTP API. */
 import t from 'tap'
 import { assertMatch, containing } from '../../support/assertions.ts'
-import { avro } from '../registry/support.ts'
+import { avro } from '../../node/registry/support.ts'
 import { nodeWithHttp } from './node-http.ts'
 
 const { ask } = await nodeWithHttp(t)

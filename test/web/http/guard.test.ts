@@ -1,6 +1,6 @@
 /** Tests the host and origin checks that keep other websites from using a cluster. */
 import t from 'tap'
-import { rejectionReason } from '../../../lib/node/http/guard.ts'
+import { rejectionReason } from '../../../lib/web/http/guard.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
 const none = { host: undefined, origin: undefined, site: undefined, mode: undefined }

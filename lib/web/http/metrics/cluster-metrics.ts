@@ -10,7 +10,7 @@ import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { Topology } from '../live/topology.ts'
-import type { MetricFamily, Sample } from './families.ts'
+import type { MetricFamily, Sample } from '../../../common/metric-families.ts'
 
 /** The maximum number of partitions per ListOffsets request. */
 const pageSize = 1000

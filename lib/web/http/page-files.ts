@@ -1,4 +1,4 @@
-/** Serves the web UI's static files, which the build compiles from lib/node/page and places next to this module. */
+/** Serves the web UI's static files, which the build compiles from lib/web/page and places next to this module. */
 import { readFile } from 'node:fs/promises'
 import { Hono } from 'hono'
 import { isRegistryRequest } from './registry/requests.ts'

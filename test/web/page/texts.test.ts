@@ -1,8 +1,8 @@
 /** Tests the web UI's status messages, its display of binary data, and its contrast in light and dark mode. */
 import { readdir, readFile } from 'node:fs/promises'
 import t from 'tap'
-import { statusOf } from '../../../lib/node/page/records/list-status.ts'
-import { lineOf } from '../../../lib/node/page/records/values.ts'
+import { statusOf } from '../../../lib/web/page/records/list-status.ts'
+import { lineOf } from '../../../lib/web/page/records/values.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
 t.test('explains why a record list is empty or incomplete', async (t) => {
@@ -36,7 +36,7 @@ const backgrounds = ['ground', 'card', 'well', 'accent-soft', 'good-soft', 'warn
 const fills = ['accent', 'bad']
 
 t.test('all text colours have enough contrast', async (t) => {
-  const folder = 'lib/node/page/styles'
+  const folder = 'lib/web/page/styles'
   const css = (await Promise.all((await readdir(folder)).map((name) => readFile(`${folder}/${name}`, 'utf8')))).join('')
   const all = (pattern: RegExp): readonly (readonly string[])[] =>
     Array.from(css.matchAll(pattern), ([, ...groups]) => groups)

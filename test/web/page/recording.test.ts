@@ -1,9 +1,9 @@
 /** Tests how the web UI turns `/api/live` events into snapshots, timeline entries and a recording. */
 import t from 'tap'
-import type { PartitionMetrics } from '../../../lib/node/http/live/partition-metrics.ts'
-import type { LiveEvent } from '../../../lib/node/page/live/picture.ts'
-import { silenceOf } from '../../../lib/node/page/live/picture.ts'
-import { Recording } from '../../../lib/node/page/live/recording.ts'
+import type { PartitionMetrics } from '../../../lib/web/http/live/partition-metrics.ts'
+import type { LiveEvent } from '../../../lib/web/page/live/picture.ts'
+import { silenceOf } from '../../../lib/web/page/live/picture.ts'
+import { Recording } from '../../../lib/web/page/live/recording.ts'
 import { assertMatch } from '../../support/assertions.ts'
 
 const cluster = (at: number, down: readonly number[] = []): LiveEvent => ({
