@@ -47,3 +47,11 @@ function variants(name: string): string[] {
 
 /** The topic that stores the schema registry. */
 export const schemasTopic = '_schemas'
+
+/** Whether lists and patterns leave a topic out. The protocol does not mark `_schemas` as internal, as in Kafka. */
+export function isHiddenTopic({ name, internal }: { readonly name: string; readonly internal: boolean }): boolean {
+  return internal || name === schemasTopic
+}
+
+/** The consequence of deleting `_schemas` or its records, which the user must confirm. */
+export const schemaLossWarning = `The topic "${schemasTopic}" holds the schema registry. Without it, records that have a schema cannot be decoded, and are decoded wrongly once their schema ids are assigned again.`

@@ -20,12 +20,21 @@ export function fragmentOf(text: string): Fragment {
   return { length, words: Array.from({ length: Math.ceil(length / 4) }, (_, index) => bytes.readInt32LE(4 * index)) }
 }
 
+/** A JSON string that stands for a value which JSON has no exact notation for. */
+export interface TypedString {
+  /** The position of the opening quote in the value's bytes. */
+  readonly at: number
+  readonly type: 'number' | 'time'
+}
+
 /** A buffer for one value at a time. Values share slabs, which are never overwritten. */
 export class JsonOutput {
   #bytes = Buffer.allocUnsafe(0)
   #view = new DataView(new ArrayBuffer(0))
   #start = 0
   #at = 0
+  /** The typed strings of the current value, in ascending order. */
+  typed: TypedString[] = []
 
   /** The size of the current value so far. */
   get length(): number {
@@ -36,12 +45,19 @@ export class JsonOutput {
   take(): Buffer {
     const value = this.#bytes.subarray(this.#start, this.#at)
     this.#start = this.#at
+    this.typed = []
     return value
   }
 
   /** Discards an incomplete value. */
   discard(): void {
     this.#at = this.#start
+    this.typed = []
+  }
+
+  /** Declares the type of the string that is written next. */
+  mark(type: TypedString['type']): void {
+    this.typed.push({ at: this.length, type })
   }
 
   byte(code: number): void {
@@ -91,6 +107,7 @@ export class JsonOutput {
 
   /** Writes a floating-point number. JSON has no numbers for NaN and the infinities, so they become strings. */
   number(value: number): void {
+    if (!Number.isFinite(value)) this.mark('number')
     // Most numbers, such as prices, have few decimal places, and are written faster as two integers.
     const magnitude = Math.abs(value)
     const scaled = Math.round(magnitude * 1e4)

@@ -30,12 +30,24 @@ const constants = new Map<string, Json>([
   ['null', null],
 ])
 
+const comment = /\/\/.*|\/\*[^]*?\*\//y
+
+interface JsonOptions {
+  /** Whether comments in the style of C count as whitespace, as they do for Avro's Java library. */
+  readonly allowsComments?: boolean
+  readonly maxValues?: number
+}
+
 class JsonParser {
   readonly #text: string
+  readonly #allowsComments: boolean
   #at: number
+  #valuesLeft: number
 
-  constructor(text: string) {
+  constructor(text: string, { allowsComments = false, maxValues = Infinity }: JsonOptions) {
     this.#text = text
+    this.#allowsComments = allowsComments
+    this.#valuesLeft = maxValues
     this.#at = text.startsWith('\uFEFF') ? 1 : 0
   }
 
@@ -46,6 +58,7 @@ class JsonParser {
   }
 
   #value(depth: number): Json {
+    if (this.#valuesLeft-- === 0) throw new SyntaxError('it has too many values')
     const first = this.#peek()
     if (first === '"') return this.#string()
     if (first === '[' || first === '{') {
@@ -110,7 +123,11 @@ class JsonParser {
   #peek(): string {
     for (; ; this.#at++) {
       const next = this.#text.charAt(this.#at)
-      if (next !== ' ' && next !== '\n' && next !== '\t' && next !== '\r') return next
+      if (next === '/' && this.#allowsComments) {
+        comment.lastIndex = this.#at
+        if (!comment.test(this.#text)) return next
+        this.#at = comment.lastIndex - 1
+      } else if (next !== ' ' && next !== '\n' && next !== '\t' && next !== '\r') return next
     }
   }
 
@@ -129,8 +146,8 @@ class JsonParser {
 }
 
 /** Parses JSON. Throws SyntaxError, whose message is a clause such as "it ends too early". */
-export function parseExactJson(text: string): Json {
-  return new JsonParser(text).document()
+export function parseExactJson(text: string, options: JsonOptions = {}): Json {
+  return new JsonParser(text, options).document()
 }
 
 /** Formats JSON without whitespace, or with indentation if `lineBreak` is a newline. */

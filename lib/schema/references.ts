@@ -1,7 +1,7 @@
-/** Parses a schema together with the schemas that it refers to, within limits. */
+/** Collects the texts that a schema refers to, within limits. */
 import { maxReferencedBytes, maxReferenceDepth, maxReferencedSchemas } from './limits.ts'
 import { SchemaError } from './errors.ts'
-import type { Schema, SchemaImport, SchemaReference, SchemaType } from './types.ts'
+import type { SchemaImport, SchemaReference, SchemaType } from './types.ts'
 
 /** A schema as a registry stores it. */
 export interface SchemaText {
@@ -10,8 +10,15 @@ export interface SchemaText {
   readonly references: readonly SchemaReference[]
 }
 
+/** The text of a schema with the texts of its references, as plain data. Shared references are the same object. */
+export interface SchemaSource {
+  readonly type: SchemaType
+  readonly text: string
+  readonly imports: readonly SchemaImport<SchemaSource>[]
+}
+
 interface Resolved {
-  readonly schema: Schema
+  readonly schema: SchemaSource
   /** The schemas that this schema depends on, directly or indirectly. */
   readonly dependencies: ReadonlySet<SchemaText>
   /** The length of the longest chain of references that starts here. */
@@ -19,14 +26,13 @@ interface Resolved {
 }
 
 /**
- * Parses a schema. `find` returns the schema that a reference of `referrer` names, and must return the same object for
- * the same version. Throws SchemaError.
+ * Resolves a schema's references. `find` returns the schema that a reference of `referrer` names, and must return the
+ * same object for the same version. Throws SchemaError.
  */
-export function parseWithReferences<Text extends SchemaText>(
+export function resolveReferences<Text extends SchemaText>(
   root: Text,
   find: (reference: SchemaReference, referrer: Text) => Text | undefined,
-  parse: (type: SchemaType, text: string, imports: readonly SchemaImport[]) => Schema,
-): Schema {
+): SchemaSource {
   const resolved = new Map<Text, Resolved>()
   let bytes = 0
 
@@ -53,10 +59,30 @@ export function parseWithReferences<Text extends SchemaText>(
     for (const { text } of dependencies) bytes += text.length
     if (bytes > maxReferencedBytes)
       throw new SchemaError(`The referenced schemas are larger than ${maxReferencedBytes} bytes in total.`)
-    const result = { schema: parse(source.type, source.text, imports), dependencies, height }
+    const result = { schema: { type: source.type, text: source.text, imports }, dependencies, height }
     resolved.set(source, result)
     return result
   }
 
   return resolve(root, 0).schema
+}
+
+/** Converts a source, for example to a parsed schema. Each reference is converted once, before its referrers. */
+export function mapSource<Result>(
+  root: SchemaSource,
+  convert: (type: SchemaType, text: string, imports: readonly SchemaImport<Result>[]) => Result,
+): Result {
+  const results = new Map<SchemaSource, Result>()
+  const visit = (source: SchemaSource): Result => {
+    const result =
+      results.get(source) ??
+      convert(
+        source.type,
+        source.text,
+        source.imports.map(({ name, schema }) => ({ name, schema: visit(schema) })),
+      )
+    results.set(source, result)
+    return result
+  }
+  return visit(root)
 }

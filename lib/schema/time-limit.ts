@@ -1,6 +1,6 @@
 /**
- * Limits the time of synchronous work on user-supplied schemas, whose regular expressions can backtrack
- * catastrophically.
+ * Limits the time of a JSON Schema validation, whose regular expressions can backtrack catastrophically. It protects
+ * clients and tools, which have no sandbox.
  */
 import { createContext, Script } from 'node:vm'
 

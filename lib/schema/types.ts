@@ -24,13 +24,20 @@ export interface Comparison {
   readonly isLenient: boolean
 }
 
+/**
+ * The forms of a schema's text. A format that has no use for a form prints the canonical form instead.
+ *
+ * - `canonical`: the text that the registry stores, which is the same for schemas that differ only in spelling.
+ * - `normalized`: the canonical text, after sorting all elements whose order is insignificant.
+ * - `resolved`, `resolvedNormalized`: the same two forms of an Avro schema, with the referenced types inline.
+ * - `serialized`: the FileDescriptorProto of a Protobuf schema, in base64.
+ */
+export type TextForm = 'canonical' | 'normalized' | 'resolved' | 'resolvedNormalized' | 'serialized'
+
 /** A parsed schema, with its references resolved. */
 export interface Schema {
   readonly type: SchemaType
-  /** Returns the text that the registry stores. Schemas that differ only in spelling have the same canonical text. */
-  canonicalText(): string
-  /** Returns the canonical text, after sorting all elements whose order is insignificant. */
-  normalizedText(): string
+  print(form: TextForm): string
   /** Applies the checks that only new schemas must pass, because other registries may have skipped them. */
   validate(): void
   /** Reports why this schema cannot read data of `writer`, which has the same type. Throws SchemaError. */
@@ -42,9 +49,9 @@ export interface Schema {
 }
 
 /** A schema that another schema refers to by an Avro name, a Protobuf import path or a `$ref`. */
-export interface SchemaImport {
+export interface SchemaImport<Imported = Schema> {
   readonly name: string
-  readonly schema: Schema
+  readonly schema: Imported
 }
 
 /** A reference to a version of a subject. */

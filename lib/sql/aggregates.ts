@@ -1,5 +1,6 @@
 /** Aggregate functions. Their states are mergeable, because session windows can merge. */
-import { keyOf, numberOf, order, type Value } from './values.ts'
+import { calculate, compareNumbers, type Numeric } from './numbers.ts'
+import { keyOf, numericOf, order, type Value } from './values.ts'
 
 /** The state of one aggregate in one group. */
 export interface Aggregate {
@@ -39,26 +40,26 @@ class Distinct implements Aggregate {
 }
 
 class Sum implements Aggregate {
-  total = 0
+  total: Numeric = 0
   count = 0
   add(value: Value): void {
-    const number = numberOf(value)
+    const number = numericOf(value)
     if (number === null) return
-    this.total += number
+    this.total = calculate('+', this.total, number)
     this.count++
   }
   merge(other: Sum): void {
-    this.total += other.total
+    this.total = calculate('+', this.total, other.total)
     this.count += other.count
   }
-  get result(): number | null {
+  get result(): Numeric | null {
     return this.count === 0 ? null : this.total
   }
 }
 
 class Average extends Sum {
-  override get result(): number | null {
-    return this.count === 0 ? null : this.total / this.count
+  override get result(): Numeric | null {
+    return this.count === 0 ? null : calculate('/', this.total, this.count)
   }
 }
 
@@ -82,22 +83,28 @@ class Best implements Aggregate {
 
 class Percentile implements Aggregate {
   readonly #fraction: number
-  readonly #numbers: number[] = []
+  readonly #numbers: Numeric[] = []
   constructor(fraction: number) {
     this.#fraction = fraction
   }
   add(value: Value): void {
-    const number = numberOf(value)
+    const number = numericOf(value)
     if (number !== null) this.#numbers.push(number)
   }
   merge(other: Percentile): void {
     for (const number of other.#numbers) this.#numbers.push(number)
   }
-  get result(): number | null {
-    const sorted = Float64Array.from(this.#numbers).sort()
+  get result(): Numeric | null {
+    const numbers = this.#numbers
+    const sorted = numbers.every((number) => typeof number === 'number')
+      ? Float64Array.from(numbers).sort()
+      : numbers.sort(compareNumbers)
     const rank = this.#fraction * (sorted.length - 1)
     const [low, high] = [sorted[Math.floor(rank)], sorted[Math.ceil(rank)]]
-    return low === undefined || high === undefined ? null : low + (high - low) * (rank - Math.floor(rank))
+    if (low === undefined || high === undefined) return null
+    // The weight is rounded, so that the error of the multiplication above does not show in an exact result.
+    const weight = Number((rank - Math.floor(rank)).toFixed(9))
+    return calculate('+', low, calculate('*', calculate('-', high, low), weight))
   }
 }
 

@@ -2,9 +2,10 @@
 import { nearest } from '../common/nearest.ts'
 import { aggregates } from './aggregates.ts'
 import { functions, synonyms } from './functions.ts'
+import { calculate, doubleOf, type Operator, rounded } from './numbers.ts'
 import { type BinaryOperator, type Expression, SqlError } from './syntax.ts'
 import { functionAlternative } from './unsupported.ts'
-import { compare, dateOf, numberOf, textOf, timeOf, type Value } from './values.ts'
+import { compare, dateOf, isContainer, isNumeric, numericOf, textOf, timeOf, type Value } from './values.ts'
 
 /** A record as queries see it. */
 export interface SqlRecord {
@@ -89,8 +90,8 @@ export function compile(expression: Expression, scope: Scope): Compute {
     case 'negative': {
       const of = inner(expression.of)
       return (row) => {
-        const value = numberOf(of(row))
-        return value === null ? null : -value
+        const value = numericOf(of(row))
+        return value === null ? null : calculate('-', 0, value)
       }
     }
     case 'binary':
@@ -155,7 +156,7 @@ export function truth(of: Compute): (row: Row) => boolean | null {
   return (row) => {
     const value = of(row)
     if (typeof value === 'boolean' || value === null) return value
-    return value === 'true' || (typeof value === 'number' && value !== 0)
+    return value === 'true' || (isNumeric(value) && doubleOf(value) !== 0)
   }
 }
 
@@ -193,7 +194,7 @@ function path(parts: readonly (string | number)[], { sources, fields, elements =
 function field(value: Value, parts: readonly (string | number)[]): Value {
   let current: Value | undefined = value
   for (const part of parts) {
-    if (current === null || typeof current !== 'object' || current instanceof Date) return null
+    if (!isContainer(current)) return null
     current = Object.hasOwn(current, part) ? (current as { readonly [name: string]: Value })[part] : undefined
     if (current === undefined) return null
   }
@@ -207,16 +208,16 @@ function binary(operator: BinaryOperator, left: Compute, right: Compute, nowMs: 
       return difference === null ? null : test(difference)
     }
   }
-  const calculated = (calculate: (a: number, b: number) => number): Compute => {
+  const calculated = (arithmetic: Operator): Compute => {
     return (row) => {
       const [first, second] = [left(row), right(row)]
-      const [a, b] = [numberOf(first), numberOf(second)]
+      const [a, b] = [numericOf(first), numericOf(second)]
       if (a === null || b === null) return null
-      const result = calculate(a, b)
-      if (!Number.isFinite(result)) return null
+      const result = calculate(arithmetic, a, b)
+      if (typeof result === 'number' && !Number.isFinite(result)) return null
       // Adding a duration to a time, or subtracting it, yields a time.
       const isTime = first instanceof Date !== second instanceof Date && (operator === '+' || operator === '-')
-      return isTime ? dateOf(result) : result
+      return isTime ? dateOf(doubleOf(result)) : result
     }
   }
   switch (operator) {
@@ -246,15 +247,11 @@ function binary(operator: BinaryOperator, left: Compute, right: Compute, nowMs: 
     case '>=':
       return compared((difference) => difference >= 0)
     case '+':
-      return calculated((a, b) => a + b)
     case '-':
-      return calculated((a, b) => a - b)
     case '*':
-      return calculated((a, b) => a * b)
     case '/':
-      return calculated((a, b) => a / b)
     case '%':
-      return calculated((a, b) => a % b)
+      return calculated(operator)
     case '||':
       return (row) => {
         const [a, b] = [left(row), right(row)]
@@ -304,10 +301,10 @@ function cast(type: (Expression & { readonly kind: 'cast' })['type'], of: Comput
       case 'text':
         return textOf(value)
       case 'number':
-        return numberOf(value)
+        return numericOf(value)
       case 'int': {
-        const number = numberOf(value)
-        return number === null ? null : Math.trunc(number)
+        const number = numericOf(value)
+        return number === null ? null : rounded(number, 'trunc')
       }
       case 'boolean':
         return truth(() => value)(row)

@@ -2,7 +2,7 @@
 import type { ConsumedRecord, RecordChunk } from '../client/consumer/fetched-batches.ts'
 import type { DecodedRecord } from '../client/schemas/schema-decoder.ts'
 import type { SqlRecord } from './compile.ts'
-import { parseJson, type Value } from './values.ts'
+import { parseDecoded, parseJson, type Value } from './values.ts'
 
 /** A record whose key, value and headers are decoded only when an expression reads them. */
 export class FetchedRecord implements SqlRecord {
@@ -13,7 +13,7 @@ export class FetchedRecord implements SqlRecord {
   readonly #record: ConsumedRecord | DecodedRecord
   #value: Value | undefined
 
-  constructor({ topic, partition }: RecordChunk, record: ConsumedRecord) {
+  constructor({ topic, partition }: Pick<RecordChunk, 'topic' | 'partition'>, record: ConsumedRecord) {
     this.topic = topic
     this.partition = partition
     this.offset = record.offset
@@ -24,12 +24,15 @@ export class FetchedRecord implements SqlRecord {
   get key(): Value {
     const record = this.#record
     // A key that was decoded with a schema is JSON text, so parse it to remove the quotes around a string.
-    const json = 'decodedKey' in record ? record.decodedKey?.json : undefined
-    return json === undefined ? (record.key?.toString() ?? null) : parseJson(json.toString())
+    const part = 'raw' in record ? record.decodedKey : undefined
+    return part?.json === undefined ? (record.key?.toString() ?? null) : parseDecoded(part.json, part.typed)
   }
 
   get value(): Value {
-    return (this.#value ??= this.#record.value === null ? null : decoded(this.#record.value.toString()))
+    const record = this.#record
+    const part = 'raw' in record ? record.decodedValue : undefined
+    if (part?.json !== undefined) return (this.#value ??= parseDecoded(part.json, part.typed))
+    return (this.#value ??= record.value === null ? null : decoded(record.value.toString()))
   }
 
   get headers(): { readonly [name: string]: Value } {

@@ -1,6 +1,7 @@
 /** Scalar functions. */
 import { TimeZone } from '../common/time-zone.ts'
-import { compare, numberOf, textOf, timeOf, type Value } from './values.ts'
+import { calculate, compareNumbers, type Numeric, rounded } from './numbers.ts'
+import { compare, numberOf, numericOf, textOf, timeOf, type Value } from './values.ts'
 
 /** A scalar function. `args` is its minimum and maximum number of arguments. */
 export interface RowFunction {
@@ -19,29 +20,17 @@ function text(
   return { args, of: ([first = null, ...rest]) => (first === null ? null : change(textOf(first), ...rest)) }
 }
 
-function number(change: (value: number) => number): RowFunction {
+function number(change: (value: Numeric) => Numeric): RowFunction {
   return {
     args: [1, 1],
     of: ([first = null]) => {
-      const value = numberOf(first)
+      const value = numericOf(first)
       return value === null ? null : change(value)
     },
   }
 }
 
 const whole = (value: Value | undefined, otherwise: number): number => Math.trunc(numberOf(value ?? null) ?? otherwise)
-
-/**
- * Rounds by shifting the decimal exponent. Multiplying would be wrong, because 2.675 × 100 is below 267.5 in floating
- * point.
- */
-function rounded(value: number, digits: number): number {
-  const shifted = (number: number, by: number): number => {
-    const [mantissa, exponent = '0'] = String(number).split('e')
-    return Number(`${mantissa}e${Number(exponent) + by}`)
-  }
-  return shifted(Math.round(shifted(value, digits)), -digits)
-}
 
 const unitsMs: Readonly<Record<string, number>> = { millisecond: 1, second: 1000, minute: 60_000, hour: 3_600_000 }
 const unitNames = [...Object.keys(unitsMs), 'day', 'week', 'month', 'quarter', 'year']
@@ -125,14 +114,14 @@ export const functions: Readonly<Record<string, RowFunction>> = {
     args: [2, 2],
     of: ([first = null, second = null], nowMs) => (compare(first, second, nowMs) === 0 ? null : first),
   },
-  abs: number(Math.abs),
-  floor: number(Math.floor),
-  ceil: number(Math.ceil),
+  abs: number((value) => calculate('*', value, compareNumbers(value, 0) < 0 ? -1 : 1)),
+  floor: number((value) => rounded(value, 'floor')),
+  ceil: number((value) => rounded(value, 'ceil')),
   round: {
     args: [1, 2],
     of: ([first = null, digits]) => {
-      const value = numberOf(first)
-      return value === null ? null : Math.sign(value) * rounded(Math.abs(value), whole(digits, 0))
+      const value = numericOf(first)
+      return value === null ? null : rounded(value, 'round', whole(digits, 0))
     },
   },
   now: { args: [0, 0], of: (_, nowMs) => new Date(nowMs) },

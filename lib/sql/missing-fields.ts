@@ -1,6 +1,6 @@
 /** Produces a hint for a query that may have a misspelled field name. */
 import { type FieldUse, ownFields } from './compile.ts'
-import type { Value } from './values.ts'
+import { isContainer, type Value } from './values.ts'
 
 /** Lists the fields that never had a value, and the fields of the last record. Returns undefined if there are none. */
 export function missingFieldsText(fields: ReadonlyMap<string, FieldUse>, last: Value): string | undefined {
@@ -11,7 +11,7 @@ export function missingFieldsText(fields: ReadonlyMap<string, FieldUse>, last: V
   if (own !== undefined) return `no record has a value for ${quoted}. Did you mean the built-in column _${own}?`
   if (unknown.some((name) => /^current_(timestamp|date)$/i.test(name)))
     return `no record has a value for ${quoted}. For the current time, use now().`
-  const names = typeof last === 'object' && last !== null ? Object.keys(last).join(', ') : ''
+  const names = isContainer(last) ? Object.keys(last).join(', ') : ''
   const others = names === '' ? 'The last record has no fields' : `The last record has the fields ${names}`
   return `no record has a value for ${quoted}. ${others}. String literals need single quotes.`
 }

@@ -372,8 +372,9 @@ class Parser {
     if (kind === 'number' && this.#next.kind === 'word' && this.#next.at === end)
       throw this.#needsQuotes(text + this.#next.text)
     if (kind === 'text') return { kind: 'value', value: text, at, end }
-    // Longer integers would lose precision, so they are treated as strings.
-    if (kind === 'number') return { kind: 'value', value: /^\d{16,}$/.test(text) ? text : Number(text), at, end }
+    // A number that a double would round is kept as a string, which is converted exactly where it is used.
+    const isLong = /^\d{16,}$/.test(text) || (text.length > 16 && String(Number(text)) !== text)
+    if (kind === 'number') return { kind: 'value', value: isLong ? text : Number(text), at, end }
     if (kind === 'duration') return { kind: 'duration', ms: durationOf(token), at, end }
     if (word === 'null') return { kind: 'value', value: null, at, end }
     if (word === 'true' || word === 'false') return { kind: 'value', value: word === 'true', at, end }

@@ -7,13 +7,17 @@ import { parseCondition } from './parser.ts'
 
 /** A compiled condition, with a hint for when it refers to fields that no record has. */
 export interface RecordCondition {
-  readonly isMet: (record: ConsumedRecord, chunk: RecordChunk) => boolean
+  readonly isMet: (record: ConsumedRecord, chunk: Pick<RecordChunk, 'topic' | 'partition'>) => boolean
   hint(): string | undefined
 }
 
-/** Compiles a condition for the records of one topic. Throws SqlError. */
-export function recordCondition(text: string, topic: string, nowMs: number): RecordCondition {
-  const fields = new Map<string, FieldUse>()
+/** Compiles a condition for the records of one topic. It notes what it reads in `fields`. Throws SqlError. */
+export function recordCondition(
+  text: string,
+  topic: string,
+  nowMs: number,
+  fields = new Map<string, FieldUse>(),
+): RecordCondition {
   let last: FetchedRecord | undefined
   const holds = truth(compile(parseCondition(text), { sources: [topic], nowMs, fields }))
   return {

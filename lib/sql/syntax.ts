@@ -19,7 +19,7 @@ export class SqlError extends Error implements Span {
   readonly at: number
   readonly end: number
 
-  constructor(message: string, { at, end }: Span) {
+  constructor(message: string, { at, end }: Span = { at: 0, end: 0 }) {
     super(message)
     this.at = at
     this.end = end

@@ -108,15 +108,15 @@ t.test('encodes and decodes random values of random schemas exactly as avsc does
     const { schema, sample } = generate(random, 4, { count: 0 })
     const own = parseSchema('AVRO', JSON.stringify(schema))
     // avsc reads the canonical text, which checks that printing preserves the meaning.
-    const library = avsc.Type.forSchema(JSON.parse(own.canonicalText()), {
+    const library = avsc.Type.forSchema(JSON.parse(own.print('canonical')), {
       wrapUnions: true,
       registry: { long: exactLong },
     })
-    if (/"(?:type|items|values)":\[/.test(own.canonicalText())) unions++
+    if (/"(?:type|items|values)":\[/.test(own.print('canonical'))) unions++
     for (const [value, json] of [sample(), sample(), sample()]) {
       const bytes = library.toBuffer(value)
       if (decoded(own, bytes) !== json || !encoded(own, json).equals(bytes))
-        failures.push({ schema: own.canonicalText(), json })
+        failures.push({ schema: own.print('canonical'), json })
     }
   }
   t.strictSame(failures.slice(0, 3), [])

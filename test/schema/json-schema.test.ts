@@ -2,7 +2,7 @@
 import t from 'tap'
 import { checkCompatibility } from '../../lib/schema/levels.ts'
 import { parseSchema } from '../../lib/schema/parse.ts'
-import { assertThrows, containing } from '../support/assertions.ts'
+import { assertMatch, assertThrows, containing } from '../support/assertions.ts'
 import { decoded, encoded } from './values.ts'
 
 const parse = (schema, imports = []) => parseSchema('JSON', JSON.stringify(schema), imports)
@@ -40,12 +40,36 @@ t.test(
       name: 'ValueError',
       message: containing('longer than 500 ms'),
     })
-    const earlier = [{ version: 1, parse: () => parse({ patternProperties: { [pattern]: {} } }) }]
-    assertThrows(
-      t,
-      () => checkCompatibility(parse({ properties: { [text]: {} } }), earlier, { level: 'BACKWARD', isLenient: false }),
-      { name: 'SchemaError', message: containing('longer than 500 ms') },
-    )
     assertThrows(t, () => encoded(parse({ $ref: '#' }), '1'), { name: 'ValueError' })
   },
 )
+
+t.test('applies patterns in the syntax of Java and of JavaScript without the Unicode flag', async (t) => {
+  for (const [pattern, matching, other] of [
+    [String.raw`^[\w-.]+@[\w-.]+$`, 'a-b.c@d', 'a,b@d'],
+    ['(?i)^eu[r-s]$', 'EuR', 'EUT'],
+    ['^{[a-z]+}$', '{name}', 'name'],
+    [String.raw`\A\p{Alpha}++\Q.*\E\z`, 'ab.*', 'abcd'],
+    [String.raw`^\p{L}{2}\-[^\_a]$`, 'éé-b', 'éé-_'],
+    ['(?s)^a.b$', 'a\nb', 'ab'],
+  ]) {
+    const schema = parse({ properties: { a: { pattern } }, patternProperties: { [pattern]: { type: 'null' } } })
+    const json = JSON.stringify({ a: matching, [other]: 1 })
+    t.equal(encoded(schema, json).toString(), json)
+    for (const invalid of [{ a: other }, { [matching]: 1 }])
+      assertThrows(t, () => encoded(schema, JSON.stringify(invalid)), { message: containing('does not match') })
+  }
+})
+
+t.test('does not take example data for subschemas', async (t) => {
+  const example = { id: 1, $ref: 'elsewhere' }
+  t.equal(encoded(parse({ properties: { a: { example }, example: { example } } }), '{}').toString(), '{}')
+})
+
+t.test('notices a change behind an unchanged reference', async (t) => {
+  const [old, next] = ['number', 'string'].map((type) =>
+    parse({ contains: { $ref: '#/$defs/a' }, $defs: { a: { type } } }),
+  )
+  const findings = checkCompatibility(next, { version: 1, schema: old }, { level: 'BACKWARD', isLenient: false })
+  assertMatch(t, findings, [{ severity: 'error', message: containing('"contains"') }])
+})

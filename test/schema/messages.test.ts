@@ -5,7 +5,7 @@ import { parseSchema } from '../../lib/schema/parse.ts'
 
 function findings(type, old, next, isLenient = false): string[] {
   const parse = (schema) => parseSchema(type, typeof schema === 'string' ? schema : JSON.stringify(schema))
-  const earlier = [{ version: 4, parse: () => parse(old) }]
+  const earlier = { version: 4, schema: parse(old) }
   return checkCompatibility(parse(next), earlier, { level: 'BACKWARD', isLenient }).map(
     ({ severity, message }) => `${severity}: ${message}`,
   )

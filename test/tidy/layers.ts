@@ -78,6 +78,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/config',
     'lib/protocol',
     'lib/schema',
+    'lib/platform/sandbox.ts',
     'lib/node/metadata',
     'lib/node/broker/fetch/offsets.ts',
     'lib/node/broker/types.ts',
@@ -85,7 +86,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/schema': ['lib/common'],
   'lib/client': ['lib/common', 'lib/protocol', 'lib/schema'],
-  'lib/sql': ['lib/common'],
+  'lib/sql': ['lib/common', 'lib/schema/decimal.ts'],
   'lib/tools/common': [
     'lib/common',
     'lib/config',
@@ -107,7 +108,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/tools/chaos': ['lib/common', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
   'lib/tools/redrive': ['lib/common', 'lib/client', 'lib/tools/common'],
-  'lib/web/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql'],
+  'lib/web/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql', 'lib/platform/sandbox.ts'],
   'lib/tools/connect': [
     'lib/common',
     'lib/schema',
@@ -122,6 +123,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/client',
     'lib/common/acls.ts',
     'lib/common/quantities.ts',
+    'lib/common/topic-names.ts',
     'lib/common/traffic.ts',
   ],
   'lib/tools/sql': [
@@ -201,6 +203,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/disk/quarantined-logs.ts',
     'lib/node/start/disk/quorum-recovery.ts',
     'lib/node/start/process/system-refusal.ts',
+    'lib/node/registry/schema-jobs.ts', // the jobs of `samsa --sandbox`
+    'lib/web/http/records/record-jobs.ts',
     'lib/web/http/app-server.ts', // `samsa http` runs as a separate process for any cluster
     'lib/web/http/listener.ts',
     'lib/web/http/types.ts',
@@ -211,7 +215,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
 /** Additional folders from which only types may be imported. The coordinators use the request types of the schemas. */
 export const mayImportTypes: Readonly<Record<string, readonly string[]>> = {
   'lib/node/coordinator': ['lib/protocol'],
-  'lib/sql': ['lib/client'], // the records that expressions are evaluated on
+  'lib/sql': ['lib/client', 'lib/schema'], // the records that expressions are evaluated on
 }
 
 /** Files that `samsa --help` must not load, so that it stays fast. Commands import their code when they run. */

@@ -162,11 +162,11 @@ function impureImports(file: SourceFile, pure: boolean): string[] {
   })
 }
 
-/** `Date.parse(text)`, `Date.UTC(…)`, `new Date(ms)`, and the type, do not read the clock. */
+/** `Date.parse(text)`, `Date.UTC(…)`, `new Date(ms)`, the type and a subclass do not read the clock. */
 function isConversion(node: ts.Identifier): boolean {
   const { parent } = node
   if (node.text !== 'Date') return false
-  if (ts.isTypeReferenceNode(parent)) return true
+  if (ts.isTypeReferenceNode(parent) || ts.isExpressionWithTypeArguments(parent)) return true
   if (ts.isBinaryExpression(parent)) return parent.operatorToken.kind === ts.SyntaxKind.InstanceOfKeyword
   if (ts.isNewExpression(parent)) return (parent.arguments?.length ?? 0) > 0
   return ts.isPropertyAccessExpression(parent) && ['parse', 'UTC'].includes(parent.name.text)

@@ -26,6 +26,7 @@ import { Lifetime } from './lifetime.ts'
 import { withTimeLimit } from '../time-limit.ts'
 import { openCluster } from './open-cluster.ts'
 import type { Position, TopicPartition } from './records.ts'
+import { isHiddenTopic } from '../../common/topic-names.ts'
 
 /** Settings for a new topic. Omitted settings use the cluster's defaults. */
 export interface NewTopic {
@@ -186,7 +187,7 @@ export class Admin implements AsyncDisposable {
     return this.#call(async () => {
       const { topics } = await this.#cluster.retry(this.#timeoutMs, () => this.#cluster.metadata(null))
       return topics
-        .filter(({ internal }) => !internal)
+        .filter((topic) => !isHiddenTopic(topic))
         .map(({ name }) => name)
         .sort()
     })

@@ -1,6 +1,6 @@
 /** A client for the REST API of a schema registry. */
 import { maxReferencedSchemas } from '../../schema/limits.ts'
-import { parseWithReferences, type SchemaText } from '../../schema/references.ts'
+import { mapSource, resolveReferences, type SchemaSource, type SchemaText } from '../../schema/references.ts'
 import { SchemaError } from '../../schema/errors.ts'
 import type { Schema, SchemaImport, SchemaReference, SchemaType } from '../../schema/types.ts'
 import { RegistryResponseError } from './errors.ts'
@@ -113,6 +113,11 @@ export class RegistryClient {
 
   /** Fetches everything that a schema refers to, and parses the schema. It also rejects with SchemaError. */
   async parse(json: SchemaJson, subject = ''): Promise<Schema> {
+    return parseSource(await this.resolve(json, subject))
+  }
+
+  /** Fetches everything that a schema refers to. It also rejects with SchemaError. */
+  async resolve(json: SchemaJson, subject = ''): Promise<SchemaSource> {
     const root = textOf(json, subject)
     const fetched = new Map<string, Located>()
     const waiting = [root]
@@ -126,13 +131,14 @@ export class RegistryClient {
         fetched.set(path, text)
         waiting.push(text)
       }
-    const Format = await loadFormat(root.type)
-    return parseWithReferences(
-      root,
-      (reference, referrer) => fetched.get(locate(reference, referrer)[1]),
-      (_, text, imports) => new Format(text, imports),
-    )
+    return resolveReferences(root, (reference, referrer) => fetched.get(locate(reference, referrer)[1]))
   }
+}
+
+/** Parses a schema with its references. Rejects with SchemaError. */
+export async function parseSource(source: SchemaSource): Promise<Schema> {
+  const Format = await loadFormat(source.type)
+  return mapSource<Schema>(source, (_, text, imports) => new Format(text, imports))
 }
 
 type Located = SchemaText & { readonly subject: string }

@@ -1,5 +1,4 @@
 /** Encodes JSON values with a registered schema, in Confluent's wire format. All tools share this encoder. */
-import { BoundedCache } from '../../schema/bounded-cache.ts'
 import { type Json, parseExactJson } from '../../schema/json.ts'
 import { ValueError } from '../../schema/errors.ts'
 import type { Schema } from '../../schema/types.ts'
@@ -60,26 +59,4 @@ export async function openEncoder(registry: RegistryClient, choice: SchemaChoice
   const json =
     id === undefined ? await registry.version(subject, version) : { ...(await registry.byId(id, subject)), id }
   return new SchemaEncoder(json.id, await registry.parse(json, subject), message)
-}
-
-/** The limit on the text of the schemas that `LatestEncoders` caches. */
-const maxCachedBytes = 1_000_000
-
-/** Encoders for the latest versions of subjects. Each call asks for the latest version, but parses it only once. */
-export class LatestEncoders {
-  readonly #registry: RegistryClient
-  readonly #schemas = new BoundedCache<string, Schema>(maxCachedBytes)
-
-  constructor(registry: RegistryClient) {
-    this.#registry = registry
-  }
-
-  /** Rejects with the same errors as `openEncoder`. */
-  async latest(subject: string, message?: string): Promise<SchemaEncoder> {
-    const json = await this.#registry.version(subject)
-    const key = `${json.id} ${subject}`
-    const schema = this.#schemas.get(key) ?? (await this.#registry.parse(json, subject))
-    this.#schemas.set(key, schema, key.length + json.schema.length)
-    return new SchemaEncoder(json.id, schema, message)
-  }
 }

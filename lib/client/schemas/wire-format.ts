@@ -36,6 +36,11 @@ export function schemaIdOf(bytes: Buffer, origin: 'header' | 'payload'): SchemaI
   return bytes.toString('hex', 1, guidPrefixBytes).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
+/** Returns the schema that a key or value names. `framed` is the result of `framedPart`. */
+export function partSchemaId(record: RecordBytes, part: RecordPart, framed: Buffer | null): SchemaId | undefined {
+  return framed === null ? undefined : schemaIdOf(framed, framed === record[part] ? 'payload' : 'header')
+}
+
 /** Whether a record's key or value has a prefix. */
 export function namesSchema({ key, value, headers }: RecordBytes): boolean {
   return (

@@ -1,32 +1,48 @@
-/** Parses stored schemas on demand, and finds the stored schemas that equal a given schema. */
+/** Resolves the references of stored schemas, and finds the stored schemas that equal a given schema. */
 import { createHash } from 'node:crypto'
-import { BoundedCache } from '../../schema/bounded-cache.ts'
-import { parseSchema } from '../../schema/parse.ts'
-import { parseWithReferences, type SchemaText } from '../../schema/references.ts'
+import type { Sandbox } from '../../platform/sandbox.ts'
 import { SchemaError } from '../../schema/errors.ts'
-import type { Schema, SchemaReference } from '../../schema/types.ts'
+import { resolveReferences, type SchemaSource, type SchemaText } from '../../schema/references.ts'
+import type { SchemaReference, TextForm } from '../../schema/types.ts'
 import type { SchemaContent } from './records.ts'
-import { contractText, RegistryState, type StoredVersion } from './state.ts'
+import type { schemaJobs } from './schema-jobs.ts'
+import { RegistryState, type StoredVersion } from './state.ts'
 import { contextOf, qualified } from './subjects.ts'
 
-/** The limit on the text of cached schemas. A parsed schema takes about 20 times as much memory as its text. */
-const maxCachedBytes = 1_000_000
-const entryOverheadBytes = 200
+/** Runs the work on parsed schemas. The node's own process never parses a schema. */
+export type RunJob = Sandbox<typeof schemaJobs>['run']
 
 /** A schema from a request. Its text is in canonical or normalized form. */
 export interface Candidate extends SchemaContent {
-  readonly schema: Schema
+  readonly source: SchemaSource
   readonly isNormalized: boolean
 }
 
 type Located = SchemaText & { readonly subject: string }
 
-/** The state of the registry, with caches of parsed schemas. */
+/** An unknown id is considered to be in use only if it is at most this far above the highest id. */
+const maxIdGap = 1000
+
+/** The state of the registry, with what this leader has learned about it. */
 export class Catalog {
   readonly state = new RegistryState()
-  readonly #parsed = new BoundedCache<StoredVersion, Schema>(maxCachedBytes)
-  /** The fingerprints of each version's canonical and normalized text, once a lookup has needed them. */
-  readonly #forms = new WeakMap<StoredVersion, readonly string[]>()
+  /** The hashes of the forms of each version's text that lookups have needed. They are empty if the text is invalid. */
+  readonly #hashes = new WeakMap<StoredVersion, Partial<Record<TextForm, string>>>()
+  /** The highest unknown id that clients have asked for, by context. */
+  readonly #requestedIds = new Map<string, number>()
+
+  /**
+   * Notes that a client has asked for an unknown id. After a restore from an older backup, records can still have such
+   * an id, and would silently be decoded with the wrong schema if the id were assigned again.
+   */
+  noteUnknownId(context: string, id: number): void {
+    const highest = this.state.highestId(context)
+    if (highest > 0 && id <= highest + maxIdGap && id >= this.nextId(context)) this.#requestedIds.set(context, id)
+  }
+
+  nextId(context: string): number {
+    return Math.max(this.state.highestId(context), this.#requestedIds.get(context) ?? 0) + 1
+  }
 
   /** Returns the version that a schema reference in `subject` points to. Version -1 means the latest version. */
   referenced({ subject: target, version }: SchemaReference, subject: string): StoredVersion | undefined {
@@ -44,83 +60,56 @@ export class Catalog {
       )
   }
 
-  /** Parses a schema whose references are relative to the context of `subject`. Throws SchemaError. */
-  parse(source: Located): Schema {
-    return parseWithReferences(
-      source,
-      (reference, { subject }): Located | undefined => this.referenced(reference, subject),
-      parseSchema,
+  /** Resolves a schema's references, which are relative to the context of `subject`. Throws SchemaError. */
+  sourceOf(schema: Located): SchemaSource {
+    return resolveReferences(schema, (reference, { subject }): Located | undefined =>
+      this.referenced(reference, subject),
     )
   }
 
-  /** Returns a stored version as a parsed schema. Throws SchemaError. */
-  parsed(entry: StoredVersion): Schema {
-    const cached = this.#parsed.get(entry)
-    if (cached !== undefined) return cached
+  /**
+   * Returns the newest entry that has the candidate's text and references, ignoring formatting. An Avro schema without
+   * references also matches an entry whose references it has inline, as the schemas of generated Java classes do.
+   */
+  async withSameText(
+    entries: readonly StoredVersion[],
+    candidate: Candidate,
+    run: RunJob,
+  ): Promise<StoredVersion | undefined> {
+    const exact = entries.findLast((entry) => isSameText(entry, candidate))
+    if (exact !== undefined) return exact
+    const { type, text, references, isNormalized } = candidate
+    const wanted = createHash('sha256').update(text).digest('base64')
+    for (const entry of entries.toReversed()) {
+      const isInline = type === 'AVRO' && references.length === 0 && entry.references.length > 0
+      if (entry.type !== type || !(isInline || hasSameReferences(entry, candidate))) continue
+      const inlineForm = isNormalized ? 'resolvedNormalized' : 'resolved'
+      const form = isInline ? inlineForm : isNormalized ? 'normalized' : 'canonical'
+      if ((await this.#hashOf(entry, form, run)) === wanted) return entry
+    }
+    return undefined
+  }
+
+  async #hashOf(entry: StoredVersion, form: TextForm, run: RunJob): Promise<string> {
+    const hashes = this.#hashes.get(entry) ?? {}
+    this.#hashes.set(entry, hashes)
     try {
-      const schema = this.parse(entry)
-      this.#parsed.set(entry, schema, this.#sizeOf(entry))
-      return schema
+      return (hashes[form] ??= await run('hash', { source: this.sourceOf(entry), form }))
     } catch (error) {
+      // Another registry may have stored a schema that Samsa rejects. It can still be found by its exact text.
       if (!(error instanceof SchemaError)) throw error
-      throw new SchemaError(`Version ${entry.version} of subject "${entry.subject}" cannot be parsed. ${error.message}`)
+      return (hashes[form] = '')
     }
-  }
-
-  /** Returns the size of a version's text and of all the text that it refers to. */
-  #sizeOf(root: StoredVersion): number {
-    const all = new Set([root])
-    let size = 0
-    for (const { text, references, subject } of all) {
-      size += text.length + entryOverheadBytes
-      for (const reference of references) all.add(this.referenced(reference, subject) ?? root)
-    }
-    return size
-  }
-
-  /** Returns the entries that have the same schema text and references as the candidate, ignoring formatting. */
-  withSameText(entries: readonly StoredVersion[], candidate: Candidate): StoredVersion[] {
-    const wanted = textFingerprint(candidate, candidate.text)
-    return entries.filter(
-      (entry) =>
-        entry.type === candidate.type &&
-        (isSameText(entry, candidate) || this.#formsOf(entry)[Number(candidate.isNormalized)] === wanted),
-    )
-  }
-
-  /** Returns the entries that are identical to the candidate, including their metadata and rules. */
-  identical(entries: readonly StoredVersion[], candidate: Candidate): StoredVersion[] {
-    const contract = contractText(candidate)
-    return this.withSameText(entries, candidate).filter((entry) => contractText(entry) === contract)
-  }
-
-  #formsOf(entry: StoredVersion): readonly string[] {
-    let forms = this.#forms.get(entry)
-    if (forms === undefined) {
-      try {
-        const schema = this.parsed(entry)
-        forms = [schema.canonicalText(), schema.normalizedText()].map((text) => textFingerprint(entry, text))
-      } catch (error) {
-        // Another registry may have stored a schema that Samsa rejects. It can still be read by its id.
-        if (!(error instanceof SchemaError)) throw error
-        forms = []
-      }
-      this.#forms.set(entry, forms)
-    }
-    return forms
   }
 }
 
-function isSameText(a: SchemaText, b: SchemaText): boolean {
-  return a.text === b.text && JSON.stringify(a.references) === JSON.stringify(b.references)
+/** Whether two schemas have exactly the same text and references. */
+export function isSameText(a: SchemaText, b: SchemaText): boolean {
+  return a.type === b.type && a.text === b.text && hasSameReferences(a, b)
 }
 
-/** Returns a hash of a text and its references, in any order. It avoids MD5, whose collisions can be constructed. */
-function textFingerprint({ references }: SchemaText, text: string): string {
-  return createHash('sha256')
-    .update(JSON.stringify(sortedReferences(references)))
-    .update(text)
-    .digest('base64')
+function hasSameReferences(a: SchemaText, b: SchemaText): boolean {
+  return JSON.stringify(sortedReferences(a.references)) === JSON.stringify(sortedReferences(b.references))
 }
 
 /** Returns references in their normalized order. */

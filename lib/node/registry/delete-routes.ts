@@ -4,7 +4,7 @@ import { deleteSubjectRecord, highestIdRecord, type StoredRecord, tombstones, ve
 import { type Call, type Outcome, respond, type Route } from './request.ts'
 import { requireWritable } from './settings.ts'
 import type { StoredVersion } from './state.ts'
-import { contextOf } from './subjects.ts'
+import { contextNamed, contextOf } from './subjects.ts'
 
 /**
  * Throws if another schema refers to these versions. A soft-deleted schema can still be read by its id, so its
@@ -48,12 +48,12 @@ function deleteSubject(call: Call, name: string): Outcome {
   requireUnreferenced(call, subject, entries)
   const settings = (['CONFIG', 'MODE'] as const).flatMap((kind) => state.setting(kind, subject)?.keys ?? [])
   const records = isPermanent
-    ? [...hardDelete(call, subject, all), deleteSubjectRecord(subject, null)]
+    ? [...hardDelete(call, subject, all), deleteSubjectRecord(subject, null), ...tombstones(settings)]
     : // The record must cover all versions, because compaction drops the subject's earlier delete record.
       [deleteSubjectRecord(subject, all.at(-1)?.version ?? 0)]
   return respond(
     entries.map(({ version }) => version),
-    [...records, ...tombstones(settings)],
+    records,
   )
 }
 
@@ -80,8 +80,21 @@ function deleteVersion(call: Call, name: string, version: string): Outcome {
   )
 }
 
+/** A context exists only as long as it has subjects, so there is nothing to delete. Its ids are never reused. */
+function deleteContext(call: Call, name: string): Outcome {
+  call.require('alterConfigs', '')
+  const context = contextNamed(name)
+  if (call.state.subjects().some((subject) => contextOf(subject) === context))
+    throw new RegistryError(
+      'contextNotEmpty',
+      `The context "${context}" is not empty. Delete its subjects permanently first.`,
+    )
+  return { response: { text: '' } }
+}
+
 /** The routes by method and path. */
 export const deleteRoutes: Readonly<Record<string, Route>> = {
+  'DELETE contexts/*': deleteContext,
   'DELETE subjects/*': deleteSubject,
   'DELETE subjects/*/versions/*': deleteVersion,
 }

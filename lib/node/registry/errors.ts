@@ -26,7 +26,9 @@ const codes = {
   idMismatch: 42207,
   invalidSubject: 42208,
   tooLarge: 42209,
+  contextNotEmpty: 42211,
   storeFailed: 50001,
+  unavailable: 50002,
 } as const
 
 /** An error response. The message is shown to the user. */

@@ -1,35 +1,40 @@
 /** The routes that read subjects and schemas. Older Java clients fail on unknown fields, so none are added. */
-import { ProtobufSchema } from '../../schema/protobuf/schema.ts'
 import { schemaTypes } from '../../schema/types.ts'
+import { propertiesOf } from './contracts.ts'
 import { RegistryError } from './errors.ts'
 import type { Attributes } from './records.ts'
 import { type Call, type Outcome, respond, type Route } from './request.ts'
 import type { StoredVersion } from './state.ts'
 import { contextOf, defaultContext, qualified, splitSubject } from './subjects.ts'
 
-/** Returns a schema's text, or with `format=serialized` a Protobuf schema's descriptor. */
-function textOf(call: Call, entry: StoredVersion): string {
-  const wantsDescriptor = entry.type === 'PROTOBUF' && call.query.get('format')?.toLowerCase() === 'serialized'
-  const schema = wantsDescriptor ? call.catalog.parsed(entry) : undefined
-  return schema instanceof ProtobufSchema ? schema.serialized() : entry.text
+/** The release of Confluent's registry whose API is implemented. Tools use it to decide which routes to call. */
+const apiVersion = '8.0.0'
+
+/** Returns a schema's text, in the form that the parameter `format` selects. */
+async function textOf(call: Call, entry: StoredVersion): Promise<string> {
+  const form = call.query.get('format')?.toLowerCase()
+  const isConverted =
+    (form === 'serialized' && entry.type === 'PROTOBUF') ||
+    (form === 'resolved' && entry.type === 'AVRO' && entry.references.length > 0)
+  return isConverted ? call.run('print', { source: call.catalog.sourceOf(entry), form }) : entry.text
 }
 
 /** Returns the fields that describe a schema in all responses. */
-export function schemaFields(call: Call, entry: StoredVersion): Attributes {
+export async function schemaFields(call: Call, entry: StoredVersion): Promise<Attributes> {
   const { type, references, metadata, ruleSet } = entry
   return {
     schemaType: type,
     references: references.length === 0 ? undefined : references,
     metadata,
     ruleSet,
-    schema: textOf(call, entry),
+    schema: await textOf(call, entry),
   }
 }
 
 /** Returns the fields that describe a version of a subject. */
-export function versionFields(call: Call, entry: StoredVersion): Attributes {
+export async function versionFields(call: Call, entry: StoredVersion): Promise<Attributes> {
   const { subject, version, id, guid, deleted } = entry
-  return { subject, version, id, guid, ...schemaFields(call, entry), deleted: deleted || undefined }
+  return { subject, version, id, guid, ...(await schemaFields(call, entry)), deleted: deleted || undefined }
 }
 
 /** Returns the visible subjects that the parameter `subjectPrefix` selects. The prefix `:*:` selects all contexts. */
@@ -63,6 +68,7 @@ function withId(call: Call, id: string): [StoredVersion, ...StoredVersion[]] {
   const subject = qualified(given, call.context)
   const all = /^\d+$/.test(id) ? call.state.withId(Number(id)) : []
   const inContext = all.filter((entry) => contextOf(entry.subject) === contextOf(subject))
+  if (inContext.length === 0 && /^\d+$/.test(id)) call.catalog.noteUnknownId(contextOf(subject), Number(id))
   // An unqualified subject also matches a subject of the same name in another context, unless the default context has
   // that subject.
   const namesake =
@@ -78,6 +84,10 @@ function withId(call: Call, id: string): [StoredVersion, ...StoredVersion[]] {
   )
 }
 
+function withGuid(call: Call, guid: string): [StoredVersion, ...StoredVersion[]] {
+  return visible(call, call.state.withGuid(guid.toLowerCase()), guid)
+}
+
 function bySubjectAndVersion(a: StoredVersion, b: StoredVersion): number {
   return Number(a.subject > b.subject) - Number(a.subject < b.subject) || a.version - b.version
 }
@@ -88,42 +98,48 @@ function usesOf(call: Call, id: string): StoredVersion[] {
     .sort(bySubjectAndVersion)
 }
 
-function latestWithMetadata(call: Call, name: string): Outcome {
+async function latestWithMetadata(call: Call, name: string): Promise<Outcome> {
   const values = call.query.getAll('value')
-  const entry = call.versions(call.subject(name)).findLast(({ metadata }) => {
-    const properties = (metadata?.['properties'] ?? {}) as Attributes
-    return call.query.getAll('key').every((key, index) => properties[key] === values[index])
-  })
+  const entry = call
+    .versions(call.subject(name))
+    .findLast((version) => call.query.getAll('key').every((key, index) => propertiesOf(version)[key] === values[index]))
   if (entry === undefined) throw new RegistryError('schemaNotFound', 'Schema not found.')
-  return respond(versionFields(call, entry))
+  return respond(await versionFields(call, entry))
 }
 
 /** The routes by method and path. `*` stands for one part of the path. */
 export const readRoutes: Readonly<Record<string, Route>> = {
   'GET ': () => respond({}),
-  'GET contexts': (call) => respond(call.page(call.state.contexts())),
+  'GET contexts': (call) =>
+    respond(call.page(call.state.contexts().filter((name) => name.startsWith(call.query.get('contextPrefix') ?? '')))),
+  'GET v1/metadata/version': () => respond({ version: apiVersion, commitId: 'samsa' }),
   'GET schemas/types': () => respond(schemaTypes),
-  'GET schemas': (call) => {
+  'GET schemas': async (call) => {
     const entries = selectedSubjects(call, '').flatMap((subject) =>
       call.state
         .versions(subject)
         .filter((entry) => call.selects(entry))
         .slice(call.flag('latestOnly') ? -1 : 0),
     )
-    return respond(call.page(entries).map((entry) => versionFields(call, entry)))
+    const versions = []
+    for (const entry of call.page(entries)) versions.push(await versionFields(call, entry))
+    return respond(versions)
   },
-  'GET schemas/ids/*': (call, id) => {
+  'GET schemas/ids/*': async (call, id) => {
     const [entry] = withId(call, id)
     const maxId = call.flag('fetchMaxId') ? call.state.highestId(contextOf(entry.subject)) : undefined
-    return respond({ ...schemaFields(call, entry), maxId })
+    return respond({ ...(await schemaFields(call, entry)), maxId })
   },
-  'GET schemas/ids/*/schema': (call, id) => ({ response: { text: textOf(call, withId(call, id)[0]) } }),
+  'GET schemas/ids/*/schema': async (call, id) => ({ response: { text: await textOf(call, withId(call, id)[0]) } }),
   'GET schemas/ids/*/subjects': (call, id) =>
     respond(call.page([...new Set(usesOf(call, id).map(({ subject }) => subject))])),
   'GET schemas/ids/*/versions': (call, id) =>
     respond(call.page(usesOf(call, id).map(({ subject, version }) => ({ subject, version })))),
-  'GET schemas/guids/*': (call, guid) =>
-    respond(schemaFields(call, visible(call, call.state.withGuid(guid.toLowerCase()), guid)[0])),
+  'GET schemas/guids/*': async (call, guid) => respond(await schemaFields(call, withGuid(call, guid)[0])),
+  'GET schemas/guids/*/ids': (call, guid) => {
+    const ids = new Map(withGuid(call, guid).map(({ subject, id }) => [contextOf(subject), id]))
+    return respond(Array.from(ids, ([context, id]) => ({ context, id })))
+  },
   'GET subjects': (call) => {
     const subjects = selectedSubjects(call, ':*:')
     return respond(
@@ -133,10 +149,10 @@ export const readRoutes: Readonly<Record<string, Route>> = {
   'GET subjects/*/metadata': latestWithMetadata,
   'GET subjects/*/versions': (call, name) =>
     respond(call.page(call.versions(call.subject(name)).map(({ version }) => version))),
-  'GET subjects/*/versions/*': (call, name, version) =>
-    respond(versionFields(call, call.version(call.subject(name), version))),
-  'GET subjects/*/versions/*/schema': (call, name, version) => ({
-    response: { text: textOf(call, call.version(call.subject(name), version)) },
+  'GET subjects/*/versions/*': async (call, name, version) =>
+    respond(await versionFields(call, call.version(call.subject(name), version))),
+  'GET subjects/*/versions/*/schema': async (call, name, version) => ({
+    response: { text: await textOf(call, call.version(call.subject(name), version)) },
   }),
   'GET subjects/*/versions/*/referencedby': (call, name, version) => {
     const referrers = call.catalog.referrers([call.version(call.subject(name), version, () => true)])

@@ -4,7 +4,7 @@ import type { AclOperation } from '../../common/acls.ts'
 import { messageOf } from '../../common/errors.ts'
 import { schemasTopic } from '../../common/topic-names.ts'
 import { parseExactJson } from '../../schema/json.ts'
-import type { Catalog } from './catalog.ts'
+import type { Catalog, RunJob } from './catalog.ts'
 import { RegistryError } from './errors.ts'
 import type { StoredRecord } from './records.ts'
 import type { RegistryState, StoredVersion } from './state.ts'
@@ -20,11 +20,12 @@ export interface RestRequest {
   readonly path: string
   readonly body: string
   readonly permits: Permits
+  readonly run: RunJob
 }
 
 /** The result of a route. The response must not be sent until the records are committed. */
 export interface Outcome {
-  /** A value to send as JSON, or the bare text of a schema. */
+  /** A value to send as JSON, or the bare text of a schema. Empty text is sent with status 204. */
   readonly response: { readonly json: unknown } | { readonly text: string }
   readonly records?: readonly StoredRecord[]
   /** Whether the records may be written even if another registry wrote the last record of `_schemas`. */
@@ -32,7 +33,7 @@ export interface Outcome {
 }
 
 /** Handles a request whose path has the given variable parts. Throws RegistryError and SchemaError. */
-export type Route = (call: Call, ...parts: string[]) => Outcome
+export type Route = (call: Call, ...parts: string[]) => Outcome | Promise<Outcome>
 
 /** Returns the outcome of a request that responds with JSON. */
 export function respond(json: unknown, records: readonly StoredRecord[] = []): Outcome {
@@ -42,6 +43,8 @@ export function respond(json: unknown, records: readonly StoredRecord[] = []): O
 /** The highest version and the highest id. */
 export const maxInt32 = 2 ** 31 - 1
 const maxSubjectLength = 1000
+/** The number of JSON values in a body, in which the whole schema is one string. */
+const maxBodyValues = 10_000
 
 /** A request with the state that it is evaluated on. Its methods throw RegistryError. */
 export class Call {
@@ -50,10 +53,12 @@ export class Call {
   readonly query: URLSearchParams
   /** The context from the prefix `/contexts/NAME`, or the default context. */
   readonly context: string
+  readonly run: RunJob
   readonly #request: RestRequest
 
   constructor(request: RestRequest, catalog: Catalog, context: string, query: URLSearchParams) {
     this.#request = request
+    this.run = request.run
     this.catalog = catalog
     this.state = catalog.state
     this.context = context
@@ -79,8 +84,8 @@ export class Call {
   body<Shape extends v.GenericSchema>(shape: Shape): v.InferOutput<Shape> {
     const text = this.#request.body.replace(/^\uFEFF/, '')
     try {
-      // Check the body with this parser first, because it limits the nesting depth and JSON.parse does not.
-      parseExactJson(text)
+      // Check the body with this parser first, because it has limits and JSON.parse does not.
+      parseExactJson(text, { maxValues: maxBodyValues })
     } catch (error) {
       throw new RegistryError('badRequest', `The body is not valid JSON: ${messageOf(error)}.`)
     }

@@ -1,4 +1,5 @@
-/** Evaluates a request of the REST API on the registry's state. It performs no I/O, and does not change the state. */
+/** Evaluates a request of the REST API on the registry's state. It does not change the state. */
+import { SandboxError } from '../../platform/sandbox.ts'
 import { SchemaError } from '../../schema/errors.ts'
 import type { Catalog } from './catalog.ts'
 import { deleteRoutes } from './delete-routes.ts'
@@ -9,7 +10,7 @@ import { registerRoutes } from './register-routes.ts'
 import { Call, type Outcome, respond, type RestRequest, type Route } from './request.ts'
 import { settingRoutes } from './setting-routes.ts'
 import { foreignOwner } from './settings.ts'
-import { defaultContext } from './subjects.ts'
+import { contextNamed, defaultContext } from './subjects.ts'
 
 /** A response, which may be sent only after its records are committed. */
 export interface Decision {
@@ -26,14 +27,24 @@ const routes = Object.entries({ ...readRoutes, ...registerRoutes, ...deleteRoute
 )
 
 /** Returns the response to a request, and the records that it writes. */
-export function decide(request: RestRequest, catalog: Catalog, clusterId: string): Decision {
+export async function decide(request: RestRequest, catalog: Catalog, clusterId: string): Promise<Decision> {
   try {
-    const { response, records = [], takesOver = false } = dispatch(request, catalog, clusterId)
+    const { response, records = [], takesOver = false } = await dispatch(request, catalog, clusterId)
     if (records.length > 0 && catalog.state.hasForeignOwner && !takesOver) throw foreignOwner()
-    return { status: 200, body: 'text' in response ? response.text : JSON.stringify(response.json), records }
+    const body = 'text' in response ? response.text : JSON.stringify(response.json)
+    return { status: body === '' ? 204 : 200, body, records }
   } catch (error) {
     if (error instanceof SchemaError)
       return rejection(new RegistryError('invalidSchema', `Invalid schema. ${error.message}`))
+    if (error instanceof SandboxError)
+      return rejection(
+        error.kind === 'limit'
+          ? new RegistryError(
+              'invalidSchema',
+              `The schema is too complex: ${error.message}. Simplify it, or use fewer and smaller references.`,
+            )
+          : new RegistryError('unavailable', `The schema cannot be checked now: ${error.message}. Try again.`),
+      )
     if (error instanceof RegistryError) return rejection(error)
     throw error
   }
@@ -44,7 +55,7 @@ export function rejection({ status, code, message }: RegistryError): Decision {
   return { status, body: JSON.stringify({ error_code: code, message }), records: [] }
 }
 
-function dispatch(request: RestRequest, catalog: Catalog, clusterId: string): Outcome {
+function dispatch(request: RestRequest, catalog: Catalog, clusterId: string): Outcome | Promise<Outcome> {
   const [, path = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(request.path) ?? []
   // The path is split before it is decoded, because subjects can contain slashes.
   const all = path
@@ -52,7 +63,7 @@ function dispatch(request: RestRequest, catalog: Catalog, clusterId: string): Ou
     .filter((part) => part !== '')
     .map(decoded)
   const hasContext = all[0] === 'contexts' && all.length > 2
-  const context = hasContext ? `.${all[1]?.replace(/^:?\.?|:$/g, '')}` : defaultContext
+  const context = hasContext ? contextNamed(all[1] ?? '') : defaultContext
   const parts = hasContext ? all.slice(2) : all
   const { route, variables } = findRoute(request.method, parts, clusterId)
   return route(new Call(request, catalog, context, new URLSearchParams(query)), ...variables)

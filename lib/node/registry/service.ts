@@ -4,23 +4,37 @@
  */
 import type { Random } from '../../common/deps.ts'
 import { ApiError } from '../../common/errors.ts'
-import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
+import type { Millis, NodeId, Offset, Uuid } from '../../common/ids.ts'
 import { schemasTopic } from '../../common/topic-names.ts'
 import { brokerLayers, topicConfig } from '../../config/effective.ts'
 import { replicasOf } from '../../config/internal-topics.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
+import { Sandbox } from '../../platform/sandbox.ts'
+import { SchemaError } from '../../schema/errors.ts'
 import { configKey } from '../metadata/image.ts'
 import type { Quorum } from '../quorum/types.ts'
-import { Catalog } from './catalog.ts'
+import { Catalog, type RunJob } from './catalog.ts'
 import { RegistryError } from './errors.ts'
 import type { RestRequest } from './request.ts'
 import { decide, type Decision, rejection } from './router.ts'
+import type { schemaJobs } from './schema-jobs.ts'
 import { SchemaLog, type SchemaLogDeps } from './schema-log.ts'
 
 const controllerTimeoutMs: Millis = 5000
 const maxPendingWrites = 1000
 /** The topic's `max.message.bytes`. Escaping can make a record several times as large as its schema. */
 const maxRecordBytes = 8 * 1024 * 1024
+/** The size of a request's body, in which the quotes and line breaks of a schema are escaped. */
+const maxBodyBytes = 4 * 1024 * 1024
+
+/** All nodes in a process share the sandbox, which holds no state of a registry. */
+const sandbox = new Sandbox<typeof schemaJobs>('registry', { SchemaError })
+
+/** A decision, and the log's end when its evaluation began. It is appended only if the log still ends there. */
+interface Evaluation {
+  readonly position: Offset
+  readonly decision: Decision
+}
 
 /** Dependencies of the registry. */
 export interface RegistryDeps extends SchemaLogDeps {
@@ -50,32 +64,42 @@ export class RegistryService {
   }
 
   /** Handles a request. Rejects with ApiError if the client should retry, possibly on another broker. */
-  async handle(request: RestRequest, abandoned: AbortSignal): Promise<Decision> {
+  async handle(
+    { body, ...rest }: Omit<RestRequest, 'run' | 'body'> & { readonly body: Buffer },
+    abandoned: AbortSignal,
+  ): Promise<Decision> {
+    if (body.length > maxBodyBytes)
+      return rejection(new RegistryError('tooLarge', `The request is larger than ${maxBodyBytes} bytes.`))
+    const run: RunJob = (job, input) => sandbox.run(job, input, abandoned)
+    const request = { ...rest, body: body.toString(), run }
     if (this.#topic() === undefined) return this.#handleWithoutTopic(request)
     const log = this.#currentLog()
-    await log.catchUp()
-    const { position } = log
-    const decision = decide(request, log.catalog, this.#deps.clusterId)
-    if (decision.records.length === 0) return decision
+    const evaluate = async (earlier?: Evaluation): Promise<Evaluation> => {
+      await log.catchUp()
+      const { position } = log
+      if (earlier?.position === position) return earlier
+      return { position, decision: await decide(request, log.catalog, this.#deps.clusterId) }
+    }
+    const first = await evaluate()
+    if (first.decision.records.length === 0) return first.decision
     if (this.#pendingWrites >= maxPendingWrites)
       throw new ApiError('THROTTLING_QUOTA_EXCEEDED', `The schema registry has ${maxPendingWrites} pending changes.`)
     // Writes run one at a time, and reads do not wait for them.
     const written = this.#writing.then(async () => {
       if (abandoned.aborted) throw new ApiError('REQUEST_TIMED_OUT')
-      await log.catchUp()
-      return this.#write(log, log.position === position ? decision : decide(request, log.catalog, this.#deps.clusterId))
+      return this.#write(log, await evaluate(first))
     })
     this.#pendingWrites++
     this.#writing = written.catch(() => undefined).finally(() => this.#pendingWrites--)
     return written
   }
 
-  async #write(log: SchemaLog, decision: Decision): Promise<Decision> {
+  async #write(log: SchemaLog, { position, decision }: Evaluation): Promise<Decision> {
     if (decision.records.length === 0) return decision
     const problem = this.#topicProblem()
     if (problem !== undefined) return rejection(new RegistryError('storeFailed', problem))
     try {
-      await log.append(decision.records, log.position)
+      await log.append(decision.records, position)
       return decision
     } catch (error) {
       if (!(error instanceof ApiError) || !['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'].includes(error.error))
@@ -145,7 +169,7 @@ export class RegistryService {
    */
   async #handleWithoutTopic(request: RestRequest): Promise<Decision> {
     const { quorum, random, clusterId } = this.#deps
-    const decision = decide(request, new Catalog(), clusterId)
+    const decision = await decide(request, new Catalog(), clusterId)
     if (decision.status === 403) return decision
     const validateOnly = decision.records.length === 0
     const configs = {

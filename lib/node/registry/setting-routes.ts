@@ -3,10 +3,11 @@ import * as v from 'valibot'
 import { compatibilityLevels } from '../../schema/level-names.ts'
 import { RegistryError } from './errors.ts'
 import { type Attributes, highestIdRecord, type SettingKind, settingRecord, tombstones } from './records.ts'
-import { type Call, type Outcome, respond, type Route } from './request.ts'
+import { type Call, maxInt32, type Outcome, respond, type Route } from './request.ts'
 import { configOf, modeOf, modes, requireWritable, settingFields } from './settings.ts'
-import { contextOf, defaultContext, splitSubject } from './subjects.ts'
+import { contextOf, defaultContext, globalScope, splitSubject } from './subjects.ts'
 
+const defaultSkippedIds = 1000
 const upperCase = v.pipe(v.string(), v.toUpperCase())
 const attributes = v.nullish(v.looseObject({}))
 const configShape = v.object({
@@ -15,6 +16,7 @@ const configShape = v.object({
   compatibilityGroup: v.nullish(v.string()),
   alias: v.nullish(v.string()),
   normalize: v.nullish(v.boolean()),
+  validateNewSchemas: v.nullish(v.boolean()),
   defaultMetadata: attributes,
   overrideMetadata: attributes,
   defaultRuleSet: attributes,
@@ -39,7 +41,9 @@ function getSetting(kind: SettingKind): Route {
     const scope = call.scope(name)
     if (splitSubject(scope).name !== '') call.require('describe', scope)
     return respond(
-      scope === '' || call.flag('defaultToGlobal') ? effective(call, kind, scope) : ownSetting(call, kind, scope),
+      scope === '' || scope === globalScope || call.flag('defaultToGlobal')
+        ? effective(call, kind, scope)
+        : ownSetting(call, kind, scope),
     )
   }
 }
@@ -91,7 +95,7 @@ function putMode(call: Call, name = ''): Outcome {
   if (mode === 'IMPORT' && modeOf(state, scope) !== mode && !call.flag('force')) {
     const affected =
       splitSubject(scope).name === ''
-        ? state.all().filter(({ subject }) => contextOf(subject) === contextOf(scope))
+        ? state.all().filter(({ subject }) => scope === globalScope || contextOf(subject) === contextOf(scope))
         : state.versions(scope)
     if (affected.some(({ deleted }) => !deleted))
       throw new RegistryError(
@@ -103,19 +107,22 @@ function putMode(call: Call, name = ''): Outcome {
 }
 
 /**
- * Takes over `_schemas` from another registry by appending a record. The registry is read-only for as long as the last
- * record in the topic was written by another registry.
+ * Takes over `_schemas` from another registry by appending records. The registry is read-only for as long as the last
+ * record in the topic was written by another registry. The records skip ids, because this topic may be an older copy
+ * that lacks the newest schemas. With `skipIds`, ids are skipped even if the topic already belongs to this registry.
  */
 function takeOver(call: Call): Outcome {
   call.require('alterConfigs', '')
   const { hasForeignOwner, highestIds } = call.state
+  const given = call.query.get('skipIds')
+  if (given !== null && !/^\d{1,7}$/.test(given))
+    throw new RegistryError('badRequest', 'The parameter "skipIds" must be a whole number below 10,000,000.')
+  const skippedIds = given !== null ? Number(given) : hasForeignOwner ? defaultSkippedIds : 0
   const records = [...new Map([[defaultContext, 0], ...highestIds])].map(([context, id]) =>
-    highestIdRecord(context, id),
+    highestIdRecord(context, Math.min(id + skippedIds, maxInt32)),
   )
-  return {
-    ...respond({ changed: hasForeignOwner }, hasForeignOwner && !call.flag('dryRun') ? records : []),
-    takesOver: true,
-  }
+  const isWritten = (hasForeignOwner || skippedIds > 0) && !call.flag('dryRun')
+  return { ...respond({ changed: hasForeignOwner, skippedIds }, isWritten ? records : []), takesOver: true }
 }
 
 const routes: Readonly<Record<string, Route>> = {

@@ -5,7 +5,7 @@ import type { CompatibilityRules } from '../../schema/levels.ts'
 import { RegistryError } from './errors.ts'
 import type { Attributes, SettingKind } from './records.ts'
 import type { RegistryState } from './state.ts'
-import { contextOf, qualified } from './subjects.ts'
+import { contextOf, globalScope, qualified } from './subjects.ts'
 
 export const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const
 export type Mode = (typeof modes)[number]
@@ -17,7 +17,7 @@ export function settingFields(value: Attributes | undefined): Attributes {
 
 /** Returns the settings that apply to a subject, the most general first. */
 function inherited(state: RegistryState, kind: SettingKind, subject: string): Attributes[] {
-  return ['', qualified('', contextOf(subject)), subject].map((scope) =>
+  return [globalScope, '', qualified('', contextOf(subject)), subject].map((scope) =>
     settingFields(state.setting(kind, scope)?.value),
   )
 }

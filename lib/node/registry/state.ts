@@ -28,7 +28,7 @@ export interface Setting {
 }
 
 /** Returns the metadata and the rules of a schema in a form that does not depend on the order of keys. */
-export function contractText({ metadata, ruleSet }: SchemaContent): string {
+function contractText({ metadata, ruleSet }: SchemaContent): string {
   return metadata === undefined && ruleSet === undefined
     ? ''
     : formatExactJson(withSortedKeys(jsonOfValue([metadata, ruleSet])))

@@ -3,6 +3,9 @@
 /** The name of the default context. */
 export const defaultContext = '.'
 
+/** The scope of the settings that apply unless any other scope has its own. */
+export const globalScope = ':.__GLOBAL:'
+
 /** Splits a subject into its context and its name. The name is empty for the context itself. */
 export function splitSubject(subject: string): { readonly context: string; readonly name: string } {
   const [, context = defaultContext, name = subject] = /^:(\.[^:]*):?(.*)$/s.exec(subject) ?? []
@@ -12,6 +15,11 @@ export function splitSubject(subject: string): { readonly context: string; reado
 /** Returns the context of a subject. */
 export function contextOf(subject: string): string {
   return subject.startsWith(':') ? splitSubject(subject).context : defaultContext
+}
+
+/** Returns the context that a path names as `eu`, `.eu` or `:.eu:`. */
+export function contextNamed(text: string): string {
+  return `.${text.replace(/^:?\.?|:$/g, '')}`
 }
 
 /** Returns the qualified name of a subject. `context` applies if the subject does not name a context itself. */

@@ -52,11 +52,26 @@ export function loadWasmZstd(): Promise<Zstd> {
 }
 
 async function startWasmZstd(): Promise<Zstd> {
+  requireWasmMemory()
   const wasm = await import('@bokuweb/zstd-wasm')
   await wasm.init()
   return {
     compress: (bytes, level) => asBuffer(wasm.compress(bytes, level)),
     decompressFrame: (frame, maxBytes) => asBuffer(wasm.decompress(frame, { defaultHeapSize: Math.max(1, maxBytes) })),
+  }
+}
+
+/** The package never finishes loading if it cannot reserve its memory, so that is tried first. */
+function requireWasmMemory(): void {
+  const { Memory } = (globalThis as unknown as { WebAssembly: { Memory: new (size: object) => object } }).WebAssembly
+  try {
+    void new Memory({ initial: 1 })
+  } catch (cause) {
+    throw new CodecError(
+      'unknown',
+      'zstd needs WebAssembly, which reserves 10 GB of address space, but the limit of this process is lower. Raise the limit (ulimit -v, or LimitAS in systemd), or set NODE_OPTIONS=--disable-wasm-trap-handler, or use Node.js 22.15 or later.',
+      { cause },
+    )
   }
 }
 

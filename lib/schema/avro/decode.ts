@@ -3,6 +3,7 @@ import { decimalText } from '../decimal.ts'
 import { type Fragment, fragmentOf, type JsonOutput } from '../json-output.ts'
 import { maxNesting } from '../limits.ts'
 import { ValueError } from '../errors.ts'
+import { shortestFloat } from '../scalars.ts'
 import { isAmbiguous, logicalTypeOf } from './logical-types.ts'
 import { timeWriter } from './times.ts'
 import { type AvroType, type CollectionType, type RecordType, typeName, type UnionType } from './types.ts'
@@ -148,20 +149,12 @@ function bytesDecoder(type: AvroType): Decode {
     const bytes = input.bytes.subarray(start, input.at)
     const text = logical?.kind === 'decimal' ? decimalText(bytes, logical.scale) : bytes.toString('base64')
     if (text === undefined) throw new ValueError(`A decimal of ${bytes.length} bytes is too large.`)
+    if (logical?.kind === 'decimal') output.mark('number')
     output.byte(0x22)
     if (text.length > 32) output.text(text)
     else output.ascii(text)
     output.byte(0x22)
   }
-}
-
-/** Returns the shortest decimal that identifies a float, so that 0.1 is not shown as 0.10000000149011612. */
-function shortestFloat(value: number): number {
-  for (let precision = 6; precision < 10 && value !== 0; precision++) {
-    const candidate = Number(value.toPrecision(precision))
-    if (Math.fround(candidate) === value) return candidate
-  }
-  return value
 }
 
 function collectionDecoder(type: CollectionType, records: RecordDecoders): Decode {

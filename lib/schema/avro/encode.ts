@@ -3,6 +3,7 @@ import { parseDecimal, rescale, twosComplement } from '../decimal.ts'
 import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
 import { maxNesting } from '../limits.ts'
 import { ValueError } from '../errors.ts'
+import { holdsDigits, isUnicode, parseBase64 } from '../scalars.ts'
 import { type DecimalType, isAmbiguous, type JsonKind, jsonKindOf, logicalTypeOf } from './logical-types.ts'
 import { parseAvroTime } from './times.ts'
 import { type AvroType, type CollectionType, type RecordType, shortName, typeName, type UnionType } from './types.ts'
@@ -72,9 +73,9 @@ export class AvroEncoder {
         return this.#integer(type, value, notation)
       case 'float':
       case 'double':
-        return this.#float(type.kind, value)
+        return this.#float(type.kind, value, notation)
       case 'string':
-        return typeof value === 'string' ? this.#sized(Buffer.from(value)) : expected('a string', value)
+        return typeof value === 'string' ? this.#string(value) : expected('a string', value)
       case 'bytes':
       case 'fixed':
         return this.#binary(type, value, notation)
@@ -112,12 +113,14 @@ export class AvroEncoder {
     return expected(`a ${time.kind} such as "${timeExamples[time.kind]}"${precision}`, value)
   }
 
-  #float(kind: 'float' | 'double', value: Json): Outcome {
+  #float(kind: 'float' | 'double', value: Json, notation: Notation): Outcome {
     const isSpecial = value === 'NaN' || value === 'Infinity' || value === '-Infinity'
     if (!(value instanceof JsonNumber) && !isSpecial) return expected('a number', value)
     const number = Number(value instanceof JsonNumber ? value.text : value)
     if (!isSpecial && !Number.isFinite(kind === 'float' ? Math.fround(number) : number))
       return expected(`within the range of a ${kind}`, value)
+    if (value instanceof JsonNumber && notation === 'value' && !holdsDigits(kind, value.text))
+      return expected(`a number that a ${kind} holds without rounding`, value)
     const start = this.#reserve(kind === 'float' ? 4 : 8)
     if (kind === 'float') this.#bytes.writeFloatLE(number, start)
     else this.#bytes.writeDoubleLE(number, start)
@@ -143,8 +146,8 @@ export class AvroEncoder {
     const count = isArray(items) ? items.length : items.size
     if (count > 0) this.#long(count)
     for (const [key, item] of items.entries()) {
-      if (typeof key === 'string') this.#sized(Buffer.from(key))
-      const mismatch = this.#write(type.items, item, notation)
+      const mismatch =
+        (typeof key === 'string' ? this.#string(key) : undefined) ?? this.#write(type.items, item, notation)
       if (mismatch !== undefined) return inside(isMap ? `.${key}` : `[${key}]`, mismatch)
     }
     return this.#long(0)
@@ -206,6 +209,10 @@ export class AvroEncoder {
     return undefined
   }
 
+  #string(text: string): Outcome {
+    return isUnicode(text) ? this.#sized(Buffer.from(text)) : expected('valid Unicode', text)
+  }
+
   #sized(bytes: Buffer): undefined {
     this.#long(bytes.length)
     return this.#append(bytes)
@@ -231,9 +238,12 @@ export class AvroEncoder {
 /** Returns the branches that a value may belong to, the most likely first, each with the value to encode in it. */
 function candidatesOf(type: UnionType, value: Json): (readonly [AvroType, Json])[] {
   const kind = kindOfValue(value)
-  const bare = type.branches
-    .toSorted((a, b) => Number(jsonKindOf(b) === kind) - Number(jsonKindOf(a) === kind))
-    .map((branch) => [branch, value] as const)
+  // Many ordinary words are valid base64, so text becomes bytes only if no other branch takes it.
+  const rank = (branch: AvroType): number =>
+    jsonKindOf(branch) !== kind
+      ? 2
+      : Number((branch.kind === 'bytes' || branch.kind === 'fixed') && logicalTypeOf(branch) === undefined)
+  const bare = type.branches.toSorted((a, b) => rank(a) - rank(b)).map((branch) => [branch, value] as const)
   const [[name, content] = []] = isObject(value) && value.size === 1 ? value : []
   const named =
     type.branches.find((branch) => typeName(branch) === name) ??
@@ -253,8 +263,7 @@ function kindOfValue(value: Json): JsonKind {
 function plainBytes(value: Json, notation: Notation): Buffer | Mismatch {
   if (notation === 'default')
     return typeof value === 'string' ? Buffer.from(value, 'latin1') : expected('a string', value)
-  const isBase64 = typeof value === 'string' && /^[\w+/-]*={0,2}$/.test(value) && value.length % 4 !== 1
-  return isBase64 ? Buffer.from(value, 'base64') : expected('bytes in base64', value)
+  return (typeof value === 'string' ? parseBase64(value) : undefined) ?? expected('bytes in base64', value)
 }
 
 function decimalBytes({ precision, scale }: DecimalType, value: Json, size: number | undefined): Buffer | Mismatch {

@@ -87,7 +87,6 @@ class AvroParser {
   #field(json: Json, record: string): RecordField {
     const name = isObject(json) ? json.get('name') : undefined
     if (!isObject(json) || typeof name !== 'string') throw new SchemaError(`A field of "${record}" has no name.`)
-    requireIdentifier(name)
     const owner = `Field "${shortName(record)}.${name}"`
     const order = optionalText(json, 'order')?.toLowerCase()
     if (order !== undefined && !['ascending', 'descending', 'ignore'].includes(order))
@@ -106,7 +105,6 @@ class AvroParser {
   #enum(json: JsonObject, enclosing: string): AvroType {
     const named = namedParts(json, enclosing, ['symbols', 'default'])
     const symbols = textList(json.get('symbols'), `The symbols of enum "${named.name}"`)
-    symbols.forEach(requireIdentifier)
     requireDistinct(symbols, `Enum "${named.name}" has the symbol`)
     const fallback = optionalText(json, 'default')
     if (fallback !== undefined && !symbols.includes(fallback))
@@ -138,7 +136,6 @@ function namedParts(json: JsonObject, enclosing: string, reserved: readonly stri
   const name = fullName(given, optionalText(json, 'namespace') ?? enclosing)
   if (name.length > maxNameLength)
     throw new SchemaError(`The full name of a type is longer than ${maxNameLength} characters.`)
-  requireIdentifier(shortName(name))
   if (primitiveKinds.some((kind) => kind === name)) throw new SchemaError(`A type cannot be named "${name}".`)
   const aliases = textList(json.get('aliases') ?? [], `The aliases of "${name}"`)
   return {
@@ -169,8 +166,12 @@ function textList(json: Json | undefined, subject: string): readonly string[] {
   throw new SchemaError(`${subject} must be an array of strings.`)
 }
 
-function requireIdentifier(name: string): void {
-  if (!identifier.test(name))
+/** Checks the names that a type declares. Other registries hold schemas with invalid names. Throws SchemaError. */
+export function requireIdentifiers(type: NamedType): void {
+  const members =
+    type.kind === 'record' ? type.fields.map(({ name }) => name) : type.kind === 'enum' ? type.symbols : []
+  const name = [shortName(type.name), ...members].find((candidate) => !identifier.test(candidate))
+  if (name !== undefined)
     throw new SchemaError(`"${name}" is not a valid name. Use letters, digits and "_", and do not start with a digit.`)
 }
 

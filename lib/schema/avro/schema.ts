@@ -3,11 +3,11 @@ import { messageOf } from '../../common/errors.ts'
 import { formatExactJson, type Json, parseExactJson } from '../json.ts'
 import type { JsonOutput } from '../json-output.ts'
 import { SchemaError, ValueError } from '../errors.ts'
-import type { Comparison, Finding, Schema, SchemaImport } from '../types.ts'
+import type { Comparison, Finding, Schema, SchemaImport, TextForm } from '../types.ts'
 import { compareAvro } from './compatibility.ts'
 import { avroDecoder } from './decode.ts'
 import { AvroEncoder } from './encode.ts'
-import { parseAvroTypes, type TypesByName } from './parse.ts'
+import { parseAvroTypes, requireIdentifiers, type TypesByName } from './parse.ts'
 import { avroJson } from './print.ts'
 import { type AvroType, shortName } from './types.ts'
 
@@ -24,7 +24,7 @@ export class AvroSchema implements Schema {
     const imported = new Map(imports.flatMap(({ schema }) => [...(schema as AvroSchema).#visible]))
     let json: Json
     try {
-      json = parseExactJson(text)
+      json = parseExactJson(text, { allowsComments: true })
     } catch (error) {
       throw new SchemaError(`The schema is not valid JSON: ${messageOf(error)}.`)
     }
@@ -34,16 +34,15 @@ export class AvroSchema implements Schema {
     this.#visible = new Map([...imported, ...defined])
   }
 
-  canonicalText(): string {
-    return formatExactJson(avroJson(this.root, this.#defined, 'canonical'))
+  print(form: TextForm): string {
+    const inlined = form === 'resolved' || form === 'resolvedNormalized' ? this.#visible : this.#defined
+    const isNormalized = form === 'normalized' || form === 'resolvedNormalized'
+    return formatExactJson(avroJson(this.root, inlined, isNormalized ? 'normalized' : 'canonical'))
   }
 
-  normalizedText(): string {
-    return formatExactJson(avroJson(this.root, this.#defined, 'normalized'))
-  }
-
-  /** Checks that each default matches the type of its field. */
+  /** Checks the names, and that each default matches the type of its field. */
   validate(): void {
+    this.#defined.forEach(requireIdentifiers)
     const encoder = new AvroEncoder()
     for (const type of this.#defined.values())
       for (const field of type.kind === 'record' ? type.fields : []) {

@@ -26,6 +26,7 @@ export function timeWriter({ kind, digits }: TimeType): (value: number | bigint,
       cachedDate = fragmentOf(`"${date.slice(0, kind === 'time' ? 0 : kind === 'date' ? 10 : 11)}`)
       cachedDay = day
     }
+    if (kind !== 'time') output.mark('time')
     output.fragment(cachedDate)
     if (kind !== 'date') {
       const ofDay = (seconds - day * secondsPerDay) | 0

@@ -6,7 +6,8 @@ import { deepCompareStrict } from '@cfworker/json-schema'
 import { firstFindings, harmful, incompatible, isError } from '../findings.ts'
 import { PairComparisons } from '../limits.ts'
 import type { Comparison, Finding } from '../types.ts'
-import { type Keywords, type SchemaDocument, type Subschema, unicodePattern } from './document.ts'
+import type { Keywords, SchemaDocument, Subschema } from './document.ts'
+import { subschemasOf } from './keywords.ts'
 import { anything, keywordsOf, nothing, Structures } from './structure.ts'
 
 /** Whether the reader's value of a keyword accepts everything that the writer's value accepts. */
@@ -94,6 +95,7 @@ class JsonComparison {
 
   schemas(reader: Keywords, writer: Keywords, path: string): readonly Finding[] {
     if (writer === nothing || reader === anything) return []
+    if (this.#structures.areEquivalent(reader, writer)) return []
     if (reader === nothing)
       return [this.#error(path, `is allowed by ${this.#sides.writer}, but not by ${this.#sides.reader}`, 'Allow it.')]
     return this.#pairs.once(reader, writer, () => firstFindings(this.#combined(reader, writer, path)))
@@ -110,6 +112,11 @@ class JsonComparison {
   #combined(reader: Keywords, writer: Keywords, path: string): readonly Finding[] {
     const [read, written] = [this.#structures.of(reader), this.#structures.of(writer)]
     if (read.kind === 'allOf') return read.parts.flatMap((part) => this.schemas(part, writer, path))
+    // One alternative of the reader may accept the writer as a whole, although it accepts none of the writer's parts.
+    if (read.kind !== 'plain' && written.kind !== 'plain') {
+      const whole = best(read.parts.map((part) => this.schemas(part, writer, path)))
+      if (read.parts.length > 0 && !whole.some(isError)) return whole
+    }
     if (written.kind === 'allOf') return best(written.parts.map((part) => this.schemas(reader, part, path)))
     if (written.kind === 'anyOf' && read.kind === 'oneOf' && written.parts.length > 1 && reader.type === undefined)
       return [
@@ -146,7 +153,7 @@ class JsonComparison {
     const mayBe = (type: string): boolean => type === 'any' || writer.type === undefined || acceptsType(type, writer)
     const findings = Object.entries(rules).flatMap(([type, ofType]) =>
       Object.entries(mayBe(type) ? ofType : {}).flatMap(([keyword, accepts]) =>
-        reader[keyword] === undefined || accepts(reader[keyword], writer[keyword])
+        reader[keyword] === undefined || this.#accepts(keyword, accepts, reader, writer)
           ? []
           : this.#keywordError(keyword, reader, writer, path),
       ),
@@ -168,6 +175,13 @@ class JsonComparison {
       ...(mayBe('object') ? this.#objects(reader, writer, path) : []),
       ...(mayBe('array') ? this.#arrays(reader, writer, path) : []),
     ]
+  }
+
+  #accepts(keyword: string, accepts: Accepts, reader: Keywords, writer: Keywords): boolean {
+    const [read, written] = [reader[keyword] as Subschema, writer[keyword] as Subschema | undefined]
+    const areSubschemas =
+      typeof read === 'object' && typeof written === 'object' && subschemasOf(keyword, read) !== undefined
+    return areSubschemas ? this.#structures.areEquivalent(read, written) : accepts(read, written)
   }
 
   #keywordError(keyword: string, reader: Keywords, writer: Keywords, path: string): Finding {
@@ -274,9 +288,7 @@ function propertySchema(
 ): Keywords {
   const declared = ownMember(properties, name)
   if (declared !== undefined) return keywordsOf(declared)
-  const matching = Object.entries(patternProperties).find(([pattern]) =>
-    RegExp(unicodePattern(pattern), 'u').test(name),
-  )
+  const matching = Object.entries(patternProperties).find(([pattern]) => RegExp(pattern, 'u').test(name))
   return keywordsOf(matching?.[1] ?? additionalProperties)
 }
 

@@ -2,6 +2,8 @@
 import { dereference, type Schema as LibrarySchema } from '@cfworker/json-schema'
 import { messageOf } from '../../common/errors.ts'
 import { SchemaError } from '../errors.ts'
+import { subschemasOf } from './keywords.ts'
+import { unicodePattern } from './patterns.ts'
 
 /** A schema or subschema as an object. */
 export type Keywords = LibrarySchema
@@ -46,31 +48,38 @@ export function loadDocument(source: SchemaSource): SchemaDocument {
   } catch (error) {
     throw new SchemaError(`The schema has an invalid "$id" or "$ref": ${messageOf(error)}`)
   }
-  for (const subschema of Object.values(lookup)) {
+  // A subschema can have several URIs.
+  for (const subschema of new Set(Object.values(lookup))) {
     if (typeof subschema === 'boolean') continue
     if (typeof subschema.$ref === 'string' && targetOf(subschema, lookup) === undefined)
       throw new SchemaError(
         `The "$ref" "${subschema.$ref}" cannot be resolved. Schemas are never fetched: register the other schema, and add a reference with this name.`,
       )
     if (typeof subschema.pattern === 'string') subschema.pattern = unicodePattern(subschema.pattern)
+    if (typeof subschema.patternProperties === 'object')
+      subschema.patternProperties = Object.fromEntries(
+        Object.entries(subschema.patternProperties ?? {}).map(([pattern, member]) => [unicodePattern(pattern), member]),
+      )
   }
   return { root: lookup[defaultBase] ?? true, lookup }
 }
 
 function index(text: string, uri: string): { base: string; own: SchemaDocument['lookup'] } {
   const root = JSON.parse(text) as Subschema
+  dropExampleData(root)
   const own = dereference(root, undefined, new URL(uri))
   return { base: typeof root === 'boolean' ? uri : (root.__absolute_uri__ ?? uri), own }
+}
+
+/** The library takes every unknown keyword for a subschema, and so would read `id` and `$ref` in example data. */
+function dropExampleData(schema: Subschema): void {
+  if (typeof schema !== 'object' || schema === null) return
+  for (const keyword of ['example', 'examples', 'x-example', 'x-examples']) delete schema[keyword]
+  for (const [keyword, value] of Object.entries(schema))
+    for (const member of subschemasOf(keyword, value)?.values() ?? []) dropExampleData(member as Subschema)
 }
 
 /** Returns the subschema that a `$ref` refers to. */
 export function targetOf(keywords: Keywords, lookup: SchemaDocument['lookup']): Subschema | undefined {
   return lookup[keywords.__absolute_ref__ ?? '']
-}
-
-/** Rewrites needless escapes such as `\_`, which other languages accept but JavaScript's Unicode mode rejects. */
-export function unicodePattern(pattern: string): string {
-  return pattern.replace(/\\(.)/gs, (escape, character: string) =>
-    /[ !"#%&',:;<=>@_`~-]/.test(character) ? `\\x${character.charCodeAt(0).toString(16)}` : escape,
-  )
 }

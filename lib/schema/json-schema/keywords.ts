@@ -1,6 +1,7 @@
 /** Checks that the keywords of a JSON Schema have values of the right kind. */
 import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
 import { SchemaError } from '../errors.ts'
+import { unicodePattern } from './patterns.ts'
 
 const typeNames: readonly Json[] = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object']
 const subschemaKeywords = new Set(
@@ -14,6 +15,13 @@ const numberKeyword = /^(?:(?:min|max)(?:imum|Length|Items|Properties|Contains)|
 
 /** The limit on the total length of the URIs of all subschemas, which are the keys of the validator's index. */
 const maxIndexLength = 20_000_000
+
+/** Returns the subschemas in the value of a keyword by their positions, or undefined if the keyword has none. */
+export function subschemasOf(keyword: string, value: unknown): Map<string, unknown> | undefined {
+  const isCollection = listKeywords.has(keyword) || mapKeywords.has(keyword) || keyword === 'dependencies'
+  if (isCollection || (keyword === 'items' && Array.isArray(value))) return new Map(Object.entries(value ?? {}))
+  return subschemaKeywords.has(keyword) ? new Map([['', value]]) : undefined
+}
 
 /** Checks the size of a schema's index, in which each URI repeats the keys and ids around it. Throws SchemaError. */
 export function checkIndexSize(schema: Json): void {
@@ -83,10 +91,10 @@ function isSchema(value: Json): boolean {
   return true
 }
 
-/** Only parses the pattern. Inline flags and possessive quantifiers are accepted, because Java clients support them. */
+/** Only parses the pattern. Inline flags are accepted anywhere, because Java clients support them. */
 function isRegularExpression(pattern: string): boolean {
   try {
-    RegExp(pattern.replace(/\(\?[a-z]+\)/g, '').replace(/([*+?}])\+/g, '$1'))
+    RegExp(unicodePattern(pattern).replace(/\(\?[a-zA-Z-]+(?:\)|(?=:))/g, (flags) => (flags.endsWith(')') ? '' : '(?')))
     return true
   } catch {
     return false

@@ -6,7 +6,7 @@ import { formatExactJson, isObject, type Json, parseExactJson, withSortedKeys } 
 import type { JsonOutput } from '../json-output.ts'
 import { timeLimitMs, withinTimeLimit } from '../time-limit.ts'
 import { SchemaError, ValueError } from '../errors.ts'
-import type { Comparison, Finding, Schema, SchemaImport } from '../types.ts'
+import type { Comparison, Finding, Schema, SchemaImport, TextForm } from '../types.ts'
 import { compareJsonSchemas } from './compatibility.ts'
 import { loadDocument, type SchemaDocument, type SchemaSource } from './document.ts'
 import { checkIndexSize, checkKeywords } from './keywords.ts'
@@ -38,12 +38,9 @@ export class JsonSchema implements Schema {
     this.#mayBeSlow = slowKeywords.test(this.#source.text)
   }
 
-  canonicalText(): string {
-    return this.#source.text
-  }
-
-  normalizedText(): string {
-    return formatExactJson(withSortedKeys(parseExactJson(this.#source.text)))
+  print(form: TextForm): string {
+    const { text } = this.#source
+    return form === 'normalized' ? formatExactJson(withSortedKeys(parseExactJson(text))) : text
   }
 
   /** Does nothing, because the constructor has already validated the schema. */

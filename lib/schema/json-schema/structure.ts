@@ -1,5 +1,7 @@
 /** Breaks JSON subschemas into conjunctions and alternatives, so that they can be compared part by part. */
+import { deepCompareStrict } from '@cfworker/json-schema'
 import { type Keywords, type SchemaDocument, type Subschema, targetOf } from './document.ts'
+import { subschemasOf } from './keywords.ts'
 
 /** The object forms of the schemas `true` and `false`. */
 export const anything: Keywords = {}
@@ -17,6 +19,14 @@ export type Structure =
 const constraint =
   /^(?:type|enum|const|not|if|pattern|multipleOf|required|contains|propertyNames|dependen\w+|(?:min|max|exclusiveM)\w+|\w*(?:[pP]roperties|[iI]tems))$/
 
+/** The other keywords that affect the result of a comparison. */
+const relevant = /^(?:allOf|anyOf|oneOf|then|else|format|\$ref|\$recursiveRef)$/
+
+function relevantKeywords(schema: Keywords): string[] {
+  const names = Object.keys(schema).filter((name) => constraint.test(name) || relevant.test(name))
+  return names.sort()
+}
+
 /**
  * Caches the structure of each subschema of two documents. The same objects are returned each time, because comparison
  * results are cached by object identity.
@@ -24,6 +34,7 @@ const constraint =
 export class Structures {
   readonly #documents: readonly SchemaDocument[]
   readonly #cache = new Map<Keywords, Structure>()
+  readonly #equivalent = new Map<Keywords, Set<Keywords>>()
   #owners: Map<Subschema, SchemaDocument> | undefined
 
   constructor(documents: readonly SchemaDocument[]) {
@@ -34,6 +45,48 @@ export class Structures {
     const structure = this.#cache.get(schema) ?? this.#analyze(schema)
     this.#cache.set(schema, structure)
     return structure
+  }
+
+  /** Whether two subschemas differ only in annotations, such as descriptions, including what they refer to. */
+  areEquivalent(first: Keywords, second: Keywords): boolean {
+    // A pair that is being compared counts as equivalent, which ends recursion. That holds only if all pairs agree.
+    const assumed: (readonly [Keywords, Keywords])[] = []
+    const visit = (a: unknown, b: unknown): boolean => {
+      if (
+        typeof a !== 'object' ||
+        typeof b !== 'object' ||
+        a === null ||
+        b === null ||
+        Array.isArray(a) ||
+        Array.isArray(b)
+      )
+        return deepCompareStrict(a, b)
+      const [left, right] = [a as Keywords, b as Keywords]
+      const known = this.#equivalent.get(left) ?? new Set()
+      if (known.has(right)) return true
+      this.#equivalent.set(left, known.add(right))
+      assumed.push([left, right])
+      return true
+    }
+    visit(first, second)
+    for (const [a, b] of assumed) {
+      if (this.#agree(a, b, visit)) continue
+      for (const [left, right] of assumed) this.#equivalent.get(left)?.delete(right)
+      return false
+    }
+    return true
+  }
+
+  /** Whether two subschemas have the same keywords. Their own subschemas are passed to `visit`. */
+  #agree(a: Keywords, b: Keywords, visit: (a: unknown, b: unknown) => boolean): boolean {
+    const keywords = relevantKeywords(a)
+    if (keywords.join() !== relevantKeywords(b).join()) return false
+    return keywords.every((keyword) => {
+      if (keyword === '$ref') return visit(this.#target(a), this.#target(b))
+      const [left, right] = [subschemasOf(keyword, a[keyword]), subschemasOf(keyword, b[keyword])]
+      if (left === undefined || right === undefined) return deepCompareStrict(a[keyword], b[keyword])
+      return left.size === right.size && [...left].every(([name, member]) => visit(member, right.get(name)))
+    })
   }
 
   #analyze(schema: Keywords): Structure {
@@ -50,7 +103,7 @@ export class Structures {
   }
 
   #alternatives(kind: 'anyOf' | 'oneOf', branches: readonly Subschema[]): Keywords {
-    const placeholder: Keywords = {}
+    const placeholder: Keywords = { [kind]: branches }
     this.#cache.set(placeholder, { kind, parts: branches.map(keywordsOf) })
     return placeholder
   }

@@ -1,7 +1,7 @@
 /** Checks whether one Protobuf schema can read the data of another. Fields are matched by number. */
 import { type DescField, type DescFile, type DescMessage, type DescOneof, ScalarType } from '@bufbuild/protobuf'
 import { nestedTypes } from '@bufbuild/protobuf/reflect'
-import { FieldDescriptorProto_Label as Label } from '@bufbuild/protobuf/wkt'
+import { FeatureSet_FieldPresence as Presence, FieldDescriptorProto_Label as Label } from '@bufbuild/protobuf/wkt'
 import { firstFindings, harmful, incompatible } from '../findings.ts'
 import type { Comparison, Finding } from '../types.ts'
 
@@ -39,7 +39,8 @@ export function compareProtobuf(reader: DescFile, writer: DescFile, sides: Compa
     const byNumber = new Map(written.fields.map((field) => [field.number, field]))
     for (const { number, message } of read.fields) {
       const counterpart = byNumber.get(number)?.message
-      if (message !== undefined && counterpart?.typeName === message.typeName) pairs.set(counterpart, message)
+      if (message !== undefined && counterpart !== undefined && localName(counterpart) === localName(message))
+        pairs.set(counterpart, message)
     }
     findings.push(...firstFindings(compareMessages(read, written, byNumber, sides)))
   }
@@ -50,12 +51,17 @@ function messagesOf(file: DescFile): DescMessage[] {
   return [...nestedTypes(file)].filter((type) => type.kind === 'message')
 }
 
+/** Returns a message's name without its package, because an imported file may move to another package. */
+function localName({ typeName, file }: DescMessage): string {
+  return file.proto.package === '' ? typeName : typeName.slice(file.proto.package.length + 1)
+}
+
 function nameOf(field: DescField): string {
   return `Field "${field.parent.name}.${field.name}" (number ${field.number})`
 }
 
-function isRequired({ proto }: DescField): boolean {
-  return proto.label === Label.REQUIRED
+function isRequired({ presence }: DescField): boolean {
+  return presence === Presence.LEGACY_REQUIRED
 }
 
 function compareMessages(
@@ -90,7 +96,8 @@ function compareMessages(
   return [
     ...ofReader,
     ...removed.map((field) => onlyIn(field, sides.writer, sides.reader)),
-    ...reader.oneofs.flatMap((oneof) => compareOneof(oneof, writer, written, sides)),
+    ...writer.oneofs.flatMap((oneof) => removedFromOneof(oneof, reader, readNumbers, sides)),
+    ...reader.oneofs.flatMap((oneof) => mergedIntoOneof(oneof, written, sides)),
   ]
 }
 
@@ -102,13 +109,14 @@ function typeOf(field: DescField, form: 'declared' | 'byEncoding'): string {
   }
   const enumName = form === 'declared' ? field.enum?.typeName : undefined
   const value = field.message
-    ? `message ${field.message.typeName}`
+    ? `${'delimitedEncoding' in field && field.delimitedEncoding ? 'delimited ' : ''}message ${form === 'declared' ? field.message.typeName : localName(field.message)}`
     : (enumName ?? scalar(field.scalar ?? ScalarType.INT32))
   return field.fieldKind === 'map' ? `map<${scalar(field.mapKey)}, ${value}>` : value
 }
 
 /** Returns the label that is written in the text, if any. */
 function labelOf(field: DescField): string | undefined {
+  if (isRequired(field)) return 'required'
   const { label, proto3Optional } = field.proto
   const isProto2 = !['proto3', 'editions'].includes(field.parent.file.proto.syntax)
   const isWritten = label !== Label.OPTIONAL || proto3Optional || (isProto2 && field.oneof === undefined)
@@ -130,26 +138,34 @@ function compareFields(reader: DescField, writer: DescField, sides: Comparison):
   return written === 'repeated' && read !== 'repeated' ? [harmful(`${labels}, so values will be lost. ${fix}`)] : []
 }
 
-function compareOneof(
+/** A reader cannot tell a removed field of a oneof from an unset oneof. Removing the whole oneof is harmless. */
+function removedFromOneof(
   oneof: DescOneof,
-  writer: DescMessage,
-  written: ReadonlyMap<number, DescField>,
+  reader: DescMessage,
+  readNumbers: ReadonlySet<number>,
   sides: Comparison,
 ): Finding[] {
-  const subject = `oneof "${oneof.parent.name}.${oneof.name}"`
-  const counterpart = writer.oneofs.find(({ name }) => name === oneof.name)
-  const numbers = new Set(oneof.fields.map(({ number }) => number))
-  const lost = (counterpart?.fields ?? []).filter(({ number }) => !numbers.has(number))
-  const moved = oneof.fields.filter(({ number }) => written.has(number) && written.get(number)?.oneof === undefined)
-  const lostFix = sides.isReaderNew ? 'Keep the field in the oneof.' : 'Add the field outside of the oneof.'
-  return [
-    ...lost.map((field) =>
-      incompatible(`${nameOf(field)} is in ${subject} in ${sides.writer}, but not in ${sides.reader}. ${lostFix}`),
+  const lost = oneof.fields.filter(({ number }) => !readNumbers.has(number))
+  if (lost.length === oneof.fields.length && !reader.oneofs.some(({ name }) => name === oneof.name)) return []
+  const fix = sides.isReaderNew ? 'Keep the field in the oneof.' : 'Add the field outside of the oneof.'
+  return lost.map((field) =>
+    incompatible(
+      `${nameOf(field)} is in oneof "${oneof.parent.name}.${oneof.name}" in ${sides.writer}, but not in ${sides.reader}. ${fix}`,
     ),
-    ...(moved.length > (counterpart === undefined ? 1 : 0) ? moved : []).map((field) =>
+  )
+}
+
+/** A reader keeps only one field of a oneof, so the writer must not be able to set two of them. */
+function mergedIntoOneof(oneof: DescOneof, written: ReadonlyMap<number, DescField>, sides: Comparison): Finding[] {
+  const originOf = ({ number }: DescField): DescOneof | DescField | undefined =>
+    written.get(number)?.oneof ?? written.get(number)
+  const existing = oneof.fields.filter((field) => originOf(field) !== undefined)
+  if (new Set(existing.map(originOf)).size < 2) return []
+  return existing
+    .filter(({ number }) => written.get(number)?.oneof?.name !== oneof.name)
+    .map((field) =>
       incompatible(
-        `${nameOf(field)} is in ${subject} in ${sides.reader}, but ${sides.writer} can set it together with the other fields of that oneof. Add a new field instead of moving this one.`,
+        `${nameOf(field)} is in oneof "${oneof.parent.name}.${oneof.name}" in ${sides.reader}, but ${sides.writer} can set it together with the other fields of that oneof. Add a new field instead of moving this one.`,
       ),
-    ),
-  ]
+    )
 }

@@ -1,15 +1,28 @@
 /** The files that a Protobuf schema can import without a reference. Only their types and field numbers are declared. */
+import type { DescMessage } from '@bufbuild/protobuf'
 import * as wkt from '@bufbuild/protobuf/wkt'
+
+/** The full name of Confluent's decimal message, which is shown as text such as "12.30", like Avro's decimals. */
+export const decimalMessage = 'confluent.type.Decimal'
+
+/** Whether a message is a wrapper such as `Int64Value`, whose JSON form is the form of its only field. */
+export function isWrapper({ typeName }: DescMessage): boolean {
+  return /^google\.protobuf\.(?:Double|Float|U?Int\d\d|Bool|String|Bytes)Value$/.test(typeName)
+}
 
 /** The descriptors of `google/protobuf/*`, by import path. */
 export const wellKnownFiles: ReadonlyMap<string, wkt.FileDescriptorProto> = new Map(
   [
     wkt.file_google_protobuf_any,
     wkt.file_google_protobuf_api,
+    wkt.file_google_protobuf_compiler_plugin,
+    wkt.file_google_protobuf_cpp_features,
     wkt.file_google_protobuf_descriptor,
     wkt.file_google_protobuf_duration,
     wkt.file_google_protobuf_empty,
     wkt.file_google_protobuf_field_mask,
+    wkt.file_google_protobuf_go_features,
+    wkt.file_google_protobuf_java_features,
     wkt.file_google_protobuf_source_context,
     wkt.file_google_protobuf_struct,
     wkt.file_google_protobuf_timestamp,

@@ -116,12 +116,14 @@ export class Symbols {
 
   #linkField(field: FieldDescriptorProto, scope: string): void {
     const user = `${scope}.${field.name}`.slice(1)
-    if (field.type === FieldType.GROUP) throw new SchemaError(`"${user}" is a group. Use a nested message instead.`)
+    if (field.type === FieldType.GROUP && field.extendee !== '')
+      throw new SchemaError(`The extension "${user}" is a group. Use a message instead.`)
     if (field.jsonName === '') field.jsonName = defaultJsonName(field.name)
     if (field.extendee !== '') field.extendee = this.#type(field.extendee, scope, user)
     if (field.typeName === '') return
     field.typeName = this.#type(field.typeName, scope, user)
-    field.type = this.#kinds.get(field.typeName) === 'enum' ? FieldType.ENUM : FieldType.MESSAGE
+    if (field.type !== FieldType.GROUP)
+      field.type = this.#kinds.get(field.typeName) === 'enum' ? FieldType.ENUM : FieldType.MESSAGE
   }
 
   #type(name: string, scope: string, user: string): string {

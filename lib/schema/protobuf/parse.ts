@@ -1,4 +1,7 @@
-/** Parses .proto text into a descriptor like protoc's. Type names and options are resolved in a later step. */
+/**
+ * Parses .proto text into a descriptor like protoc's. Type names and options are resolved in a later step. The parser
+ * of protobufjs cannot replace this one: its descriptors lose custom options, so a schema could not be printed again.
+ */
 import { create, type DescMessage } from '@bufbuild/protobuf'
 import * as wkt from '@bufbuild/protobuf/wkt'
 import { defaultJsonName, maxEnumNumber, maxFieldNumber, scalarTypes } from './names.ts'
@@ -18,14 +21,22 @@ const labels = new Map([
 type Owner = PendingOptions['owner']
 type Field = wkt.FieldDescriptorProto
 
+interface ParsedFile {
+  readonly file: wkt.FileDescriptorProto
+  readonly pending: readonly PendingOptions[]
+  /** The nested types that the maps and the groups of each message declare. */
+  readonly implicit: ReadonlyMap<wkt.DescriptorProto, ReadonlySet<wkt.DescriptorProto>>
+}
+
 /** Parses a file. Throws SchemaError. */
-export function parseProtoText(text: string): { file: wkt.FileDescriptorProto; pending: readonly PendingOptions[] } {
+export function parseProtoText(text: string): ParsedFile {
   const parser = new ProtoParser(text)
-  return { file: parser.file(), pending: [...parser.pending.values()] }
+  return { file: parser.file(), pending: [...parser.pending.values()], implicit: parser.implicit }
 }
 
 class ProtoParser {
   readonly pending = new Map<Owner, PendingOptions>()
+  readonly implicit = new Map<wkt.DescriptorProto, Set<wkt.DescriptorProto>>()
   readonly #tokens: Tokens
   readonly #file = create(wkt.FileDescriptorProtoSchema, { name: 'default' })
   readonly #declared = new Set<string>()
@@ -104,13 +115,16 @@ class ProtoParser {
 
   /** Parses optional options in brackets, and the semicolon that ends the declaration. */
   #trailingOptions(option: (path: readonly string[]) => void): void {
+    this.#bracketedOptions(option)
+    this.#tokens.expect(';')
+  }
+
+  #bracketedOptions(option: (path: readonly string[]) => void): void {
     const tokens = this.#tokens
-    if (tokens.skip('[')) {
-      do option(parseOptionName(tokens))
-      while (tokens.skip(','))
-      tokens.expect(']')
-    }
-    tokens.expect(';')
+    if (!tokens.skip('[')) return
+    do option(parseOptionName(tokens))
+    while (tokens.skip(','))
+    tokens.expect(']')
   }
 
   /** Checks that a name or a field number is new in the current scope. */
@@ -126,9 +140,9 @@ class ProtoParser {
     return name
   }
 
-  #message(): wkt.DescriptorProto {
+  #message(name = this.#tokens.identifier()): wkt.DescriptorProto {
     const tokens = this.#tokens
-    const message = create(wkt.DescriptorProtoSchema, { name: this.#declare(tokens.identifier()) })
+    const message = create(wkt.DescriptorProtoSchema, { name: this.#declare(name) })
     const outer = this.#scope
     this.#scope += `.${message.name}`
     if (this.#scope.split('.').length > maxMessageDepth + 1 || this.#scope.length > 2 * maxPackageLength)
@@ -165,6 +179,8 @@ class ProtoParser {
     const oneofIndex = message.oneofDecl.push(oneof) - 1
     const before = message.field.length
     this.#block(oneof, wkt.OneofOptionsSchema, () => {
+      // Some clients print protoc's representation of an optional field, which is a oneof with that field.
+      this.#tokens.skip('optional')
       if (labels.has(this.#tokens.current) || this.#tokens.current === 'map')
         throw this.#tokens.error(`a field of a oneof cannot be "${this.#tokens.current}"`)
       message.field.push(Object.assign(this.#field(message), { oneofIndex }))
@@ -177,17 +193,17 @@ class ProtoParser {
     const tokens = this.#tokens
     const label = labels.get(tokens.current)
     if (label !== undefined) tokens.next()
-    if (tokens.current === 'group') throw tokens.error('groups are not supported; use a nested message')
     const field = create(wkt.FieldDescriptorProtoSchema, { label: label ?? Label.OPTIONAL })
     if (this.#file.syntax === 'proto3' && label === Label.REQUIRED) throw tokens.error('proto3 has no required fields')
     if (this.#file.syntax === 'proto3' && label === Label.OPTIONAL) field.proto3Optional = true
+    if (tokens.skip('group')) return this.#group(message, field)
     const type = tokens.qualifiedName()
     const entry = type === 'map' && message !== undefined && tokens.skip('<') ? this.#mapEntry() : undefined
     field.name = this.#declare(tokens.identifier())
-    if (entry === undefined) setType(field, type)
+    if (entry === undefined || message === undefined) setType(field, type)
     else {
       entry.name = this.#declare(`${defaultJsonName(`_${field.name}`)}Entry`)
-      message?.nestedType.push(entry)
+      this.#addImplicit(message, entry)
       Object.assign(field, { label: Label.REPEATED, typeName: entry.name })
     }
     tokens.expect('=')
@@ -199,6 +215,29 @@ class ProtoParser {
       else this.#addOption(field, wkt.FieldOptionsSchema, path)
     })
     return field
+  }
+
+  #group(message: wkt.DescriptorProto | undefined, field: Field): Field {
+    const tokens = this.#tokens
+    if (message === undefined || this.#file.syntax !== '')
+      throw tokens.error('a group is only supported as a field of a proto2 message; use a nested message')
+    const name = tokens.identifier()
+    tokens.expect('=')
+    const number = this.#declare(tokens.integer(1, maxFieldNumber))
+    Object.assign(field, {
+      name: this.#declare(name.toLowerCase()),
+      number,
+      typeName: name,
+      type: wkt.FieldDescriptorProto_Type.GROUP,
+    })
+    this.#bracketedOptions((path) => this.#addOption(field, wkt.FieldOptionsSchema, path))
+    this.#addImplicit(message, this.#message(name))
+    return field
+  }
+
+  #addImplicit(message: wkt.DescriptorProto, type: wkt.DescriptorProto): void {
+    message.nestedType.push(type)
+    this.implicit.set(message, (this.implicit.get(message) ?? new Set()).add(type))
   }
 
   #defaultValue(type: string): string {

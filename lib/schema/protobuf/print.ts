@@ -4,6 +4,7 @@
  */
 import { type DescMessage, isFieldSet, type Registry } from '@bufbuild/protobuf'
 import * as wkt from '@bufbuild/protobuf/wkt'
+import { SchemaError } from '../errors.ts'
 import { defaultJsonName, maxEnumNumber, maxFieldNumber, packageScope, scalarName, type Symbols } from './names.ts'
 import { type Options, optionTexts } from './options.ts'
 import { stringLiteral } from './tokens.ts'
@@ -19,9 +20,28 @@ type Field = wkt.FieldDescriptorProto
 type Form = 'canonical' | 'normalized'
 const fieldParts = wkt.FieldDescriptorProtoSchema.field
 
+/**
+ * How the entry types of maps are printed: as `message` declarations where the index of a later message depends on
+ * them, or always as `map<…>`.
+ */
+type MapStyle = 'positional' | 'inline'
+
 /** Prints a file. The normalized form sorts imports, options, fields and enum values, and has full type names. */
-export function printProto(file: LinkedFile, form: Form): string {
-  return new ProtoPrinter(file, form).file()
+export function printProto(file: LinkedFile, form: Form, maps: MapStyle = 'positional'): string {
+  return new ProtoPrinter(file, form, maps).file()
+}
+
+/** Whether one of a message's nested types that `isImplicit` selects is followed by another kind of type. */
+export function hasMessageAfter(
+  { nestedType }: wkt.DescriptorProto,
+  isImplicit: (type: wkt.DescriptorProto) => boolean,
+): boolean {
+  const first = nestedType.findIndex(isImplicit)
+  return first >= 0 && !nestedType.slice(first).every(isImplicit)
+}
+
+function isGroup({ type }: Field): boolean {
+  return type === wkt.FieldDescriptorProto_Type.GROUP
 }
 
 function block(header: string, lines: readonly string[]): string[] {
@@ -39,8 +59,10 @@ function oneofIndexOf(field: Field): number | undefined {
 class ProtoPrinter {
   readonly #file: LinkedFile
   readonly #isNormalized: boolean
+  readonly #maps: MapStyle
 
-  constructor(file: LinkedFile, form: Form) {
+  constructor(file: LinkedFile, form: Form, maps: MapStyle) {
+    this.#maps = maps
     this.#file = file
     this.#isNormalized = form === 'normalized'
   }
@@ -92,11 +114,11 @@ class ProtoPrinter {
     return field.typeName === '' ? scalarName(field.type) : this.#typeName(field.typeName, scope)
   }
 
-  #message(message: wkt.DescriptorProto, outer: string): string[] {
+  #message(message: wkt.DescriptorProto, outer: string, header = `message ${message.name}`): string[] {
     const scope = `${outer}.${message.name}`
     const ranges = (list: readonly { start: number; end: number }[]): string[] =>
       list.map(({ start, end }) => rangeText(start, end - 1, maxFieldNumber))
-    return block(`message ${message.name}`, [
+    return block(header, [
       ...this.#optionLines(wkt.MessageOptionsSchema, message.options),
       ...this.#reserved(ranges(message.reservedRange), message.reservedName),
       ...this.#members(message, scope),
@@ -110,10 +132,14 @@ class ProtoPrinter {
   #members(message: wkt.DescriptorProto, scope: string): string[] {
     const { nestedType } = message
     const fields = this.#isNormalized ? message.field.toSorted((a, b) => a.number - b.number) : message.field
-    const used = new Set(fields.map(({ typeName }) => typeName))
-    const isEntry = ({ name, options }: wkt.DescriptorProto): boolean =>
-      options?.mapEntry === true && used.has(`${scope}.${name}`)
-    const entries = new Map(nestedType.filter(isEntry).map((entry) => [`${scope}.${entry.name}`, entry]))
+    const entries = this.#implicitTypes(message, scope)
+    const isEntry = ({ name }: wkt.DescriptorProto): boolean => entries.has(`${scope}.${name}`)
+    const declaration = (field: Field, type: string): string[] => {
+      const group = isGroup(field) ? entries.get(field.typeName) : undefined
+      if (group === undefined) return [this.#field(field, type + this.#type(field, scope))]
+      const options = this.#bracketed(wkt.FieldOptionsSchema, field.options)
+      return this.#message(group, scope, `${type}group ${group.name} = ${field.number}${options}`)
+    }
     const oneofs = new Map<number, Field[]>()
     for (const field of fields) {
       const index = oneofIndexOf(field)
@@ -131,29 +157,43 @@ class ProtoPrinter {
     }
     const lines = fields.flatMap((field) => {
       const entry = entries.get(field.typeName)
-      if (entry !== undefined) {
+      if (entry !== undefined && !isGroup(field)) {
         const type = `map<${this.#type(entry.field[0], scope)}, ${this.#type(entry.field[1], scope)}>`
         return [...untilNextEntry(), this.#field(field, type)]
       }
       const members = oneofs.get(oneofIndexOf(field) ?? -1)
-      if (members === undefined) return this.#labelledField(field, scope)
-      return members[0] === field ? this.#oneof(message.oneofDecl[field.oneofIndex], members, scope) : []
+      if (members === undefined) return declaration(field, this.#label(field))
+      if (members[0] !== field) return []
+      return this.#oneof(
+        message.oneofDecl[field.oneofIndex],
+        members.flatMap((member) => declaration(member, '')),
+      )
     })
     return [...lines, ...untilNextEntry()]
   }
 
-  #oneof(oneof: wkt.OneofDescriptorProto | undefined, fields: readonly Field[], scope: string): string[] {
-    return block(`oneof ${oneof?.name}`, [
-      ...this.#optionLines(wkt.OneofOptionsSchema, oneof?.options),
-      ...fields.map((field) => this.#field(field, this.#type(field, scope))),
-    ])
+  /** Returns the nested types that are printed as part of a map or a group, by their full names. */
+  #implicitTypes(message: wkt.DescriptorProto, scope: string): Map<string, wkt.DescriptorProto> {
+    const users = new Set(message.field.map(({ typeName }) => typeName))
+    const groups = new Set(message.field.filter(isGroup).map(({ typeName }) => typeName))
+    const isGroupType = ({ name }: wkt.DescriptorProto): boolean => groups.has(`${scope}.${name}`)
+    const isImplicit = (type: wkt.DescriptorProto): boolean =>
+      isGroupType(type) || (type.options?.mapEntry === true && users.has(`${scope}.${type.name}`))
+    const isPositional = this.#maps === 'positional' && hasMessageAfter(message, isImplicit)
+    if (isPositional && hasMessageAfter(message, isGroupType))
+      throw new SchemaError(`Declare the nested messages and the maps of "${message.name}" before its groups.`)
+    const types = message.nestedType.filter(isPositional ? isGroupType : isImplicit)
+    return new Map(types.map((type) => [`${scope}.${type.name}`, type]))
   }
 
-  #labelledField(field: Field, scope: string): string {
+  #oneof(oneof: wkt.OneofDescriptorProto | undefined, fields: readonly string[]): string[] {
+    return block(`oneof ${oneof?.name}`, [...this.#optionLines(wkt.OneofOptionsSchema, oneof?.options), ...fields])
+  }
+
+  #label(field: Field): string {
     const isProto2 = !['proto3', 'editions'].includes(this.#file.proto.syntax)
     const hasLabel = field.label !== wkt.FieldDescriptorProto_Label.OPTIONAL || field.proto3Optional || isProto2
-    const label = hasLabel ? `${wkt.FieldDescriptorProto_Label[field.label].toLowerCase()} ` : ''
-    return this.#field(field, label + this.#type(field, scope))
+    return hasLabel ? `${wkt.FieldDescriptorProto_Label[field.label].toLowerCase()} ` : ''
   }
 
   #field(field: Field, type: string): string {
@@ -192,7 +232,9 @@ class ProtoPrinter {
 
   #extensions(fields: readonly Field[], scope: string): string[] {
     return fields.flatMap((field) =>
-      block(`extend ${this.#typeName(field.extendee, scope)}`, [this.#labelledField(field, scope)]),
+      block(`extend ${this.#typeName(field.extendee, scope)}`, [
+        this.#field(field, this.#label(field) + this.#type(field, scope)),
+      ]),
     )
   }
 

@@ -6,26 +6,24 @@ import {
   type DescMessage,
   type FileRegistry,
   fromBinary,
-  fromJson,
-  type JsonValue,
   toBinary,
-  toJson,
 } from '@bufbuild/protobuf'
 import { nestedTypes } from '@bufbuild/protobuf/reflect'
 import { type FileDescriptorProto, FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import { messageOf } from '../../common/errors.ts'
-import { isArray, isObject, type Json, JsonNumber } from '../json.ts'
+import type { Json } from '../json.ts'
 import type { JsonOutput } from '../json-output.ts'
 import { SchemaError, ValueError } from '../errors.ts'
-import type { Comparison, Finding, Schema, SchemaImport } from '../types.ts'
+import type { Comparison, Finding, Schema, SchemaImport, TextForm } from '../types.ts'
 import { compareProtobuf } from './compatibility.ts'
-import { decimalFromText, decimalMessage, decimalToText, mapDecimals } from './decimals.ts'
+import { decodeMessage } from './decode.ts'
+import { encodeMessage } from './encode.ts'
 import { knownSources, wellKnownFiles } from './known-files.ts'
 import { messageIndexes, readMessageIndexes } from './message-indexes.ts'
 import { packageScope, Symbols } from './names.ts'
 import { interpretOptions, type PendingOptions } from './options.ts'
 import { parseProtoText } from './parse.ts'
-import { type LinkedFile, printProto } from './print.ts'
+import { hasMessageAfter, type LinkedFile, printProto } from './print.ts'
 
 /** Files by import path. Each file comes after the files that it imports. */
 type Files = ReadonlyMap<string, FileDescriptorProto>
@@ -57,17 +55,10 @@ export class ProtobufSchema implements Schema {
     this.file = this.#loaded.registry.getFile(this.#loaded.proto.name) as DescFile
   }
 
-  canonicalText(): string {
-    return printProto(this.#loaded, 'canonical')
-  }
-
-  normalizedText(): string {
-    return printProto(this.#loaded, 'normalized')
-  }
-
-  /** Returns the FileDescriptorProto in base64. */
-  serialized(): string {
-    return Buffer.from(toBinary(FileDescriptorProtoSchema, this.#loaded.proto)).toString('base64')
+  print(form: TextForm): string {
+    return form === 'serialized'
+      ? Buffer.from(toBinary(FileDescriptorProtoSchema, this.#loaded.proto)).toString('base64')
+      : printProto(this.#loaded, form === 'normalized' ? form : 'canonical')
   }
 
   /** Does nothing, because the constructor has already validated the schema. */
@@ -79,12 +70,10 @@ export class ProtobufSchema implements Schema {
 
   decode(bytes: Buffer, start: number, output: JsonOutput): void {
     const { message, end } = readMessageIndexes(this.file, bytes, start)
-    const { registry } = this.#loaded
     try {
-      const value = fromBinary(message, bytes.subarray(end), { readUnknownFields: false })
-      const json = toJson(message, value, { registry, useProtoFieldName: true, alwaysEmitImplicit: true })
-      output.text(JSON.stringify(this.#withDecimals(message, json, decimalToText)))
+      decodeMessage(message, bytes.subarray(end), this.#loaded.registry, output)
     } catch (error) {
+      if (error instanceof ValueError) throw error
       throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
     }
   }
@@ -92,16 +81,10 @@ export class ProtobufSchema implements Schema {
   encode(value: Json, messageName?: string): Buffer {
     const message = this.#message(messageName)
     try {
-      const json = this.#withDecimals(message, libraryJson(value), decimalFromText)
-      const encoded = toBinary(message, fromJson(message, json, { registry: this.#loaded.registry }))
-      return Buffer.concat([messageIndexes(message), encoded])
+      return Buffer.concat([messageIndexes(message), encodeMessage(message, value, this.#loaded.registry)])
     } catch (error) {
       throw new ValueError(`The value is not a valid "${message.typeName}": ${messageOf(error)}.`)
     }
-  }
-
-  #withDecimals(message: DescMessage, json: JsonValue, convert: (decimal: JsonValue) => JsonValue): JsonValue {
-    return this.#loaded.registry.getMessage(decimalMessage) === undefined ? json : mapDecimals(message, json, convert)
   }
 
   #message(name: string | undefined): DescMessage {
@@ -118,18 +101,6 @@ export class ProtobufSchema implements Schema {
   }
 }
 
-/** Numbers with too many digits for a double are passed as strings, which Protobuf's JSON mapping allows. */
-function libraryJson(value: Json): JsonValue {
-  if (value instanceof JsonNumber) {
-    const number = Number(value.text)
-    const isExact =
-      value.text.length < 16 || (String(number) === value.text && Math.abs(number) <= Number.MAX_SAFE_INTEGER)
-    return isExact ? number : value.text
-  }
-  if (isArray(value)) return value.map(libraryJson)
-  return isObject(value) ? Object.fromEntries(Array.from(value, ([key, member]) => [key, libraryJson(member)])) : value
-}
-
 function descriptorText(base64: string, referenced: ReadonlyMap<string, LoadedFile>): string {
   const proto = fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, 'base64'))
   proto.name = 'default'
@@ -137,8 +108,24 @@ function descriptorText(base64: string, referenced: ReadonlyMap<string, LoadedFi
 }
 
 function loadText(text: string, referenced: ReadonlyMap<string, LoadedFile>): LoadedFile {
-  const { file, pending } = parseProtoText(text)
-  return link(file, pending, referenced)
+  const { file, pending, implicit } = parseProtoText(text)
+  // Only files in which a message follows a map or a group are affected by the order, and so are linked twice.
+  const misplaced = [...implicit].filter(([message, types]) => hasMessageAfter(message, (type) => types.has(type)))
+  if (misplaced.length === 0) return link(file, pending, referenced)
+  const inDescriptorOrder = link(file, pending, referenced)
+  if (isTextOfVersion02(text, inDescriptorOrder)) return inDescriptorOrder
+  for (const [message, types] of misplaced)
+    message.nestedType.sort((a, b) => Number(types.has(a)) - Number(types.has(b)))
+  return link(file, [], referenced)
+}
+
+/**
+ * Message indexes count the `message` declarations in the text, as in Confluent's Java classes, so the types that maps
+ * and groups declare come last. But Samsa 0.2 counted those types too, and records that use its texts must stay
+ * readable. Its texts are recognized by their exact layout, which no later version and no other registry prints.
+ */
+function isTextOfVersion02(text: string, file: LinkedFile): boolean {
+  return (['canonical', 'normalized'] as const).some((form) => printProto(file, form, 'inline') === text)
 }
 
 function link(

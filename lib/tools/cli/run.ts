@@ -31,6 +31,10 @@ async function run(words: readonly string[]): Promise<number> {
     })
     return exit.ok
   }
+  if (words[0] === '--sandbox') {
+    await (await import('./sandbox.ts')).serveSandbox(words[1])
+    return exit.ok
+  }
   const [{ makeProgram }, { asksForAllCommands, normalizeArguments }, { separateCommand }] = await Promise.all([
     import('./program.ts'),
     import('./shared/aliases.ts'),

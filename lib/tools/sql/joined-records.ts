@@ -54,7 +54,7 @@ export class JoinedRecords {
   /** Normalizes a join key. As in comparisons, null matches nothing, and "7" equals 7. */
   #normalize(value: Value): string | undefined {
     if (value === null) return undefined
-    return typeof value === 'number' ? String(value) : typeof value === 'string' ? value : keyOf(value)
+    return typeof value === 'number' || typeof value === 'string' ? String(value) : keyOf(value)
   }
 
   /** Returns the records that match a record of the first topic. A left join without a match returns one null. */

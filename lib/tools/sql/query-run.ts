@@ -6,7 +6,7 @@ import { Groups } from './groups.ts'
 import { JoinedRecords } from './joined-records.ts'
 import { missingFieldsText } from '../../sql/missing-fields.ts'
 import { type Expression, type Item, type Query, type Source, SqlError } from '../../sql/syntax.ts'
-import { keyOf, order, type Value } from '../../sql/values.ts'
+import { isContainer, keyOf, order, type Value } from '../../sql/values.ts'
 
 /** A result row, keyed by column name. */
 export type ResultRow = Readonly<Record<string, Value>>
@@ -211,7 +211,7 @@ function hasAggregate(part: unknown): boolean {
 function allFields({ records }: Row): ResultRow {
   const [first, second] = records.map((record): ResultRow => {
     const value = record?.value ?? null
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as ResultRow
+    if (isContainer(value) && !Array.isArray(value)) return value as ResultRow
     return record === null ? {} : { value }
   })
   return { ...second, ...first }

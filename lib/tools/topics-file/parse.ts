@@ -8,6 +8,7 @@ import { enumeration } from '../../common/enumeration.ts'
 import { integer } from '../common/values.ts'
 import { validateConfigName, configText, type Read, readWith } from './config-values.ts'
 import { type FileError, parseYamlTree, type YamlMap, type YamlValue } from './yaml-tree.ts'
+import { schemaLossWarning, schemasTopic } from '../../common/topic-names.ts'
 
 /** Settings of a topic. An undefined setting uses the cluster default for a new topic, and is otherwise unchanged. */
 interface Settings {
@@ -152,6 +153,8 @@ class TopicsReader implements ParsedTopics {
         state.line,
         `${owner}: state: "${text ?? ''}" is not valid. Write "absent" to delete the topic, or "present".`,
       )
+    if (state !== undefined && text === 'absent' && owner === schemasTopic)
+      this.#addError(state.line, `${owner}: a topics file cannot delete this topic. ${schemaLossWarning}`)
     return text === 'absent'
   }
 

@@ -6,6 +6,7 @@ import { partitionKey } from '../../client/topic-partition.ts'
 import { failureOf } from '../common/failure.ts'
 import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
 import type { TopicState } from './plan.ts'
+import { isHiddenTopic } from '../../common/topic-names.ts'
 
 /** Returns the named topics that exist, or all non-internal topics if `names` is null. Throws Failure. */
 export async function readTopicStates(
@@ -15,7 +16,7 @@ export async function readTopicStates(
 ): Promise<ReadonlyMap<string, TopicState>> {
   const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
   const existing = topics.filter(
-    ({ error, internal }) => error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !internal),
+    (topic) => topic.error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !isHiddenTopic(topic)),
   )
   const failed = existing.find(({ error }) => error !== 'NONE')
   if (failed !== undefined) throw failureOf(new ResponseError(failed.error, answeredBy), failed.name)

@@ -2,7 +2,9 @@
 import { describeAclError, ResponseError, ClientError } from '../../client/errors.ts'
 import { RegistryResponseError } from '../../client/schemas/errors.ts'
 import type { ErrorName } from '../../common/errors.ts'
+import { SandboxError } from '../../platform/sandbox.ts'
 import { SchemaError, ValueError } from '../../schema/errors.ts'
+import { SqlError } from '../../sql/syntax.ts'
 
 /** The HTTP statuses of error responses. */
 export type FailureStatus = 400 | 401 | 403 | 404 | 405 | 406 | 409 | 413 | 415 | 422 | 429 | 500 | 503 | 504
@@ -81,6 +83,19 @@ export function failureOf(error: unknown): HttpFailure | undefined {
   }
   if (error instanceof ValueError || error instanceof SchemaError)
     return new HttpFailure(422, 'INVALID_RECORD', error.message)
+  if (error instanceof SqlError) return new HttpFailure(400, 'INVALID_REQUEST', error.message)
+  if (error instanceof SandboxError)
+    return error.kind === 'limit'
+      ? new HttpFailure(
+          422,
+          'LIMIT_EXCEEDED',
+          `The records cannot be processed: ${error.message}. Simplify the filter or the schema, or use the command line, which has no such limit.`,
+        )
+      : new HttpFailure(
+          503,
+          'BROKER_NOT_AVAILABLE',
+          `The records cannot be processed now: ${error.message}. Try again.`,
+        )
   if (error instanceof RegistryResponseError) {
     const status = ([403, 404, 422] as const).find((known) => known === error.status) ?? 503
     return new HttpFailure(status, status === 404 ? 'SCHEMA_NOT_FOUND' : 'SCHEMA_REGISTRY_ERROR', error.message)

@@ -3,11 +3,11 @@ import { ReadableEnds } from '../../client/admin/readable-ends.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { BatchingProducer } from '../../client/producer/producer.ts'
 import { RegistryClient } from '../../client/schemas/registry-client.ts'
-import { SchemaDecoder } from '../../client/schemas/schema-decoder.ts'
-import { LatestEncoders } from '../../client/schemas/schema-encoder.ts'
+import { SchemaLookups } from '../../client/schemas/schema-lookups.ts'
 import { clusterTransport, type RegistryTransport } from '../../client/schemas/transport.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
+import type { SchemaSource } from '../../schema/references.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
 
 /** The timeout of a request to the cluster, including retries. */
@@ -29,7 +29,7 @@ export class Kafka {
   #producer: BatchingProducer | undefined
   #readableEnds: ReadableEnds | undefined
   #registry: { readonly cluster: Cluster; readonly transport: RegistryTransport } | undefined
-  #schemaDecoder: SchemaDecoder | undefined
+  #schemas: SchemaLookups<SchemaSource> | undefined
 
   constructor(options: HttpOptions, deps: HttpDeps) {
     this.#options = options
@@ -86,11 +86,10 @@ export class Kafka {
   }
 
   readonly registry = new RegistryClient(this.registryTransport)
-  readonly schemaEncoders = new LatestEncoders(this.registry)
 
-  /** The decoder for records that have a schema. All requests share its cache. */
-  get schemaDecoder(): SchemaDecoder {
-    return (this.#schemaDecoder ??= new SchemaDecoder(this.registry, this.deps.clock))
+  /** The texts of the schemas that records name. Only the sandbox parses them. */
+  get schemas(): SchemaLookups<SchemaSource> {
+    return (this.#schemas ??= new SchemaLookups(this.registry, this.deps.clock, (source) => source))
   }
 
   /** Returns why no broker is reachable, or undefined if one is. */

@@ -59,8 +59,13 @@ export function pause(clock: Clock, ms: Millis, ended: AbortSignal): Promise<voi
 
 /** Formats a server-sent event. A browser that reconnects sends the last `id` that it received. */
 export function eventText(event: string | undefined, data: unknown, id?: string): string {
+  return jsonEventText(event, JSON.stringify(data), id)
+}
+
+/** Formats a server-sent event whose data is JSON text already. */
+export function jsonEventText(event: string | undefined, json: string, id?: string): string {
   const name = event === undefined ? '' : `event: ${event}\n`
-  return `${name}${id === undefined ? '' : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`
+  return `${name}${id === undefined ? '' : `id: ${id}\n`}data: ${json}\n\n`
 }
 
 /** The media type of server-sent events. */

@@ -75,10 +75,10 @@ t.test(
     )
     t.equal((await registry.byId(21)).schema, '"int"')
     const refusal = { code: 42205, message: containing('samsa schema takeover') }
-    t.strictSame(await registry.request('POST', '/v1/takeover?dryRun=true'), { changed: true })
+    t.strictSame(await registry.request('POST', '/v1/takeover?dryRun=true'), { changed: true, skippedIds: 1000 })
     await assertRejects(t, registry.register('t', { schema: '"long"' }), refusal)
     await registry.request('POST', '/v1/takeover')
-    t.equal(await registry.register('t', { schema: '"long"' }), 22)
+    t.equal(await registry.register('t', { schema: '"long"' }), 1022)
     await write('{"keytype":"NOOP","magic":0}', null)
     await assertRejects(
       t,

@@ -2,6 +2,7 @@
 import { Catalog } from '../../../lib/node/registry/catalog.ts'
 import type { StoredRecord } from '../../../lib/node/registry/records.ts'
 import type { Permits } from '../../../lib/node/registry/request.ts'
+import { schemaJobs } from '../../../lib/node/registry/schema-jobs.ts'
 import { decide } from '../../../lib/node/registry/router.ts'
 
 /** Returns the text of an Avro record. Each field is a name, which has the type int, or a whole field. */
@@ -12,6 +13,9 @@ export function avro(...fields: (string | object)[]): string {
     fields: fields.map((name) => (typeof name === 'string' ? { name, type: 'int' } : name)),
   })
 }
+
+/** Runs a job in this process. */
+const run = async (job, input) => schemaJobs[job](input)
 
 /** A registry without a broker, whose topic is an array. */
 export class MemoryRegistry {
@@ -29,10 +33,10 @@ export class MemoryRegistry {
   }
 
   /** Sends a request such as `GET /subjects`, and returns the text of the response. */
-  text(request: string, body?: object): string {
+  async text(request: string, body?: object): Promise<string> {
     const [method = '', path = ''] = request.split(' ')
-    const decision = decide(
-      { method, path, body: JSON.stringify(body ?? {}), permits: this.permits },
+    const decision = await decide(
+      { method, path, body: JSON.stringify(body ?? {}), permits: this.permits, run },
       this.catalog,
       'id',
     )
@@ -40,18 +44,18 @@ export class MemoryRegistry {
     return decision.body
   }
 
-  ask(request: string, body?: object) {
-    return JSON.parse(this.text(request, body))
+  async ask(request: string, body?: object) {
+    return JSON.parse(await this.text(request, body))
   }
 
   /** Returns the error code of a request, or undefined if it succeeds. */
-  code(request: string, body?: object): number | undefined {
-    return this.ask(request, body).error_code
+  async code(request: string, body?: object): Promise<number | undefined> {
+    return (await this.ask(request, body)).error_code
   }
 
   /** Returns the schema's id, or the error code. */
-  register(subject: string, schema: string, more: object = {}): number {
-    const response = this.ask(`POST /subjects/${encodeURIComponent(subject)}/versions`, { schema, ...more })
+  async register(subject: string, schema: string, more: object = {}): Promise<number> {
+    const response = await this.ask(`POST /subjects/${encodeURIComponent(subject)}/versions`, { schema, ...more })
     return response.id ?? response.error_code
   }
 
@@ -61,3 +65,22 @@ export class MemoryRegistry {
     return new MemoryRegistry(this.log.filter((record) => last.get(record.key) === record && record.value !== null))
   }
 }
+
+/** Maps items one after another, because the order of requests matters. */
+export async function inTurn<Item, Result>(
+  items: readonly Item[],
+  map: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = []
+  for (const item of items) results.push(await map(item))
+  return results
+}
+
+/** Returns a record of `_schemas` as another registry writes it. */
+export function foreignRecord(subject, version, id, schema, more = {}) {
+  const key = JSON.stringify({ keytype: 'SCHEMA', subject, version, magic: 1, ...more })
+  return { key, value: JSON.stringify({ subject, version, id, schema, deleted: false }) }
+}
+
+/** Returns an Avro field with a default. */
+export const optional = (name) => ({ name, type: 'int', default: 0 })

@@ -162,3 +162,19 @@ t.test('exec provides the URL of a registry that has the schemas of the topics f
     { code: 0, stdout: '["declared-key","declared-value"]\n' },
   )
 })
+
+t.test('hides the topic _schemas from lists and patterns, and deletes it only after a confirmation', async (t) => {
+  const inOther = (command: string) => samsa(command, '', other.bootstrap)
+  t.equal((await inOther('topic list -q')).stdout, '')
+  assertMatch(t, await inOther('topic list -q --internal'), { stdout: containing('_schemas') })
+  assertMatch(t, await inOther('topic delete * --yes'), { code: 5 })
+  const warning = containing('holds the schema registry')
+  for (const verb of ['delete', 'empty'])
+    assertMatch(t, await inOther(`topic ${verb} _schemas --yes`), { code: 2, stderr: warning })
+  writeFileSync(join(cwd, 'absent.yaml'), 'topics:\n  _schemas:\n    state: absent\n')
+  assertMatch(t, await inOther('topic apply absent.yaml'), { code: 2, stderr: warning })
+  assertMatch(t, await inOther('topic delete _schemas --lose-schemas'), {
+    code: 0,
+    stdout: 'Deleted topic "_schemas".\n',
+  })
+})

@@ -79,3 +79,13 @@ t.test('lists subjects, and describes one with its versions and rules', async (t
     versions: [{ id: 1, schema }],
   })
 })
+
+t.test('lists _schemas as internal, and deletes it only after a confirmation', async (t) => {
+  assertMatch(t, (await ask('GET', '/api/topics/_schemas')).json, { internal: true })
+  for (const path of ['/api/topics/_schemas', '/api/topics/_schemas/records'])
+    assertMatch(t, await ask('DELETE', path), {
+      status: 409,
+      json: { message: containing('holds the schema registry') },
+    })
+  t.equal((await ask('DELETE', '/api/topics/_schemas?loseSchemas=true')).status, 204)
+})

@@ -20,7 +20,7 @@ export function schemaRegistryApi(services: Services): ApiHandler {
       }
       const permits: Permits = (operation, topic) =>
         authorize(context, operation, topic === undefined ? clusterResource : { type: 'topic', name: topic })
-      const response = await service.handle({ method, path, body: body.toString(), permits }, context.signal)
+      const response = await service.handle({ method, path, body, permits }, context.signal)
       const error = response.status === 403 ? 'TOPIC_AUTHORIZATION_FAILED' : 'NONE'
       return { errorCode: errorCode(error), status: response.status, body: Buffer.from(response.body) }
     },

@@ -10,6 +10,7 @@ import { targetWords } from '../../local-cluster/node-targets.ts'
 import { print } from '../shared/output.ts'
 import { takesTopics } from '../shared/aliases.ts'
 import { tryRequest } from '../shared/with-cluster.ts'
+import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 const bash = `# bash completion for samsa
 _samsa() {
@@ -170,7 +171,7 @@ async function nodeIds(words: readonly string[]): Promise<readonly Suggestion[]>
 async function topicNames(words: readonly string[]): Promise<readonly Suggestion[]> {
   const answer = await tryRequest(flagsIn(words), (cluster) => cluster.metadata(null))
   return (answer?.topics ?? [])
-    .filter(({ internal }) => !internal)
+    .filter((topic) => !isHiddenTopic(topic))
     .map(({ name, partitions }) => [name, `topic, ${partitions.length} partitions`])
 }
 

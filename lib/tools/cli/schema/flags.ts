@@ -107,9 +107,14 @@ export const declareTakeover = (schema: CliCommand) =>
   schema
     .command('takeover')
     .description('take over the topic _schemas from another schema registry; stop that registry first')
+    .option(
+      '--skip-ids <count>',
+      'number of schema ids to leave unused (default: 1000); also use it after a restore from a backup',
+      integer(0, 9_999_999),
+    )
     .dryRunOption()
     .clientOptions()
-    .examples('samsa schema takeover')
+    .examples('samsa schema takeover', 'samsa schema takeover --skip-ids 1000')
 
 export type ListFlags = FlagsOf<typeof declareList>
 export type ShowFlags = FlagsOf<typeof declareShow>
@@ -117,3 +122,4 @@ export type CheckFlags = FlagsOf<typeof declareCheck>
 export type RegisterFlags = FlagsOf<typeof declareRegister>
 export type SetFlags = FlagsOf<typeof declareSet>
 export type DeleteFlags = FlagsOf<typeof declareDelete>
+export type TakeoverFlags = FlagsOf<typeof declareTakeover>

@@ -15,10 +15,10 @@ import { exit, usageFailure } from '../../common/failure.ts'
 import { readSchemaFile, withReferences } from '../../common/schema-files.ts'
 import { visible } from '../../common/visible-text.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
-import { type DryRunFlags, permission, showPreview } from '../shared/dry-run.ts'
+import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
-import type { CheckFlags, DeleteFlags, ListFlags, RegisterFlags, SetFlags, ShowFlags } from './flags.ts'
+import type { CheckFlags, DeleteFlags, ListFlags, RegisterFlags, SetFlags, ShowFlags, TakeoverFlags } from './flags.ts'
 
 /** Runs `work` with the registry at `--registry`, which needs no cluster, or else with the cluster's registry. */
 function withRegistry<Result>(
@@ -162,20 +162,21 @@ export async function schemaDelete(subject: string, version: number | undefined,
   })
 }
 
-export async function schemaTakeover(flags: DryRunFlags): Promise<void> {
+export async function schemaTakeover(flags: TakeoverFlags): Promise<void> {
+  const query = `dryRun=${flags.dryRun === true}${flags.skipIds === undefined ? '' : `&skipIds=${flags.skipIds}`}`
   const result = await withRegistry(flags, (registry) =>
-    registry.request<{ changed: boolean }>('POST', `/v1/takeover?dryRun=${flags.dryRun === true}`),
+    registry.request<{ changed: boolean; skippedIds?: number }>('POST', `/v1/takeover?${query}`),
   )
-  if (flags.dryRun === true)
-    showPreview(
-      { json: result, would: result.changed ? ['take over the topic "_schemas".'] : [], notChecked: [] },
-      flags,
-    )
-  else if (flags.json === true) printJson(result)
-  else
-    print(
-      result.changed
-        ? 'Samsa now accepts changes to the topic "_schemas".'
-        : 'Samsa already accepts changes to the topic "_schemas".',
-    )
+  const { changed, skippedIds = 0 } = result
+  if (flags.dryRun === true) {
+    const would = [
+      ...(changed ? ['take over the topic "_schemas".'] : []),
+      ...(skippedIds > 0 ? [`skip ${skippedIds} schema ids.`] : []),
+    ]
+    showPreview({ json: result, would, notChecked: [] }, flags)
+  } else if (flags.json === true) printJson(result)
+  else {
+    print(`Samsa ${changed ? 'now' : 'already'} accepts changes to the topic "_schemas".`)
+    if (skippedIds > 0) print(`The next ${skippedIds} schema ids are skipped, in case records already use them.`)
+  }
 }

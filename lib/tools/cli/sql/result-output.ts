@@ -1,6 +1,6 @@
 /** Prints rows: as a table on a terminal, as lines of JSON elsewhere. */
 import type { ResultRow } from '../../sql/query-run.ts'
-import { textOf } from '../../../sql/values.ts'
+import { isNumeric, jsonText, textOf } from '../../../sql/values.ts'
 import { ByteOutput, cutOff, styled, terminalWidth } from '../shared/output.ts'
 import { visible } from '../../common/visible-text.ts'
 
@@ -23,7 +23,7 @@ export class ResultOutput {
 
   async write(rows: readonly ResultRow[]): Promise<void> {
     if (this.#isJson) {
-      for (const row of rows) if (!this.#out.text(`${JSON.stringify(row)}\n`)) await this.#out.flush()
+      for (const row of rows) if (!this.#out.text(`${jsonText(row)}\n`)) await this.#out.flush()
       return this.#out.flush()
     }
     if (this.#waiting.length === 0) this.#waitingSince = performance.now()
@@ -41,7 +41,7 @@ export class ResultOutput {
       this.#columns = names.map((name) => ({
         name,
         width: Math.max(name.length, ...this.#waiting.map((row) => cells(row, name).length)),
-        isNumber: this.#waiting.every((row) => typeof (row[name] ?? 0) === 'number'),
+        isNumber: this.#waiting.every((row) => isNumeric(row[name] ?? 0)),
       }))
       const heading = this.#columns.map(({ name, width, isNumber }) => padded(name, width, isNumber)).join('  ')
       this.#out.text(`${styled(cutOff(heading.trimEnd(), terminalWidth()), 'bold')}\n`)

@@ -18,6 +18,7 @@ import { Progress, say } from '../shared/output.ts'
 import { chunkDecoder, withRawFallback } from '../shared/record-decoding.ts'
 import { ResultOutput } from './result-output.ts'
 import { FetchedRecord } from '../../../sql/fetched-record.ts'
+import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 /** How late a record may be before its window closes. */
 const graceMs = 5000
@@ -93,7 +94,7 @@ function showTopics(flags: SqlFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
     const rows = topics
-      .filter(({ internal }) => !internal)
+      .filter((topic) => !isHiddenTopic(topic))
       .map(({ name, partitions }) => ({ topic: name, partitions: partitions.length }))
       .sort((a, b) => (a.topic < b.topic ? -1 : 1))
     const output = new ResultOutput(flags.json === true)

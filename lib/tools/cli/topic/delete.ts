@@ -12,6 +12,7 @@ import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { nodesWithFullDisk, reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { errorsJson } from './format.ts'
+import { isHiddenTopic, schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
 
 const isPattern = (word: string): boolean => /[*?]/.test(word)
 
@@ -23,10 +24,14 @@ async function selectTopics(
   flags: RemovalFlags,
   timeoutMs: number,
 ): Promise<readonly string[]> {
+  if (words.includes(schemasTopic) && flags.loseSchemas !== true && flags.dryRun !== true)
+    throw new Failure(exit.usage, `this would lose all schemas. ${schemaLossWarning}`, {
+      advice: `Add --lose-schemas to ${verb} it anyway.`,
+    })
   const patterns = words.filter(isPattern)
   if (patterns.length === 0) return words
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
-  const existing = topics.filter(({ internal }) => !internal).map(({ name }) => name)
+  const existing = topics.filter((topic) => !isHiddenTopic(topic)).map(({ name }) => name)
   const matched = patterns.flatMap((pattern) => {
     const matches = existing.filter((name) => regexOf(pattern).test(name))
     if (matches.length === 0 && flags.ifExists !== true)
@@ -129,7 +134,16 @@ async function report(
   if (flags.dryRun === true) {
     const [verb, notChecked] =
       done === 'deleted' ? ['delete', [permission]] : ['empty', ['whether their cleanup.policy allows it', permission]]
-    showPreview({ json, would: succeeded.map(({ name }) => `${verb} topic "${name}".`), notChecked }, flags)
+    showPreview(
+      {
+        json,
+        would: succeeded.map(
+          ({ name }) => `${verb} topic "${name}".${name === schemasTopic ? ` ${schemaLossWarning}` : ''}`,
+        ),
+        notChecked,
+      },
+      flags,
+    )
   } else if (flags.json === true) printJson(json)
   else {
     for (const { name } of succeeded) print(`${done === 'deleted' ? 'Deleted' : 'Emptied'} topic "${name}".`)

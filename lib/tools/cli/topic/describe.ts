@@ -15,6 +15,7 @@ import { print, printJson, say, styled, table } from '../shared/output.ts'
 
 import { type PartitionProblems, problemsOf } from '../../../common/partition-problems.ts'
 import { noTopicsText, topicJson } from './format.ts'
+import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 /** Shows some or all topics: partitions with leaders, replicas and offsets, and configs that are set. */
 export async function topicDescribe(names: readonly string[], flags: TopicDescribeFlags): Promise<number> {
@@ -25,7 +26,8 @@ export async function topicDescribe(names: readonly string[], flags: TopicDescri
     const order = names.length === 0 ? topics.map(({ name }) => name).sort() : names
     const selected = order.flatMap((name) =>
       topics.filter(
-        (topic) => topic.name === name && topic.error === 'NONE' && (names.length > 0 || isFiltered || !topic.internal),
+        (topic) =>
+          topic.name === name && topic.error === 'NONE' && (names.length > 0 || isFiltered || !isHiddenTopic(topic)),
       ),
     )
     const reassigned = new Map(

@@ -55,6 +55,7 @@ export const declareRemoval = (topic: CliCommand, name: string, description: str
     .option('--if-exists', 'ignore topics that do not exist')
     .dryRunOption()
     .option('-y, --yes', 'do not ask for confirmation when a pattern is used')
+    .option('--lose-schemas', 'allow the topic _schemas, which holds the schema registry')
     .clientOptions()
 
 export type RemovalFlags = FlagsOf<typeof declareRemoval>

@@ -1,6 +1,7 @@
 /** Formats topics as text and JSON. */
 import type { Outcome } from '../../../client/admin/changes.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
+import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 interface TopicShape {
   readonly name: string
@@ -16,7 +17,7 @@ export function topicJson(topic: TopicShape) {
     id: topic.id,
     partitions: topic.partitions.length,
     replicationFactor: replicationFactorOf(topic),
-    internal: topic.internal,
+    internal: isHiddenTopic(topic),
   }
 }
 

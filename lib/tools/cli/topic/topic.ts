@@ -13,6 +13,7 @@ import { showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { errorsJson, noTopicsText, replicationFactorOf, topicJson } from './format.ts'
+import { isHiddenTopic } from '../../../common/topic-names.ts'
 
 /** Creates topics, and waits until they are writable. */
 export async function topicCreate(names: readonly string[], flags: TopicCreateFlags): Promise<number> {
@@ -87,7 +88,7 @@ async function createFailure(
 export async function topicList(flags: TopicListFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
-    const shown = topics.filter(({ internal }) => flags.internal === true || !internal).sort(byName)
+    const shown = topics.filter((topic) => flags.internal === true || !isHiddenTopic(topic)).sort(byName)
     if (flags.json === true) printJson({ topics: shown.map(topicJson) })
     else if (flags.quiet === true) for (const { name } of shown) print(name)
     else if (shown.length === 0) say(noTopicsText(flags))

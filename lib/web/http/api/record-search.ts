@@ -7,13 +7,10 @@ import * as v from 'valibot'
 import type { Range } from '../../../client/consumer/ranges.ts'
 import { numberText, query } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
-import { cutRecordJson } from '../records/cut.ts'
 import { positionsText } from '../records/positions.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
-import { decodeParameter } from '../records/schemas.ts'
-import { conditionOf, recordFilter } from '../records/search.ts'
-import { eventText, eventType, streamed, type StreamDeps } from '../stream.ts'
-import { matching, readable } from './record-stream.ts'
+import { decodeParameter, RecordSelector } from '../records/schemas.ts'
+import { eventText, eventType, jsonEventText, streamed, type StreamDeps } from '../stream.ts'
 
 const parameters = v.object({
   partition: v.optional(numberText(0, 1_000_000)),
@@ -49,8 +46,8 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
     const params = query(context, parameters)
     const topic = context.req.param('topic')
     const { clock } = kafka.deps
-    const condition = params.where === undefined ? undefined : conditionOf(params.where, topic, clock.now())
-    const hasText = recordFilter(params.search, ['key', 'value', 'headers'])
+    const selector = new RecordSelector(kafka, { topic, ...params })
+    await selector.checkCondition()
     const whole = await rangesOf(kafka, topic, only(params.partition))
     checkPartition(topic, params.partition, whole)
     const { topicId, ranges, silent } = whole
@@ -67,17 +64,11 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
         // Send either all matches of a block or none, because the newest records of a block are read last.
         const isSent = progress.found < maxSent
         for await (const chunk of readOnOwnClient(kafka, block, false, ended)) {
-          const matches = await matching(
-            kafka,
-            await readable(kafka, chunk, params),
-            (record, from) => hasText(record, from) && condition?.isMet(record, from) !== false,
-          )
-          const events = (isSent ? matches : []).map((record) =>
-            eventText(undefined, cutRecordJson(topic, chunk.partition, record, params.cut)),
-          )
-          if (events.length > 0) await write(events.join(''))
+          for await (const { matches, count } of selector.select(chunk, isSent ? Infinity : 0, ended)) {
+            if (matches.length > 0) await write(matches.map(({ json }) => jsonEventText(undefined, json)).join(''))
+            progress.found += count
+          }
           progress.read += chunk.records.length
-          progress.found += matches.length
           if (clock.monotonic() - reportedAt < progressMs) continue
           reportedAt = clock.monotonic()
           await write(eventText('progress', progress))
@@ -88,7 +79,7 @@ export function recordSearchRoutes(kafka: Kafka, streams: StreamDeps): Hono {
         ...silent.map(({ partition }) => [partition, null] as const),
         ...ranges.map(({ partition, to }) => [partition, to] as const),
       ]
-      const hint = progress.read > 0 && progress.found === 0 ? condition?.hint() : undefined
+      const hint = progress.read > 0 && progress.found === 0 ? selector.hint : undefined
       await write(
         eventText('end', { ...progress, done: true, hint, silent, newer: positionsText(topicId, new Map(ends)) }),
       )

@@ -6,19 +6,25 @@
 import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
 import { rangesFrom } from '../../../client/consumer/ranges.ts'
-import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { isTransient } from '../../../client/errors.ts'
-import type { Millis, Offset } from '../../../common/ids.ts'
+import type { Offset } from '../../../common/ids.ts'
 import { bodyBytes, numberText, query } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import { cutRecordJson } from '../records/cut.ts'
 import { followRecords } from '../records/following.ts'
 import { positionsAround, positionsText } from '../records/positions.ts'
 import { Progress } from '../records/progress.ts'
-import { checkPartition, only, rangesAfter, rangesOf, readOnOwnClient, startAt } from '../records/reading.ts'
-import { decodeForDisplay, decodeForSearch, decodeParameter, encodeWith } from '../records/schemas.ts'
-import { conditionOf, recordFilter, type SearchField } from '../records/search.ts'
-import { eventText, eventType, streamed, type StreamDeps } from '../stream.ts'
+import {
+  checkPartition,
+  only,
+  rangesAfter,
+  rangesOf,
+  readOnOwnClient,
+  requireLeaders,
+  startAt,
+} from '../records/reading.ts'
+import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
+import type { SearchField } from '../records/search.ts'
+import { eventType, jsonEventText, streamed, type StreamDeps } from '../stream.ts'
 
 const partition = v.optional(numberText(0, 1_000_000))
 const streaming = v.object({
@@ -58,8 +64,6 @@ export const foreignNames: Readonly<Record<string, string>> = {
 
 /** The id of the final event. A client that reconnects with it has nothing left to read. */
 const endId = 'end'
-/** The maximum time spent filtering records before yielding to the event loop. */
-const sliceMs: Millis = 10
 
 /** Creates the routes for streaming and producing records. */
 export function recordStreamRoutes(kafka: Kafka, streams: StreamDeps): Hono {
@@ -107,12 +111,20 @@ async function streamRecords(
   const topic = context.req.param('topic') ?? ''
   const { clock } = kafka.deps
   const start = startAt(params.from ?? (until === 'end' ? 'beginning' : 'end'), clock.now())
-  const condition = params.where === undefined ? undefined : conditionOf(params.where, topic, clock.now())
-  const hasText = recordFilter(params.search, params.in.split(',') as SearchField[])
-  const isMatch = (record: ConsumedRecord, chunk: RecordChunk): boolean =>
-    hasText(record, chunk) && condition?.isMet(record, chunk) !== false
+  const { search, where, decode } = params
+  const selector = new RecordSelector(kafka, {
+    topic,
+    search,
+    places: params.in.split(',') as SearchField[],
+    where,
+    decode,
+    cut,
+  })
+  await selector.checkCondition()
   const whole = await rangesOf(kafka, topic, only(params.partition))
   checkPartition(topic, params.partition, whole)
+  // A tail picks up such partitions later, but an export would look complete without them.
+  if (until === 'end') requireLeaders(topic, whole.silent)
   const ranges =
     params.after === undefined
       ? await rangesFrom(kafka.cluster, whole.ranges, start, timeoutMs)
@@ -124,7 +136,7 @@ async function streamRecords(
       ...whole.silent.map((unavailable) => [unavailable.partition, null] as const),
       ...ranges.map((range) => [range.partition, range.from] as const),
     ])
-    const progress = new Progress(clock, hasEvents ? write : undefined, ranges, () => condition?.hint())
+    const progress = new Progress(clock, hasEvents ? write : undefined, ranges, () => selector.hint)
     let left = limit
     const suffix = (): string => (left === Infinity ? '' : `:${left}`)
     await progress.begin(positionsText(whole.topicId, positions) + suffix())
@@ -134,49 +146,20 @@ async function streamRecords(
         : followRecords(kafka, { topic, partition: params.partition, start, silent: whole.silent }, positions, ended)
     for await (const chunk of chunks) {
       const idAt = positionsAround(whole.topicId, positions, chunk.partition)
-      const matches = (await matching(kafka, await readable(kafka, chunk, params), isMatch)).slice(0, left)
-      const texts = matches.map((record) => {
-        left--
-        const json = cutRecordJson(topic, chunk.partition, record, cut)
-        return hasEvents ? eventText(undefined, json, idAt(record.offset + 1) + suffix()) : `${JSON.stringify(json)}\n`
-      })
-      if (texts.length > 0) await write(texts.join(''))
+      let found = 0
+      for await (const { matches } of selector.select(chunk, left, ended)) {
+        const texts = matches.map(({ offset, json }) => {
+          left--
+          return hasEvents ? jsonEventText(undefined, json, idAt(offset + 1) + suffix()) : `${json}\n`
+        })
+        if (texts.length > 0) await write(texts.join(''))
+        found += texts.length
+        if (left === 0) break
+      }
       positions.set(chunk.partition, chunk.nextOffset)
-      await progress.add(chunk, matches.length, positionsText(whole.topicId, positions) + suffix())
+      await progress.add(chunk, found, positionsText(whole.topicId, positions) + suffix())
       if (left === 0) break
     }
     if (!ended.aborted) await progress.finish(endId)
   })
-}
-
-/** Decodes the records of a chunk if the request's parameters require that. */
-export async function readable(
-  kafka: Kafka,
-  chunk: RecordChunk,
-  { decode, search = '', where }: Pick<StreamParams, 'decode' | 'search' | 'where'>,
-): Promise<RecordChunk> {
-  if (decode !== 'true') return chunk
-  const { topic, records } = chunk
-  const isSearch = search !== '' || where !== undefined
-  return {
-    ...chunk,
-    records: await (isSearch ? decodeForSearch(kafka, topic, records) : decodeForDisplay(kafka, topic, records)),
-  }
-}
-
-/** Returns the records of a chunk that match. It yields to the event loop, because a batch may be very large. */
-export async function matching(
-  { deps: { clock } }: Kafka,
-  chunk: RecordChunk,
-  isMatch: (record: ConsumedRecord, chunk: RecordChunk) => boolean,
-): Promise<readonly ConsumedRecord[]> {
-  const matches: ConsumedRecord[] = []
-  let pausedAt = clock.monotonic()
-  for (const record of chunk.records) {
-    if (isMatch(record, chunk)) matches.push(record)
-    if (clock.monotonic() - pausedAt < sliceMs) continue
-    await new Promise<void>((resolve) => void clock.after(0, resolve))
-    pausedAt = clock.monotonic()
-  }
-  return matches
 }

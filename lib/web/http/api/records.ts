@@ -2,7 +2,7 @@
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
-import { bytesOfJson, recordJson } from '../../../client/consumer/record-json.ts'
+import { bytesOfJson } from '../../../client/consumer/record-json.ts'
 import type { Range } from '../../../client/consumer/ranges.ts'
 import type { ProducerRecord } from '../../../client/producer/producer.ts'
 import type { Offset } from '../../../common/ids.ts'
@@ -11,7 +11,7 @@ import { body, query, whole } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import { listing, listRecords } from '../records/listing.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
-import { decodeForDisplay, decodeParameter, encodeWith } from '../records/schemas.ts'
+import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
 import { foreignNames } from './record-stream.ts'
 
 const bytes = v.union(
@@ -29,19 +29,21 @@ const newRecord = v.strictObject({
   message: v.optional(v.string()),
 })
 
+const jsonHeaders = { 'Content-Type': 'application/json' }
+
 /** Creates the record routes under `/api`. */
 export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   const routes = new Hono()
   routes.get('/topics/:topic/records', async (context) => {
     const params = query(context, listing, foreignNames)
-    return context.json(await listRecords(kafka, context.req.param('topic'), params, stopped))
+    return context.body(await listRecords(kafka, context.req.param('topic'), params, stopped), 200, jsonHeaders)
   })
   routes.get('/topics/:topic/partitions/:partition{[0-9]{1,7}}/records/:offset{[0-9]{1,16}}', async (context) => {
     const { topic, partition, offset } = context.req.param()
     const { decode } = query(context, v.object({ decode: decodeParameter }))
     const stored = await oneRecord(kafka, topic, Number(partition), Number(offset), stopped)
-    const [record = stored] = decode === 'true' ? await decodeForDisplay(kafka, topic, [stored]) : []
-    return context.json(recordJson(topic, Number(partition), record))
+    const [match] = await new RecordSelector(kafka, { topic, decode }).format(Number(partition), [stored])
+    return context.body(match?.json ?? 'null', 200, jsonHeaders)
   })
   routes.post('/topics/:topic/records', async (context) => {
     const { key, value, headers, ...options } = await body(context, newRecord)

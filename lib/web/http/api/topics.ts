@@ -1,5 +1,5 @@
 /** `/api/topics`: lists, describes, creates, alters and deletes topics. */
-import { Hono } from 'hono'
+import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
 import { plainConfigs } from '../../../common/config-value.ts'
 import { alterConfigs, describeTopicsConfigs } from '../../../client/admin/configs.ts'
@@ -20,6 +20,7 @@ import { withAddingReplicas } from '../live/adding-replicas.ts'
 import { TopicUsage } from '../live/topic-usage.ts'
 import type { Topology } from '../live/topology.ts'
 import type { TopicWithAdding } from '../types.ts'
+import { isHiddenTopic, schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
 
 /** A topic's entry in the topic list. */
 export interface TopicSummary {
@@ -37,7 +38,7 @@ export interface TopicSummary {
 export function summaryOf({ name, internal, partitions }: TopicWithAdding): TopicSummary {
   return {
     name,
-    internal,
+    internal: isHiddenTopic({ name, internal }),
     partitions: partitions.length,
     replicas: partitions[0]?.replicas.length ?? 0,
     underReplicated: partitions.filter((partition) => problemsOf({ adding: [], ...partition }, 1).underReplicated)
@@ -87,14 +88,21 @@ export function topicRoutes(kafka: Kafka, topology: Topology): Hono {
     return context.json(await describe(kafka, name))
   })
   routes.delete('/topics/:topic', async (context) => {
-    only(await deleteTopics(kafka.cluster, [context.req.param('topic')], timeoutMs))
+    only(await deleteTopics(kafka.cluster, [confirmedTopic(context)], timeoutMs))
     return context.body(null, 204)
   })
   routes.delete('/topics/:topic/records', async (context) => {
-    await deleteAllRecords(kafka, context.req.param('topic'))
+    await deleteAllRecords(kafka, confirmedTopic(context))
     return context.body(null, 204)
   })
   return routes
+}
+
+/** Returns the topic that a request deletes or empties. Throws HttpFailure if that needs a confirmation. */
+function confirmedTopic({ req }: Context): string {
+  const topic = req.param('topic') ?? ''
+  if (topic !== schemasTopic || req.query('loseSchemas') === 'true') return topic
+  throw new HttpFailure(409, 'POLICY_VIOLATION', `${schemaLossWarning} Add loseSchemas=true to continue anyway.`)
 }
 
 /** Deletes all records of a topic. Throws HttpFailure, ResponseError and ClientError. */

@@ -4,11 +4,10 @@ import { type Range, rangesFrom } from '../../../client/consumer/ranges.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import { numberText } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import { cutRecordJson } from './cut.ts'
-import { recordPage } from './merged.ts'
+import { type PlacedRecord, recordPage } from './merged.ts'
 import { positionsText } from './positions.ts'
 import { checkPartition, only, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
-import { decodeForDisplay, decodeParameter } from './schemas.ts'
+import { decodeParameter, RecordSelector } from './schemas.ts'
 
 /** The query parameters of the record list. */
 export const listing = v.object({
@@ -26,15 +25,15 @@ export const listing = v.object({
 const boundsMs: Millis = 2000
 
 /**
- * Returns a page, newest first, or oldest first with `from` or `after`. Throws HttpFailure, ResponseError and
- * ClientError.
+ * Returns a page as JSON, newest first, or oldest first with `from` or `after`. Throws HttpFailure,
+ * ResponseError and ClientError.
  */
 export async function listRecords(
   kafka: Kafka,
   topic: string,
   params: v.InferOutput<typeof listing>,
   stopped: AbortSignal,
-) {
+): Promise<string> {
   const topicRanges = await rangesOf(kafka, topic, only(params.partition), boundsMs)
   checkPartition(topic, params.partition, topicRanges)
   const ranges = await requestedRanges(kafka, topicRanges, params)
@@ -49,13 +48,12 @@ export async function listRecords(
   }
   const next = cursor(({ partition, from }) => page.next.get(partition) ?? from)
   const { partitions } = await kafka.cluster.topic(topic)
-  const stored = page.records.map(({ record }) => record)
-  const records = params.decode === 'true' ? await decodeForDisplay(kafka, topic, stored) : stored
-  return {
+  const records = await formatted(
+    new RecordSelector(kafka, { topic, decode: params.decode, cut: params.cut }),
+    page.records,
+  )
+  const rest = {
     at: kafka.deps.clock.now(),
-    records: page.records.map(({ partition, record }, index) =>
-      cutRecordJson(topic, partition, records[index] ?? record, params.cut),
-    ),
     /** Whether more records follow in the same direction. */
     more: page.hasMore,
     /** The cursor to pass as `before`. */
@@ -68,6 +66,20 @@ export async function listRecords(
       ...page.silent.map((partition) => ({ partition, leader: partitions[partition]?.leader ?? -1 })),
     ],
   }
+  return `{"records":[${records.join(',')}],${JSON.stringify(rest).slice(1)}`
+}
+
+/** Returns the JSON of each record. */
+async function formatted(selector: RecordSelector, placed: readonly PlacedRecord[]): Promise<string[]> {
+  const texts = new Map<number, string[]>()
+  for (const partition of new Set(placed.map((entry) => entry.partition))) {
+    const records = placed.filter((entry) => entry.partition === partition).map(({ record }) => record)
+    texts.set(
+      partition,
+      (await selector.format(partition, records)).map(({ json }) => json),
+    )
+  }
+  return placed.flatMap(({ partition }) => texts.get(partition)?.shift() ?? [])
 }
 
 async function requestedRanges(

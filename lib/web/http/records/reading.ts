@@ -68,6 +68,18 @@ export function checkPartition(topic: string, partition: number | undefined, { r
     throw new ResponseError('UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${topic}" has no partition ${partition ?? 0}.`)
 }
 
+/** Throws HttpFailure if any partitions are unavailable. */
+export function requireLeaders(topic: string, silent: readonly SilentPartition[]): void {
+  if (silent.length === 0) return
+  const names = silent.slice(0, 20).map(({ partition }) => `${topic}/${partition}`)
+  const more = silent.length > names.length ? ` and ${silent.length - names.length} more partitions` : ''
+  throw new HttpFailure(
+    503,
+    'LEADER_NOT_AVAILABLE',
+    `No leader responds for ${names.join(', ')}${more}. Try again later, or read the other partitions one at a time.`,
+  )
+}
+
 /**
  * Returns the ranges that start at an offset or at a cursor. Partitions that the cursor does not cover are read from
  * the beginning, and so are all partitions if the topic was recreated. Throws HttpFailure.

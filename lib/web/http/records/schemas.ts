@@ -1,52 +1,188 @@
-/** Decodes and encodes the records of the HTTP API with registered schemas. */
+/**
+ * Decodes, filters and encodes the records of the HTTP API. A schema, a record or a filter can make that work
+ * arbitrarily expensive, so it runs in a sandbox.
+ */
 import * as v from 'valibot'
-import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
+import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { KafkaError } from '../../../client/errors.ts'
 import { isWithoutRegistry, RegistryResponseError } from '../../../client/schemas/errors.ts'
-import { undecodedRecord } from '../../../client/schemas/schema-decoder.ts'
+import { decodeRecords, type RecordSchemas } from '../../../client/schemas/schema-decoder.ts'
+import { failedLookup, schemaIdsOf } from '../../../client/schemas/schema-lookups.ts'
+import { namesSchema } from '../../../client/schemas/wire-format.ts'
+import { Sandbox, SandboxError } from '../../../platform/sandbox.ts'
+import { SchemaError, ValueError } from '../../../schema/errors.ts'
+import type { SchemaSource } from '../../../schema/references.ts'
+import type { FieldUse } from '../../../sql/compile.ts'
+import { SqlError } from '../../../sql/syntax.ts'
 import type { Kafka } from '../kafka.ts'
+import { cutRecordJson } from './cut.ts'
+import type { Match, recordJobs, Selected, Selection } from './record-jobs.ts'
 
 /** The query parameter `decode`. */
 export const decodeParameter = v.optional(v.picklist(['true', 'false']))
 
-/** Decodes records. If the registry is unavailable, the records say so, and their bytes are still returned. */
-export async function decodeForDisplay(
-  kafka: Kafka,
-  topic: string,
-  records: readonly ConsumedRecord[],
-): Promise<readonly ConsumedRecord[]> {
-  try {
-    return await kafka.schemaDecoder.decode(topic, records)
-  } catch (error) {
-    if (!(error instanceof KafkaError || error instanceof RegistryResponseError)) throw error
-    return records.map((record) => undecodedRecord(record, error.message))
+/** All servers in a process share the sandbox, which holds no state of a user. */
+const sandbox = new Sandbox<typeof recordJobs>('records', { SchemaError, ValueError, SqlError })
+
+/** The size of one job. Copying its records takes a few milliseconds of the server's event loop. */
+const sliceRecords = 2000
+const sliceBytes = 512 * 1024
+/** The limit on the decoded text of one job, and of all records that are formatted for one page. */
+const maxDecodedBytes = 16 * 1024 * 1024
+
+/** The result for some records of a chunk. */
+export type SelectedSlice = Pick<Selected, 'matches' | 'count'>
+
+/** Selects and formats the records of one request. */
+export class RecordSelector {
+  /** The likely reason why no record has matched so far. */
+  hint: string | undefined
+  readonly #kafka: Kafka
+  readonly #selection: Selection
+  readonly #decodes: boolean
+  readonly #hasFilter: boolean
+  #fields = new Map<string, FieldUse>()
+  /** The size of the results of `format`, which are all in memory at once. */
+  #heldBytes = 0
+
+  constructor(kafka: Kafka, selection: Omit<Selection, 'nowMs'> & { readonly decode?: string | undefined }) {
+    this.#kafka = kafka
+    this.#selection = { ...selection, nowMs: kafka.deps.clock.now() }
+    this.#decodes = selection.decode === 'true'
+    this.#hasFilter = (selection.search ?? '') !== '' || selection.where !== undefined
+  }
+
+  /** Checks the condition, so that a mistake is reported before the response starts. Rejects with SqlError. */
+  async checkCondition(): Promise<void> {
+    if (this.#selection.where !== undefined) await this.#run(0, [], undefined, 0)
+  }
+
+  /**
+   * Yields the matches among a chunk's records. If records cannot be decoded, a search fails, because it would silently
+   * miss records. Without a filter, the records carry the reason, and their bytes are still returned.
+   */
+  async *select(
+    { partition, records }: Pick<RecordChunk, 'partition' | 'records'>,
+    limit: number,
+    abandoned?: AbortSignal,
+  ): AsyncGenerator<SelectedSlice> {
+    let left = limit
+    for (const slice of slicesOf(records)) {
+      const selected = await this.#selectSlice(partition, slice, left, abandoned)
+      left -= selected.matches.length
+      yield selected
+    }
+  }
+
+  /** Formats records of one partition. The selection must not have a filter. */
+  async format(partition: number, records: readonly ConsumedRecord[]): Promise<Match[]> {
+    const all: Match[] = []
+    for await (const { matches } of this.select({ partition, records }, Infinity))
+      for (const match of matches) {
+        all.push(match)
+        this.#heldBytes += match.json.length
+      }
+    return all
+  }
+
+  async #selectSlice(
+    partition: number,
+    records: readonly ConsumedRecord[],
+    limit: number,
+    abandoned?: AbortSignal,
+  ): Promise<SelectedSlice> {
+    const { topic, cut } = this.#selection
+    const formatted = (shown: readonly ConsumedRecord[]): SelectedSlice => ({
+      count: shown.length,
+      matches: shown.slice(0, limit).map((record) => ({
+        offset: record.offset,
+        json: JSON.stringify(cutRecordJson(topic, partition, record, cut)),
+      })),
+    })
+    const hasSchemas = this.#decodes && records.some(namesSchema)
+    if (!hasSchemas && !this.#hasFilter) return formatted(records)
+    try {
+      return await this.#run(
+        partition,
+        records,
+        hasSchemas ? await this.#schemasOf(records) : undefined,
+        limit,
+        abandoned,
+      )
+    } catch (error) {
+      const isExpected = [KafkaError, RegistryResponseError, SandboxError].some((Class) => error instanceof Class)
+      if (this.#hasFilter || !isExpected) throw error
+      const reason = error instanceof SandboxError ? `Decoding failed: ${error.message}.` : (error as Error).message
+      return formatted(decodeRecords(records, unavailableSchemas(records, reason)))
+    }
+  }
+
+  async #schemasOf(records: readonly ConsumedRecord[]): Promise<RecordSchemas<SchemaSource>> {
+    const { schemas } = this.#kafka
+    const { topic } = this.#selection
+    try {
+      const key = await schemas.forRecords(records, 'key', `${topic}-key`)
+      return { key, value: await schemas.forRecords(records, 'value', `${topic}-value`) }
+    } catch (error) {
+      if (!isWithoutRegistry(error)) throw error
+      return unavailableSchemas(records, error.message)
+    }
+  }
+
+  async #run(
+    partition: number,
+    records: readonly ConsumedRecord[],
+    schemas: RecordSchemas<SchemaSource> | undefined,
+    limit: number,
+    abandoned?: AbortSignal,
+  ): Promise<SelectedSlice> {
+    const input = {
+      selection: this.#selection,
+      partition,
+      records,
+      schemas,
+      fields: this.#fields,
+      limit,
+      maxDecodedBytes: maxDecodedBytes - this.#heldBytes,
+    }
+    const selected = await sandbox.run('select', input, abandoned)
+    this.#fields = selected.fields
+    this.hint = selected.hint
+    return selected
   }
 }
 
-/** Decodes records. It rejects if the registry is unavailable, because a search would silently miss records. */
-export async function decodeForSearch(
-  kafka: Kafka,
-  topic: string,
-  records: readonly ConsumedRecord[],
-): Promise<readonly ConsumedRecord[]> {
-  try {
-    return await kafka.schemaDecoder.decode(topic, records)
-  } catch (error) {
-    if (!isWithoutRegistry(error)) throw error
-    return records.map((record) => undecodedRecord(record, error.message))
+function* slicesOf(records: readonly ConsumedRecord[]): Generator<readonly ConsumedRecord[]> {
+  let slice: ConsumedRecord[] = []
+  let bytes = 0
+  for (const record of records) {
+    slice.push(record)
+    bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
+    if (slice.length < sliceRecords && bytes < sliceBytes) continue
+    yield slice
+    slice = []
+    bytes = 0
   }
+  if (slice.length > 0) yield slice
+}
+
+function unavailableSchemas(records: readonly ConsumedRecord[], reason: string): RecordSchemas<never> {
+  const failed = (part: 'key' | 'value') =>
+    new Map(schemaIdsOf(records, part).map((id) => [id, failedLookup(id, reason)]))
+  return { key: failed('key'), value: failed('value') }
 }
 
 /**
- * Encodes JSON text with the latest schema of a subject. Without a subject, the bytes are returned unchanged. Throws
- * ValueError, SchemaError, RegistryResponseError and KafkaError.
+ * Encodes JSON text with the latest schema of a subject. Without a subject, the bytes are returned unchanged. Rejects
+ * with ValueError, SchemaError, SandboxError, RegistryResponseError and KafkaError.
  */
 export async function encodeWith(
-  kafka: Kafka,
+  { registry }: Kafka,
   subject: string | undefined,
   json: Buffer | null,
   message?: string,
 ): Promise<Buffer | null> {
   if (subject === undefined || json === null) return json
-  return (await kafka.schemaEncoders.latest(subject, message)).encodeText(json.toString())
+  const latest = await registry.version(subject)
+  return sandbox.run('encode', { id: latest.id, source: await registry.resolve(latest, subject), message, json })
 }

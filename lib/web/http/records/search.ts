@@ -1,15 +1,11 @@
-/** Filters records by a search string or by a `samsa sql` condition. */
-import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import type { Timestamp } from '../../../common/ids.ts'
-import { recordCondition, type RecordCondition } from '../../../sql/record-condition.ts'
-import { SqlError } from '../../../sql/syntax.ts'
-import { HttpFailure } from '../failure.ts'
+/** Filters records by a search string. */
+import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 
 /** A part of a record to search. */
 export type SearchField = 'key' | 'value' | 'headers'
 
 /** Returns whether a record matches. */
-export type RecordFilter = (record: ConsumedRecord, chunk: RecordChunk) => boolean
+export type RecordFilter = (record: ConsumedRecord) => boolean
 
 /** Creates a case-insensitive filter for records that contain the text in one of the given parts. */
 export function recordFilter(text: string | undefined, places: readonly SearchField[]): RecordFilter {
@@ -42,14 +38,4 @@ function unescaped(json: string): string {
   return json.replace(/\\(?:u([\da-f]{4})|(["\\/]))/gi, (_, code: string | undefined, sign: string) =>
     code === undefined ? sign : String.fromCharCode(Number.parseInt(code, 16)),
   )
-}
-
-/** Compiles a condition in the syntax of a `samsa sql` WHERE clause. Throws HttpFailure. */
-export function conditionOf(text: string, topic: string, nowMs: Timestamp): RecordCondition {
-  try {
-    return recordCondition(text, topic, nowMs)
-  } catch (error) {
-    if (!(error instanceof SqlError)) throw error
-    throw new HttpFailure(400, 'INVALID_REQUEST', error.message)
-  }
 }

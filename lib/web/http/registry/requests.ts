@@ -19,6 +19,7 @@ export function isRegistryRequest({ isRegistryOnly }: HttpOptions, { req }: Cont
 
 /** Returns a response with the registry's media type. */
 export function registryResponse(context: Context, status: number, body: string): Response {
+  if (status === 204) return context.body(null, status)
   return context.body(body, status as ContentfulStatusCode, { 'Content-Type': registryMediaType })
 }
 

@@ -15,6 +15,7 @@ import { TopicState } from '../parts/topic-state.tsx'
 import { Records } from '../records/records-view.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
+import { schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
 
 interface TopicDetails extends Omit<TopicSummary, 'partitions'> {
   readonly cleanup: string | null
@@ -82,17 +83,18 @@ export function TopicView({ name, tab }: { readonly name: string; readonly tab: 
 
 function actionsOf(name: string, refresh: () => void): readonly MenuItem[] {
   const path = `/api/topics/${encodeURIComponent(name)}`
+  const [warning, confirmed] = name === schemasTopic ? [` ${schemaLossWarning}`, '?loseSchemas=true'] : ['', '']
   return [
     { text: 'Clone', run: () => void (location.hash = `${linkTo('topics')}?like=${encodeURIComponent(name)}`) },
     {
       text: 'Delete records',
-      question: `Delete all records of ${name}? The topic and its configs are kept.`,
-      run: () => store.connection?.request('DELETE', `${path}/records`).then(refresh),
+      question: `Delete all records of ${name}? The topic and its configs are kept.${warning}`,
+      run: () => store.connection?.request('DELETE', `${path}/records${confirmed}`).then(refresh),
     },
     {
       text: 'Delete topic',
-      question: `Delete ${name} and all its records?`,
-      run: () => store.connection?.request('DELETE', path).then(() => (location.hash = linkTo('topics'))),
+      question: `Delete ${name} and all its records?${warning}`,
+      run: () => store.connection?.request('DELETE', path + confirmed).then(() => (location.hash = linkTo('topics'))),
     },
   ]
 }

@@ -1,0 +1,106 @@
+/** Encodes a JSON value as a Protobuf message. The library encodes it, after the checks that it would not make. */
+import { type DescMessage, fromJson, type JsonValue, type Registry, ScalarType, toBinary } from '@bufbuild/protobuf'
+import { parseDecimal, rescale, twosComplement } from '../decimal.ts'
+import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
+import { holdsDigits, isUnicode, parseBase64 } from '../scalars.ts'
+import { decimalMessage, isWrapper } from './known-files.ts'
+import type { Member } from './wire.ts'
+
+/** Encodes a message. Throws an error if the value does not match the type, or would be changed. */
+export function encodeMessage(message: DescMessage, value: Json, registry: Registry): Uint8Array {
+  return toBinary(message, fromJson(message, messageJson(message, value, registry), { registry }))
+}
+
+/** Converts a value to the library's JSON. */
+function messageJson(message: DescMessage, value: Json, registry: Registry): JsonValue {
+  const { typeName, name } = message
+  if (typeName === decimalMessage) return decimalJson(value) ?? untypedJson(value)
+  if (isWrapper(message)) return scalarJson(message.fields[0]?.scalar, value, name)
+  if (typeName === 'google.protobuf.Timestamp' && typeof value === 'string') return existingTime(value)
+  if (typeName === 'google.protobuf.Any' && isObject(value)) {
+    const url = value.get('@type')
+    const type = typeof url === 'string' ? registry.getMessage(url.slice(url.lastIndexOf('/') + 1)) : undefined
+    if (type === undefined || type === message) return untypedJson(value)
+    const inner = type.typeName.startsWith('google.protobuf.') ? value.get('value') : undefined
+    if (inner !== undefined) return { '@type': url as string, value: messageJson(type, inner, registry) }
+    return messageJson(type, value, registry)
+  }
+  if (!isObject(value) || /^google\.protobuf\.(?:Struct|Value)$/.test(typeName)) return untypedJson(value)
+  return Object.fromEntries(
+    Array.from(value, ([key, item]) => {
+      const member = key.startsWith('[')
+        ? registry.getExtension(key.slice(1, -1))
+        : message.fields.find((field) => field.name === key || field.jsonName === key)
+      return [key, member === undefined ? untypedJson(item) : memberJson(member, item, registry)]
+    }),
+  )
+}
+
+function memberJson(member: Member, value: Json, registry: Registry): JsonValue {
+  const one = (item: Json): JsonValue =>
+    member.message === undefined
+      ? scalarJson(member.scalar, item, member.name)
+      : messageJson(member.message, item, registry)
+  if (member.fieldKind === 'map' && isObject(value))
+    return Object.fromEntries(Array.from(value, ([key, item]) => [unicode(key), one(item)]))
+  return member.fieldKind === 'list' && isArray(value) ? value.map(one) : one(value)
+}
+
+function scalarJson(type: ScalarType | undefined, value: Json, name: string): JsonValue {
+  const text = value instanceof JsonNumber ? value.text : typeof value === 'string' ? value : undefined
+  if (text === undefined || type === undefined || type === ScalarType.STRING || type === ScalarType.BOOL)
+    return untypedJson(value)
+  const mismatch = (what: string): Error => new Error(`the field "${name}" must be ${what}, but is ${quoteJson(value)}`)
+  if (type === ScalarType.BYTES) {
+    if (typeof value !== 'string' || parseBase64(value) === undefined) throw mismatch('bytes in base64')
+    return value
+  }
+  if (type === ScalarType.FLOAT || type === ScalarType.DOUBLE) {
+    const kind = type === ScalarType.FLOAT ? 'float' : 'double'
+    if (/^(?:NaN|-?Infinity)$/.test(text)) return text
+    if (!holdsDigits(kind, text)) throw mismatch(`a number that a ${kind} holds without rounding`)
+    return kind === 'float' ? Math.fround(Number(text)) : Number(text)
+  }
+  const decimal = parseDecimal(text)
+  const integer = decimal && rescale(decimal, 0)
+  if (integer === undefined) throw mismatch('an integer')
+  return String(integer)
+}
+
+/** Converts JSON whose numbers are doubles, as in a `google.protobuf.Struct`. */
+function untypedJson(value: Json): JsonValue {
+  if (value instanceof JsonNumber) {
+    if (!holdsDigits('double', value.text)) throw new Error(`the number ${quoteJson(value)} would be rounded`)
+    return Number(value.text)
+  }
+  if (isArray(value)) return value.map(untypedJson)
+  if (isObject(value)) return Object.fromEntries(Array.from(value, ([key, item]) => [unicode(key), untypedJson(item)]))
+  return typeof value === 'string' ? unicode(value) : value
+}
+
+function unicode(text: string): string {
+  if (!isUnicode(text)) throw new Error(`the text ${quoteJson(text)} is not valid Unicode`)
+  return text
+}
+
+/** The library would turn February 30 into a day in March. */
+function existingTime(text: string): string {
+  const day = text.slice(0, 10)
+  const ms = Date.parse(day)
+  if (Number.isNaN(ms) || !new Date(ms).toISOString().startsWith(day))
+    throw new Error(`${quoteJson(text)} is not a valid time`)
+  return text
+}
+
+/** Converts text or a number, such as "12.30", to the fields of `confluent.type.Decimal`. */
+function decimalJson(value: Json): JsonValue | undefined {
+  const text = value instanceof JsonNumber ? value.text : value
+  const decimal = typeof text === 'string' ? parseDecimal(text) : undefined
+  if (decimal === undefined) return undefined
+  const { unscaled, scale } = decimal
+  return {
+    value: twosComplement(unscaled).toString('base64'),
+    precision: String(unscaled).replace('-', '').length,
+    scale,
+  }
+}

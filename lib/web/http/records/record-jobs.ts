@@ -1,0 +1,116 @@
+/** Decodes, filters and encodes records for the HTTP API. These functions run only in the server's sandbox. */
+import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
+import type { DecodedJson } from '../../../client/consumer/record-json.ts'
+import { decodeRecords, type RecordSchemas } from '../../../client/schemas/schema-decoder.ts'
+import { SchemaEncoder } from '../../../client/schemas/schema-encoder.ts'
+import { failedLookup, type Lookup } from '../../../client/schemas/schema-lookups.ts'
+import type { SchemaId } from '../../../client/schemas/wire-format.ts'
+import type { Offset, Timestamp } from '../../../common/ids.ts'
+import { SchemaError } from '../../../schema/errors.ts'
+import type { SchemaSource } from '../../../schema/references.ts'
+import { parseCached } from '../../../schema/source-cache.ts'
+import type { Schema } from '../../../schema/types.ts'
+import type { FieldUse } from '../../../sql/compile.ts'
+import { recordCondition } from '../../../sql/record-condition.ts'
+import { cutRecordJson } from './cut.ts'
+import { recordFilter, type SearchField } from './search.ts'
+
+/** The records that a request selects, and how they are shown. */
+export interface Selection {
+  readonly topic: string
+  /** The time that relative times in `where` refer to. */
+  readonly nowMs: Timestamp
+  readonly search?: string | undefined
+  readonly places?: readonly SearchField[]
+  /** A condition in the syntax of `samsa sql`. */
+  readonly where?: string | undefined
+  readonly cut?: number | undefined
+}
+
+/** Records of one partition, with everything that is needed to select among them. */
+export interface SelectInput {
+  readonly selection: Selection
+  readonly partition: number
+  readonly records: readonly ConsumedRecord[]
+  /** Undefined if the records are not decoded. */
+  readonly schemas: RecordSchemas<SchemaSource> | undefined
+  /** The fields that the condition has read in the earlier records of the request. */
+  readonly fields: Map<string, FieldUse>
+  /** The maximum number of matches whose JSON is needed. */
+  readonly limit: number
+  /** The maximum size of the decoded text in that JSON. */
+  readonly maxDecodedBytes: number
+}
+
+/** A record that matches, as the text of a `CutRecordJson`. */
+export interface Match {
+  readonly offset: Offset
+  readonly json: string
+}
+
+/** The result of selecting records. */
+export interface Selected {
+  readonly matches: readonly Match[]
+  /** The number of matches, including those beyond the limit. */
+  readonly count: number
+  readonly fields: Map<string, FieldUse>
+  /** The likely reason why no record matches. */
+  readonly hint: string | undefined
+}
+
+function parsed(sources: ReadonlyMap<SchemaId, Lookup<SchemaSource>> = new Map()): Map<SchemaId, Lookup<Schema>> {
+  return new Map(
+    Array.from(sources, ([id, lookup]): [SchemaId, Lookup<Schema>] => {
+      try {
+        return [id, lookup.schema === undefined ? lookup : { schema: parseCached(lookup.schema) }]
+      } catch (error) {
+        if (!(error instanceof SchemaError)) throw error
+        return [id, failedLookup(id, error.message)]
+      }
+    }),
+  )
+}
+
+/** Replaces a text that is too large by an error. A few bytes can decode to megabytes, which the server must hold. */
+function withinBudget(part: DecodedJson | undefined, budget: { bytes: number }): DecodedJson | undefined {
+  if (part?.text === undefined) return part
+  if (part.text.length > budget.bytes)
+    return {
+      schemaId: part.schemaId,
+      error: 'The decoded text is too large for this response. Use "samsa consume --decode".',
+    }
+  budget.bytes -= part.text.length
+  return part
+}
+
+/** The functions by name. */
+export const recordJobs = {
+  /** Throws SqlError. */
+  select({ selection, partition, records, schemas, fields, limit, maxDecodedBytes }: SelectInput): Selected {
+    const { topic, nowMs, search, places = ['key', 'value', 'headers'], where, cut } = selection
+    const condition = where === undefined ? undefined : recordCondition(where, topic, nowMs, fields)
+    const hasText = recordFilter(search, places)
+    const readable: readonly ConsumedRecord[] =
+      schemas === undefined
+        ? records
+        : decodeRecords(records, { key: parsed(schemas.key), value: parsed(schemas.value) })
+    const all = readable.filter((record) => hasText(record) && condition?.isMet(record, { topic, partition }) !== false)
+    const budget = { bytes: maxDecodedBytes }
+    const matches = all.slice(0, limit).map((record) => {
+      const json = cutRecordJson(topic, partition, record, cut)
+      const [decodedKey, decodedValue] = [json.decodedKey, json.decodedValue].map((part) => withinBudget(part, budget))
+      return { offset: record.offset, json: JSON.stringify({ ...json, decodedKey, decodedValue }) }
+    })
+    return { matches, count: all.length, fields, hint: condition?.hint() }
+  },
+
+  /** Encodes JSON text. Throws SchemaError and ValueError. */
+  encode(input: {
+    readonly id: number
+    readonly source: SchemaSource
+    readonly message: string | undefined
+    readonly json: Buffer
+  }): Buffer {
+    return new SchemaEncoder(input.id, parseCached(input.source), input.message).encodeText(input.json.toString())
+  },
+}
