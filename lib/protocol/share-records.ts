@@ -1,6 +1,6 @@
 /** Kafka's formats for the records of share groups, in `__consumer_offsets` and `__share_group_state`. */
 import { array, bits64, int32, int64, int8, listOf, message, string, uuid } from './schema.ts'
-import { stateBatches, unacceptedCounts } from './schemas/share-fields.ts'
+import { firstOwnTag, stateBatches, unacceptedCounts } from './schemas/share-fields.ts'
 
 export const shareGroupValue = message('ShareGroupMetadataValue', '0', '0+', {
   epoch: int32('0+'),
@@ -25,7 +25,10 @@ const namedPartitions = { topicId: uuid('0+'), topicName: string('0+'), partitio
 
 export const sharePartitionsValue = message('ShareGroupStatePartitionMetadataValue', '0', '0+', {
   initializingTopics: array('0+', namedPartitions),
-  initializedTopics: array('0+', namedPartitions),
+  initializedTopics: array('0+', {
+    ...namedPartitions,
+    firstAddedPartition: int32('0+', { default: 0x7fffffff, tag: firstOwnTag }),
+  }),
   deletingTopics: array('0+', { topicId: uuid('0+'), topicName: string('0+') }),
 })
 

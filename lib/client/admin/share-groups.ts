@@ -1,11 +1,13 @@
 /** Reads, resets and deletes the offsets of share groups. All functions throw ResponseError and ClientError. */
+import type { AclOperation } from '../../common/acls.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
-import type { UnacceptedCounts } from '../../common/share-groups.ts'
+import type { DeliveryActivity, UnacceptedCounts } from '../../common/share-groups.ts'
 import { describeShareGroupOffsets } from '../../protocol/schemas/90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsets } from '../../protocol/schemas/91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from '../../protocol/schemas/92-delete-share-group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
+import type { Subject } from '../subject.ts'
 import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
 import type { NewOffset } from './group-offsets.ts'
 
@@ -17,11 +19,15 @@ export interface ShareOffsets extends NamedPartition {
   readonly lag: number | null
   /** The counts of records that were not accepted, or null if the cluster does not track them (Kafka does not). */
   readonly unaccepted: UnacceptedCounts | null
+  /** The state of the deliveries, or null if the leader has not reported it (Kafka does not). */
+  readonly activity: DeliveryActivity | null
 }
 
 interface ErrorFields {
   readonly errorCode: number
   readonly errorMessage: string | null
+  /** The permission that is missing if the error is an ACL denial. */
+  readonly refused?: Subject
 }
 
 /** Returns the progress in every partition in which the group has state. An unknown group has none. */
@@ -35,17 +41,23 @@ export async function describeShareOffsets(
       api: describeShareGroupOffsets,
       input: { groups: [{ groupId, topics: null }], includeCounts: true },
       errorOf: ({ groups: all }) =>
-        firstError(all.flatMap((group) => [group, ...group.topics.flatMap(({ partitions }) => partitions)])),
+        firstError(
+          all.flatMap((group) => [
+            { ...group, refused: { operation: 'describe' } },
+            ...partitionErrors(group.topics, 'describe'),
+          ]),
+        ),
     },
     timeoutMs,
   )
   return (groups[0]?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
-    partitions.map(({ partitionIndex: partition, startOffset, lag, deadLettered, discarded, expired }) => ({
+    partitions.map(({ partitionIndex: partition, startOffset, lag, deadLettered, discarded, expired, activity }) => ({
       topic,
       partition,
       startOffset: startOffset < 0 ? null : startOffset,
       lag: lag < 0 ? null : lag,
       unaccepted: deadLettered < 0 ? null : { deadLettered, discarded, expired },
+      activity: activity[0] ?? null,
     })),
   )
 }
@@ -65,7 +77,7 @@ export async function alterShareOffsets(
     {
       api: alterShareGroupOffsets,
       input: { groupId, topics },
-      errorOf: (response) => firstError([response, ...response.responses.flatMap(({ partitions }) => partitions)]),
+      errorOf: (response) => firstError([response, ...partitionErrors(response.responses, 'read')]),
     },
     timeoutMs,
   )
@@ -82,7 +94,14 @@ export async function deleteShareOffsets(
     {
       api: deleteShareGroupOffsets,
       input: { groupId, topics: topics.map((topicName) => ({ topicName })) },
-      errorOf: (response) => firstError([response, ...response.responses]),
+      errorOf: (response) =>
+        firstError([
+          { ...response, refused: { operation: 'delete' } },
+          ...partitionErrors(
+            response.responses.map((topic) => ({ ...topic, partitions: [topic] })),
+            'read',
+          ),
+        ]),
     },
     timeoutMs,
   )
@@ -99,7 +118,28 @@ export function totalUnaccepted(
     : { deadLettered: sum('deadLettered'), discarded: sum('discarded'), expired: sum('expired') }
 }
 
-function firstError(results: readonly ErrorFields[]): { readonly code: number; readonly message: string | null } {
+/** Adds up the records that are being processed or wait for their dead letters. Returns null if that is unknown. */
+export function totalInFlight(
+  partitions: readonly { readonly activity?: DeliveryActivity | null }[],
+): Pick<DeliveryActivity, 'inProgress' | 'awaitingDeadLetter'> | null {
+  const activities = partitions.flatMap(({ activity }) => activity ?? [])
+  const sum = (name: 'inProgress' | 'awaitingDeadLetter'): number =>
+    activities.reduce((total, entry) => total + entry[name], 0)
+  return activities.length === 0
+    ? null
+    : { inProgress: sum('inProgress'), awaitingDeadLetter: sum('awaitingDeadLetter') }
+}
+
+function partitionErrors(
+  topics: readonly { readonly topicName: string; readonly partitions: readonly ErrorFields[] }[],
+  operation: AclOperation,
+): readonly ErrorFields[] {
+  return topics.flatMap(({ topicName: topic, partitions }) =>
+    partitions.map(({ errorCode, errorMessage }) => ({ errorCode, errorMessage, refused: { topic, operation } })),
+  )
+}
+
+function firstError(results: readonly ErrorFields[]) {
   const failed = results.find(({ errorCode }) => errorCode !== 0)
-  return { code: failed?.errorCode ?? 0, message: failed?.errorMessage ?? null }
+  return { code: failed?.errorCode ?? 0, message: failed?.errorMessage ?? null, refused: failed?.refused ?? {} }
 }

@@ -6,12 +6,14 @@ import type { ConsumerRecord } from './records.ts'
 
 /**
  * A record that a share consumer has locked. Only the first call of `accept`, `release` or `reject` counts. Each
- * resolves to true when the broker has stored the acknowledgement. It resolves to false if the record may be delivered
- * again because the lock or the connection was lost.
+ * resolves to true when the broker has stored the acknowledgement. It resolves to false if the lock was lost or
+ * `maxProcessingMs` was exceeded, in which case the record may be delivered again or become a dead letter.
  */
 export interface ShareRecord<Key, Value, Header> extends ConsumerRecord<Key, Value, Header> {
   /** The number of this attempt, starting at 1. */
   readonly deliveryCount: number
+  /** Aborted when the handler exceeds `maxProcessingMs` or the lock is lost. Pass it to `fetch` and similar calls. */
+  readonly signal: AbortSignal
   /** Marks the record as processed. */
   accept(): Promise<boolean>
   /** Returns the record for another attempt. After the last attempt, Samsa writes the reason into the dead letter. */
@@ -35,8 +37,8 @@ export interface ShareConsumerOptions<Key, Value, Header> extends ClientOptions 
   /** The consumer's rack, which it reports to the group coordinator. */
   readonly clientRack?: string
   /**
-   * How long the consumer renews the lock of a record whose handler is still running. After this time the lock expires,
-   * and the record is delivered again. Defaults to 300,000.
+   * How long a handler may run. After this time, the consumer aborts `record.signal`, releases the record, and starts
+   * another handler in its place. Defaults to 300,000.
    */
   readonly maxProcessingMs?: number
   /** The longest time that a broker waits for records. Defaults to 500. */
@@ -57,8 +59,8 @@ export interface ShareConsumerOptions<Key, Value, Header> extends ClientOptions 
     record: ConsumerRecord<Buffer, Buffer, Buffer>,
   ) => void | Promise<void>
   /**
-   * Called with each error that the consumer recovers from, for logging. Without this callback, persistent errors are
-   * emitted as process warnings.
+   * Called with each error that the consumer recovers from, for logging. Without this callback, persistent errors,
+   * lost locks and handlers that exceed `maxProcessingMs` are emitted as process warnings.
    */
   readonly onRetry?: (error: Error) => void
 }

@@ -6,8 +6,7 @@ import { warn } from '../../common/system-deps.ts'
 import type { Cluster } from '../cluster.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { InvalidRecordError } from '../errors.ts'
-import type { Delivery, Verdict } from '../share/delivery.ts'
-import { describe } from '../share/share-session.ts'
+import { type Delivery, describe, type Verdict } from '../share/delivery.ts'
 import { ShareWorker } from '../share/share-worker.ts'
 import { checkOptions } from './check-options.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
@@ -81,6 +80,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
       maxBytes: fetchMaxBytes,
       maxProcessingMs,
       onRetry,
+      onLockLost: this.#options.onRetry ?? (({ message }) => warn(message)),
       handle: (delivery, decide) =>
         this.#handle(delivery, decide, work).catch((error: unknown) => {
           decide({ type: 'release', reason: reasonOf(error) })
@@ -122,12 +122,14 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
     if (loading !== undefined) await loading
     let record: ShareRecord<Key, Value, Header>
     try {
-      record = Object.assign(this.#decoder.decode(delivery.partition, raw), {
+      const decoded = Object.assign(this.#decoder.decode(delivery.partition, raw), {
         deliveryCount: delivery.offsets.deliveryCount,
         accept: () => acknowledge('accept'),
         release: (reason?: unknown) => acknowledge('release', reason),
         reject: (reason?: unknown) => acknowledge('reject', reason),
       })
+      // A signal is expensive to create, and most handlers never use it.
+      record = Object.defineProperty(decoded, 'signal', { get: () => delivery.signal }) as typeof record
     } catch (error) {
       if (!(error instanceof InvalidRecordError)) throw error
       if (onInvalid === undefined) this.#warn(`${error.message} (The record is rejected.)`)

@@ -2,7 +2,8 @@
 import type { Millis } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { acknowledgeTypes } from '../../common/share-groups.ts'
-import type { Delivery, SharedPartition } from './delivery.ts'
+import { KafkaError } from '../errors.ts'
+import { type Delivery, describe, type SharedPartition } from './delivery.ts'
 
 /** Verdicts or lock renewals for one request. The two are never mixed, because a group can have renewals disabled. */
 export interface Acknowledgements {
@@ -17,12 +18,16 @@ export interface AcknowledgementBatch {
   lastOffset: number
   readonly acknowledgeTypes: number[]
   readonly reason: string | null
+  readonly deliveryCount: number
 }
 
 /** Identifies a partition by its topic id, because a topic can be recreated with the same name. */
 export function sharedKey({ topicId, partition }: Omit<SharedPartition, 'topic'>): string {
   return `${topicId}-${partition}`
 }
+
+const expiredText =
+  'It expired, for example because a handler blocked the event loop for longer than the lock duration.'
 
 /** Tracks deliveries from their acquisition until they are settled. */
 export class AcknowledgementQueue {
@@ -31,6 +36,13 @@ export class AcknowledgementQueue {
   #decided: Delivery[] = []
   /** Renewals, and the parts of refused requests. They are sent before new verdicts. */
   readonly #urgent: { readonly isRenewal: boolean; readonly deliveries: readonly Delivery[] }[] = []
+  readonly #onLockLost: (error: Error) => void
+  /** No lock expires before this time. */
+  nextExpiryAt: Millis = Infinity
+
+  constructor(onLockLost: (error: Error) => void) {
+    this.#onLockLost = onLockLost
+  }
 
   get heldCount(): number {
     return this.#held.size
@@ -45,9 +57,12 @@ export class AcknowledgementQueue {
   }
 
   /** Adds a delivery. If the same record is still held, its earlier lock must have expired. */
-  hold(delivery: Delivery): void {
+  hold(delivery: Delivery, expiresAt: Millis): void {
     const key = keyOf(delivery)
-    this.#held.get(key)?.settle(false)
+    const previous = this.#held.get(key)
+    if (previous !== undefined) this.lose([previous], expiredText)
+    delivery.expiresAt = expiresAt
+    this.nextExpiryAt = Math.min(this.nextExpiryAt, expiresAt)
     this.#held.set(key, delivery)
     if (delivery.verdict !== undefined) this.decided(delivery)
   }
@@ -57,14 +72,18 @@ export class AcknowledgementQueue {
     if (!delivery.isSettled) this.#decided.push(delivery)
   }
 
-  /** Queues a renewal of the locks. Returns the deliveries that have just used up their processing time. */
-  renew(now: Millis): readonly Delivery[] {
-    const renewable = [...this.#held.values()].filter(({ verdict, renewUntil }) => !verdict && renewUntil > 0)
-    const overdue = renewable.filter(({ renewUntil }) => renewUntil <= now)
-    for (const delivery of overdue) delivery.renewUntil = 0
-    const deliveries = renewable.filter(({ renewUntil }) => renewUntil > now)
+  /** Queues a renewal of the locks. */
+  renew(): void {
+    const deliveries = [...this.#held.values()].filter(({ verdict, isRenewable }) => !verdict && isRenewable)
     if (deliveries.length > 0) this.#urgent.push({ isRenewal: true, deliveries })
-    return overdue
+  }
+
+  /** Gives up the deliveries whose locks have certainly expired. Kafka might confirm their acknowledgements. */
+  dropExpired(now: Millis): void {
+    if (now < this.nextExpiryAt) return
+    const expired = [...this.#held.values()].filter(({ expiresAt }) => expiresAt <= now)
+    this.lose(expired, expiredText)
+    this.nextExpiryAt = [...this.#held.values()].reduce((min, { expiresAt }) => Math.min(min, expiresAt), Infinity)
   }
 
   /** Removes and returns the acknowledgements for the next request. */
@@ -86,16 +105,29 @@ export class AcknowledgementQueue {
       this.#urgent.push({ isRenewal, deliveries: half })
   }
 
-  settle(deliveries: readonly Delivery[], isConfirmed: boolean): void {
-    for (const delivery of deliveries) {
-      if (!delivery.isSettled) this.#held.delete(keyOf(delivery))
-      delivery.settle(isConfirmed)
-    }
+  confirm(deliveries: readonly Delivery[]): void {
+    for (const delivery of deliveries) this.#settle(delivery, true)
+  }
+
+  /** Gives up deliveries, aborts their handlers and reports it. This is the only way in which a lock is lost. */
+  lose(deliveries: readonly Delivery[], explanation: string): void {
+    const records = deliveries.filter(({ isSettled, record }) => !isSettled && record !== undefined)
+    for (const delivery of deliveries) this.#settle(delivery, false)
+    if (records.length === 0) return
+    const message = `Lost the lock of ${describe(records)}, which may be delivered again or become a dead letter. ${explanation}`
+    const error = new KafkaError('INVALID_RECORD_STATE', false, message)
+    for (const delivery of records) delivery.abort(error)
+    this.#onLockLost(error)
+  }
+
+  #settle(delivery: Delivery, isConfirmed: boolean): void {
+    if (!delivery.isSettled) this.#held.delete(keyOf(delivery))
+    delivery.settle(isConfirmed)
   }
 
   /** Gives up all deliveries, because the broker releases them when the session ends. */
-  loseAll(): void {
-    this.settle([...this.#held.values()], false)
+  loseAll(explanation: string): void {
+    this.lose([...this.#held.values()], explanation)
     this.#decided = []
     this.#urgent.length = 0
   }
@@ -105,13 +137,18 @@ export class AcknowledgementQueue {
 export function batchesOf(deliveries: readonly Delivery[], isRenewal: boolean): AcknowledgementBatch[] {
   const batches: AcknowledgementBatch[] = []
   for (const { offsets, verdict } of deliveries) {
-    const { firstOffset, lastOffset } = offsets
+    const { firstOffset, lastOffset, deliveryCount } = offsets
     const type = acknowledgeTypes.indexOf(isRenewal || verdict === undefined ? 'renew' : verdict.type)
     const reason = isRenewal ? null : (verdict?.reason ?? null)
     const last = batches.at(-1)
-    if (last?.lastOffset === firstOffset - 1 && last.acknowledgeTypes[0] === type && last.reason === reason)
+    if (
+      last?.lastOffset === firstOffset - 1 &&
+      last.acknowledgeTypes[0] === type &&
+      last.reason === reason &&
+      last.deliveryCount === deliveryCount
+    )
       last.lastOffset = lastOffset
-    else batches.push({ firstOffset, lastOffset, acknowledgeTypes: [type], reason })
+    else batches.push({ firstOffset, lastOffset, acknowledgeTypes: [type], reason, deliveryCount })
   }
   return batches
 }

@@ -2,15 +2,15 @@
 import { backoffMs } from '../../common/backoff.ts'
 import type { Clock } from '../../common/deps.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
-import { ClientError } from '../errors.ts'
 import type { FetchSource } from './fetch-plan.ts'
-import { describe, type SessionDeps, ShareSession } from './share-session.ts'
+import { type SessionDeps, ShareSession } from './share-session.ts'
 
 /** A share session with the state that decides when its next request is sent. */
 export class BrokerSource implements FetchSource {
   readonly session: ShareSession
   isInFlight = false
   isProductive = false
+  hasSuspect = false
   fetchedAt: Millis = -Infinity
   /** Neither connect nor fetch before this time. */
   retryAt: Millis = 0
@@ -38,6 +38,10 @@ export class BrokerSource implements FetchSource {
     return this.session.queue.heldCount > 0
   }
 
+  get hasNewPartitions(): boolean {
+    return this.session.hasNewPartitions
+  }
+
   get lockDurationMs(): Millis {
     return this.session.lockDurationMs
   }
@@ -51,8 +55,17 @@ export class BrokerSource implements FetchSource {
     this.retryAt = this.#clock.monotonic() + backoffMs(++this.#failures, retryBackoffMs, retryBackoffMaxMs)
   }
 
+  /** The next time at which `maintainLocks` has work to do. */
+  get locksDueAt(): Millis {
+    return this.holdsRecords && !this.isInFlight
+      ? Math.min(this.renewAt, this.session.queue.nextExpiryAt)
+      : this.renewAt
+  }
+
   /** Renews after a third of the lock duration, which leaves time for a waiting fetch and for a slow response. */
-  renewLocksIfDue(now: Millis): void {
+  maintainLocks(now: Millis): void {
+    // A request in flight may be renewing or acknowledging the records.
+    if (!this.isInFlight) this.session.queue.dropExpired(now)
     if (!this.holdsRecords || !this.session.canRenew) {
       this.renewAt = Infinity
       return
@@ -61,9 +74,6 @@ export class BrokerSource implements FetchSource {
     if (isDue || this.renewAt === Infinity) this.renewAt = now + this.lockDurationMs / 3
     // Renewals must not pile up behind a request that is stuck.
     if (!isDue || (this.isInFlight && this.session.queue.hasRenewal)) return
-    for (const delivery of this.session.queue.renew(now)) {
-      const message = `The handler of ${describe([delivery])} has exceeded maxProcessingMs, so its lock will expire.`
-      this.#deps.report(new ClientError('timeout', message))
-    }
+    this.session.queue.renew()
   }
 }

@@ -1,6 +1,7 @@
 /** The offsets that a share consumer has acquired, and its verdict (accept, release or reject) on each of them. */
 import { messageOf } from '../../common/errors.ts'
 import type { Millis, Offset, TopicId } from '../../common/ids.ts'
+import { plural } from '../../common/quantities.ts'
 import type { AcknowledgeType } from '../../common/share-groups.ts'
 import { type ConsumedRecord, fetchedBatches, needsCodecs, streamBatch } from '../consumer/fetched-batches.ts'
 import { loadCodecs } from '../../protocol/records/codecs.ts'
@@ -30,8 +31,13 @@ export class Delivery {
   readonly offsets: AcquiredOffsets
   readonly record: ConsumedRecord | undefined
   verdict: Verdict | undefined
-  /** The lock is not renewed after this time. */
-  renewUntil: Millis = Infinity
+  /** The latest time at which the broker's lock can expire. */
+  expiresAt: Millis = Infinity
+  /** False once the broker has refused to renew the lock. */
+  isRenewable = true
+  #abortion: AbortController | undefined
+  #abortReason: Error | undefined
+  #isRevoked = false
   #isConfirmed: boolean | undefined
   #confirmation: Promise<boolean> | undefined
   #resolve: ((isConfirmed: boolean) => void) | undefined
@@ -56,10 +62,34 @@ export class Delivery {
     }))
   }
 
+  /** Aborted when the handler should stop working on the record. It is created on demand. */
+  get signal(): AbortSignal {
+    this.#abortion ??= new AbortController()
+    if (this.#abortReason !== undefined) this.#abortion.abort(this.#abortReason)
+    return this.#abortion.signal
+  }
+
+  abort(reason: Error): void {
+    this.#abortReason ??= reason
+    this.#abortion?.abort(this.#abortReason)
+  }
+
+  /** Releases the record on behalf of its handler, whose own verdict can then no longer be confirmed. */
+  revoke(reason: string): void {
+    this.verdict = { type: 'release', reason }
+    this.#isRevoked = true
+  }
+
   settle(isConfirmed: boolean): void {
-    this.#isConfirmed ??= isConfirmed
+    this.#isConfirmed ??= isConfirmed && !this.#isRevoked
     this.#resolve?.(this.#isConfirmed)
   }
+}
+
+/** Names the first record of a list, for an error message. */
+export function describe([first, ...others]: readonly Delivery[]): string {
+  const record = `record ${first?.offsets.firstOffset} of partition ${first?.partition.partition} of "${first?.partition.topic}"`
+  return others.length === 0 ? record : `${record} and ${plural(others.length, 'other record')}`
 }
 
 /**

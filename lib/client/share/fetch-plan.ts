@@ -62,3 +62,25 @@ export function planFetches<S extends FetchSource>(sources: readonly S[], demand
   }
   return plan
 }
+
+/** While a busy consumer waits to fetch a suspect alone, it asks at this interval whether another one has taken it. */
+export const suspectPollMs: Millis = 500
+
+/** A fetch that acquires nothing. It opens the session's partitions, and reports whether they have a suspect. */
+export const emptyFetch: FetchLimits = { maxRecords: 0, maxWaitMs: 0 }
+
+/**
+ * Returns the fetches to send while brokers have suspects: records that were in progress during repeated crashes. The
+ * consumer lets its handlers finish and then takes one record, so that another crash can have only one cause.
+ */
+export function planSuspectFetches<S extends FetchSource>(
+  sources: readonly S[],
+  { now, isIdle }: { readonly now: Millis; readonly isIdle: boolean },
+): Map<S, FetchLimits> {
+  const ready = sources.filter(({ isReady }) => isReady).sort((a, b) => a.fetchedAt - b.fetchedAt)
+  if (isIdle)
+    return new Map(ready.slice(0, 1).map((source) => [source, { maxRecords: 1, maxWaitMs: minWaitMs, isAlone: true }]))
+  return new Map(
+    ready.filter(({ fetchedAt }) => now - fetchedAt >= suspectPollMs).map((source) => [source, emptyFetch]),
+  )
+}

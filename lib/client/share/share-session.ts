@@ -6,13 +6,13 @@
 import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
-import { acquireModes, shareSessionEpochs } from '../../common/share-groups.ts'
+import { acquireModes, fetchConcurrency, shareSessionEpochs } from '../../common/share-groups.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { shareFetch } from '../../protocol/schemas/78-share-fetch.ts'
 import { shareAcknowledge } from '../../protocol/schemas/79-share-acknowledge.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
-import { checkCode, ResponseError, responseError } from '../errors.ts'
+import { checkCode, type ResponseError, responseError } from '../errors.ts'
 import { withLeaderWatch } from '../leader-watch.ts'
 import { leaderCheckMs } from '../time-limit.ts'
 import {
@@ -32,12 +32,15 @@ export interface SessionDeps {
   readonly maxBytes: number
   /** Receives errors that do not end the session. */
   readonly report: (error: unknown) => void
+  readonly onLockLost: (error: Error) => void
 }
 
 /** The limits of one fetch. */
 export interface FetchLimits {
   readonly maxRecords: number
   readonly maxWaitMs: Millis
+  /** True if the member processes no other record until it has finished the fetched one. */
+  readonly isAlone?: boolean
 }
 
 /** The result of one fetch. */
@@ -45,6 +48,8 @@ export interface Fetched {
   readonly deliveries: readonly Delivery[]
   /** The errors of individual partitions. */
   readonly errors: readonly ResponseError[]
+  /** True if the broker has a record that may have crashed its workers, and delivers it only alone. */
+  readonly hasSuspect: boolean
 }
 
 /** The version of both requests that added the renewal of locks. */
@@ -53,7 +58,7 @@ const maxEpoch = 0x7fffffff
 
 /** Sends the ShareFetch and ShareAcknowledge requests of one member to one broker. */
 export class ShareSession {
-  readonly queue = new AcknowledgementQueue()
+  readonly queue: AcknowledgementQueue
   /** The assigned partitions that this broker leads, keyed by `sharedKey`. */
   wanted: ReadonlyMap<string, SharedPartition> = new Map()
   /** The duration of acquisition locks, as last reported by the broker. */
@@ -66,12 +71,18 @@ export class ShareSession {
   #epoch: number = shareSessionEpochs.open
 
   constructor(deps: SessionDeps, nodeId: NodeId) {
+    this.queue = new AcknowledgementQueue(deps.onLockLost)
     this.#deps = deps
     this.#nodeId = nodeId
   }
 
   get isConnected(): boolean {
     return this.#connection?.isOpen === true
+  }
+
+  /** Whether the broker has not been told about the current partitions yet. */
+  get hasNewPartitions(): boolean {
+    return this.#known !== this.wanted
   }
 
   get canRenew(): boolean {
@@ -85,12 +96,12 @@ export class ShareSession {
   }
 
   /** Ends the session without a request. */
-  reset(): void {
+  reset(explanation = 'The connection to its broker was lost.'): void {
     this.#connection?.close()
     this.#connection = undefined
     this.#epoch = shareSessionEpochs.open
     this.#known = new Map()
-    this.queue.loseAll()
+    this.queue.loseAll(explanation)
   }
 
   /** Sends pending acknowledgements, and fetches in the same request if it can. Throws KafkaError. */
@@ -113,7 +124,7 @@ export class ShareSession {
       if (connection?.isOpen === true && this.#epoch !== shareSessionEpochs.open)
         await this.#acknowledge(connection, { isRenewal: false, partitions: new Map() }, shareSessionEpochs.close)
     } finally {
-      this.reset()
+      this.reset('The consumer was closed.')
     }
   }
 
@@ -129,7 +140,9 @@ export class ShareSession {
         groupId,
         memberId,
         shareSessionEpoch: this.#nextEpoch(),
-        ...limits,
+        maxRecords: limits.maxRecords,
+        maxWaitMs: limits.maxWaitMs,
+        concurrency: fetchConcurrency[limits.isAlone === true ? 'alone' : 'shared'],
         minBytes: 1,
         maxBytes,
         batchSize: limits.maxRecords,
@@ -150,17 +163,19 @@ export class ShareSession {
     })
     const errors: ResponseError[] = []
     const deliveries: Delivery[] = []
+    const expiresAt = this.#expiryOfNewLocks
     for (const [key, { errorCode, errorMessage, records, acquiredRecords }] of results) {
       const partition = wanted.get(key)
       if (partition === undefined) continue
-      if (errorCode !== 0) errors.push(responseError(errorCode, connection.address, errorMessage, partition))
+      if (errorCode !== 0)
+        errors.push(responseError(errorCode, connection.address, errorMessage, { ...partition, operation: 'read' }))
       if (acquiredRecords.length === 0) continue
       for (const delivery of await deliveriesOf(partition, records, acquiredRecords, report)) {
-        this.queue.hold(delivery)
+        this.queue.hold(delivery, expiresAt)
         if (delivery.record !== undefined) deliveries.push(delivery)
       }
     }
-    return { deliveries, errors }
+    return { deliveries, errors, hasSuspect: response.hasSuspect }
   }
 
   async #acknowledge(connection: Connection, acks: Acknowledgements, shareSessionEpoch: number): Promise<void> {
@@ -202,6 +217,7 @@ export class ShareSession {
     { isRenewal, partitions }: Acknowledgements,
     resultOf: (key: string) => { readonly errorCode: number; readonly errorMessage: string | null } | undefined,
   ): void {
+    const expiresAt = this.#expiryOfNewLocks
     for (const [key, deliveries] of partitions) {
       const { errorCode = -1, errorMessage = null } = resultOf(key) ?? {}
       const error = errorName(errorCode)
@@ -209,14 +225,17 @@ export class ShareSession {
         this.queue.bisect(deliveries, isRenewal)
         continue
       }
-      if (!isRenewal) this.queue.settle(deliveries, error === 'NONE')
-      if (error === 'NONE') continue
-      // Stop renewing, but still send the verdict later, because the error may only mean that renewals are disabled.
-      if (isRenewal) for (const delivery of deliveries) delivery.renewUntil = 0
-      const action = isRenewal ? 'renew the lock of' : 'acknowledge'
-      const detail = `Could not ${action} ${describe(deliveries)} (${errorMessage ?? error}), so it may be delivered again.`
-      this.#deps.report(new ResponseError(error, address, detail))
+      if (error === 'NONE' && !isRenewal) this.queue.confirm(deliveries)
+      else if (error === 'NONE') for (const delivery of deliveries) delivery.expiresAt = expiresAt
+      // The lock may still be valid, because this error can also mean that renewals are disabled.
+      else if (isRenewal && error === 'INVALID_RECORD_STATE')
+        for (const delivery of deliveries) delivery.isRenewable = false
+      else this.queue.lose(deliveries, `Broker ${address} responded: ${errorMessage ?? error}`)
     }
+  }
+
+  get #expiryOfNewLocks(): Millis {
+    return this.#deps.cluster.deps.clock.monotonic() + this.lockDurationMs
   }
 
   #nextEpoch(): number {
@@ -224,11 +243,6 @@ export class ShareSession {
     this.#epoch = epoch === maxEpoch ? 1 : epoch + 1
     return epoch
   }
-}
-
-/** Names the first record of a list, for an error message. */
-export function describe([first]: readonly Delivery[]): string {
-  return `record ${first?.offsets.firstOffset} of partition ${first?.partition.partition} of "${first?.partition.topic}"`
 }
 
 interface RequestPartition {

@@ -1,12 +1,12 @@
 /** Fetches records from a share group for a bounded number of concurrent handlers, and sends their verdicts. */
 import type { Timer } from '../../common/deps.ts'
-import type { ErrorName } from '../../common/errors.ts'
+import { type ErrorName, messageOf } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Cluster } from '../cluster.ts'
-import { isTransient, ResponseError } from '../errors.ts'
+import { ClientError, isTransient, ResponseError } from '../errors.ts'
 import { BrokerSource } from './broker-source.ts'
-import type { Delivery, Verdict } from './delivery.ts'
-import { planFetches, probeIntervalMs } from './fetch-plan.ts'
+import { type Delivery, describe, type Verdict } from './delivery.ts'
+import { emptyFetch, planFetches, planSuspectFetches, probeIntervalMs, suspectPollMs } from './fetch-plan.ts'
 import { type PartitionsByLeader, ShareMember } from './share-member.ts'
 import type { FetchLimits, SessionDeps } from './share-session.ts'
 
@@ -20,12 +20,14 @@ export interface ShareWorkerOptions {
   readonly limit?: number | undefined
   readonly maxWaitMs: Millis
   readonly maxBytes: number
-  /** Locks are renewed for at most this time. */
+  /** After this time, a handler is aborted, its record is released, and its slot is given to another record. */
   readonly maxProcessingMs: Millis
   /** Processes one record, and calls `decide` at some point. Only the first verdict counts. It must not reject. */
   readonly handle: (delivery: Delivery, decide: (verdict: Verdict) => void) => Promise<void>
   /** Receives the errors that the worker recovers from. */
   readonly onRetry: (error: Error) => void
+  /** Receives an error whenever records are taken away from the worker, or a handler exceeds its time. */
+  readonly onLockLost: (error: Error) => void
 }
 
 /** Kafka reports a share partition whose state is not initialized yet as UNKNOWN_SERVER_ERROR. */
@@ -40,7 +42,10 @@ export class ShareWorker {
   readonly #sources = new Map<NodeId, BrokerSource>()
   /** Records without a free handler. Only brokers that lack the record-limit mode send more than was requested. */
   readonly #waiting: (readonly [Delivery, BrokerSource])[] = []
-  #running = 0
+  /** The running handlers, in the order of their deadlines. */
+  readonly #running = new Map<Delivery, { readonly source: BrokerSource; readonly deadline: Millis }>()
+  /** True from the fetch of a suspect until its handler has finished. */
+  #isAlone = false
   /** The number of handlers that are reserved for fetches in flight. */
   #reserved = 0
   #remaining: number
@@ -59,7 +64,7 @@ export class ShareWorker {
     this.#options = options
     this.#remaining = options.limit ?? Infinity
     this.#receivedAt = cluster.deps.clock.monotonic()
-    this.#sessionDeps = { ...identity, maxBytes }
+    this.#sessionDeps = { ...identity, maxBytes, onLockLost: (error) => this.#reportLoss(error) }
     this.#member = new ShareMember({
       ...identity,
       topics,
@@ -125,29 +130,77 @@ export class ShareWorker {
   }
 
   #step(): void {
-    const { concurrency, maxWaitMs } = this.#options
+    const { concurrency } = this.#options
     const now = this.#cluster.deps.clock.monotonic()
-    for (const [delivery, source] of this.#waiting.splice(0, Math.min(concurrency - this.#running, this.#remaining)))
+    this.#endOverdueHandlers(now)
+    for (const [delivery, source] of this.#waiting.splice(
+      0,
+      Math.min(concurrency - this.#running.size, this.#remaining),
+    ))
       this.#start(delivery, source, now)
     if (this.#remaining === 0) this.#waiting.length = 0
     if (this.#remaining === 0 && this.#phase === 'running') this.#phase = 'draining'
     const sources = [...this.#sources.values()]
-    for (const source of sources) source.renewLocksIfDue(now)
+    for (const source of sources) source.maintainLocks(now)
     const wanted = this.#phase === 'running' ? sources.filter(({ session }) => session.wanted.size > 0) : []
-    const freeHandlers = Math.min(concurrency - this.#running, this.#remaining) - this.#reserved
-    const plan = planFetches(wanted, { now, freeHandlers, receivedAt: this.#receivedAt, maxWaitMs })
+    const plan = this.#planFetches(wanted, now)
     for (const source of sources) {
       if (source.isInFlight) continue
       if (plan.has(source) || source.hasPendingAcks) void this.#exchange(source, plan.get(source))
       else if (wanted.includes(source) && !source.session.isConnected && now >= source.retryAt)
         void this.#connect(source)
     }
-    const isBusy = this.#phase !== 'abandoning' && this.#running > 0
+    const isBusy = this.#phase !== 'abandoning' && this.#running.size > 0
     if (this.#phase !== 'running' && !isBusy && !sources.some(({ isInFlight }) => isInFlight)) return this.#onDrained()
     const deadlines = wanted.flatMap(({ isInFlight, retryAt, fetchedAt }) =>
-      isInFlight ? [] : [retryAt, fetchedAt + probeIntervalMs],
+      isInFlight ? [] : [retryAt, fetchedAt + probeIntervalMs, fetchedAt + suspectPollMs],
     )
-    this.#wakeAt(Math.min(...[...deadlines, ...sources.map(({ renewAt }) => renewAt)].filter((at) => at > now)), now)
+    deadlines.push(...sources.map(({ locksDueAt }) => locksDueAt))
+    const [first] = this.#running.values()
+    this.#wakeAt(Math.min(first?.deadline ?? Infinity, ...deadlines.filter((at) => at > now)), now)
+  }
+
+  #planFetches(sources: readonly BrokerSource[], now: Millis): ReadonlyMap<BrokerSource, FetchLimits> {
+    const { concurrency, maxWaitMs } = this.#options
+    const isIdle = this.#running.size + this.#reserved + this.#waiting.length === 0
+    if (isIdle) this.#isAlone = false
+    const free = this.#isAlone ? 0 : Math.min(concurrency - this.#running.size, this.#remaining) - this.#reserved
+    const withSuspects = concurrency === 1 ? [] : sources.filter(({ hasSuspect }) => hasSuspect)
+    const plan =
+      withSuspects.length > 0
+        ? planSuspectFetches(withSuspects, { now, isIdle })
+        : planFetches(sources, { now, freeHandlers: free, receivedAt: this.#receivedAt, maxWaitMs })
+    // The first fetch fixes a partition's start offset, so it must not wait for a free handler.
+    for (const source of sources)
+      if (source.hasNewPartitions && source.isReady && !plan.has(source)) plan.set(source, emptyFetch)
+    return concurrency === 1
+      ? new Map(Array.from(plan, ([source, limits]) => [source, { ...limits, isAlone: true }]))
+      : plan
+  }
+
+  #endOverdueHandlers(now: Millis): void {
+    for (const [delivery, { source, deadline }] of this.#running) {
+      if (deadline > now) return
+      this.#running.delete(delivery)
+      const exceeded = `exceeded maxProcessingMs (${this.#options.maxProcessingMs} ms)`
+      const isRevoked = delivery.verdict === undefined && !delivery.isSettled
+      if (isRevoked) {
+        delivery.revoke(`The handler ${exceeded}.`)
+        source.session.queue.decided(delivery)
+      }
+      const outcome = isRevoked ? ', so the record was released' : ''
+      const error = new ClientError('timeout', `The handler of ${describe([delivery])} has ${exceeded}${outcome}.`)
+      delivery.abort(error)
+      this.#reportLoss(error)
+    }
+  }
+
+  #reportLoss(error: Error): void {
+    try {
+      this.#options.onLockLost(error)
+    } catch (failure) {
+      this.fail(failure)
+    }
   }
 
   #wakeAt(at: Millis, now: Millis): void {
@@ -162,9 +215,8 @@ export class ShareWorker {
 
   #start(delivery: Delivery, source: BrokerSource, now: Millis): void {
     if (delivery.isSettled) return this.#schedule()
-    this.#running++
+    this.#running.set(delivery, { source, deadline: now + this.#options.maxProcessingMs })
     this.#remaining--
-    delivery.renewUntil = now + this.#options.maxProcessingMs
     const decide = (verdict: Verdict): void => {
       if (delivery.verdict !== undefined) return
       delivery.verdict = verdict
@@ -172,7 +224,7 @@ export class ShareWorker {
       this.#schedule()
     }
     void this.#options.handle(delivery, decide).then(() => {
-      this.#running--
+      this.#running.delete(delivery)
       this.#schedule()
     })
   }
@@ -180,7 +232,7 @@ export class ShareWorker {
   /** No handler is reserved while connecting, because an unreachable broker can take a long time to fail. */
   async #connect(source: BrokerSource): Promise<void> {
     source.retryAt = Infinity
-    source.isProductive = false
+    source.isProductive = source.hasSuspect = false
     try {
       await source.session.connect()
       source.retryAt = 0
@@ -194,10 +246,12 @@ export class ShareWorker {
     const { clock } = this.#cluster.deps
     source.isInFlight = true
     this.#reserved += limits?.maxRecords ?? 0
+    this.#isAlone ||= limits?.isAlone === true
     try {
       const fetched = await source.session.exchange(limits)
       if (fetched !== undefined) {
         source.fetchedAt = clock.monotonic()
+        source.hasSuspect = fetched.hasSuspect
         source.isProductive = fetched.deliveries.length > 0
         if (source.isProductive) this.#receivedAt = source.fetchedAt
         if (this.#phase !== 'abandoning')
@@ -207,8 +261,8 @@ export class ShareWorker {
         else this.#recover(source, error)
       }
     } catch (error) {
-      source.session.reset()
-      source.isProductive = false
+      source.session.reset(messageOf(error))
+      source.isProductive = source.hasSuspect = false
       this.#recover(source, error)
     }
     source.isInFlight = false

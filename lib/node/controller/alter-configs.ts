@@ -4,6 +4,7 @@
  */
 import { unreachable } from '../../common/assert.ts'
 import { brokerConfigProblem, definitionOf, readOnlyBrokerConfigs, topicConfigProblem } from '../../config/changes.ts'
+import { newDeadLetterTopicProblem } from '../../config/dead-letter-topics.ts'
 import { splitList } from '../../config/define.ts'
 import {
   brokerLayers,
@@ -108,7 +109,10 @@ function validateConfigs(
       return brokerConfigProblem(resourceName, after, kept)
     // Use the cluster-wide limits, because any broker may coordinate the group.
     case 'group':
-      return groupConfigProblem(after, effectiveBrokerConfig(brokerLayers(image.configs, -1, config)))
+      return (
+        groupConfigProblem(after, effectiveBrokerConfig(brokerLayers(image.configs, -1, config))) ??
+        newDeadLetterTopicProblem(after, kept, image, brokerLayers(image.configs, -1, config))
+      )
     default:
       return unreachable(resourceType)
   }

@@ -1,5 +1,6 @@
 /** Derives the options of share groups from a node's static configs and from the dynamic configs in the metadata. */
 import type { NodeId } from '../../common/ids.ts'
+import { deadLetterTopicProblem } from '../../config/dead-letter-topics.ts'
 import type { ConfigTexts } from '../../config/effective.ts'
 import { groupValue, ownGroupValue, parseOffsetReset } from '../../config/group-overrides.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
@@ -23,10 +24,7 @@ export function shareOptions(nodeId: NodeId, node: BrokerConfig): ShareOptions {
       if (settings === undefined) cache.set(own, (settings = settingsOf(own, configOf(image))))
       return settings
     },
-    deadLettersOf: (image) => ({
-      prefix: configOf(image)['errors.deadletterqueue.topic.name.prefix'],
-      createsTopics: configOf(image)['errors.deadletterqueue.auto.create.topics.enable'],
-    }),
+    deadLetterProblemOf: (topic, image) => deadLetterTopicProblem(topic, image, configOf(image)),
   }
 }
 

@@ -1,6 +1,6 @@
 /** ShareFetch (78), versions 1–2 (KIP-932). */
 import { api, array, bool, int16, int32, int64, int8, listOf, records, string, uuid } from '../schema.ts'
-import { acknowledgementBatches, currentLeader, errorFields, nodeEndpoints } from './share-fields.ts'
+import { acknowledgementBatches, currentLeader, errorFields, firstOwnTag, nodeEndpoints } from './share-fields.ts'
 
 export const shareFetch = api(78, 'ShareFetch', '1-2', '0+', {
   request: {
@@ -19,6 +19,8 @@ export const shareFetch = api(78, 'ShareFetch', '1-2', '0+', {
       partitions: array('0+', { partitionIndex: int32('0+'), acknowledgementBatches }),
     }),
     forgottenTopicsData: array('0+', { topicId: uuid('0+'), partitions: listOf('0+', int32) }),
+    /** See `fetchConcurrency`. */
+    concurrency: int8('0+', { default: 0, tag: firstOwnTag }),
   },
   response: {
     throttleTimeMs: int32('0+', { default: 0 }),
@@ -37,5 +39,7 @@ export const shareFetch = api(78, 'ShareFetch', '1-2', '0+', {
       }),
     }),
     nodeEndpoints,
+    /** True if a record that may have crashed its members is waiting for a member that fetches it alone. */
+    hasSuspect: bool('0+', { tag: firstOwnTag }),
   },
 })

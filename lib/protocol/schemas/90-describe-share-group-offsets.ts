@@ -1,6 +1,6 @@
 /** DescribeShareGroupOffsets (90), versions 0–1 (KIP-932, KIP-1226). */
 import { api, array, bool, int32, int64, listOf, string, uuid } from '../schema.ts'
-import { errorFields, firstOwnTag, unacceptedCounts } from './share-fields.ts'
+import { deliveryActivity, errorFields, firstOwnTag, unacceptedCounts } from './share-fields.ts'
 
 export const describeShareGroupOffsets = api(90, 'DescribeShareGroupOffsets', '0-1', '0+', {
   request: {
@@ -8,7 +8,7 @@ export const describeShareGroupOffsets = api(90, 'DescribeShareGroupOffsets', '0
       groupId: string('0+'),
       topics: array('0+', { topicName: string('0+'), partitions: listOf('0+', int32) }, { nullable: '0+' }),
     }),
-    /** Requests Samsa's counts of unaccepted records. Other clients never see these tagged fields. */
+    /** Requests Samsa's counts and delivery activity. Other clients never see these tagged fields. */
     includeCounts: bool('0+', { tag: firstOwnTag }),
   },
   response: {
@@ -25,6 +25,7 @@ export const describeShareGroupOffsets = api(90, 'DescribeShareGroupOffsets', '0
           lag: int64('1+', { default: -1 }),
           ...errorFields,
           ...unacceptedCounts(-1),
+          activity: deliveryActivity,
         }),
       }),
       ...errorFields,

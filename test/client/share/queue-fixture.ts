@@ -16,8 +16,14 @@ import { until } from '../../support/waiting.ts'
 export const lockMs = 1000
 
 /** Starts a cluster that is stopped when the test ends. */
-export async function startQueues(t: Test, nodes = 1) {
-  const set = { 'group.share.min.record.lock.duration.ms': lockMs, 'group.share.record.lock.duration.ms': 30 * lockMs }
+export async function startQueues(t: Test, nodes = 1, configs: Record<string, string> = {}) {
+  const set = {
+    'group.share.min.record.lock.duration.ms': lockMs,
+    'group.share.record.lock.duration.ms': 30 * lockMs,
+    'group.share.min.heartbeat.interval.ms': 100,
+    'group.share.min.session.timeout.ms': 1000,
+    ...configs,
+  }
   const cluster = await createCluster({ nodes, set })
   const bootstrapServers = cluster.bootstrap
   const admin = new Admin({ bootstrapServers })
@@ -31,6 +37,7 @@ export async function startQueues(t: Test, nodes = 1) {
     admin,
     producer,
     bootstrapServers,
+    newProducer: () => new Producer({ bootstrapServers }),
 
     /** Creates a topic with the given values, and a group with the same name. */
     async create(name: string, values: readonly string[], configs: Record<string, string> = {}, partitions = 1) {

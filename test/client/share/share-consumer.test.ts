@@ -1,4 +1,5 @@
 /** Tests `ShareConsumer` against real nodes: verdicts, concurrency, locks, shutdown and failover. */
+import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
 import { describeShareOffsets } from '../../../lib/client/admin/share-groups.ts'
@@ -108,30 +109,81 @@ t.test('the lock is renewed while a handler runs longer than the lock duration',
   t.strictSame({ attempts, isConfirmed }, { attempts: [1], isConfirmed: true })
 })
 
-t.test(
-  'the lock of a hung handler expires after maxProcessingMs, and its late acknowledgement is not confirmed',
-  async (t) => {
-    await create('hung', ['hung'], shortLocks)
-    const [stop, redelivered] = [new AbortController(), gate()]
-    const [results, reports] = [[] as string[], [] as string[]]
-    const onRetry = ({ message }: Error) => reports.push(message)
-    await consumer('hung', { signal: stop.signal, maxProcessingMs: 100, onRetry }).forEach(
-      async (record) => {
-        if (record.deliveryCount === 1) await redelivered.opened
-        results.push(`attempt ${record.deliveryCount}: ${await record.accept()}`)
-        redelivered.open()
-        stop.abort()
-      },
-      { concurrency: 2 },
-    )
-    t.strictSame(results, ['attempt 2: true', 'attempt 1: false'])
-    t.ok(
-      reports.includes(
-        'The handler of record 0 of partition 0 of "hung" has exceeded maxProcessingMs, so its lock will expire.',
-      ),
-    )
-  },
-)
+t.test('a handler that exceeds maxProcessingMs is aborted and replaced, and cannot accept its record', async (t) => {
+  await create('hung', ['hung'])
+  const [stop, redelivered] = [new AbortController(), gate()]
+  const [results, reports] = [[] as string[], [] as string[]]
+  const onRetry = ({ message }: Error) => reports.push(message)
+  await consumer('hung', { signal: stop.signal, maxProcessingMs: 500, onRetry }).forEach(async (record) => {
+    if (record.deliveryCount === 1) await redelivered.opened
+    const { aborted } = record.signal
+    results.push(`attempt ${record.deliveryCount}: aborted ${aborted}, accepted ${await record.accept()}`)
+    redelivered.open()
+    stop.abort()
+  })
+  await until('both attempts', () => results.length === 2)
+  t.strictSame(results, ['attempt 2: aborted false, accepted true', 'attempt 1: aborted true, accepted false'])
+  t.equal(
+    reports.find((message) => message.includes('handler')),
+    'The handler of record 0 of partition 0 of "hung" has exceeded maxProcessingMs (500 ms), so the record was released.',
+  )
+})
+
+t.test('every lost lock is a warning, and the record is never confirmed, even once it is a dead letter', async (t) => {
+  await create('late', ['late'], {
+    ...shortLocks,
+    'share.renew.acknowledge.enable': 'false',
+    'share.delivery.count.limit': '2',
+  })
+  const [stop, results, warnings] = [new AbortController(), [] as boolean[], [] as string[]]
+  const emitWarning = t.capture(process, 'emitWarning', (message: string) => void warnings.push(message))
+  await consumer('late', { signal: stop.signal }).forEach(async (record) => {
+    if (!record.signal.aborted) await once(record.signal, 'abort')
+    if (record.deliveryCount === 2) await read('dlq.late', 1)
+    if (results.push(await record.accept()) === 2) stop.abort()
+  })
+  emitWarning.restore()
+  t.strictSame(results, [false, false])
+  assertMatch(t, warnings, [/^Lost the lock of record 0 of partition 0 of "late".* It expired/, /^Lost the lock/])
+})
+
+t.test('a record that is deleted while it is in progress is not confirmed', async (t) => {
+  await create('deleted', ['deleted'])
+  const [stop, reports] = [new AbortController(), [] as string[]]
+  let isConfirmed
+  await consumer('deleted', { signal: stop.signal, onRetry: ({ message }) => reports.push(message) }).forEach(
+    async (record) => {
+      await queues.admin.deleteRecords({ topic: 'deleted', partition: 0, nextOffset: 1 })
+      isConfirmed = await record.accept()
+      stop.abort()
+    },
+  )
+  t.equal(isConfirmed, false)
+  assertMatch(t, reports.at(-1), /^Lost the lock of record 0/)
+})
+
+t.test('records that were in progress in two crashes run alone, and keep all their attempts', async (t) => {
+  await create('suspects', numbers(4), { 'share.delivery.count.limit': '2' }, 2)
+  for (let crashes = 0; crashes < 2; crashes++) {
+    const worker = consumer('suspects', { onRetry: () => undefined })
+    let started = 0
+    await worker.forEach(() => new Promise(() => ++started === 4 && void worker.close()), { concurrency: 10 })
+  }
+  const [stop, attempts] = [new AbortController(), [] as string[]]
+  let [running, mostRunning] = [0, 0]
+  await consumer('suspects', { signal: stop.signal }).forEach(
+    async (record) => {
+      mostRunning = Math.max(mostRunning, ++running)
+      await delay(20)
+      running--
+      await (record.deliveryCount === 3 ? record.release() : record.accept())
+      if (attempts.push(`${record.value}x${record.deliveryCount}`) === 8) stop.abort()
+    },
+    { concurrency: 10 },
+  )
+  t.strictSame(attempts.sort(), ['0x3', '0x4', '1x3', '1x4', '2x3', '2x4', '3x3', '3x4'])
+  t.equal(mostRunning, 1)
+})
 
 t.test('an expired lock does not fail the acknowledgements that are sent with it', async (t) => {
   await create('mixed', ['expires', 'frees its handler'], { ...shortLocks, 'share.renew.acknowledge.enable': 'false' })
@@ -176,7 +228,7 @@ t.test(
     t.equal(isFinished, true)
     const attempts: string[] = []
     for (const hangs of [true, false]) {
-      const worker = consumer('shutdown')
+      const worker = consumer('shutdown', { onRetry: () => undefined })
       await worker.forEach(async ({ value, deliveryCount }) => {
         attempts.push(`${value} ${deliveryCount}`)
         const closing = worker.close()
@@ -253,3 +305,23 @@ t.test(
     t.strictSame({ repeated, node }, { repeated: [], node: 3 })
   },
 )
+
+t.test('a busy consumer fixes the start offsets of a new group on all leaders', async (t) => {
+  const three = await startQueues(t, 3)
+  await three.admin.createTopic('fresh', { partitions: 3 })
+  await three.admin.alterConfigs({ type: 'group', name: 'fresh' }, { 'share.auto.offset.reset': 'earliest' })
+  await three.producer.send(
+    'fresh',
+    [0, 1, 2].map((partition) => ({ partition, value: 'long job' })),
+  )
+  const [worker, finish] = [three.consumer('fresh'), gate()]
+  const running = worker.forEach(() => finish.opened)
+  const cluster = openCluster({ bootstrapServers: three.bootstrapServers })
+  const starts = async () =>
+    (await describeShareOffsets(cluster, 'fresh', 60_000)).map(({ startOffset }) => startOffset)
+  await until('three start offsets', async () => (await starts()).join() === '0,0,0')
+  t.pass('no partition is waiting for its first fetch')
+  cluster.close()
+  finish.open()
+  await Promise.all([worker.close(), running])
+})

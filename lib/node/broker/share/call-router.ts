@@ -107,6 +107,7 @@ export class CallRouter {
 
 function estimatedBytes(call: ShareCall): number {
   const [fixedBytes, stateBatchBytes] = [100, 20]
-  if ('state' in call) return fixedBytes + call.key.groupId.length + stateBatchBytes * call.state.stateBatches.length
-  return fixedBytes + (call.kind === 'append' ? call.batch.length : 0)
+  if (call.kind === 'append') return fixedBytes + call.batch.length
+  const { stateBatches } = call.kind === 'inspect' ? call.stored : call.state
+  return fixedBytes + call.key.groupId.length + stateBatchBytes * stateBatches.length
 }

@@ -1,17 +1,19 @@
-/** Writes the dead letters of a share partition (KIP-1191). */
+/**
+ * Writes the dead letters of a share partition. A record is archived only once its dead letter is replicated, or if its
+ * group has no dead-letter topic. In every other case it is kept, and the problem is reported until a retry succeeds.
+ */
+import { backoffMs } from '../../../common/backoff.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
-import { isRetriable } from '../../../common/errors.ts'
-import type { Offset, TopicPartition } from '../../../common/ids.ts'
-import { isControl, nextOffset } from '../../../common/record-batch.ts'
-import { deadLetterCopiedHeader, deadLetterHeaderPrefix } from '../../../common/share-groups.ts'
+import { type ErrorName, isRetriable } from '../../../common/errors.ts'
+import type { Millis, Offset } from '../../../common/ids.ts'
+import type { DeadLetterProblem, UnacceptedCounts } from '../../../common/share-groups.ts'
 import type { ArchivingRange } from '../../coordinator/share/delivery/delivery-state.ts'
-import { lengthOf, type OffsetRange } from '../../coordinator/share/state/share-state.ts'
-import { buildBatch, type RecordInput } from '../../../protocol/records/batch-builder.ts'
-import { type LogRecord, readRecords } from '../../../protocol/records/batch-reader.ts'
+import type { OffsetRange } from '../../coordinator/share/state/share-state.ts'
+import { type BatchOptions, buildBatch, type RecordInput } from '../../../protocol/records/batch-builder.ts'
 import { StorageError } from '../../../../storage/types.ts'
-import type { Partition } from '../partition.ts'
 import type { CallRouter } from './call-router.ts'
-import type { DeadLetterTarget, FindDeadLetterTarget } from './dead-letter-topic.ts'
+import { batchesOfLetters, type DeadLetterSource, type Letter, sizeOf } from './dead-letter-records.ts'
+import type { DeadLetterTarget, DeadLetterTopics } from './dead-letter-topic.ts'
 import type { ShareSettings } from './types.ts'
 
 /** Dependencies for writing dead letters. */
@@ -20,187 +22,160 @@ export interface DeadLetterDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly settingsOf: (groupId: string) => ShareSettings
-  readonly findDeadLetterTarget: FindDeadLetterTarget
+  readonly deadLetterTopics: DeadLetterTopics
 }
 
-/** The share partition whose records are dead-lettered. */
-export interface DeadLetterSource {
-  readonly groupId: string
-  readonly partition: Partition
-  readonly isOpen: () => boolean
-}
+/** Archives the given offsets if they are still waiting for a dead letter, and returns how many were. */
+export type Archive = (offsets: OffsetRange, outcome: keyof UnacceptedCounts) => number
 
-/** Archives the given offsets if they are still waiting for a dead letter. */
-export type Archive = (offsets: OffsetRange, outcome: 'deadLettered' | 'discarded') => void
+/** A shorter outage of the dead-letter topic is not reported, because leader changes are normal. */
+const toleratedOutageMs: Millis = 5000
+const [firstBackoffMs, maxBackoffMs] = [10, 2000]
+/** Each rejected dead letter costs a request in every retry, so retries become less frequent as their number grows. */
+const backoffPerRejectionMs: Millis = 10
+/** Larger records are not compressed, because that would block the event loop for too long. */
+const maxCompressedBytes = 8 * 1024 * 1024
 
-interface Letter {
-  readonly offset: Offset
-  readonly record: RecordInput
-}
+/** Writes the dead letters of one share partition. */
+export class DeadLetterWriter {
+  /** The reason why records are being kept, or undefined if the last attempt has succeeded. */
+  problem: DeadLetterProblem | undefined
+  readonly #source: DeadLetterSource
+  readonly #deps: DeadLetterDeps
+  readonly #archive: Archive
+  /** The errors of the dead letters that the topic has rejected in the current attempt. */
+  readonly #rejected = new Map<Offset, ErrorName>()
+  #failures = 0
+  #failingSinceMs: Millis = 0
 
-/** Upper bounds for the bytes that a batch, a record and a header need in addition to their contents. */
-const [batchOverheadBytes, recordOverheadBytes, headerOverheadBytes] = [61, 36, 10]
-const failuresBeforeWarning = 12
-
-/**
- * Writes a dead letter for each record, and archives the record once its dead letter is replicated. Retriable errors
- * are retried for as long as the source is open. If no dead letter can be written, the records are archived as
- * discarded, so that a wrong config does not block the group.
- */
-export async function writeDeadLetters(
-  source: DeadLetterSource,
-  ranges: readonly ArchivingRange[],
-  deps: DeadLetterDeps,
-  archive: Archive,
-): Promise<void> {
-  const { groupId, partition } = source
-  const fields = { groupId, partition: partition.name }
-  const done = new Set<Offset>()
-  let problem: string | undefined
-  for (let failures = 1; problem === undefined && source.isOpen(); failures++) {
-    const result = await attempt(source, ranges, deps, done, archive)
-    if (result.isFinal) problem = result.problem
-    else {
-      if (failures === failuresBeforeWarning)
-        deps.logger.warn({ ...fields, reason: result.problem }, 'cannot write dead letters, retrying')
-      await deps.router.backOff(failures)
-    }
+  constructor(source: DeadLetterSource, deps: DeadLetterDeps, archive: Archive) {
+    this.#source = source
+    this.#deps = deps
+    this.#archive = archive
   }
-  if (problem === undefined) return
-  for (const range of ranges) archive(range, 'discarded')
-  const records = ranges.reduce((sum, range) => sum + lengthOf(range), 0) - done.size
-  if (records > 0)
-    deps.logger.warn(
-      {
-        ...fields,
-        records,
-        firstOffset: ranges[0]?.firstOffset,
-        lastOffset: ranges.at(-1)?.lastOffset,
-        reason: problem,
-      },
-      'a share group has given up on records without writing dead letters',
-    )
-}
 
-/** Writes the dead letters that are not in `done`. If some offsets are left without one, returns the reason. */
-async function attempt(
-  source: DeadLetterSource,
-  ranges: readonly ArchivingRange[],
-  deps: DeadLetterDeps,
-  done: Set<Offset>,
-  archive: Archive,
-): Promise<{ readonly problem: string; readonly isFinal: boolean }> {
-  const { partition } = source
-  const settings = deps.settingsOf(source.groupId)
-  const target = await deps.findDeadLetterTarget(settings.deadLetterTopic, partition.topicPartition.partition)
-  if ('problem' in target) return target
-  // The high watermark of a new leader can be below records that the previous leader has delivered.
-  if (partition.highWatermark < Math.min((ranges.at(-1)?.lastOffset ?? -1) + 1, partition.log.logEndOffset))
-    return { problem: 'the high watermark has not reached the records yet', isFinal: false }
-  try {
-    for await (const letters of batchesOfLetters(source, ranges, done, settings, target)) {
-      const error = await append(target.topicPartition, letters, deps)
-      if (error !== 'NONE')
-        return { problem: `${settings.deadLetterTopic} responded with ${error}`, isFinal: !isRetriable(error) }
-      for (const { offset } of letters) {
-        done.add(offset)
-        archive({ firstOffset: offset, lastOffset: offset }, 'deadLettered')
+  /** Makes one attempt, and returns how long to wait before the next one. */
+  async write(ranges: readonly ArchivingRange[]): Promise<Millis> {
+    const { clock, logger } = this.#deps
+    if (this.#failures === 0) this.#failingSinceMs = clock.monotonic()
+    this.#rejected.clear()
+    const problem = await this.#attempt(ranges)
+    if (problem === undefined) {
+      this.succeeded()
+      return 0
+    }
+    const isTolerated = problem.cause === 'unavailable' && clock.monotonic() - this.#failingSinceMs < toleratedOutageMs
+    if (!isTolerated && problem.message !== this.problem?.message && this.#source.isOpen())
+      logger.warn({ ...this.#logFields, reason: problem.message }, 'cannot write dead letters, keeping their records')
+    if (!isTolerated) this.problem = problem
+    return backoffMs(++this.#failures, firstBackoffMs, maxBackoffMs) + this.#rejected.size * backoffPerRejectionMs
+  }
+
+  /** Reports that no record is waiting for its dead letter any more. */
+  succeeded(): void {
+    if (this.problem !== undefined) this.#deps.logger.info(this.#logFields, 'dead letters are no longer blocked')
+    this.problem = undefined
+    this.#failures = 0
+  }
+
+  get #logFields() {
+    return { groupId: this.#source.groupId, partition: this.#source.partition.name }
+  }
+
+  async #attempt(ranges: readonly ArchivingRange[]): Promise<DeadLetterProblem | undefined> {
+    const { groupId, partition, isOpen } = this.#source
+    const { deadLetterTopic: topic, copiesRecords } = this.#deps.settingsOf(groupId)
+    if (topic === '') return void this.#giveUp(ranges, 'discarded', 'the group has no dead-letter topic')
+    const target = await this.#deps.deadLetterTopics.find(topic, partition)
+    if ('cause' in target) return target
+    const unavailable = (message: string): DeadLetterProblem => ({ cause: 'unavailable', message })
+    // The high watermark of a new leader can be below records that the previous leader has delivered.
+    if (partition.highWatermark < Math.min((ranges.at(-1)?.lastOffset ?? -1) + 1, partition.log.logEndOffset))
+      return unavailable('The high watermark has not reached the failed records yet')
+    try {
+      for await (const letters of batchesOfLetters(this.#source, ranges, { ...target, copiesRecords })) {
+        const error = await this.#writeLetters(target, letters)
+        if (error !== 'NONE') return unavailable(`The topic "${topic}" cannot be written to (${error})`)
       }
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error
+      if (isOpen()) partition.report(error, 'could not read a batch')
+      return unavailable(`The failed records cannot be read (${error.message})`)
     }
-  } catch (error) {
-    if (!(error instanceof StorageError)) throw error
-    if (source.isOpen()) partition.report(error, 'could not read a batch')
-    return { problem: error.message, isFinal: false }
-  }
-  return { problem: 'the log has no records at these offsets', isFinal: source.isOpen() }
-}
-
-async function append(key: TopicPartition, letters: readonly Letter[], { router, clock }: DeadLetterDeps) {
-  const timestamp = clock.now()
-  const batch = buildBatch(letters.map(({ record }) => ({ ...record, timestamp })))
-  return (await router.call({ kind: 'append', key, batch })).error
-}
-
-/** Yields the dead letters in groups that fit into one batch of the dead-letter topic. */
-async function* batchesOfLetters(
-  source: DeadLetterSource,
-  ranges: readonly ArchivingRange[],
-  done: ReadonlySet<Offset>,
-  { copiesRecords }: ShareSettings,
-  { maxBatchBytes }: DeadLetterTarget,
-): AsyncGenerator<readonly Letter[]> {
-  const maxBytes = maxBatchBytes - batchOverheadBytes
-  let letters: Letter[] = []
-  let bytes = 0
-  for await (const [original, range] of recordsOf(source, ranges)) {
-    if (done.has(original.offset)) continue
-    const headers = errorHeaders(source, original.offset, range)
-    const ownHeaders = original.headers.filter(({ key }) => !key.startsWith(deadLetterHeaderPrefix))
-    const copy = { key: original.key, value: original.value, headers: [...ownHeaders, ...headers] }
-    const isCopied = copiesRecords && sizeOf(copy) + copiedHeaderBytes <= maxBytes
-    // If the record is too large to copy, the headers of the dead letter still identify the original record.
-    const record = isCopied
-      ? { ...copy, headers: [...copy.headers, copiedHeader] }
-      : { key: null, value: null, headers }
-    if (letters.length > 0 && bytes + sizeOf(record) > maxBytes) {
-      yield letters
-      letters = []
-      bytes = 0
+    if (isOpen()) this.#giveUp(without(ranges, this.#rejected.keys()), 'expired', 'the log no longer has the records')
+    const [[offset, error] = []] = this.#rejected
+    if (error === undefined) return undefined
+    const hint = error === 'INVALID_RECORD' ? '. A compacted topic rejects records without a key' : ''
+    return {
+      cause: 'rejected',
+      message: `The topic "${topic}" rejects the dead letter of offset ${offset} (${error})${hint}`,
     }
-    letters.push({ offset: original.offset, record })
-    bytes += sizeOf(record)
   }
-  if (letters.length > 0) yield letters
-}
 
-const copiedHeader = { key: deadLetterCopiedHeader, value: Buffer.from('true') }
-const copiedHeaderBytes = copiedHeader.key.length + copiedHeader.value.length + headerOverheadBytes
+  #giveUp(ranges: readonly OffsetRange[], outcome: 'discarded' | 'expired', reason: string): void {
+    const records = ranges.reduce((sum, range) => sum + this.#archive(range, outcome), 0)
+    const offsets = { firstOffset: ranges[0]?.firstOffset, lastOffset: ranges.at(-1)?.lastOffset }
+    if (records > 0)
+      this.#deps.logger.warn(
+        { ...this.#logFields, records, ...offsets, reason },
+        'a share group has given up on records without writing dead letters',
+      )
+  }
 
-/** Yields each record of the ranges that the log still has, and reads every batch only once. */
-async function* recordsOf(
-  { partition, isOpen }: DeadLetterSource,
-  ranges: readonly ArchivingRange[],
-): AsyncGenerator<readonly [LogRecord, ArchivingRange]> {
-  let [index, position] = [0, 0]
-  for (let range = ranges[0]; range !== undefined && isOpen(); range = ranges[index]) {
-    const { log, highWatermark: endOffset } = partition
-    position = Math.max(position, range.firstOffset, log.logStartOffset)
-    if (position >= endOffset) return
-    const [batch] = (await log.read(position, { maxBytes: 0, endOffset, atLeastOne: true })).batches
-    if (batch === undefined) return
-    for (const record of isControl(batch) ? [] : readRecords(batch)) {
-      while ((ranges[index]?.lastOffset ?? Infinity) < record.offset) index++
-      const current = ranges[index]
-      if (current !== undefined && record.offset >= Math.max(position, current.firstOffset)) yield [record, current]
+  /** Returns NONE or a retriable error. A rejected batch is split, so that only the dead letters at fault are kept. */
+  async #writeLetters(target: DeadLetterTarget, letters: readonly Letter[]): Promise<ErrorName> {
+    const [first] = letters
+    if (first === undefined || !this.#source.isOpen()) return 'NONE'
+    const records = letters.map(({ record }) => record)
+    const error = await (letters.length === 1 ? this.#appendOne(target, first) : this.#append(target, records))
+    if (error === 'NONE')
+      for (const { offset } of letters) this.#archive({ firstOffset: offset, lastOffset: offset }, 'deadLettered')
+    if (error === 'NONE' || isRetriable(error)) return error
+    if (letters.length === 1) {
+      this.#rejected.set(first.offset, error)
+      return 'NONE'
     }
-    position = nextOffset(batch)
-    while ((ranges[index]?.lastOffset ?? Infinity) < position) index++
+    const middle = letters.length >> 1
+    const firstError = await this.#writeLetters(target, letters.slice(0, middle))
+    return firstError === 'NONE' ? this.#writeLetters(target, letters.slice(middle)) : firstError
+  }
+
+  /** A record that is too large is compressed, as its producer may have done. If that fails, the copy is omitted. */
+  async #appendOne(target: DeadLetterTarget, { offset, record, reference }: Letter): Promise<ErrorName> {
+    let error = await this.#append(target, [record])
+    if (error === 'MESSAGE_TOO_LARGE' && sizeOf(record) <= maxCompressedBytes)
+      error = await this.#append(target, [record], { codec: 'gzip' })
+    if (error !== 'MESSAGE_TOO_LARGE' || record === reference) return error
+    error = await this.#append(target, [reference])
+    if (error === 'NONE')
+      this.#deps.logger.warn({ ...this.#logFields, offset }, 'a record is too large to be copied into its dead letter')
+    return error
+  }
+
+  async #append(target: DeadLetterTarget, records: readonly RecordInput[], options?: BatchOptions): Promise<ErrorName> {
+    const { router, clock } = this.#deps
+    const timestamp = clock.now()
+    const batch = buildBatch(
+      records.map((record) => ({ ...record, timestamp })),
+      options,
+    )
+    if (batch.length > target.maxBatchBytes) return 'MESSAGE_TOO_LARGE'
+    return (await router.call({ kind: 'append', key: target.topicPartition, batch })).error
   }
 }
 
-function errorHeaders(
-  { groupId, partition }: DeadLetterSource,
-  offset: Offset,
-  range: ArchivingRange,
-): NonNullable<RecordInput['headers']> {
-  const values = {
-    topic: partition.topicName,
-    partition: partition.topicPartition.partition,
-    offset,
-    group: groupId,
-    'delivery.count': range.deliveryCount,
-    message: range.reason,
+/** Removes single offsets from ranges. Both must be in ascending order, and each offset must be in a range. */
+function without(ranges: readonly OffsetRange[], offsets: Iterable<Offset>): readonly OffsetRange[] {
+  const excluded = [...offsets]
+  const parts: OffsetRange[] = []
+  let index = 0
+  for (const { firstOffset, lastOffset } of ranges) {
+    let from = firstOffset
+    for (let offset = excluded[index]; offset !== undefined && offset <= lastOffset; offset = excluded[++index]) {
+      if (from < offset) parts.push({ firstOffset: from, lastOffset: offset - 1 })
+      from = offset + 1
+    }
+    if (from <= lastOffset) parts.push({ firstOffset: from, lastOffset })
   }
-  return Object.entries(values).map(([name, value]) => ({
-    key: deadLetterHeaderPrefix + name,
-    value: Buffer.from(String(value)),
-  }))
-}
-
-/** Returns an upper bound for the encoded size of a record. */
-function sizeOf({ key, value, headers = [] }: RecordInput): number {
-  let bytes = recordOverheadBytes + (key?.length ?? 0) + (value?.length ?? 0)
-  for (const header of headers)
-    bytes += headerOverheadBytes + Buffer.byteLength(header.key) + (header.value?.length ?? 0)
-  return bytes
+  return parts
 }

@@ -1,16 +1,17 @@
 /** The operations on share groups that need both the group coordinator and the share coordinators. */
 import type { Random } from '../../../common/deps.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
-import { type TopicId, type TopicPartition, zeroUuid } from '../../../common/ids.ts'
+import { type Offset, partitionKey, type TopicId, type TopicPartition, zeroUuid } from '../../../common/ids.ts'
 import type { TopicPartitions } from '../../coordinator/groups/records.ts'
 import type { Caller, GroupRequest, GroupResponse } from '../../coordinator/groups/requests.ts'
 import type {
+  GroupPartitions,
   ShareGroupApis,
   ShareHeartbeatRequest,
   ShareHeartbeatResponse,
   StateCreation,
 } from '../../coordinator/groups/share/requests.ts'
-import { finishedCount, noState, type ShareKey } from '../../coordinator/share/state/share-state.ts'
+import { noState, type ShareKey } from '../../coordinator/share/state/share-state.ts'
 import type { LocalGroupCoordinator } from '../groups/group-coordinator.ts'
 import type { CallRouter } from './call-router.ts'
 import type { ShareGroupOperations, SharePartitionOffsets, StartOffset } from './types.ts'
@@ -62,12 +63,13 @@ export class GroupOperations implements ShareGroupOperations {
 
   async #createStates(groupId: string, creation: StateCreation): Promise<boolean> {
     await this.#requireStateTopic()
+    const added = new Set(keysOf(groupId, creation.added).map(partitionKey))
     const results = await Promise.all(
       keysOf(groupId, creation.partitions).map((key) =>
         this.#deps.router.callWithRetries({
           kind: 'create',
           key,
-          state: { ...noState, stateEpoch: this.#firstEpoch() },
+          state: { ...noState, stateEpoch: this.#firstEpoch(), startOffset: added.has(partitionKey(key)) ? 0 : -1 },
         }),
       ),
     )
@@ -76,24 +78,28 @@ export class GroupOperations implements ShareGroupOperations {
     return true
   }
 
-  async statePartitions(groupId: string): Promise<readonly TopicPartitions[]> {
+  partitionsOf(groupId: string): Promise<GroupPartitions> {
     const request = { kind: 'describeShareGroup', groupId } as const
-    return (await this.#deps.groups.handle(request.kind, request, broker, neverAborted)).statePartitions
+    return this.#deps.groups.handle(request.kind, request, broker, neverAborted)
   }
 
-  async describeOffsets(groupId: string, topicPartition: TopicPartition): Promise<SharePartitionOffsets> {
+  async describeOffsets(
+    groupId: string,
+    topicPartition: TopicPartition,
+    initialOffset: Offset,
+  ): Promise<SharePartitionOffsets> {
     const { router, hasStateTopic } = this.#deps
-    if (!hasStateTopic()) return { error: 'NONE', state: noState, lag: -1 }
-    const { error, state } = await router.callWithRetries({
-      kind: 'summary',
-      key: { groupId, ...topicPartition },
-      state: noState,
-    })
-    if (error !== 'NONE' || state.startOffset < 0) return { error, state, lag: -1 }
-    const log = await router.call({ kind: 'logRange', key: topicPartition })
-    if (log.error !== 'NONE') return { error, state, lag: -1 }
-    const unfinished = log.highWatermark - state.startOffset - finishedCount(state)
-    return { error, state, lag: Math.max(0, Math.min(unfinished, log.highWatermark - log.logStartOffset)) }
+    const key = { groupId, ...topicPartition }
+    const { error, state } = hasStateTopic()
+      ? await router.callWithRetries({ kind: 'summary', key, state: noState })
+      : ({ error: 'NONE', state: noState } as const)
+    const stored =
+      state.stateEpoch === noState.stateEpoch && state.startOffset < 0
+        ? { ...state, startOffset: initialOffset }
+        : state
+    if (error !== 'NONE' || stored.startOffset < 0) return { error, state, lag: -1 }
+    const inspection = await router.call({ kind: 'inspect', key, stored })
+    return inspection.error === 'NONE' ? inspection : { error, state: stored, lag: -1 }
   }
 
   async alterOffsets(groupId: string, offsets: readonly StartOffset[]): Promise<readonly ErrorName[]> {

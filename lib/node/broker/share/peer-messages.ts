@@ -3,37 +3,38 @@
  * Kafka's protocol encoding, which lets later releases add tagged fields.
  */
 import { errorCode, errorName } from '../../../common/errors.ts'
-import type { Offset, TopicPartition } from '../../../common/ids.ts'
+import type { TopicPartition } from '../../../common/ids.ts'
+import type { DeliveryActivity } from '../../../common/share-groups.ts'
 import { stateOperations, type StateRequest, type StateResponse } from '../../coordinator/share/state/requests.ts'
-import { noState } from '../../coordinator/share/state/share-state.ts'
+import { noState, type ShareKey, type ShareState } from '../../coordinator/share/state/share-state.ts'
 import { codec } from '../../../protocol/codec.ts'
 import { encodePrefixed } from '../../../protocol/prefixed-message.ts'
 import { DecodeError, Reader } from '../../../protocol/reader.ts'
 import { array, bytes, type Decoded, type Fields, int16, int32, int64, int8 } from '../../../protocol/schema.ts'
 import { message, type MessageSchema, string, uuid } from '../../../protocol/schema.ts'
-import { stateBatches, unacceptedCounts } from '../../../protocol/schemas/share-fields.ts'
+import { deliveryActivity, stateBatches, unacceptedCounts } from '../../../protocol/schemas/share-fields.ts'
 import type { Payload } from '../../rpc/types.ts'
 import { stateOf } from './state-format.ts'
 
-/** A call to the leader of a partition, for the offsets of its log or to append a batch of dead letters. */
+/** A call to the leader of a partition, to describe a share partition or to append a batch of dead letters. */
 export type LeaderCall =
-  | { readonly kind: 'logRange'; readonly key: TopicPartition }
+  | { readonly kind: 'inspect'; readonly key: ShareKey; readonly stored: ShareState }
   | { readonly kind: 'append'; readonly key: TopicPartition; readonly batch: Buffer }
 
 /** A call to a share coordinator or to the leader of a partition. */
 export type ShareCall = StateRequest | LeaderCall
 
-/** The result of any call. Only `logRange` sets the offsets. */
+/** The result of any call. Only `inspect` sets the lag and the activity. */
 export interface CallResult extends StateResponse {
-  readonly logStartOffset: Offset
-  readonly highWatermark: Offset
+  readonly lag: number
+  readonly activity: DeliveryActivity | undefined
 }
 
 /** The result of a call that has nothing to return. */
-export const emptyResult: CallResult = { error: 'NONE', state: noState, logStartOffset: -1, highWatermark: -1 }
+export const emptyResult: CallResult = { error: 'NONE', state: noState, lag: -1, activity: undefined }
 
 /** The kinds of calls. The index is sent, so new kinds must be added at the end. */
-const kinds = [...stateOperations, 'logRange', 'append'] as const
+const kinds = [...stateOperations, 'inspect', 'append'] as const
 const version = 0
 
 const stateFields = {
@@ -58,16 +59,16 @@ const callsMessage = message('ShareCalls', '0', '0+', {
 const resultsMessage = message('ShareResults', '0', '0+', {
   results: array('0+', {
     errorCode: int16('0+'),
-    logStartOffset: int64('0+'),
-    highWatermark: int64('0+'),
+    lag: int64('0+'),
     ...stateFields,
+    activity: deliveryActivity,
   }),
 })
 
 export function encodeCalls(calls: readonly ShareCall[]): Payload {
   const encoded = calls.map((call) => ({
     ...call.key,
-    ...('state' in call ? call.state : noState),
+    ...('state' in call ? call.state : 'stored' in call ? call.stored : noState),
     kind: kinds.indexOf(call.kind),
     batch: call.kind === 'append' ? call.batch : [],
   }))
@@ -80,7 +81,7 @@ export function decodeCalls(payload: Payload): readonly ShareCall[] {
     const { groupId, topicId, partition } = call
     const kind = kinds[call.kind]
     if (kind === undefined) throw new DecodeError(`unknown call ${call.kind} for share groups`)
-    if (kind === 'logRange') return { kind, key: { topicId, partition } }
+    if (kind === 'inspect') return { kind, key: { groupId, topicId, partition }, stored: stateOf(call) }
     // The log keeps the batch, so it must not share memory with the message.
     if (kind === 'append') return { kind, key: { topicId, partition }, batch: Buffer.from(call.batch) }
     return { kind, key: { groupId, topicId, partition }, state: stateOf(call) }
@@ -88,7 +89,12 @@ export function decodeCalls(payload: Payload): readonly ShareCall[] {
 }
 
 export function encodeResults(results: readonly CallResult[]): Payload {
-  const encoded = results.map(({ error, state, ...offsets }) => ({ errorCode: errorCode(error), ...offsets, ...state }))
+  const encoded = results.map(({ error, state, lag, activity }) => ({
+    errorCode: errorCode(error),
+    lag,
+    ...state,
+    activity: activity === undefined ? [] : [activity],
+  }))
   return { header: encodePrefixed(version, resultsMessage, version, { results: encoded }), attachments: [] }
 }
 
@@ -97,8 +103,8 @@ export function decodeResults(payload: Payload, count: number): readonly CallRes
   const { results } = decode(resultsMessage, payload)
   if (results.length !== count) throw new DecodeError(`${results.length} results for ${count} calls`)
   return results.map((result) => {
-    const { logStartOffset, highWatermark } = result
-    return { error: errorName(result.errorCode), state: stateOf(result), logStartOffset, highWatermark }
+    const { lag, activity } = result
+    return { error: errorName(result.errorCode), state: stateOf(result), lag, activity: activity[0] }
   })
 }
 

@@ -2,7 +2,10 @@
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { TopicPartition } from '../../../common/ids.ts'
 import { shareSessionEpochs } from '../../../common/share-groups.ts'
-import { shareKeyText } from '../../coordinator/share/state/share-state.ts'
+import { type ShareKey, shareKeyText, type ShareState } from '../../coordinator/share/state/share-state.ts'
+import type { Partition } from '../partition.ts'
+import { inspect, type Inspection } from './inspect.ts'
+import { recentActivities } from './recent-activity.ts'
 import { type SessionPartition, ShareSessions } from './sessions.ts'
 import { shareFetch, type ShareFetchDeps, withoutRecords } from './share-fetch.ts'
 import { notLoaded, SharePartition, type SharePartitionDeps } from './share-partition.ts'
@@ -15,7 +18,7 @@ import type {
 } from './types.ts'
 
 /** Dependencies of the deliveries. */
-export interface DeliveryDeps extends Omit<SharePartitionDeps, 'onClosed'> {
+export interface DeliveryDeps extends Omit<SharePartitionDeps, 'onClosed' | 'activityOf'> {
   /** `group.share.max.share.sessions` */
   readonly maxSessions: () => number
 }
@@ -29,7 +32,11 @@ export class ShareDelivery {
   #isClosed = false
 
   constructor(deps: DeliveryDeps) {
-    this.#deps = { ...deps, onClosed: ({ key }) => void this.#partitions.delete(shareKeyText(key)) }
+    this.#deps = {
+      ...deps,
+      activityOf: recentActivities(deps.clock),
+      onClosed: ({ key }) => void this.#partitions.delete(shareKeyText(key)),
+    }
     this.#fetchDeps = { clock: deps.clock, open: (groupId, topicPartition) => this.#open(groupId, topicPartition) }
     this.#sessions = new ShareSessions(deps.maxSessions)
   }
@@ -60,7 +67,8 @@ export class ShareDelivery {
       acknowledging,
       shareFetch(session, readable, request, this.#fetchDeps, signal),
     ])
-    return this.#response(request, [...fetched, ...denied], acknowledged)
+    const hasSuspect = request.concurrency !== 'unknown' && readable.some(({ share }) => share?.hasSuspect === true)
+    return { ...this.#response(request, [...fetched, ...denied], acknowledged), hasSuspect }
   }
 
   async acknowledge(request: SessionRequest): Promise<SessionResponse> {
@@ -69,6 +77,24 @@ export class ShareDelivery {
     const acknowledging = this.#applyAcknowledgements(request)
     if (request.sessionEpoch === shareSessionEpochs.close) this.#sessions.close(session)
     return this.#response(request, [], await acknowledging)
+  }
+
+  /** Describes a share partition. If the previous leader left dead letters unwritten, this also resumes them. */
+  inspect(key: ShareKey, partition: Partition, stored: ShareState): Inspection {
+    const { settingsOf, activityOf, deadLetterTopics, clock } = this.#deps
+    const settings = settingsOf(key.groupId)
+    const { deadLetterTopic: topic } = settings
+    const loaded = this.#partitions.get(shareKeyText(key))?.inspect(stored.stateEpoch)
+    const inspection = inspect(stored, {
+      partition,
+      settings,
+      live: loaded?.delivery,
+      recent: activityOf(key, stored.stateEpoch),
+      deadLetterProblem: topic === '' ? undefined : (deadLetterTopics.check(topic, partition) ?? loaded?.problem),
+      nowMs: clock.monotonic(),
+    })
+    if (inspection.activity.awaitingDeadLetter > 0) this.#open(key.groupId, partition.topicPartition)
+    return inspection
   }
 
   /** Applies the acknowledgements synchronously. Only the results wait for replication. */
@@ -87,7 +113,7 @@ export class ShareDelivery {
     fetched: readonly FetchedPartition[],
     acknowledged: readonly AcknowledgedPartition[],
   ): SessionResponse {
-    return { lockDurationMs: this.#deps.settingsOf(groupId).lockDurationMs, fetched, acknowledged }
+    return { lockDurationMs: this.#deps.settingsOf(groupId).lockDurationMs, fetched, acknowledged, hasSuspect: false }
   }
 
   #open(groupId: string, topicPartition: TopicPartition): SharePartition | ErrorName {

@@ -29,7 +29,9 @@ export function shareFetch(
   deps: ShareFetchDeps,
   abandoned: AbortSignal,
 ): Promise<readonly FetchedPartition[]> {
-  if (partitions.length === 0 || limits.maxRecords <= 0 || limits.maxBytes <= 0 || abandoned.aborted)
+  // Samsa's client fetches 0 records to open its partitions, which fixes their start offsets while it is still busy.
+  const wantsRecords = limits.maxRecords > 0 && limits.maxBytes > 0
+  if (partitions.length === 0 || abandoned.aborted || (!wantsRecords && limits.concurrency === 'unknown'))
     return Promise.resolve([])
   const first = session.fetches++ % partitions.length
   const rotated = [...partitions.slice(first), ...partitions.slice(0, first)]
@@ -123,7 +125,8 @@ class ShareFetch implements Waiter {
       if (read !== undefined && !this.#hasEnded()) this.#acquire(share, read)
     }
     if (this.#hasEnded()) return
-    if (isLast || this.#results.length > 0) return this.#end()
+    const mustBeAlone = this.#limits.concurrency === 'shared' && shares.some(({ hasSuspect }) => hasSuspect)
+    if (isLast || mustBeAlone || this.#results.length > 0) return this.#end()
     const hasChanged = this.#phase === 'again'
     this.#phase = 'waiting'
     if (hasChanged) this.retry()
@@ -185,6 +188,7 @@ class ShareFetch implements Waiter {
       maxRecords: this.#remainingRecords,
       isExact: this.#limits.isExact,
       hasOtherRecords,
+      isShared: this.#limits.concurrency === 'shared',
       from,
       batches,
     }

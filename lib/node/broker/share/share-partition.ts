@@ -5,6 +5,7 @@
 import type { Timer } from '../../../common/deps.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset } from '../../../common/ids.ts'
+import type { DeadLetterProblem } from '../../../common/share-groups.ts'
 import type { AcquireRequest, Acquisition } from '../../coordinator/share/delivery/acquisition.ts'
 import {
   type Acknowledgement,
@@ -16,14 +17,16 @@ import type { ShareKey } from '../../coordinator/share/state/share-state.ts'
 import { Debounced } from '../debounced.ts'
 import type { ReadListener } from '../fetch/readers.ts'
 import type { Partition } from '../partition.ts'
-import { type DeadLetterDeps, writeDeadLetters } from './dead-letters.ts'
+import { type Archive, type DeadLetterDeps, DeadLetterWriter } from './dead-letters.ts'
 import { type LoadDeps, loadState } from './load-state.ts'
 import { type ProgressDeps, type ProgressOwner, ProgressWriter } from './progress-writer.ts'
+import type { RecentActivity } from './recent-activity.ts'
 import { ShareLog, type ShareRead } from './share-log.ts'
 import type { ShareSettings } from './types.ts'
 
 /** The dependencies that all share partitions of a broker have in common. */
 export interface SharePartitionDeps extends LoadDeps, ProgressDeps, DeadLetterDeps {
+  readonly activityOf: (key: ShareKey, stateEpoch: number) => RecentActivity
   readonly onClosed: (share: SharePartition) => void
 }
 
@@ -37,6 +40,15 @@ export interface Waiter {
 export const notLoaded: Refusal = {
   error: 'UNKNOWN_TOPIC_OR_PARTITION',
   message: 'This broker holds no locks for the partition. Its leader may have changed.',
+}
+
+/** The parts of a share partition that exist once its state is loaded. */
+interface Loaded {
+  readonly stateEpoch: number
+  readonly delivery: DeliveryState
+  readonly writer: ProgressWriter
+  readonly deadLetters: DeadLetterWriter
+  readonly recent: RecentActivity
 }
 
 /** A share partition, from the start of its load until `close`. */
@@ -55,12 +67,14 @@ export class SharePartition {
     changed: () => this.#endOfTurn.schedule(),
   }
   #leaderEpoch: LeaderEpoch
-  #loaded: { readonly delivery: DeliveryState; readonly writer: ProgressWriter } | undefined
+  #loaded: Loaded | undefined
   /** The version of the delivery state that the writer was last told about. */
   #reportedVersion = 0
   #sessions = 0
   #lockTimer: { readonly atMs: Millis; readonly timer: Timer } | undefined
+  /** True during an attempt to write dead letters, and during the backoff after it. */
   #isWritingDeadLetters = false
+  #deadLetterTimer: Timer | undefined
 
   /** This broker must be the leader of `partition`. */
   constructor(key: ShareKey, partition: Partition, deps: SharePartitionDeps) {
@@ -83,9 +97,19 @@ export class SharePartition {
     // Kafka responds with UNKNOWN_SERVER_ERROR if no member of the group has subscribed to the topic.
     if (typeof state === 'string')
       return this.close(state === 'fenced' ? 'NOT_LEADER_OR_FOLLOWER' : 'UNKNOWN_SERVER_ERROR')
-    const delivery = new DeliveryState(state)
-    const writer = new ProgressWriter(this.key, this.#progressOwner(delivery, state.stateEpoch), this.#deps)
-    this.#loaded = { delivery, writer }
+    const { stateEpoch } = state
+    const recent = this.#deps.activityOf(this.key, stateEpoch)
+    const delivery = new DeliveryState(state, recent)
+    const writer = new ProgressWriter(this.key, this.#progressOwner(delivery, stateEpoch), this.#deps)
+    const source = { groupId: this.key.groupId, partition: this.partition, isOpen: () => this.isOpen() }
+    const archive: Archive = (offsets, outcome) => {
+      const records = delivery.archive(offsets, outcome)
+      if (records > 0 && outcome === 'expired') recent.expired()
+      else if (records > 0) recent.gaveUp(records)
+      return records
+    }
+    const deadLetters = new DeadLetterWriter(source, this.#deps, archive)
+    this.#loaded = { stateEpoch, delivery, writer, deadLetters, recent }
     // The first write resumes the dead letters that the previous leader did not finish.
     if (delivery.archivingRanges(this.#settings).length > 0) writer.changed()
     this.#endOfTurn.schedule()
@@ -96,8 +120,7 @@ export class SharePartition {
       snapshot: () => {
         const archiving = this.#isWritingDeadLetters ? [] : delivery.archivingRanges(this.#settings)
         const onStored = (): void => {
-          if (archiving.length > 0)
-            this.#writeDeadLetters(delivery, archiving).catch((bug: unknown) => this.#crashed(bug))
+          if (archiving.length > 0) this.#writeDeadLetters(archiving).catch((bug: unknown) => this.#crashed(bug))
           this.#endOfTurn.schedule()
         }
         return { state: { ...delivery.progress(), stateEpoch, leaderEpoch: this.#leaderEpoch }, onStored }
@@ -128,13 +151,27 @@ export class SharePartition {
     this.closeError = error
     this.partition.unwatch(this.#reader)
     this.#lockTimer?.timer.cancel()
+    this.#deadLetterTimer?.cancel()
     this.#loaded?.writer.close()
     this.#loaded = undefined
     this.#deps.onClosed(this)
     this.#endOfTurn.schedule()
   }
 
+  /** Returns the state in memory, unless it is still loading or belongs to another state epoch. */
+  inspect(stateEpoch: number): { delivery: DeliveryState; problem: DeadLetterProblem | undefined } | undefined {
+    const loaded = this.isOpen() ? this.#loaded : undefined
+    return loaded?.stateEpoch === stateEpoch
+      ? { delivery: loaded.delivery, problem: loaded.deadLetters.problem }
+      : undefined
+  }
+
   // Sessions and fetches
+
+  /** Whether a record is waiting that must be fetched alone. */
+  get hasSuspect(): boolean {
+    return this.#loaded?.delivery.hasSuspect === true && this.#fetchOffset(this.#settings) !== undefined
+  }
 
   /**
    * Registers a share session. The group's offsets may have been reset since the load, so this triggers a write, which
@@ -161,6 +198,7 @@ export class SharePartition {
   /** Reads the records that a fetch may acquire, or returns undefined if there are none. Fails with a StorageError. */
   read(maxRecords: number, maxBytes: number): ShareRead | Promise<ShareRead> | undefined {
     const settings = this.#settings
+    this.#loaded?.recent.fetched()
     const from = this.#fetchOffset(settings)
     if (from === undefined) return undefined
     const inFlight = (this.#loaded?.delivery.endOffset ?? from) - from
@@ -215,11 +253,13 @@ export class SharePartition {
 
   #followLogStart(delivery: DeliveryState): void {
     const offsets = delivery.advanceToLogStart(this.partition.log.logStartOffset)
-    if (offsets > 0)
+    if (offsets > 0) {
+      this.#loaded?.recent.expired()
       this.#deps.logger.warn(
         { groupId: this.key.groupId, partition: this.partition.name, offsets },
         'records were deleted before a share group had finished processing them',
       )
+    }
     this.#storeChanges()
   }
 
@@ -259,14 +299,22 @@ export class SharePartition {
     if (nextMs !== undefined) this.#expireLocksAt(nextMs)
   }
 
-  async #writeDeadLetters(delivery: DeliveryState, ranges: readonly ArchivingRange[]): Promise<void> {
+  async #writeDeadLetters(ranges: readonly ArchivingRange[]): Promise<void> {
+    const loaded = this.#loaded
+    if (loaded === undefined) return
     this.#isWritingDeadLetters = true
-    const source = { groupId: this.key.groupId, partition: this.partition, isOpen: () => this.isOpen() }
-    await writeDeadLetters(source, ranges, this.#deps, (offsets, outcome) => delivery.archive(offsets, outcome))
-    this.#isWritingDeadLetters = false
-    // Store the new state. That write also starts the dead letters of any records that failed in the meantime.
-    this.#loaded?.writer.changed()
+    const delayMs = await loaded.deadLetters.write(ranges)
+    if (!this.isOpen()) return
+    const resume = (): void => {
+      this.#isWritingDeadLetters = false
+      this.#followLogStart(loaded.delivery)
+      if (loaded.delivery.archivingRanges(this.#settings).length === 0) loaded.deadLetters.succeeded()
+      // This write starts the next attempt if records are still waiting. It is fenced if the group has been deleted.
+      loaded.writer.changed()
+    }
     this.#storeChanges()
+    if (delayMs === 0) resume()
+    else this.#deadLetterTimer = this.#deps.clock.after(delayMs, () => this.#guarded(resume))
   }
 
   #guarded(work: () => void): void {

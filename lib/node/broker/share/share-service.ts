@@ -18,12 +18,7 @@ import { CoordinatorService } from '../shards/coordinator-service.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
 import type { Broker } from '../types.ts'
 import { CallRouter, callTimeoutMs } from './call-router.ts'
-import {
-  type CreateTopic,
-  type DeadLetterOptions,
-  deadLetterTargets,
-  type DeadLetterTopicDeps,
-} from './dead-letter-topic.ts'
+import { type CreateTopic, DeadLetterTopics, type DeadLetterTopicDeps } from './dead-letter-topic.ts'
 import { GroupOperations } from './group-operations.ts'
 import {
   type CallResult,
@@ -48,7 +43,7 @@ import {
 export interface ShareOptions {
   /** Returns the broker's share configs with the group's overrides applied. It is called often, so it must be cheap. */
   readonly settingsOf: (groupId: string, image: MetadataImage) => ShareSettings
-  readonly deadLettersOf: (image: MetadataImage) => DeadLetterOptions
+  readonly deadLetterProblemOf: DeadLetterTopicDeps['problemOf']
   /** `group.share.max.share.sessions` */
   readonly maxSessions: number
 }
@@ -109,17 +104,17 @@ export class ShareService implements LocalShareGroups {
       ...deps,
       router,
       hasStateTopic: () => this.#image.topicsByName.has(shareStateTopic),
-      createStateTopic: () => deps.createTopic(shareStateTopic, {}),
+      createStateTopic: () => deps.createTopic(shareStateTopic),
     })
     this.#delivery = new ShareDelivery({
       ...deps,
       router,
       settingsOf: (groupId) => options.settingsOf(groupId, this.#image),
       maxSessions: () => options.maxSessions,
-      findDeadLetterTarget: deadLetterTargets({
+      deadLetterTopics: new DeadLetterTopics({
         ...deps,
         image: () => this.#image,
-        options: () => options.deadLettersOf(this.#image),
+        problemOf: options.deadLetterProblemOf,
       }),
     })
   }
@@ -189,7 +184,7 @@ export class ShareService implements LocalShareGroups {
     const partition = replicas.find(call.key, 'leader')
     if (typeof partition === 'string') return { error: partition }
     if (!partition.isEndKnown) return { error: 'OFFSET_NOT_AVAILABLE' }
-    return { logStartOffset: partition.log.logStartOffset, highWatermark: partition.highWatermark }
+    return this.#delivery.inspect(call.key, partition, call.stored)
   }
 
   /** Returns the leader of a partition, which may be -1, or undefined if the partition does not exist. */

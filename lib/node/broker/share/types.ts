@@ -1,9 +1,13 @@
 /** The interface of share groups for lib/node/server. */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Millis, NodeId, Offset, TopicId, TopicPartition } from '../../../common/ids.ts'
+import type { DeliveryActivity, fetchConcurrency } from '../../../common/share-groups.ts'
 import type { Caller } from '../../coordinator/groups/requests.ts'
-import type { TopicPartitions } from '../../coordinator/groups/records.ts'
-import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from '../../coordinator/groups/share/requests.ts'
+import type {
+  GroupPartitions,
+  ShareHeartbeatRequest,
+  ShareHeartbeatResponse,
+} from '../../coordinator/groups/share/requests.ts'
 import type { AcquiredRange, DeliveryRules } from '../../coordinator/share/delivery/acquisition.ts'
 import type { Acknowledgement, Refusal } from '../../coordinator/share/delivery/delivery-state.ts'
 import type { StateRequest, StateResponse } from '../../coordinator/share/state/requests.ts'
@@ -45,6 +49,7 @@ export interface FetchLimits {
   readonly maxRecords: number
   /** True in the record-limit mode, in which `maxRecords` is not rounded up to the end of a batch. */
   readonly isExact: boolean
+  readonly concurrency: keyof typeof fetchConcurrency
 }
 
 /** A ShareFetch request. */
@@ -75,6 +80,8 @@ export interface SessionResponse {
   /** Partitions without records or an error are omitted. */
   readonly fetched: readonly FetchedPartition[]
   readonly acknowledged: readonly AcknowledgedPartition[]
+  /** True if a partition of the session has a record that must be fetched alone. */
+  readonly hasSuspect: boolean
 }
 
 /** The stored state of a share partition, and the number of offsets that it has not finished, or -1 if unknown. */
@@ -82,6 +89,7 @@ export interface SharePartitionOffsets {
   readonly error: ErrorName
   readonly state: ShareState
   readonly lag: number
+  readonly activity?: DeliveryActivity | undefined
 }
 
 /** A new start offset for one partition. */
@@ -94,8 +102,13 @@ export interface ShareGroupOperations {
   /** Handles a heartbeat, and creates the state of newly subscribed partitions before it responds. */
   heartbeat(request: ShareHeartbeatRequest, caller: Caller): Promise<ShareHeartbeatResponse>
   /** Returns the partitions in which a group may have state. */
-  statePartitions(groupId: string): Promise<readonly TopicPartitions[]>
-  describeOffsets(groupId: string, topicPartition: TopicPartition): Promise<SharePartitionOffsets>
+  partitionsOf(groupId: string): Promise<GroupPartitions>
+  /** `initialOffset` is the start offset of a partition that has no state yet, or -1 if it is not known in advance. */
+  describeOffsets(
+    groupId: string,
+    topicPartition: TopicPartition,
+    initialOffset: Offset,
+  ): Promise<SharePartitionOffsets>
   /** Resets the start offsets of an empty group, and returns an error code for each. */
   alterOffsets(groupId: string, offsets: readonly StartOffset[]): Promise<readonly ErrorName[]>
   /** Deletes the state of an empty group in some or all topics. Returns an error code for each topic that had state. */

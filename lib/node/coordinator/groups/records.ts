@@ -149,6 +149,13 @@ export type ConsumerGroupRecord =
 /** A member of a share group, with its subscription. */
 export type ShareMember = Pick<ConsumerMember, 'rackId' | 'clientId' | 'clientHost' | 'subscribedTopicNames'>
 
+/** A topic that a share group has used, and the partitions in which it may have state. A missing topic has none. */
+export interface KnownTopic extends TopicPartitions {
+  readonly topicName: string
+  /** The partitions from this index on were created after the group first used the topic's name. */
+  readonly firstAddedPartition: number
+}
+
 /** The partitions from which a member of a share group fetches. */
 export type ShareAssignment = Pick<CurrentAssignment, 'memberEpoch' | 'previousMemberEpoch' | 'assigned'>
 
@@ -163,7 +170,7 @@ export type ShareGroupRecord =
   | ShareRecord<'shareGroup', { readonly epoch: number; readonly metadataHash: bigint }>
   | (ShareRecord<'shareMember', ShareMember> & { readonly memberId: string })
   | (ShareRecord<'shareAssignment', ShareAssignment> & { readonly memberId: string })
-  | ShareRecord<'sharePartitions', { readonly topics: readonly (TopicPartitions & { readonly topicName: string })[] }>
+  | ShareRecord<'sharePartitions', { readonly topics: readonly KnownTopic[] }>
 
 /** All supported records. The loader skips other records, such as the records of streams groups. */
 export type CoordinatorRecord = OffsetCommitRecord | GroupMetadataRecord | ConsumerGroupRecord | ShareGroupRecord

@@ -34,7 +34,8 @@ async function deleteGroup({ broker, random }: Services, groupId: string, contex
   const { error } = await attempt()
   // NON_EMPTY_GROUP is also returned while a share group has state in the share coordinators. Delete that state, and
   // then retry.
-  if (error !== 'NON_EMPTY_GROUP' || (await broker.share.groups.statePartitions(groupId)).length === 0) return error
+  if (error !== 'NON_EMPTY_GROUP' || (await broker.share.groups.partitionsOf(groupId)).statePartitions.length === 0)
+    return error
   const errors = await broker.share.groups.deleteOffsets(groupId, 'all')
   return [...errors.values()].find((topicError) => topicError !== 'NONE') ?? (await attempt()).error
 }

@@ -8,7 +8,7 @@
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { type NodeId, partitionKey, type TopicPartition } from '../../../common/ids.ts'
-import { acquireModes, shareSessionEpochs } from '../../../common/share-groups.ts'
+import { acquireModes, fetchConcurrency, shareSessionEpochs } from '../../../common/share-groups.ts'
 import type { SessionResponse } from '../../broker/share/types.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
@@ -45,6 +45,8 @@ export function shareFetchApi(services: Services): ApiHandler {
           maxBytes: Math.min(request.maxBytes, brokerMaxBytes, context.usage?.fetchBytes ?? Infinity),
           maxRecords: request.maxRecords,
           isExact: request.shareAcquireMode === acquireModes.recordLimit,
+          concurrency:
+            (['shared', 'alone'] as const).find((name) => fetchConcurrency[name] === request.concurrency) ?? 'unknown',
         },
         context.signal,
       )
@@ -114,6 +116,7 @@ function buildResponse(
   return {
     errorCode: 0,
     acquisitionLockTimeoutMs: result.lockDurationMs,
+    hasSuspect: result.hasSuspect,
     responses: byTopic(responses.values()),
     nodeEndpoints: nodeEndpoints(image, leaders, listener),
   }

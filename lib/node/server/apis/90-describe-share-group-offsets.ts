@@ -1,12 +1,14 @@
 /**
  * DescribeShareGroupOffsets (90), versions 0–1 (KIP-932).
  *
- * Returns the start offsets of share groups. On request, Samsa adds the counts of unaccepted records as tagged fields.
+ * Returns the start offsets of share groups. On request, Samsa adds counts and the delivery activity as tagged fields.
  *
  * v1: the lag (KIP-1226).
  */
 import type { ErrorName } from '../../../common/errors.ts'
-import { zeroUuid } from '../../../common/ids.ts'
+import { partitionKey, zeroUuid } from '../../../common/ids.ts'
+import type { DeliveryActivity } from '../../../common/share-groups.ts'
+import type { SharePartitionOffsets } from '../../broker/share/types.ts'
 import { noState } from '../../coordinator/share/state/share-state.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { describeShareGroupOffsets } from '../../../protocol/schemas/90-describe-share-group-offsets.ts'
@@ -48,9 +50,16 @@ async function describeGroup(
 ): Promise<GroupResponse> {
   const { broker, quorum } = services
   authorizeGroup(context, 'describe', groupId)
+  const { statePartitions = [], addedPartitions = [] } =
+    topics === null ? await broker.share.groups.partitionsOf(groupId) : {}
+  const added = new Set(
+    addedPartitions.flatMap(({ topicId, partitions }) =>
+      partitions.map((partition) => partitionKey({ topicId, partition })),
+    ),
+  )
   const requested =
     topics ??
-    withNames(await broker.share.groups.statePartitions(groupId), quorum.image).filter(({ topicName: name }) =>
+    withNames(statePartitions, quorum.image).filter(({ topicName: name }) =>
       authorize(context, 'describe', { type: 'topic', name }),
     )
   const described = requested.map(async ({ topicName, partitions }) => {
@@ -62,21 +71,32 @@ async function describeGroup(
       'describe',
     )
     // As in Kafka, a partition that does not exist has no offset, which is not an error.
-    const missing = {
+    const missing: SharePartitionOffsets = {
       error: topicError === 'TOPIC_AUTHORIZATION_FAILED' ? topicError : 'NONE',
       state: noState,
       lag: -1,
-    } as const
+    }
+    const mayRead =
+      topic !== undefined && includeCounts && authorize(context, 'read', { type: 'topic', name: topicName })
     const results = [...new Set(partitions)].map(async (partition) => {
-      const { error, state, lag } =
+      const key = { topicId: topic?.topicId ?? zeroUuid, partition }
+      const { error, state, lag, activity } =
         topic?.partitions[partition] === undefined
           ? missing
-          : await broker.share.groups.describeOffsets(groupId, { topicId: topic.topicId, partition })
-      return { ...state, ...(includeCounts ? {} : noCounts), partitionIndex: partition, lag, ...errorFields(error) }
+          : await broker.share.groups.describeOffsets(groupId, key, added.has(partitionKey(key)) ? 0 : -1)
+      const own = includeCounts
+        ? { activity: activity === undefined ? [] : [mayRead ? activity : withoutReasons(activity)] }
+        : noCounts
+      return { ...state, ...own, partitionIndex: partition, lag, ...errorFields(error) }
     })
     return { topicName, topicId: topic?.topicId ?? zeroUuid, partitions: await Promise.all(results) }
   })
   return { groupId, topics: await Promise.all(described), errorCode: 0 }
+}
+
+/** The reason for a failure may quote the record, so only clients that may read the topic receive it. */
+function withoutReasons(activity: DeliveryActivity): DeliveryActivity {
+  return { ...activity, failures: activity.failures.map((attempt) => ({ ...attempt, reason: null })) }
 }
 
 function failure({ groupId }: RequestedGroup, error: ErrorName, message: string): GroupResponse {

@@ -38,6 +38,7 @@ export async function consumeShareGroup(
     )
     const ranges = await wholeRanges(cluster, partitions, timeoutMs, 'readUncommitted')
     const print = printer(write)
+    let hasOutputFailed = false
     const worker: ShareWorker = new ShareWorker(cluster, {
       groupId,
       topics,
@@ -47,10 +48,14 @@ export async function consumeShareGroup(
       maxBytes: 16 * 1024 * 1024,
       maxProcessingMs: Infinity,
       onRetry: (error) => flags.verbose === true && say(`samsa: ${error.message} Retrying.`),
+      onLockLost: ({ message }) => !hasOutputFailed && say(`samsa: ${message}`),
       handle: (delivery, decide) =>
         print(delivery).then(
           () => decide({ type: 'accept' }),
-          (error: unknown) => worker.fail(error),
+          (error: unknown) => {
+            hasOutputFailed = true
+            worker.fail(error)
+          },
         ),
     })
     const interrupted = onInterrupt(() => worker.drain(), ['SIGINT', 'SIGTERM'])

@@ -34,7 +34,7 @@ t.test(
   async (t) => {
     const { world, beat, describe, of } = open()
     const { creation, memberEpoch } = beat('a')
-    t.strictSame(creation, { partitions: of(0, 1) })
+    t.strictSame(creation, { partitions: of(0, 1), added: [] })
     t.equal(beat('a', memberEpoch).creation, creation)
     world.topic('orders', 3)
     const grown = beat('a', memberEpoch).creation
@@ -46,11 +46,31 @@ t.test(
   },
 )
 
+t.test('added partitions start at offset 0, even if the coordinator changes before their state exists', async (t) => {
+  const { world, beat, describe, of } = open()
+  beat('a')
+  world.topic('orders', 3)
+  t.strictSame(describe().addedPartitions, of(2), 'they are known before a member sees them')
+  t.strictSame(beat('a').creation.added, of(2))
+  world.compactLog()
+  world.reload()
+  t.strictSame(beat('a').creation, { partitions: of(0, 1, 2), added: of(2) })
+})
+
+t.test('a topic that is created after the subscription starts at offset 0, unlike an existing one', async (t) => {
+  const { world, beat } = open()
+  world.request('shareStateCreated', { groupId, creation: beat('a').creation })
+  beat('b', 0, ['later'])
+  const topicId = world.topic('later', 1)
+  world.topic('existing', 1)
+  t.strictSame(beat('b', 0, ['later', 'existing']).creation.added, [{ topicId, partitions: [0] }])
+})
+
 t.test('if a member joins while the share state is being deleted, the state is created again', async (t) => {
   const { world, beat, of } = open()
   world.request('shareStateCreated', { groupId, creation: beat('a').creation })
   t.equal(world.request('removeSharePartitions', { groupId, partitions: of(0, 1) }).error, 'NON_EMPTY_GROUP')
-  t.strictSame(beat('a').creation, { partitions: of(0, 1) })
+  t.strictSame(beat('a').creation, { partitions: of(0, 1), added: [] })
 })
 
 t.test('a new coordinator keeps the members and their assignments, and expires silent members', async (t) => {

@@ -12,7 +12,16 @@ const members = ['a', 'b', 'c']
 
 class History {
   /** How often each interesting case occurred. */
-  readonly seen = { isolated: 0, skipped: 0, refused: 0, fenced: 0, redelivered: 0, archived: 0, expired: 0 }
+  readonly seen = {
+    isolated: 0,
+    skipped: 0,
+    refused: 0,
+    fenced: 0,
+    redelivered: 0,
+    archived: 0,
+    expired: 0,
+    suspects: 0,
+  }
   readonly #random: Seeded
   readonly #rules
   readonly #batches = []
@@ -68,7 +77,7 @@ class History {
     step()
     const { stateBatches, ...progress } = this.#delivery.progress()
     const batches = stateBatches.flatMap((batch) =>
-      offsetsOf(batch).map((offset) => [offset, batch.deliveryState, batch.deliveryCount]),
+      offsetsOf(batch).map((offset) => [offset, batch.deliveryState, batch.deliveryCount, batch.excusedCount]),
     )
     deepStrictEqual({ ...progress, batches }, this.#model.stored())
     equal(this.#delivery.nextFetchOffset(this.#rules), this.#model.nextFetchOffset())
@@ -93,13 +102,16 @@ class History {
       maxRecords: 1 + random.below(12),
       isExact: random.below(2) === 0,
       hasOtherRecords: random.below(8) === 0,
+      isShared: member !== 'a' && random.below(4) > 0,
     }
     const { acquired, skipped, isIsolated } = this.#delivery.acquire(member, request, this.#rules, this.#nowMs)
     const taken = acquired.flatMap((range) => offsetsOf(range).map((offset) => [offset, range.deliveryCount]))
     deepStrictEqual(taken, this.#model.acquire(member, request, this.#nowMs))
     for (const [offset, count] of taken) {
       ok(!this.#confirmed.has(offset), `offset ${offset} was delivered after its acceptance was confirmed`)
-      ok(count <= this.#rules.deliveryLimit, `offset ${offset} was delivered ${count} times`)
+      const { excused } = this.#model.entry(offset)
+      this.seen.suspects += Number(excused >= 2)
+      ok(excused <= 2 && count - excused <= this.#rules.deliveryLimit, `offset ${offset} was delivered ${count} times`)
       this.seen.redelivered += Number(count > 1)
     }
     this.seen.isolated += Number(isIsolated)
@@ -127,6 +139,7 @@ class History {
           firstOffset: offset,
           lastOffset: offset + (isWrong ? random.below(3) : 0),
           type: random.pick(types),
+          deliveryCount: member === 'b' ? this.#model.entry(offset).count : undefined,
         })
     }
     if (acks.length > 0 && types.length > 1 && random.below(20) === 0)

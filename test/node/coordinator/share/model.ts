@@ -5,6 +5,8 @@ export type Status = 'available' | 'acquired' | 'acknowledged' | 'archiving' | '
 export interface Entry {
   status: Status
   count: number
+  excused: number
+  isShared?: boolean
   member?: string | undefined
   deadlineMs?: number
 }
@@ -35,25 +37,26 @@ export class Model {
   load(state): void {
     this.entries.clear()
     this.start = this.end = state.startOffset
-    for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of state.stateBatches) {
+    for (const { firstOffset, lastOffset, deliveryState, deliveryCount, excusedCount } of state.stateBatches) {
       const status = Object.keys(codes).find((name) => codes[name] === deliveryState) as Status
-      for (let offset = firstOffset; offset <= lastOffset; offset++) this.#set(offset, { status, count: deliveryCount })
+      for (let offset = firstOffset; offset <= lastOffset; offset++)
+        this.#set(offset, { status, count: deliveryCount, excused: excusedCount })
     }
     for (const name of Object.keys(this.counts)) this.counts[name] = state[name]
     this.#advance()
   }
 
   entry(offset: number): Entry {
-    return this.entries.get(offset) ?? { status: 'available', count: 0 }
+    return this.entries.get(offset) ?? { status: 'available', count: 0, excused: 0 }
   }
 
   /** The state that must be stored, with one batch for each offset. */
   stored() {
     const batches = []
     for (let offset = this.start; offset < this.end; offset++) {
-      const { status, count } = this.entry(offset)
+      const { status, count, excused } = this.entry(offset)
       const deliveryCount = status === 'acquired' ? count - 1 : count
-      if (codes[status] !== 0 || deliveryCount > 0) batches.push([offset, codes[status], deliveryCount])
+      if (codes[status] !== 0 || deliveryCount > 0) batches.push([offset, codes[status], deliveryCount, excused])
     }
     return { startOffset: this.start, batches, ...this.counts }
   }
@@ -66,7 +69,9 @@ export class Model {
 
   /** Walks through the batches offset by offset. Returns pairs of an offset and its delivery count. */
   acquire(member: string, request, nowMs: number): [number, number][] {
-    const { batches, from, isExact, hasOtherRecords } = request
+    const { batches, from, isExact, hasOtherRecords, isShared } = request
+    if (isShared && [...this.entries.values()].some(({ status, excused }) => status === 'available' && excused >= 2))
+      return []
     const windowEnd = Math.max(this.end, this.start + this.rules.maxLocks)
     const [taken, skipped]: [[number, number][], number[]] = [[], []]
     let [limit, isolatedUntil] = [request.maxRecords, -1]
@@ -99,8 +104,9 @@ export class Model {
       taken.push([offset, count + 1])
     }
     const deadlineMs = nowMs + this.rules.lockDurationMs
-    for (const [offset, count] of taken) this.#set(offset, { status: 'acquired', count, member, deadlineMs })
-    for (const offset of skipped) this.#set(offset, { status: 'archived', count: this.entry(offset).count })
+    for (const [offset, count] of taken)
+      this.#set(offset, { ...this.entry(offset), status: 'acquired', count, member, deadlineMs, isShared })
+    for (const offset of skipped) this.#set(offset, { ...this.entry(offset), status: 'archived' })
     this.#advance()
     return taken
   }
@@ -110,7 +116,8 @@ export class Model {
     const isSame = (other: number) =>
       other >= this.start &&
       this.entry(other).status === 'available' &&
-      this.entry(other).count === this.entry(offset).count
+      this.entry(other).count === this.entry(offset).count &&
+      this.entry(other).excused === this.entry(offset).excused
     let [first, last] = [offset, offset]
     while (isSame(first - 1)) first--
     while (isSame(last + 1)) last++
@@ -119,10 +126,12 @@ export class Model {
 
   acknowledge(member: string, acks, nowMs: number): string {
     const changes: [number, string][] = []
-    for (const { firstOffset, lastOffset, type } of acks) {
+    for (const { firstOffset, lastOffset, type, deliveryCount } of acks) {
+      if (deliveryCount !== undefined && firstOffset < this.start) return 'INVALID_RECORD_STATE'
       if (lastOffset >= this.end) return 'INVALID_REQUEST'
       for (let offset = Math.max(firstOffset, this.start); offset <= lastOffset; offset++) {
-        if (this.entry(offset).member !== member || changes.some(([other]) => other === offset))
+        const { member: holder, count } = this.entry(offset)
+        if (holder !== member || (deliveryCount ?? count) !== count || changes.some(([other]) => other === offset))
           return 'INVALID_RECORD_STATE'
         changes.push([offset, type])
       }
@@ -130,11 +139,12 @@ export class Model {
     for (const [offset, type] of changes) {
       const entry = this.entry(offset)
       if (type === 'renew') entry.deadlineMs = nowMs + this.rules.lockDurationMs
-      else if (type === 'release') this.#release(entry)
+      else if (type === 'release') this.#release(entry, entry.count - entry.excused)
       else
         this.#set(offset, {
           status: { accept: 'acknowledged', gap: 'archived', reject: 'archiving' }[type],
           count: entry.count,
+          excused: entry.excused,
         })
     }
     this.#advance()
@@ -142,8 +152,11 @@ export class Model {
   }
 
   releaseWhere(isAffected: (entry: Entry) => boolean): void {
-    for (const entry of this.entries.values())
-      if (entry.status === 'acquired' && isAffected(entry)) this.#release(entry)
+    for (const entry of this.entries.values()) {
+      if (entry.status !== 'acquired' || !isAffected(entry)) continue
+      if (entry.isShared) entry.excused++
+      this.#release(entry, entry.isShared ? 0 : entry.count)
+    }
   }
 
   archive(offset: number, outcome: 'deadLettered' | 'discarded'): void {
@@ -162,8 +175,8 @@ export class Model {
     this.#advance()
   }
 
-  #release(entry: Entry): void {
-    entry.status = entry.count >= this.rules.deliveryLimit ? 'archiving' : 'available'
+  #release(entry: Entry, attempts: number): void {
+    entry.status = attempts >= this.rules.deliveryLimit ? 'archiving' : 'available'
     entry.member = undefined
   }
 

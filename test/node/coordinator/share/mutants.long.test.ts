@@ -10,15 +10,33 @@ const [shard, state] = ['shard', 'share-state'].map((name) => `${core}/state/${n
 
 /** The name of each bug, its file, and the text that it replaces. */
 const bugs = [
-  ['a member can acknowledge the records of another', delivery, 'lock?.memberId !== memberId', 'lock === undefined'],
+  [
+    'a member can acknowledge the records of another',
+    delivery,
+    'range.lock?.memberId === memberId',
+    'range.lock !== undefined',
+  ],
   [
     'a released record is delivered beyond the limit',
     delivery,
-    'range.deliveryCount >= deliveryLimit',
-    'range.deliveryCount > deliveryLimit',
+    'attempts >= rules.deliveryLimit',
+    'attempts > rules.deliveryLimit',
   ],
-  ['a renewal does not extend the lock', delivery, '{ ...range, lock: renewed }', 'range'],
-  ['the end of a session releases the records of all members', delivery, 'lock.memberId === memberId', 'true'],
+  ['a renewal does not extend the lock', delivery, '{ ...lock, deadlineMs: nowMs + rules.lockDurationMs }', 'lock'],
+  [
+    'the end of a session releases the records of all members',
+    delivery,
+    '(lock) => lock.memberId === memberId',
+    '() => true',
+  ],
+  [
+    'a crash uses up the attempts of other records',
+    delivery,
+    'range.deliveryCount - range.excusedCount',
+    'range.deliveryCount',
+  ],
+  ['a suspect is delivered with other records', delivery, 'isShared && this.hasSuspect', 'false'],
+  ['a lost lock below the start offset is confirmed', delivery, 'deliveryCount !== undefined && ack', 'false && ack'],
   ['skipped offsets are not stored', delivery, 'plan.skipped.length > 0', 'false'],
   [
     'a record that is archived twice is counted twice',

@@ -3,9 +3,9 @@ import { unreachable } from '../../../../common/assert.ts'
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
 import type { Timer } from '../../timers.ts'
-import { noPartitions, type PartitionSet, partitionSet } from '../consumer/partition-set.ts'
+import { noPartitions, type PartitionSet } from '../consumer/partition-set.ts'
 import type { ExpiryBase, GroupKind } from '../group.ts'
-import type { CoordinatorRecord, ShareAssignment, ShareGroupRecord, ShareMember } from '../records.ts'
+import type { CoordinatorRecord, KnownTopic, ShareAssignment, ShareGroupRecord, ShareMember } from '../records.ts'
 import type { StateCreation } from './requests.ts'
 
 const noAssignment: ShareAssignment = { memberEpoch: 0, previousMemberEpoch: 0, assigned: noPartitions }
@@ -36,7 +36,7 @@ export class ShareGroup implements GroupKind {
   hashedVersion: number | undefined = undefined
   target: ShareTarget | undefined = undefined
   /** A partition is listed here before its state is created, so that deleting the group finds all its state. */
-  statePartitions: PartitionSet = noPartitions
+  knownTopics: readonly KnownTopic[] = []
   /** The status of the subscribed partitions' state in the share coordinator: unknown, complete, or being created. */
   stateCreation: 'unknown' | 'complete' | StateCreation = 'unknown'
 
@@ -74,7 +74,7 @@ export class ShareGroup implements GroupKind {
       case 'shareAssignment':
         return setOrDelete(this.#assignments, record.memberId, record.value)
       case 'sharePartitions':
-        this.statePartitions = partitionSet(record.value?.topics ?? [])
+        this.knownTopics = record.value?.topics ?? []
         return
       default:
         return unreachable(record)
@@ -95,7 +95,9 @@ export class ShareGroup implements GroupKind {
 
   /** The broker must delete the group's state in the share coordinator before it can delete the group. */
   checkDelete(): ErrorName {
-    return this.isEmpty && this.statePartitions.length === 0 ? 'NONE' : 'NON_EMPTY_GROUP'
+    return this.isEmpty && this.knownTopics.every(({ partitions }) => partitions.length === 0)
+      ? 'NONE'
+      : 'NON_EMPTY_GROUP'
   }
 
   isSubscribedTo(topic: string): boolean {

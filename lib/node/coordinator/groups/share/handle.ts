@@ -1,12 +1,13 @@
 /** Routes the requests for share groups. */
 import { unreachable } from '../../../../common/assert.ts'
 import { ApiError } from '../../../../common/errors.ts'
-import { difference, partitionSet, union } from '../consumer/partition-set.ts'
+import { partitionSet } from '../consumer/partition-set.ts'
 import type { Operation } from '../operation.ts'
 import type { Caller, GroupResponse } from '../requests.ts'
 import type { ShareGroup } from './group.ts'
 import { emptyHeartbeat, heartbeatShareGroup } from './heartbeat.ts'
-import { getOrCreateShareGroup, requireShareGroup, storeStatePartitions } from './membership.ts'
+import { addedPartitions, currentTopics, forgetTopics, rememberTopics } from './known-topics.ts'
+import { getOrCreateShareGroup, requireShareGroup } from './membership.ts'
 import type {
   DescribeShareGroupResponse,
   ShareGroupRequest,
@@ -15,7 +16,14 @@ import type {
 } from './requests.ts'
 
 const success: ShareResponse = { error: 'NONE', errorMessage: null }
-const noGroup = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, members: [], statePartitions: [] } as const
+const noGroup = {
+  groupState: '',
+  groupEpoch: 0,
+  assignmentEpoch: 0,
+  members: [],
+  statePartitions: [],
+  addedPartitions: [],
+} as const
 
 /** Returns the response to a request. An error is part of the response. */
 export function handleShareRequest(op: Operation, request: ShareGroupRequest, caller: Caller): GroupResponse {
@@ -39,7 +47,7 @@ function handle(op: Operation, request: ShareGroupRequest, caller: Caller): Grou
       return success
     }
     case 'describeShareGroup':
-      return describe(requireShareGroup(op, request.groupId))
+      return describe(op, requireShareGroup(op, request.groupId))
     case 'addSharePartitions':
     case 'removeSharePartitions':
       return changeStatePartitions(op, request)
@@ -48,14 +56,16 @@ function handle(op: Operation, request: ShareGroupRequest, caller: Caller): Grou
   }
 }
 
-function describe(group: ShareGroup): DescribeShareGroupResponse {
+function describe(op: Operation, group: ShareGroup): DescribeShareGroupResponse {
   const members = Array.from(group.members, ([memberId, member]) => {
     const { memberEpoch, assigned } = group.assignmentOf(memberId)
     return { ...member, memberId, memberEpoch, assignment: assigned }
   })
-  const { stateName: groupState, epoch: groupEpoch, statePartitions } = group
+  const { stateName: groupState, epoch: groupEpoch } = group
   const assignmentEpoch = group.target?.epoch ?? groupEpoch
-  return { ...success, groupState, groupEpoch, assignmentEpoch, members, statePartitions }
+  const topics = currentTopics(op, group)
+  const partitions = { statePartitions: partitionSet(topics), addedPartitions: addedPartitions(topics) }
+  return { ...success, groupState, groupEpoch, assignmentEpoch, members, ...partitions }
 }
 
 function changeStatePartitions(op: Operation, { kind, groupId, partitions }: StatePartitionsRequest): ShareResponse {
@@ -64,6 +74,11 @@ function changeStatePartitions(op: Operation, { kind, groupId, partitions }: Sta
   // A member may have joined while the state was being deleted. Its next heartbeat then creates the state again.
   if (!isAdded) group.stateCreation = 'unknown'
   if (!group.isEmpty) throw new ApiError('NON_EMPTY_GROUP', 'The group is not empty.')
-  storeStatePartitions(op, group, (isAdded ? union : difference)(group.statePartitions, partitionSet(partitions)))
+  const named = partitionSet(partitions).flatMap((topic) => {
+    const name = op.topics.topicName(topic.topicId)
+    return name === undefined ? [] : [[name, topic.partitions] as const]
+  })
+  if (isAdded) rememberTopics(op, group, new Map(named))
+  else forgetTopics(op, group, new Set(partitions.map(({ topicId }) => topicId)))
   return success
 }

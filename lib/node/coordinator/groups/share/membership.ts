@@ -1,10 +1,11 @@
 /** Keeps the epoch, the sessions and the partitions of a share group in line with its members and their topics. */
 import { ApiError } from '../../../../common/errors.ts'
 import { metadataHash } from '../consumer/group-epoch.ts'
-import { isSameSet, type PartitionSet, partitionSet, union } from '../consumer/partition-set.ts'
+import { partitionSet } from '../consumer/partition-set.ts'
 import type { Operation, ShardState } from '../operation.ts'
-import type { ShareGroupRecord, TopicPartitions } from '../records.ts'
+import type { ShareGroupRecord } from '../records.ts'
 import { ShareGroup } from './group.ts'
+import { addedPartitions, partitionsOf, rememberTopics } from './known-topics.ts'
 import type { StateCreation } from './requests.ts'
 
 /** Applies a record. After compaction, any record of a group may come first, so each of them can create the group. */
@@ -37,9 +38,14 @@ export function refreshEpoch(op: Operation, group: ShareGroup, change: 'members'
   if (change === 'unknown' && group.hashedVersion === op.topics.version) return
   const hash = metadataHash(group.subscribedTopics, op.topics)
   group.hashedVersion = op.topics.version
-  if (hash !== group.metadataHash) group.stateCreation = 'unknown'
-  else if (change === 'unknown') return
+  if (hash === group.metadataHash && change === 'unknown') return
+  // A subscription to a missing topic does not change the hash, but the group must remember the name.
+  if (hash !== group.metadataHash || knowsTooFewTopics(group)) group.stateCreation = 'unknown'
   op.apply({ kind: 'shareGroup', groupId: group.groupId, value: { epoch: group.epoch + 1, metadataHash: hash } })
+}
+
+function knowsTooFewTopics({ knownTopics, subscribedTopics }: ShareGroup): boolean {
+  return knownTopics.filter(({ topicName }) => subscribedTopics.has(topicName)).length < subscribedTopics.size
 }
 
 /** Starts a member's session, or extends it after a heartbeat. */
@@ -62,31 +68,11 @@ export function removeMember(op: Operation, group: ShareGroup, memberId: string)
 /** Returns the state that must be created before members can fetch, or undefined if all of it is known to exist. */
 export function pendingCreation(op: Operation, group: ShareGroup): StateCreation | undefined {
   if (group.stateCreation === 'unknown') {
-    const partitions = subscribedPartitions(op, group)
-    storeStatePartitions(op, group, union(group.statePartitions, partitions))
-    group.stateCreation = partitions.length === 0 ? 'complete' : { partitions }
+    const subscribed = new Map(Array.from(group.subscribedTopics, (name) => [name, partitionsOf(op, name)]))
+    rememberTopics(op, group, subscribed)
+    const topics = group.knownTopics.filter(({ topicName }) => subscribed.has(topicName))
+    const partitions = partitionSet(topics)
+    group.stateCreation = partitions.length === 0 ? 'complete' : { partitions, added: addedPartitions(topics) }
   }
   return group.stateCreation === 'complete' ? undefined : group.stateCreation
-}
-
-function subscribedPartitions({ topics }: Operation, group: ShareGroup): PartitionSet {
-  const subscribed: TopicPartitions[] = []
-  for (const name of group.subscribedTopics) {
-    const topicId = topics.topicId(name)
-    const partitions = Array.from({ length: topics.partitionCount(name) ?? 0 }, (_, partition) => partition)
-    if (topicId !== undefined) subscribed.push({ topicId, partitions })
-  }
-  return partitionSet(subscribed)
-}
-
-/**
- * Stores the partitions in which the group may have state. Deleted topics are omitted, as their state is deleted too.
- */
-export function storeStatePartitions(op: Operation, group: ShareGroup, partitions: PartitionSet): void {
-  const topics = partitions.flatMap((topic) => {
-    const topicName = op.topics.topicName(topic.topicId)
-    return topicName === undefined ? [] : [{ ...topic, topicName }]
-  })
-  if (!isSameSet(topics, group.statePartitions))
-    op.apply({ kind: 'sharePartitions', groupId: group.groupId, value: { topics } })
 }

@@ -25,6 +25,8 @@ export interface ShareHeartbeatRequest {
 /** Partitions whose state the broker must create in the share coordinator, unless the state exists already. */
 export interface StateCreation {
   readonly partitions: readonly TopicPartitions[]
+  /** The subset of `partitions` that starts at offset 0. */
+  readonly added: readonly TopicPartitions[]
 }
 
 export interface ShareHeartbeatResponse extends ShareResponse {
@@ -57,13 +59,19 @@ export interface DescribedShareMember extends ShareMember {
   readonly assignment: readonly TopicPartitions[]
 }
 
-export interface DescribeShareGroupResponse extends ShareResponse {
+/** The partitions of a share group. */
+export interface GroupPartitions {
+  /** The partitions in which the group may have state. */
+  readonly statePartitions: readonly TopicPartitions[]
+  /** The subset of `statePartitions` that starts at offset 0, even if no member has created its state yet. */
+  readonly addedPartitions: readonly TopicPartitions[]
+}
+
+export interface DescribeShareGroupResponse extends ShareResponse, GroupPartitions {
   readonly groupState: string
   readonly groupEpoch: number
   readonly assignmentEpoch: number
   readonly members: readonly DescribedShareMember[]
-  /** The partitions in which the group may have state. */
-  readonly statePartitions: readonly TopicPartitions[]
 }
 
 /**

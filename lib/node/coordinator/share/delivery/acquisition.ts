@@ -33,6 +33,8 @@ export interface AcquireRequest {
    * delivered alone, so they cannot be added to such a response.
    */
   readonly hasOtherRecords: boolean
+  /** True if the member processes other records at the same time, and can fetch a suspect on its own instead. */
+  readonly isShared: boolean
   /** The offset at which the read began. Offsets from there on that no batch covers were removed by compaction. */
   readonly from: Offset
   readonly batches: readonly LogBatch[]

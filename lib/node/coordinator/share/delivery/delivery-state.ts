@@ -6,10 +6,10 @@
  * and confirms an acknowledgement only after that write. Acquisitions are not stored, so a new leader delivers
  * unacknowledged records again.
  */
-import { unreachable } from '../../../../common/assert.ts'
+import { assert, unreachable } from '../../../../common/assert.ts'
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { Millis, Offset } from '../../../../common/ids.ts'
-import type { AcknowledgeType, UnacceptedCounts } from '../../../../common/share-groups.ts'
+import type { AcknowledgeType, FailureKind, UnacceptedCounts } from '../../../../common/share-groups.ts'
 import { appendBatch, deliveryStates, lengthOf } from '../state/share-state.ts'
 import type { OffsetRange, ShareProgress, StateBatch } from '../state/share-state.ts'
 import { type AcquireRequest, type Acquisition, type DeliveryRules, planAcquisition } from './acquisition.ts'
@@ -22,6 +22,24 @@ export interface Acknowledgement extends OffsetRange {
   readonly type: AcknowledgeType
   /** The member's reason for rejecting or releasing the records. */
   readonly reason?: string | undefined
+  /** The attempt that is acknowledged, if the member names it. The member must then still hold exactly this lock. */
+  readonly deliveryCount?: number | undefined
+}
+
+/** An attempt that did not succeed. */
+export interface FailedAttempt {
+  readonly kind: FailureKind
+  readonly offset: Offset
+  readonly deliveryCount: number
+  /** True if the member was processing other records too. */
+  readonly isShared: boolean
+  readonly reason: string | undefined
+}
+
+/** Receives the end of each attempt, for diagnosis. */
+export interface AttemptListener {
+  accepted(durationMs: Millis, nowMs: Millis): void
+  failed(attempt: FailedAttempt): void
 }
 
 /** Why an acknowledgement was refused. */
@@ -40,18 +58,36 @@ export interface ArchivingRange extends OffsetRange {
 const rejectedReason = 'Offset rejected by client.'
 const exhaustedReason = 'Offset delivery count exceeded the threshold.'
 
+const abandonedReasons = {
+  disconnected: 'The session of the last consumer ended.',
+  lockExpired: 'The lock of the last consumer expired.',
+} as const
+
+/**
+ * A record with this many excused attempts is a suspect, which is only delivered to a member that has no other records.
+ * One attempt is not enough, because every killed worker would then make the group process records one at a time.
+ */
+const maxExcusedAttempts = 2
+
+const noAcquisition: Acquisition = { acquired: [], skipped: [], isIsolated: false }
+
 /** The delivery state of one share partition. */
 export class DeliveryState {
   readonly #ranges: DeliveryRanges
+  readonly #listener: AttemptListener | undefined
   #counts: UnacceptedCounts
   #version = 0
 
   /** `stored.startOffset` must not be -1. */
-  constructor({ startOffset, stateBatches, deadLettered, discarded, expired }: ShareProgress) {
+  constructor(
+    { startOffset, stateBatches, deadLettered, discarded, expired }: ShareProgress,
+    listener?: AttemptListener,
+  ) {
+    this.#listener = listener
     this.#ranges = new DeliveryRanges(startOffset)
     this.#counts = { deadLettered, discarded, expired }
-    for (const { deliveryState, deliveryCount, ...offsets } of stateBatches)
-      this.#ranges.update(offsets, (range) => ({ ...range, deliveryState, deliveryCount }))
+    for (const { deliveryState, deliveryCount, excusedCount, ...offsets } of stateBatches)
+      this.#ranges.update(offsets, (range) => ({ ...range, deliveryState, deliveryCount, excusedCount }))
   }
 
   /** Increases whenever the result of `progress` may have changed. */
@@ -70,14 +106,26 @@ export class DeliveryState {
     return earliest === Infinity ? undefined : earliest
   }
 
+  /** The ranges that members hold. */
+  get heldRanges(): readonly (DeliveryRange & { readonly lock: Lock })[] {
+    return this.#ranges.list.filter((range): range is DeliveryRange & { lock: Lock } => range.lock !== undefined)
+  }
+
+  /** Whether a record is waiting that may have crashed its members. Until it is taken, shared fetches get nothing. */
+  get hasSuspect(): boolean {
+    return this.#ranges.list.some(
+      ({ deliveryState, excusedCount }) => excusedCount >= maxExcusedAttempts && deliveryState === available,
+    )
+  }
+
   /** Returns the state to store. An acquired record is stored as it was before its current delivery. */
   progress(): ShareProgress {
     const stateBatches: StateBatch[] = []
-    for (const { firstOffset, lastOffset, lock, ...range } of this.#ranges.list) {
+    for (const { firstOffset, lastOffset, lock, excusedCount, ...range } of this.#ranges.list) {
       const deliveryState = lock === undefined ? range.deliveryState : available
       const deliveryCount = range.deliveryCount - (lock === undefined ? 0 : 1)
       if (deliveryState !== available || deliveryCount > 0)
-        appendBatch(stateBatches, { firstOffset, lastOffset, deliveryState, deliveryCount })
+        appendBatch(stateBatches, { firstOffset, lastOffset, deliveryState, deliveryCount, excusedCount })
     }
     return { startOffset: this.#ranges.startOffset, stateBatches, ...this.#counts }
   }
@@ -91,8 +139,10 @@ export class DeliveryState {
 
   /** Acquires records for a member. */
   acquire(memberId: string, request: AcquireRequest, rules: DeliveryRules, nowMs: Millis): Acquisition {
+    const { isShared } = request
+    if (isShared && this.hasSuspect) return noAcquisition
     const plan = planAcquisition(this.#ranges, request, rules)
-    const lock = { memberId, deadlineMs: nowMs + rules.lockDurationMs }
+    const lock = { memberId, acquiredMs: nowMs, deadlineMs: nowMs + rules.lockDurationMs, isShared }
     for (const { deliveryCount, ...offsets } of plan.acquired)
       this.#ranges.update(offsets, (range) => ({ ...range, deliveryState: acquired, deliveryCount, lock }))
     for (const offsets of plan.skipped) this.#ranges.update(offsets, (range) => finished(range, archived))
@@ -111,8 +161,7 @@ export class DeliveryState {
       const refusal = this.#check(memberId, ack, acks[index - 1], rules)
       if (refusal !== undefined) return refusal
     }
-    const renewed = { memberId, deadlineMs: nowMs + rules.lockDurationMs }
-    for (const ack of acks) this.#ranges.update(ack, (range) => afterAcknowledgement(range, ack, rules, renewed))
+    for (const ack of acks) this.#ranges.update(ack, (range) => this.#afterAcknowledgement(range, ack, rules, nowMs))
     if (acks.some(({ type }) => type !== 'renew')) this.#version++
     return undefined
   }
@@ -123,33 +172,75 @@ export class DeliveryState {
     previous: OffsetRange | undefined,
     rules: DeliveryRules,
   ): Refusal | undefined {
-    // As in Kafka, offsets below the start offset are ignored: they are finished, or retention has removed them.
+    const error = 'INVALID_RECORD_STATE'
+    const notAcquired = { error, message: 'The offset cannot be acknowledged. The offset is not acquired.' } as const
+    const { deliveryCount } = ack
+    if (deliveryCount !== undefined && ack.firstOffset < this.#ranges.startOffset) return notAcquired
+    // As in Kafka, other offsets below the start offset are ignored: they are finished, or retention has removed them.
     if (ack.lastOffset < this.#ranges.startOffset) return undefined
     if (ack.lastOffset >= this.#ranges.endOffset)
       return { error: 'INVALID_REQUEST', message: `Offset ${ack.lastOffset} has not been delivered by this leader.` }
-    const error = 'INVALID_RECORD_STATE'
     if (ack.type === 'renew' && !rules.allowsRenewal)
       return { error, message: 'Locks cannot be renewed, because share.renew.acknowledge.enable is false.' }
     const isRepeated = previous !== undefined && previous.lastOffset >= ack.firstOffset
-    if (isRepeated || this.#ranges.overlapping(ack).some(({ lock }) => lock?.memberId !== memberId))
-      return { error, message: 'The offset cannot be acknowledged. The offset is not acquired.' }
-    return undefined
+    const isHeld = (range: DeliveryRange): boolean =>
+      range.lock?.memberId === memberId && (deliveryCount ?? range.deliveryCount) === range.deliveryCount
+    return isRepeated || !this.#ranges.overlapping(ack).every(isHeld) ? notAcquired : undefined
+  }
+
+  #afterAcknowledgement(
+    range: DeliveryRange,
+    ack: Acknowledgement,
+    rules: DeliveryRules,
+    nowMs: Millis,
+  ): DeliveryRange {
+    const { type, reason } = ack
+    const { lock } = range
+    assert(lock !== undefined, 'only acquired records are acknowledged')
+    switch (type) {
+      case 'accept':
+        this.#listener?.accepted(nowMs - lock.acquiredMs, nowMs)
+        return finished(range, acknowledged)
+      case 'gap':
+        return finished(range, archived)
+      case 'release':
+        this.#reportFailure('released', range, reason)
+        return released(range, range.deliveryCount - range.excusedCount, rules, reason)
+      case 'reject':
+        this.#reportFailure('rejected', range, reason)
+        return givenUp(range, rejectedReason, reason)
+      case 'renew':
+        return { ...range, lock: { ...lock, deadlineMs: nowMs + rules.lockDurationMs } }
+      default:
+        return unreachable(type)
+    }
+  }
+
+  #reportFailure(kind: FailureKind, { firstOffset, deliveryCount, lock }: DeliveryRange, reason?: string): void {
+    this.#listener?.failed({ kind, offset: firstOffset, deliveryCount, isShared: lock?.isShared === true, reason })
   }
 
   /** Releases the records of a member whose share session has ended. */
   releaseMember(memberId: string, rules: DeliveryRules): void {
-    this.#release((lock) => lock.memberId === memberId, rules, 'The session of the last consumer ended.')
+    this.#abandon((lock) => lock.memberId === memberId, rules, 'disconnected')
   }
 
   /** Releases the records whose locks have expired. */
   expireLocks(rules: DeliveryRules, nowMs: Millis): void {
-    this.#release((lock) => lock.deadlineMs <= nowMs, rules, 'The lock of the last consumer expired.')
+    this.#abandon((lock) => lock.deadlineMs <= nowMs, rules, 'lockExpired')
   }
 
-  #release(isAffected: (lock: Lock) => boolean, rules: DeliveryRules, reason: string): void {
-    const isReleased = ({ lock }: DeliveryRange): boolean => lock !== undefined && isAffected(lock)
-    if (!this.#ranges.list.some(isReleased)) return
-    this.#ranges.updateAll((range) => (isReleased(range) ? released(range, rules, reason) : range))
+  #abandon(isAffected: (lock: Lock) => boolean, rules: DeliveryRules, kind: keyof typeof abandonedReasons): void {
+    const isAbandoned = ({ lock }: DeliveryRange): boolean => lock !== undefined && isAffected(lock)
+    if (!this.#ranges.list.some(isAbandoned)) return
+    this.#ranges.updateAll((range) => {
+      if (!isAbandoned(range)) return range
+      this.#reportFailure(kind, range)
+      if (range.lock?.isShared === true)
+        return { ...range, deliveryState: available, lock: undefined, excusedCount: range.excusedCount + 1 }
+      // No other record can be the cause, so the excused attempts count after all.
+      return released(range, range.deliveryCount, rules, abandonedReasons[kind])
+    })
     this.#version++
   }
 
@@ -174,36 +265,16 @@ export class DeliveryState {
       }))
   }
 
-  /** Archives offsets from `archivingRanges`, and adds them to a count. */
-  archive(offsets: OffsetRange, outcome: 'deadLettered' | 'discarded'): void {
+  /** Archives offsets from `archivingRanges`, and adds them to a count. Returns how many were still waiting. */
+  archive(offsets: OffsetRange, outcome: keyof UnacceptedCounts): number {
+    const before = this.#counts[outcome]
     this.#ranges.update(offsets, (range) => {
       if (range.deliveryState !== archiving) return range
       this.#counts = { ...this.#counts, [outcome]: this.#counts[outcome] + lengthOf(range) }
       return finished(range, archived)
     })
     this.#version++
-  }
-}
-
-function afterAcknowledgement(
-  range: DeliveryRange,
-  { type, reason }: Acknowledgement,
-  rules: DeliveryRules,
-  renewed: Lock,
-): DeliveryRange {
-  switch (type) {
-    case 'accept':
-      return finished(range, acknowledged)
-    case 'gap':
-      return finished(range, archived)
-    case 'release':
-      return released(range, rules, reason)
-    case 'reject':
-      return givenUp(range, rejectedReason, reason)
-    case 'renew':
-      return { ...range, lock: renewed }
-    default:
-      return unreachable(type)
+    return this.#counts[outcome] - before
   }
 }
 
@@ -211,8 +282,13 @@ function finished(range: DeliveryRange, deliveryState: number): DeliveryRange {
   return { ...range, deliveryState, lock: undefined }
 }
 
-function released(range: DeliveryRange, { deliveryLimit }: DeliveryRules, detail: string | undefined): DeliveryRange {
-  if (range.deliveryCount >= deliveryLimit) return givenUp(range, exhaustedReason, detail)
+function released(
+  range: DeliveryRange,
+  attempts: number,
+  rules: DeliveryRules,
+  detail: string | undefined,
+): DeliveryRange {
+  if (attempts >= rules.deliveryLimit) return givenUp(range, exhaustedReason, detail)
   return { ...range, deliveryState: available, lock: undefined }
 }
 

@@ -2,10 +2,13 @@
 import type { Millis, Offset } from '../../../../common/ids.ts'
 import { deliveryStates, isFinished, lengthOf, type OffsetRange, type StateBatch } from '../state/share-state.ts'
 
-/** The acquisition lock of a member. All ranges that one request has acquired or renewed share one object. */
+/** The acquisition lock of a member. All ranges that one request has acquired share one object. */
 export interface Lock {
   readonly memberId: string
+  readonly acquiredMs: Millis
   readonly deadlineMs: Millis
+  /** True if the member has declared that it processes other records at the same time. */
+  readonly isShared: boolean
 }
 
 /** Consecutive offsets that are in the same state. */
@@ -21,7 +24,15 @@ export interface DeliveryRange extends StateBatch {
 /** Creates a range of offsets that have never been delivered. */
 export function undelivered(firstOffset: Offset, lastOffset: Offset): DeliveryRange {
   const deliveryState = deliveryStates.available
-  return { firstOffset, lastOffset, deliveryState, deliveryCount: 0, lock: undefined, reason: undefined }
+  return {
+    firstOffset,
+    lastOffset,
+    deliveryState,
+    deliveryCount: 0,
+    excusedCount: 0,
+    lock: undefined,
+    reason: undefined,
+  }
 }
 
 /** The ranges from the first unfinished offset up to the last offset that was delivered. */
@@ -120,6 +131,7 @@ function append(ranges: DeliveryRange[], range: DeliveryRange): void {
   const isContinued =
     last?.deliveryState === range.deliveryState &&
     last.deliveryCount === range.deliveryCount &&
+    last.excusedCount === range.excusedCount &&
     last.lock === range.lock &&
     last.reason === range.reason
   if (isContinued) ranges[ranges.length - 1] = { ...last, lastOffset: range.lastOffset }

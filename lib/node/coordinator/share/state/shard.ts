@@ -139,7 +139,7 @@ function areValid(batches: readonly StateBatch[]): boolean {
 
 function isSameState(a: ShareState, b: ShareState): boolean {
   const stateFields = ['leaderEpoch', 'startOffset', 'deadLettered', 'discarded', 'expired'] as const
-  const batchFields = ['firstOffset', 'lastOffset', 'deliveryState', 'deliveryCount'] as const
+  const batchFields = ['firstOffset', 'lastOffset', 'deliveryState', 'deliveryCount', 'excusedCount'] as const
   return (
     stateFields.every((field) => a[field] === b[field]) &&
     a.stateBatches.length === b.stateBatches.length &&

@@ -20,6 +20,11 @@ export interface OffsetRange {
 export interface StateBatch extends OffsetRange {
   readonly deliveryState: number
   readonly deliveryCount: number
+  /**
+   * The attempts that ended without an acknowledgement while the member was also processing other records. Any of these
+   * records may have crashed the member, so the attempts do not count against the delivery limit.
+   */
+  readonly excusedCount: number
 }
 
 /** The progress that the leader of a partition stores. */
@@ -88,10 +93,8 @@ function mergeBatches(left: readonly StateBatch[], right: readonly StateBatch[],
     const firstOffset = Math.max(position, Math.min(...candidates.map((batch) => batch.firstOffset)))
     const ends = candidates.map((batch) => (batch.firstOffset > firstOffset ? batch.firstOffset - 1 : batch.lastOffset))
     const lastOffset = Math.min(...ends)
-    const { deliveryState, deliveryCount } = candidates
-      .filter((batch) => batch.firstOffset <= firstOffset)
-      .reduce(later)
-    appendBatch(merged, { firstOffset, lastOffset, deliveryState, deliveryCount })
+    const batch = candidates.filter((candidate) => candidate.firstOffset <= firstOffset).reduce(later)
+    appendBatch(merged, { ...batch, firstOffset, lastOffset })
     position = lastOffset + 1
   }
 }
@@ -99,7 +102,11 @@ function mergeBatches(left: readonly StateBatch[], right: readonly StateBatch[],
 /** Returns the batch that is further along in the life of a record. */
 function later(a: StateBatch, b: StateBatch): StateBatch {
   const isDecided = (batch: StateBatch): number => Number(batch.deliveryState >= deliveryStates.acknowledged)
-  const order = isDecided(a) - isDecided(b) || a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState
+  const order =
+    isDecided(a) - isDecided(b) ||
+    a.deliveryCount - b.deliveryCount ||
+    a.deliveryState - b.deliveryState ||
+    a.excusedCount - b.excusedCount
   return order >= 0 ? a : b
 }
 
@@ -109,7 +116,8 @@ export function appendBatch(batches: StateBatch[], batch: StateBatch): void {
   const isContinued =
     last?.lastOffset === batch.firstOffset - 1 &&
     last.deliveryState === batch.deliveryState &&
-    last.deliveryCount === batch.deliveryCount
+    last.deliveryCount === batch.deliveryCount &&
+    last.excusedCount === batch.excusedCount
   if (isContinued) batches[batches.length - 1] = { ...last, lastOffset: batch.lastOffset }
   else batches.push(batch)
 }

@@ -4,6 +4,8 @@
  */
 import { ApiError, type ErrorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
+import { deadLetterOptInConfig, isCreatedForDeadLetters } from '../../../../config/dead-letter-topics.ts'
+import { brokerLayers, effectiveBrokerConfig } from '../../../../config/effective.ts'
 import {
   isManagedTopic,
   type ManagedTopic,
@@ -18,8 +20,6 @@ import { controllerTimeoutMs } from './controller-timeout.ts'
 
 /** The topic creation error, or undefined if the topic now exists. */
 type CreationError = ErrorName | undefined
-
-type TopicConfigs = Readonly<Record<string, string>>
 
 type CreationServices = Pick<Services, 'config' | 'quorum' | 'clock' | 'random' | 'logger'>
 
@@ -43,10 +43,10 @@ export class AutoCreation {
    * Creates topics with the default partition count and replication factor, or with the settings for internal topics.
    * Resolves with the errors by topic, and never rejects.
    */
-  async create(names: readonly string[], configs: TopicConfigs = {}): Promise<ReadonlyMap<string, ErrorName>> {
+  async create(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
     const fresh = names.filter((name) => !this.#pending.has(name))
     if (fresh.length > 0) {
-      const request = this.#createIfEnoughBrokers(fresh, configs)
+      const request = this.#createIfEnoughBrokers(fresh)
       request.catch((error: unknown) =>
         this.#services.logger.error({ err: error, topics: fresh }, 'unexpected error while creating topics'),
       )
@@ -69,15 +69,12 @@ export class AutoCreation {
     return errors
   }
 
-  async #createIfEnoughBrokers(
-    names: readonly string[],
-    configs: TopicConfigs,
-  ): Promise<ReadonlyMap<string, ErrorName>> {
+  async #createIfEnoughBrokers(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
     const early = names.filter((name) => isManagedTopic(name) && this.#awaitsBrokers(name))
-    if (early.length === 0) return this.#create(names, configs)
+    if (early.length === 0) return this.#create(names)
     const errors = new Map<string, ErrorName>(early.map((name) => [name, 'INVALID_REPLICATION_FACTOR']))
     const others = names.filter((name) => !errors.has(name))
-    if (others.length > 0) for (const [name, error] of await this.#create(others, configs)) errors.set(name, error)
+    if (others.length > 0) for (const [name, error] of await this.#create(others)) errors.set(name, error)
     return errors
   }
 
@@ -113,22 +110,25 @@ export class AutoCreation {
   }
 
   #topic(name: string): Omit<TopicToCreate, 'topicId'> {
-    if (!isManagedTopic(name)) return { name, ...topicDefaults(this.#services.config), assignments: [], configs: [] }
+    const { config, quorum } = this.#services
+    if (!isManagedTopic(name)) {
+      const broker = effectiveBrokerConfig(brokerLayers(quorum.image.configs, -1, config))
+      const configs = isCreatedForDeadLetters(name, quorum.image, broker)
+        ? [{ name: deadLetterOptInConfig, value: 'true' }]
+        : []
+      return { name, ...topicDefaults(config), assignments: [], configs }
+    }
     return {
       name,
       replicationFactor: this.#replicasOf(name),
       assignments: [],
-      ...initialSettings(name, this.#services.config),
+      ...initialSettings(name, config),
     }
   }
 
-  async #create(names: readonly string[], configs: TopicConfigs): Promise<ReadonlyMap<string, ErrorName>> {
+  async #create(names: readonly string[]): Promise<ReadonlyMap<string, ErrorName>> {
     const { quorum, random, logger } = this.#services
-    const added = Object.entries(configs).map(([name, value]) => ({ name, value }))
-    const topics = names.map((name): TopicToCreate => {
-      const topic = this.#topic(name)
-      return { ...topic, configs: [...topic.configs, ...added], topicId: random.uuid() }
-    })
+    const topics = names.map((name): TopicToCreate => ({ ...this.#topic(name), topicId: random.uuid() }))
     const errors = new Map<string, ErrorName>()
     try {
       const created = await quorum.request({ kind: 'createTopics', topics, validateOnly: false }, controllerTimeoutMs)

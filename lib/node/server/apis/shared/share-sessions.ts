@@ -62,7 +62,7 @@ function parseBatches(
 ): readonly Acknowledgement[] | Refusal {
   const invalid = (message: string): Refusal => ({ error: 'INVALID_REQUEST', message })
   const acks: Acknowledgement[] = []
-  for (const { firstOffset, lastOffset, acknowledgeTypes: codes, reason: fullReason } of batches) {
+  for (const { firstOffset, lastOffset, acknowledgeTypes: codes, reason: fullReason, deliveryCount } of batches) {
     if (lastOffset < firstOffset || firstOffset < (acks.at(-1)?.lastOffset ?? 0))
       return invalid('The acknowledged offsets must be in ascending order.')
     if (codes.length !== 1 && codes.length !== lastOffset - firstOffset + 1)
@@ -79,6 +79,7 @@ function parseBatches(
         lastOffset: to === codes.length ? lastOffset : firstOffset + to - 1,
         type,
         reason,
+        deliveryCount: deliveryCount < 0 ? undefined : deliveryCount,
       })
       from = to
     }
