@@ -107,7 +107,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/chaos': ['lib/common', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
-  'lib/tools/redrive': ['lib/common', 'lib/client', 'lib/tools/common'],
+  'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/web/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql', 'lib/platform/sandbox.ts'],
   'lib/tools/connect': [
     'lib/common',

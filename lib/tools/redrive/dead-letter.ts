@@ -3,8 +3,8 @@
  * write.
  */
 import type { ConsumedRecord } from '../../client/consumer/fetched-batches.ts'
-import type { Offset } from '../../common/ids.ts'
-import { deadLetterCopiedHeader, deadLetterHeaderPrefix } from '../../common/share-groups.ts'
+import type { Offset, TopicId } from '../../common/ids.ts'
+import { deadLetterCopiedHeader, deadLetterHeaderPrefix, deadLetterTopicIdHeader } from '../../common/share-groups.ts'
 
 type Headers = ConsumedRecord['headers']
 
@@ -12,6 +12,10 @@ type Headers = ConsumedRecord['headers']
 export interface DeadLetter {
   /** The original record's location, or undefined if the headers do not identify one. */
   readonly source: { readonly topic: string; readonly partition: number; readonly offset: Offset } | undefined
+  /** The id of the source topic. Only Samsa's share groups write it. */
+  readonly sourceTopicId?: TopicId | undefined
+  /** The group that gave up on the record, if the headers name one. */
+  readonly group?: string | undefined
   readonly reason: string | null
   /** The headers of the original record. */
   readonly headers: Headers
@@ -74,6 +78,8 @@ export function readDeadLetter({ headers }: Pick<ConsumedRecord, 'headers'>): De
   }
   return {
     source: source.topic === '' || source.partition < 0 || source.offset < 0 ? undefined : source,
+    sourceTopicId: convention === shareGroups ? valueOf(deadLetterTopicIdHeader)?.toString() : undefined,
+    group: (valueOf(`${convention.origin}group`) ?? valueOf(`${convention.origin}consumer-group`))?.toString(),
     reason: valueOf(convention.reason)?.toString() ?? null,
     headers: headers.filter(({ key }) => !convention.added.some((prefix) => key.startsWith(prefix))),
     isPartial: convention === shareGroups && valueOf(deadLetterCopiedHeader) === null,

@@ -1,4 +1,4 @@
-/** Reads single records from their source topics, for dead letters that do not contain a whole copy. */
+/** Reads single records by offset, such as the originals of dead letters that do not contain a whole copy. */
 import { scanRanges } from '../../client/admin/scan-ranges.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import {
@@ -8,7 +8,7 @@ import {
   type RecordChunk,
 } from '../../client/consumer/fetched-batches.ts'
 import { wholeRanges } from '../../client/consumer/ranges.ts'
-import { ResponseError } from '../../client/errors.ts'
+import { ResponseError, withOperation, withResource } from '../../client/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { DeadLetter } from './dead-letter.ts'
 
@@ -46,7 +46,7 @@ export class OriginalRecords {
     const scan = { topic, partition, from: offset, to: offset + 1, visit }
     const { failed, error } = await scanRanges(this.#cluster, [scan], this.#timeoutMs, 'readUncommitted')
     if (failed.size > 0 && error !== undefined && !(error instanceof ResponseError && goneErrors.has(error.error)))
-      throw error
+      throw withOperation('read', withResource(error, { topic }))
     return find()
   }
 }

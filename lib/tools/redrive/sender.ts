@@ -1,76 +1,131 @@
-/** Sends dead letters in transactions that also contain their ledger entries. */
-import type { Cluster } from '../../client/cluster.ts'
-import type { BatchingProducer } from '../../client/producer/producer.ts'
-import { TransactionalProducer } from '../../client/producer/transactional-producer.ts'
-import { groupByTopic } from '../../client/topic-partition.ts'
-import type { Millis } from '../../common/ids.ts'
-import type { Sendable } from './plan.ts'
-
-const transactionTimeoutMs: Millis = 60_000
-/** A transaction is committed when it reaches either of these limits. */
-const [maxRecords, maxBytes] = [1000, 8 * 1024 * 1024]
 /**
- * The request size limit is high, so that only the topic's `max.message.bytes` applies. The record has already been in
- * that topic, so it should fit.
+ * Sends each dead letter exactly once. The batches of a round are announced in the ledger before they are written, so
+ * after a failure the next run can find out which of them arrived, and write only the others.
  */
-const maxRequestBytes = 100 * 1024 * 1024
+import type { Cluster } from '../../client/cluster.ts'
+import { wholeRanges } from '../../client/consumer/ranges.ts'
+import { ResponseError } from '../../client/errors.ts'
+import type { ProducerIdentity } from '../../client/producer/batch-queue.ts'
+import { type NamedPartition, partitionKey } from '../../client/topic-partition.ts'
+import type { Millis } from '../../common/ids.ts'
+import { hasBatch, newProducer, writeBatch } from './batches.ts'
+import { exists, type Ledger } from './ledger.ts'
+import type { Planned, RedrivePlanner, Sendable } from './plan.ts'
 
-/** One run of a redrive. A newer run for the same ledger fences it. All methods throw KafkaError. */
+/** The limits of a round, and of one batch in it. */
+const [maxRecords, maxRoundBytes, maxBatchBytes] = [1000, 8 * 1024 * 1024, 512 * 1024]
+
+interface Batch extends NamedPartition {
+  readonly letters: Sendable[]
+  bytes: number
+}
+
+/** One run of a redrive. All methods throw KafkaError. */
 export class RedriveSender {
-  /** The number of dead letters whose transaction has been committed. */
-  sent = 0
-  readonly #transactions: TransactionalProducer
-  readonly #ledger: string
-  #pending: Sendable[] = []
-  #pendingBytes = 0
+  readonly #cluster: Cluster
+  readonly #ledger: Ledger
+  readonly #timeoutMs: Millis
+  readonly #onOutcome: (outcome: Planned) => void
+  readonly #batches = new Map<string, Batch>()
+  #records = 0
+  #bytes = 0
 
-  constructor(cluster: Cluster, ledger: string) {
-    this.#transactions = new TransactionalProducer(cluster, ledger, transactionTimeoutMs, { maxRequestBytes })
+  /** `onOutcome` receives each dead letter once it has been written or rejected. */
+  constructor(cluster: Cluster, ledger: Ledger, timeoutMs: Millis, onOutcome: (outcome: Planned) => void) {
+    this.#cluster = cluster
     this.#ledger = ledger
+    this.#timeoutMs = timeoutMs
+    this.#onOutcome = onOutcome
   }
 
-  /** Fences earlier runs and completes their transactions, so that the ledger can be read. */
-  takeOver(): Promise<void> {
-    return this.#transactions.initialize()
+  /** Completes the round that an earlier run has announced. Returns the number of dead letters that it wrote. */
+  async recover(planner: RedrivePlanner): Promise<number> {
+    const [cluster, timeoutMs, round] = [this.#cluster, this.#timeoutMs, this.#ledger.round]
+    if (round === undefined) return 0
+    let written = 0
+    for (const { entries, topicId, ...target } of round.batches) {
+      if (!(await exists(cluster, target.topic, timeoutMs)) || cluster.knownTopic(target.topic)?.id !== topicId)
+        continue
+      if (await hasBatch(cluster, target, round.producer, timeoutMs)) {
+        this.#ledger.add(entries)
+        continue
+      }
+      // The earlier run may still be alive, so its batch is written with the same producer id.
+      const letters = await planner.reread(entries)
+      const records = letters.map(({ content }) => content)
+      if (records.length === 0) continue
+      const problem = await writeBatch(cluster, { ...target, producer: round.producer }, records, timeoutMs)
+      if (problem !== undefined) continue
+      this.#ledger.add(letters.map(({ entry }) => entry))
+      written += letters.length
+    }
+    await this.#ledger.commit(undefined)
+    return written
   }
 
   async add(letter: Sendable): Promise<void> {
-    this.#pending.push(letter)
-    this.#pendingBytes += (letter.content.key?.length ?? 0) + (letter.content.value?.length ?? 0)
-    if (this.#pending.length >= maxRecords || this.#pendingBytes >= maxBytes) await this.flush()
+    const { key, value, headers } = letter.content
+    const parts = [key, value, ...headers.flatMap((header) => [header.key, header.value])]
+    const bytes = parts.reduce((sum, part) => sum + (part?.length ?? 0), 0)
+    const batchKey = partitionKey(letter.target)
+    const isBatchFull = (this.#batches.get(batchKey)?.bytes ?? -Infinity) + bytes > maxBatchBytes
+    if (isBatchFull || this.#records >= maxRecords || this.#bytes >= maxRoundBytes) await this.flush()
+    const batch = this.#batches.get(batchKey) ?? { ...letter.target, letters: [], bytes: 0 }
+    this.#batches.set(batchKey, batch)
+    batch.letters.push(letter)
+    batch.bytes += bytes
+    this.#bytes += bytes
+    this.#records++
   }
 
+  /** Writes the dead letters that have been added. */
   async flush(): Promise<void> {
-    const letters = this.#pending
-    this.#pending = []
-    this.#pendingBytes = 0
-    if (letters.length === 0) return
-    const producer = await this.#transactions.begin()
-    // Write the ledger entries first. If that fails, even read_uncommitted consumers see no redriven records.
-    const entries = letters.map(({ entry }) => ({ key: Buffer.from(entry.key), value: Buffer.from(entry.value) }))
-    await producer.sendAll(this.#ledger, entries)
-    await sendLetters(producer, letters)
-    await this.#transactions.commit()
-    this.sent += letters.length
+    const batches = [...this.#batches.values()]
+    this.#batches.clear()
+    this.#records = this.#bytes = 0
+    if (batches.length > 0) await this.#sendRound(batches)
   }
 
-  /** Aborts the open transaction, if there is one. */
-  close(): Promise<void> {
-    return this.#transactions.close()
+  async #sendRound(batches: readonly Omit<Batch, 'bytes'>[]): Promise<void> {
+    const producer = await this.#announce(batches)
+    const results = await Promise.allSettled(
+      batches.map(async ({ letters, ...target }) => {
+        const records = letters.map(({ content }) => content)
+        const problem = await writeBatch(this.#cluster, { ...target, producer }, records, this.#timeoutMs)
+        if (problem !== undefined) return [{ target, letters, problem }]
+        this.#ledger.add(letters.map(({ entry }) => entry))
+        for (const letter of letters) this.#onOutcome(letter)
+        return []
+      }),
+    )
+    const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []))
+    // After any other error, a batch may have been written, so the round must stay in the ledger.
+    if (errors.length > 0 && errors.every(isDenial)) await this.#ledger.commit(undefined)
+    if (errors.length > 0) throw errors[0]
+    for (const { target, letters, problem } of results.flatMap((result) => ('value' in result ? result.value : []))) {
+      const [first, middle] = [letters[0], letters.length >> 1]
+      if (first !== undefined && middle === 0) this.#onOutcome({ ...first, outcome: 'impossible', problem })
+      else
+        for (const half of [letters.slice(0, middle), letters.slice(middle)])
+          await this.#sendRound([{ ...target, letters: half }])
+    }
+  }
+
+  async #announce(batches: readonly Omit<Batch, 'bytes'>[]): Promise<ProducerIdentity> {
+    const ranges = await wholeRanges(this.#cluster, batches, this.#timeoutMs, 'readUncommitted')
+    const producer = await newProducer(this.#cluster, this.#timeoutMs)
+    const announced = batches.map(({ topic, partition, letters }, index) => ({
+      topic,
+      topicId: this.#cluster.knownTopic(topic)?.id ?? '',
+      partition,
+      from: ranges[index]?.to ?? 0,
+      entries: letters.map(({ entry }) => entry),
+    }))
+    await this.#ledger.commit({ producer, batches: announced })
+    return producer
   }
 }
 
-/**
- * Sends dead letters with the current time as their timestamp, because retention could otherwise delete them
- * immediately.
- */
-async function sendLetters(producer: BatchingProducer, letters: readonly Sendable[]): Promise<void> {
-  const records = letters.map(({ target: { topic, partition }, content: { key, value, headers } }) => ({
-    topic,
-    key,
-    value,
-    headers,
-    ...(partition !== undefined && { partition }),
-  }))
-  for (const [topic, ofTopic] of groupByTopic(records)) await producer.sendAll(topic, ofTopic)
+function isDenial(error: unknown): boolean {
+  return error instanceof ResponseError && error.error === 'TOPIC_AUTHORIZATION_FAILED'
 }

@@ -9,6 +9,7 @@ export const declareRedrive = (program: CliCommand) =>
     .argument('<topic>', 'name of the dead-letter topic')
     .option('--where <condition>', 'only dead letters that meet this SQL condition, as in "samsa sql"')
     .option('--reason <text>', 'only dead letters whose error message contains this text (case-insensitive)')
+    .option('--group <group>', 'only dead letters of this group')
     .option('--to <topic>', 'send to this topic instead of the source topics')
     .option('--execute', 'send the letters')
     .dryRunOption('only show the dead letters (the default)')

@@ -1,12 +1,13 @@
 /** `samsa redrive`: previews the dead letters of a topic, and sends them back with `--execute`. */
 import type { RedriveFlags } from './flags.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
+import { wholeRanges } from '../../../client/consumer/ranges.ts'
 import { plural } from '../../../common/quantities.ts'
 import { recordCondition, type RecordCondition } from '../../../sql/record-condition.ts'
 import { SqlError } from '../../../sql/syntax.ts'
 import { existingTopics } from '../../common/existing-topics.ts'
 import { exit, failureOf, usageFailure } from '../../common/failure.ts'
-import { createLedger, exists, ledgerTopic, readLedger } from '../../redrive/ledger.ts'
+import { Ledger } from '../../redrive/ledger.ts'
 import { RedrivePlanner, type Selection } from '../../redrive/plan.ts'
 import { RedriveSender } from '../../redrive/sender.ts'
 import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
@@ -23,7 +24,8 @@ export async function redrive(topic: string, flags: RedriveFlags): Promise<numbe
   const wanted = flags.reason?.toLowerCase()
   const selection: Selection = {
     to: flags.to,
-    matches: (record, chunk, { reason }) =>
+    matches: (record, chunk, { reason, group }) =>
+      (flags.group === undefined || flags.group === group) &&
       (wanted === undefined || reason?.toLowerCase().includes(wanted) === true) &&
       (condition?.isMet(record, chunk) ?? true),
   }
@@ -62,31 +64,38 @@ async function run(
   report: RedriveReport,
   timeoutMs: number,
 ): Promise<boolean> {
-  const ledger = ledgerTopic(topic.name)
-  const sender = isExecuted ? new RedriveSender(cluster, ledger) : undefined
+  const ledger = new Ledger(cluster, topic.name, timeoutMs)
+  const planner = new RedrivePlanner(cluster, topic, selection, ledger, timeoutMs)
+  const sender = new RedriveSender(cluster, ledger, timeoutMs, (outcome) => report.add(outcome))
   const progress = new Progress()
   const interrupted = onInterrupt(() => undefined, ['SIGINT', 'SIGTERM'])
   try {
-    if (sender !== undefined) await createLedger(cluster, ledger, timeoutMs)
-    await sender?.takeOver()
-    const hasLedger = sender !== undefined || (await exists(cluster, ledger, timeoutMs))
-    const sent = hasLedger ? await readLedger(cluster, ledger, timeoutMs) : new Set<string>()
-    for await (const planned of new RedrivePlanner(cluster, topic, selection, sent, timeoutMs).letters()) {
+    await (isExecuted ? ledger.takeOver() : ledger.peek())
+    const recovered = isExecuted ? await sender.recover(planner) : 0
+    if (recovered > 0) say(`Sent ${plural(recovered, 'dead letter')} that an interrupted run had left unsent.`)
+    const partitions = topic.partitions.map(({ partition }) => ({ topic: topic.name, partition }))
+    const ranges = await wholeRanges(cluster, partitions, timeoutMs)
+    for await (const planned of planner.letters(ranges)) {
       if (interrupted.happened()) break
-      report.add(planned)
-      if (planned.outcome === 'send') await sender?.add(planned)
+      if (planned.outcome === 'send' && isExecuted) await sender.add(planned)
+      else report.add(planned)
       progress.show(() => `${plural(report.total, 'letter')} read`)
     }
-    await sender?.flush()
+    if (!isExecuted) return !interrupted.happened()
+    await sender.flush()
+    // A duplicate needs its own entry, because it may outlive the dead letter that was sent.
+    ledger.add(planner.duplicates.filter(({ value }) => ledger.hasRecord(value)))
+    ledger.prune(topic.id, ranges)
+    await ledger.commit(undefined)
     return !interrupted.happened()
   } catch (error) {
     const failure = failureOf(error)
-    if (sender === undefined) throw failure
-    const resume = `${plural(sender.sent, 'dead letter')} had been sent. Run the command again to send the rest.`
+    if (!isExecuted) throw failure
+    const resume = `${plural(report.counts.send, 'dead letter')} had been sent. Run the command again to send the rest.`
     throw failure.with({ advice: [failure.advice ?? [], resume].flat().join(' ') })
   } finally {
     progress.clear()
     interrupted.removeListeners()
-    await sender?.close()
+    await ledger.close()
   }
 }
