@@ -1,9 +1,12 @@
 /** Explains why a group's lag is unknown, or why its members are blocked. */
 import type { Millis } from '../../common/ids.ts'
+import { addTo } from '../../common/lists.ts'
+import { plural } from '../../common/quantities.ts'
 import type { Cluster } from '../cluster.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import type { GroupLag, PartitionLag } from './lag.ts'
 import { heldOffsets, type HeldOffsets, holdText, openOffsetTransactions } from './offset-holders.ts'
+import { totalInFlight } from './share-groups.ts'
 
 /** An explanation and the partitions that it applies to. */
 export interface LagReason {
@@ -24,7 +27,8 @@ export async function lagReasons(
   cluster: Cluster,
   groups: readonly GroupLag[],
 ): Promise<ReadonlyMap<string, readonly LagReason[]>> {
-  const lagging = groups.filter(({ partitions }) => partitions.length === 0 || partitions.some(({ lag }) => lag !== 0))
+  const isRemarkable = ({ lag, activity }: PartitionLag): boolean => lag !== 0 || Boolean(activity?.deadLetterProblem)
+  const lagging = groups.filter(({ partitions }) => partitions.length === 0 || partitions.some(isRemarkable))
   if (lagging.length === 0) return new Map()
   const open = await openOffsetTransactions(cluster, maxWaitMs).catch(() => [])
   const missing = await missingTopics(cluster, lagging).catch(() => new Set<string>())
@@ -37,6 +41,7 @@ export async function lagReasons(
       ? undefined
       : await heldOffsets(cluster, open, group.groupId, unread, maxWaitMs).catch(() => undefined)
     const reasons = [
+      ...deadLetterReasons(partitions),
       ...transactionReasons(held, unread, cluster.deps.clock.now()),
       ...otherReasons(held, unread, missing, notStarted),
     ]
@@ -58,6 +63,17 @@ async function missingTopics(cluster: Cluster, groups: readonly GroupLag[]): Pro
   if (withoutEnd.length === 0) return new Set()
   const { topics } = await cluster.metadata([...new Set(withoutEnd.map(({ topic }) => topic))])
   return new Set(topics.flatMap(({ name, error }) => (error === 'UNKNOWN_TOPIC_OR_PARTITION' ? [name] : [])))
+}
+
+function deadLetterReasons(all: readonly PartitionLag[]): readonly LagReason[] {
+  const byMessage = new Map<string, PartitionLag[]>()
+  for (const entry of all)
+    if (entry.activity?.deadLetterProblem) addTo(byMessage, entry.activity.deadLetterProblem.message, entry)
+  return Array.from(byMessage, ([advice, partitions]) => {
+    const kept = totalInFlight(partitions)?.awaitingDeadLetter ?? 0
+    const consequence = kept === 0 ? '' : `, so the group is keeping ${plural(kept, 'failed record')}`
+    return { partitions, text: `dead letters cannot be written${consequence}`, advice }
+  })
 }
 
 function transactionReasons(

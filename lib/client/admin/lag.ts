@@ -3,8 +3,9 @@
  * receive. The lag is therefore 0 if only transaction markers, aborted records, or gaps left by compaction and
  * retention remain. The lag of a share group comes from the broker, and is the number of offsets that are not finished.
  */
+import { assert } from '../../common/assert.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
-import type { UnacceptedCounts } from '../../common/share-groups.ts'
+import type { DeliveryActivity, UnacceptedCounts } from '../../common/share-groups.ts'
 import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
@@ -25,6 +26,8 @@ export interface PartitionLag extends PartitionBounds {
   readonly member: GroupMember | undefined
   /** Set only for share groups, and null if the cluster does not count these records. */
   readonly unaccepted?: UnacceptedCounts | null
+  /** Set only for share groups, and null if the leader has not reported it. */
+  readonly activity?: DeliveryActivity | null
 }
 
 /** A group with all partitions that it reads or has offsets for. */
@@ -68,6 +71,19 @@ export async function groupLags(
       ? { name: state.name, result: lagOf(state.result, boundsByKey, readable) }
       : { name: state.name, error: state.error },
   )
+}
+
+/** Returns the lag of one group. Throws ResponseError and ClientError. */
+export async function groupLag(
+  cluster: Cluster,
+  groupId: string,
+  timeoutMs: Millis,
+  ends?: ReadableEnds,
+): Promise<GroupLag> {
+  const [outcome] = await groupLags(cluster, [groupId], timeoutMs, ends)
+  assert(outcome !== undefined, 'each group has an outcome')
+  if (outcome.error !== undefined) throw outcome.error
+  return outcome.result
 }
 
 async function readGroup(cluster: Cluster, groupId: string, timeoutMs: Millis): Promise<GroupState> {
@@ -139,8 +155,8 @@ function lagOf(
       const key = partitionKey(partition)
       const { start = null, end = null } = bounds.get(key) ?? {}
       if (group.type === 'share') {
-        const { startOffset = null, lag = null, unaccepted = null } = shareOffsets.get(key) ?? {}
-        return { ...partition, start, end, committed: startOffset, lag, member: readers.get(key), unaccepted }
+        const { startOffset = null, lag = null, unaccepted = null, activity = null } = shareOffsets.get(key) ?? {}
+        return { ...partition, start, end, committed: startOffset, lag, member: readers.get(key), unaccepted, activity }
       }
       const offset = offsets.get(key) ?? null
       return {

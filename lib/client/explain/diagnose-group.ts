@@ -44,7 +44,7 @@ export function diagnoseGroup(evidence: GroupEvidence): Diagnosis {
       group = caseOf(open)
     }
   }
-  verdicts.sort((a, b) => severity[a.health] - severity[b.health])
+  verdicts.sort(mostSevereFirst)
   const isHealthy = verdicts.every(({ health }) => health === 'healthy')
   const isCertain = verdicts.some(({ health, isProvisional }) => health === 'unhealthy' && isProvisional !== true)
   // Observation stops at the first confirmed problem. Omit the other verdicts in that case if they are still
@@ -54,6 +54,11 @@ export function diagnoseGroup(evidence: GroupEvidence): Diagnosis {
     findings: [...(isHealthy ? [healthy(group)] : []), ...shown].map(findingOf),
     isProvisional: !isCertain && verdicts.some(({ isProvisional }) => isProvisional),
   }
+}
+
+/** Orders verdicts by their health. */
+export function mostSevereFirst(a: Verdict, b: Verdict): number {
+  return severity[a.health] - severity[b.health]
 }
 
 /** Converts a verdict to a finding, in which all lists are present. */

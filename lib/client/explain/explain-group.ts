@@ -1,15 +1,18 @@
 /** Diagnoses why a consumer group is stuck, on any Kafka cluster, by watching it until the evidence is conclusive. */
 import type { Millis } from '../../common/ids.ts'
 import { describeGroup } from '../admin/groups.ts'
-import type { Cluster } from '../cluster.ts'
+import { groupLag } from '../admin/lag.ts'
+import { unreadPositions, UnreadTimes } from '../admin/unread-times.ts'
+import { Cluster } from '../cluster.ts'
 import { ResponseError } from '../errors.ts'
 import { clientActivity } from './client-activity.ts'
 import { diagnoseGroup, findingOf } from './diagnose-group.ts'
 import type { Finding } from './finding.ts'
 import type { GroupEvidence } from './group-evidence.ts'
 import { GroupObserver } from './group-observer.ts'
+import { nextProgress, rateFindings, rateGroup, type Rating } from './group-status.ts'
 import { refusalVerdict } from './rules/waiting.ts'
-import { explainShareGroup } from './share-group.ts'
+import { diagnoseShareGroup } from './share-group.ts'
 
 /** The longest time for which a group is watched. It exceeds the commit interval of Kafka Streams, 30 seconds. */
 export const maxWatchMs: Millis = 40_000
@@ -27,10 +30,31 @@ export async function explainGroup(
 ): Promise<readonly Finding[]> {
   try {
     const group = await describeGroup(cluster, groupId, timeoutMs)
-    if (group.type === 'share') return await explainShareGroup(cluster, group, timeoutMs)
+    if (group.type === 'share') return diagnoseShareGroup(await groupLag(cluster, groupId, timeoutMs))
     return diagnoseGroup(await watchGroup(cluster, groupId, timeoutMs, onWatch)).findings
   } catch (error) {
     return [await explainMissingGroup(cluster, groupId, error)]
+  }
+}
+
+/** Like `explainGroup`, but also returns the status of the group. */
+export async function assessGroup(
+  cluster: Cluster,
+  groupId: string,
+  timeoutMs: Millis,
+  onWatch?: () => void,
+): Promise<Rating & { readonly findings: readonly Finding[] }> {
+  const findings = await explainGroup(cluster, groupId, timeoutMs, onWatch)
+  // A group whose clients are denied access may not exist, and then has no lag to read.
+  const problem = rateFindings(findings)
+  if (problem !== undefined) return { ...problem, findings }
+  const lag = await groupLag(cluster, groupId, timeoutMs)
+  const times = new UnreadTimes(() => new Cluster(cluster.options, cluster.deps))
+  await times.find(unreadPositions(lag.partitions))
+  const now = cluster.deps.clock.now()
+  return {
+    ...rateGroup(lag, nextProgress(undefined, lag, now), times.lagMsOf(lag.partitions, now), now, findings),
+    findings,
   }
 }
 

@@ -34,6 +34,9 @@ export type Cause =
   | 'began at the end'
   | 'scheduled job'
   | 'records not accepted'
+  | 'dead letters blocked'
+  | 'dead letters rising'
+  | 'handler stuck'
   | 'undetermined'
   | 'none'
 

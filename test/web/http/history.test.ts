@@ -1,7 +1,7 @@
 /** Tests the recorded history of traffic and lag, and the status that is derived from repeated lag readings. */
 import t from 'tap'
 import { historyMs } from '../../../lib/common/traffic.ts'
-import { nextProgress, rateGroup } from '../../../lib/web/http/live/group-status.ts'
+import { nextProgress, rateGroup } from '../../../lib/client/explain/group-status.ts'
 import { LagHistory } from '../../../lib/web/http/live/lag-history.ts'
 import { TrafficHistory } from '../../../lib/node/server/monitoring/traffic-history.ts'
 import { assertMatch } from '../../support/assertions.ts'

@@ -171,6 +171,18 @@ async function shareGroup(t, { page, url, ask, bootstrapServers }): Promise<void
         `samsa_share_group_unaccepted_records_total{consumergroup="workers",topic="jobs",partition="0",outcome="${outcome}"} ${value}`,
     ),
   )
+  await admin.alterConfigs({ type: 'topic', name: 'dlq.workers' }, { 'errors.deadletterqueue.group.enable': 'false' })
+  await page.getByText('workers cannot write dead letters.').waitFor()
+  await ask('POST', '/topics/jobs/records', 'kept')
+  await page.getByText('workers cannot write dead letters, and is keeping 1 failed record.').waitFor()
+  await page.getByText('Unhealthy').waitFor()
+  const blocked = await Promise.all(nodes.map(async ({ page: own }) => (await askAt(own)('GET', '/metrics')).text))
+  t.strictSame(blocked.join('').match(/^samsa_share_group_blocked_dead_letters.*/gm), [
+    'samsa_share_group_blocked_dead_letters{consumergroup="workers",topic="jobs",partition="0",cause="config"} 1',
+  ])
+  const { groups } = (await ask('GET', '/api/lags')).json
+  t.equal(groups.find(({ group }) => group === 'workers').status, 'unhealthy')
+  await admin.alterConfigs({ type: 'topic', name: 'dlq.workers' }, { 'errors.deadletterqueue.group.enable': 'true' })
 }
 
 async function schemas(t, { page, url, ask, cli }): Promise<void> {

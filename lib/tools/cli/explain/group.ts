@@ -1,6 +1,7 @@
 /** `samsa explain group`: prints why a consumer group is stuck, and the commands that can fix it. */
-import { explainGroup, maxWatchMs } from '../../../client/explain/explain-group.ts'
+import { assessGroup, maxWatchMs } from '../../../client/explain/explain-group.ts'
 import type { Finding } from '../../../client/explain/finding.ts'
+import { statusLabels } from '../../../client/explain/status-names.ts'
 import { duration } from '../../../common/quantities.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { groupFailure } from '../shared/group-failure.ts'
@@ -11,11 +12,15 @@ import { withCluster } from '../shared/with-cluster.ts'
 export async function explainGroupCommand(groupId: string, flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const onWatch = (): void => say(`Watching ${groupId} for up to ${duration(maxWatchMs)} …`)
-    const findings = await explainGroup(cluster, groupId, timeoutMs, onWatch).catch((error: unknown) => {
-      throw groupFailure(error, groupId)
-    })
-    if (flags.json === true) return printJson({ group: groupId, health: findings[0]?.health, findings })
-    print(findings.map(findingText).join('\n\n'))
+    const { status, cause, findings } = await assessGroup(cluster, groupId, timeoutMs, onWatch).catch(
+      (error: unknown) => {
+        throw groupFailure(error, groupId)
+      },
+    )
+    if (flags.json === true) return printJson({ group: groupId, status, health: findings[0]?.health, findings })
+    const isRepeated = cause === '' || findings.some(({ sentences }) => sentences[0] === cause)
+    const statusLine = `Status: ${statusLabels[status]}.${isRepeated ? '' : ` ${cause}`}`
+    print([...findings.map(findingText), statusLine].join('\n\n'))
   })
 }
 

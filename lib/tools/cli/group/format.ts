@@ -2,7 +2,7 @@
 import type { GroupDescription, GroupMember } from '../../../client/admin/groups.ts'
 import { type GroupLag, type PartitionLag, totalLag } from '../../../client/admin/lag.ts'
 import { type LagReason, reasonOf } from '../../../client/admin/lag-reasons.ts'
-import { totalUnaccepted } from '../../../client/admin/share-groups.ts'
+import { totalInFlight, totalUnaccepted } from '../../../client/admin/share-groups.ts'
 import { groupByTopic } from '../../../client/topic-partition.ts'
 import { count, plural, ranges } from '../../../common/quantities.ts'
 import { styled } from '../shared/output.ts'
@@ -37,6 +37,7 @@ export function lagJson(partitionLag: PartitionLag, reasons: readonly LagReason[
     reason: reasonOf(reasons, partitionLag),
     ...reader,
     ...unaccepted,
+    ...totalInFlight([partitionLag]),
   }
 }
 
@@ -56,13 +57,13 @@ export function groupLine({ group, partitions }: GroupLag): string {
   return `${styled(groupId, 'bold')}  ${parts.join(', ')}`
 }
 
-/** The headings of `unacceptedCells`. */
-export const unacceptedHeadings = ['DEAD LETTERS', 'DISCARDED', 'EXPIRED']
+/** The headings of `shareCells`. */
+export const shareHeadings = ['IN PROGRESS', 'DEAD LETTERS', 'DISCARDED', 'EXPIRED']
 
-/** Formats the numbers of records that a share group has not accepted. */
-export function unacceptedCells(partitions: readonly PartitionLag[]): readonly (string | number)[] {
+/** Formats the numbers of records that a share group is processing or has not accepted. */
+export function shareCells(partitions: readonly PartitionLag[]): readonly (string | number)[] {
   const { deadLettered = '?', discarded = '?', expired = '?' } = totalUnaccepted(partitions) ?? {}
-  return [deadLettered, discarded, expired]
+  return [totalInFlight(partitions)?.inProgress ?? '?', deadLettered, discarded, expired]
 }
 
 /** Formats the notes below a lag table, which explain why a lag is unknown or why members are blocked. */

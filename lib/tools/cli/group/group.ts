@@ -3,7 +3,7 @@ import type { GroupListFlags } from './flags.ts'
 import { describeGroups, type GroupMember, listGroups } from '../../../client/admin/groups.ts'
 import { type GroupLag, groupLags, totalLag } from '../../../client/admin/lag.ts'
 import { type LagReason, lagReasons } from '../../../client/admin/lag-reasons.ts'
-import { totalUnaccepted } from '../../../client/admin/share-groups.ts'
+import { totalInFlight, totalUnaccepted } from '../../../client/admin/share-groups.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { groupFailure } from '../shared/group-failure.ts'
 import {
@@ -13,9 +13,9 @@ import {
   memberJson,
   partitionsText,
   reasonLines,
+  shareCells,
+  shareHeadings,
   stateText,
-  unacceptedCells,
-  unacceptedHeadings,
 } from './format.ts'
 import type { ClientFlags } from '../shared/base-command.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
@@ -97,13 +97,13 @@ function describedText(entry: GroupLag): string {
   return [
     groupLine(entry),
     table(
-      ['TOPIC', 'PARTITIONS', 'ASSIGNED', 'LAG', ...(isShare ? unacceptedHeadings : [])],
+      ['TOPIC', 'PARTITIONS', 'ASSIGNED', 'LAG', ...(isShare ? shareHeadings : [])],
       topics.map(({ topic, partitions, assigned, lag }) => [
         topic,
         partitions,
         assigned,
         lag ?? '?',
-        ...(isShare ? unacceptedCells(inTopic(entry, topic)) : []),
+        ...(isShare ? shareCells(inTopic(entry, topic)) : []),
       ]),
     ),
   ].join('\n')
@@ -111,8 +111,17 @@ function describedText(entry: GroupLag): string {
 
 function byTopic(group: GroupLag) {
   return lagRows(group).flatMap(({ topic, partitions, read, lag }) =>
-    topic === null ? [] : [{ topic, partitions, assigned: read, lag, ...totalUnaccepted(inTopic(group, topic)) }],
+    topic === null ? [] : [{ topic, partitions, assigned: read, lag, ...shareJson(inTopic(group, topic)) }],
   )
+}
+
+function shareJson(partitions: GroupLag['partitions']) {
+  const inFlight = totalInFlight(partitions)
+  const [problem] = partitions.flatMap(({ activity }) => activity?.deadLetterProblem ?? [])
+  return {
+    ...totalUnaccepted(partitions),
+    ...(inFlight && { ...inFlight, deadLetterProblem: problem?.message ?? null }),
+  }
 }
 
 function inTopic({ partitions }: GroupLag, topic: string): GroupLag['partitions'] {
@@ -123,9 +132,9 @@ function inTopic({ partitions }: GroupLag, topic: string): GroupLag['partitions'
 function shareLagTable({ partitions }: GroupLag): string {
   const rows = partitions.map((entry) => {
     const { topic, partition, committed, end, lag } = entry
-    return [topic, partition, committed ?? '-', end ?? '?', lag ?? '-', ...unacceptedCells([entry])]
+    return [topic, partition, committed ?? '-', end ?? '?', lag ?? '-', ...shareCells([entry])]
   })
-  return table(['TOPIC', 'PARTITION', 'START', 'END', 'LAG', ...unacceptedHeadings], rows)
+  return table(['TOPIC', 'PARTITION', 'START', 'END', 'LAG', ...shareHeadings], rows)
 }
 
 /** Shows every partition of groups, with its offsets and member. */

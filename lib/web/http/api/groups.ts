@@ -11,7 +11,7 @@ import {
   type UniformTarget,
 } from '../../../client/admin/offset-reset.ts'
 import { ResponseError } from '../../../client/errors.ts'
-import { explainGroup } from '../../../client/explain/explain-group.ts'
+import { assessGroup } from '../../../client/explain/explain-group.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { HttpFailure } from '../failure.ts'
 import { body, query, whole } from '../input.ts'
@@ -46,14 +46,18 @@ export function groupRoutes(kafka: Kafka): Hono {
     await lags.read()
     return context.json({ at: kafka.deps.clock.now(), points: lags.history.points(scope) })
   })
-  routes.get('/groups/:group/explanation', async (context) =>
-    context.json({ findings: await explainGroup(kafka.cluster, context.req.param('group'), timeoutMs) }),
-  )
+  routes.get('/groups/:group/explanation', async (context) => {
+    const groupId = context.req.param('group')
+    const assessment = await assessGroup(kafka.cluster, groupId, timeoutMs)
+    lags.diagnoses.remember(groupId, assessment.findings)
+    return context.json(assessment)
+  })
   routes.get('/groups/:group', async (context) =>
     context.json(await new GroupProgress(kafka, context.req.param('group')).read()),
   )
   routes.delete('/groups/:group', async (context) => {
     throwError(await deleteGroups(kafka.cluster, [context.req.param('group')], timeoutMs))
+    lags.diagnoses.forget(context.req.param('group'))
     lags.invalidate()
     return context.body(null, 204)
   })
@@ -71,6 +75,7 @@ export function groupRoutes(kafka: Kafka): Hono {
         )
       const changed = offsets.map(({ topic, partition, after }) => ({ topic, partition, offset: after }))
       await setGroupPositions(kafka.cluster, group, changed, timeoutMs)
+      lags.diagnoses.forget(groupId)
       lags.invalidate()
     }
     return context.json({ group: groupId, executed: request.execute, members, offsets })

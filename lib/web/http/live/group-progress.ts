@@ -1,15 +1,14 @@
 /**
  * The progress of one consumer group: its lag by partition and member, in records and in time, and its catch-up time.
  */
-import { type GroupLag, groupLags, totalLag } from '../../../client/admin/lag.ts'
+import { type GroupLag, groupLag, totalLag } from '../../../client/admin/lag.ts'
 import { type LagReason, lagReasons, reasonOf } from '../../../client/admin/lag-reasons.ts'
+import { totalInFlight } from '../../../client/admin/share-groups.ts'
+import { unreadPositions, UnreadTimes } from '../../../client/admin/unread-times.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
-import { assert } from '../../../common/assert.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { catchUpMs, GroupRates } from './group-rates.ts'
-import { unreadPositions } from './lags.ts'
-import { UnreadTimes } from './unread-times.ts'
 
 /** The age of the oldest unread record is looked up only for this many partitions, starting with the highest lag. */
 const agedPartitions = 20
@@ -27,19 +26,17 @@ export class GroupProgress {
 
   constructor(kafka: Kafka, groupId: string) {
     this.#kafka = kafka
-    this.#times = new UnreadTimes(kafka)
+    this.#times = new UnreadTimes(() => kafka.connect())
     this.#groupId = groupId
   }
 
   /** Reads the current progress. Throws ResponseError and ClientError. */
   async read() {
     const { clock } = this.#kafka.deps
-    const [outcome] = await groupLags(this.#kafka.cluster, [this.#groupId], timeoutMs, this.#kafka.readableEnds)
-    assert(outcome !== undefined, 'each group has an outcome')
-    if (outcome.error !== undefined) throw outcome.error
-    const { group, partitions } = outcome.result
+    const reading = await groupLag(this.#kafka.cluster, this.#groupId, timeoutMs, this.#kafka.readableEnds)
+    const { group, partitions } = reading
     const unread = unreadPositions(partitions, agedPartitions)
-    const [reasons] = await Promise.all([this.#reasonsOf(outcome.result), this.#times.find(unread)])
+    const [reasons] = await Promise.all([this.#reasonsOf(reading), this.#times.find(unread)])
     const first = new Map(
       unread.flatMap((position) => {
         const time = this.#times.timeAt(position)
@@ -84,6 +81,7 @@ export class GroupProgress {
           /** The reason why the lag is unknown or the member is blocked. */
           reason: reasonOf(reasons, entry),
           ...entry.unaccepted,
+          ...totalInFlight([entry]),
         }
       }),
     }

@@ -1,17 +1,20 @@
 /** `/api/lags`: the lag of all consumer groups, in records and in time, with a status for each group. */
 import { listGroups } from '../../../client/admin/groups.ts'
-import { type GroupLag, groupLags, type PartitionLag, totalLag } from '../../../client/admin/lag.ts'
+import { type GroupLag, groupLags, totalLag } from '../../../client/admin/lag.ts'
+import { unreadPositions, UnreadTimes } from '../../../client/admin/unread-times.ts'
+import { nextProgress, type Progress, rateGroup, type Rating } from '../../../client/explain/group-status.ts'
+import { mostUrgentFirst, needsAttention } from '../../../client/explain/status-names.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import { nextProgress, type Progress, rateGroup, type Rating } from './group-status.ts'
+import { Diagnoses } from './diagnoses.ts'
 import { LagHistory } from './lag-history.ts'
-import { type RecordPosition, UnreadTimes } from './unread-times.ts'
 
 /** Lag is computed for at most this many groups. Other groups are listed without it. */
 const maxLags = 2000
-/** A group's lag in time is the age of the oldest unread record in this many of its most lagging partitions. */
-const agedPartitions = 5
+/** The lag in time is looked up for this many groups. */
 const agedGroups = 50
+/** Only the most urgent consumer groups are diagnosed automatically. */
+const diagnosedGroups = 5
 /**
  * How long a reading is cached, per group and per partition in it. Scaling the cache time keeps CPU usage and the size
  * of the lag history from growing with the cluster.
@@ -41,6 +44,7 @@ export interface LagsJson {
 /** Reads the lag of the first `maxLags` groups. One instance is shared by all requests. */
 export class Lags {
   readonly history = new LagHistory()
+  readonly diagnoses: Diagnoses
   readonly #kafka: Kafka
   readonly #times: UnreadTimes
   #progress: ReadonlyMap<string, Progress> = new Map()
@@ -49,7 +53,8 @@ export class Lags {
 
   constructor(kafka: Kafka) {
     this.#kafka = kafka
-    this.#times = new UnreadTimes(kafka)
+    this.#times = new UnreadTimes(() => kafka.connect())
+    this.diagnoses = new Diagnoses(kafka)
   }
 
   /** Returns a recent reading. Throws ResponseError and ClientError. */
@@ -71,19 +76,39 @@ export class Lags {
     const ids = (await listGroups(cluster, timeoutMs)).slice(0, maxLags).map(({ groupId }) => groupId)
     const lags = (await groupLags(cluster, ids, timeoutMs, readableEnds)).flatMap(({ result }) => result ?? [])
     const aged = lags.filter(({ partitions }) => (totalLag(partitions) ?? 0) > 0).sort(runningFirst)
-    await this.#times.find(aged.slice(0, agedGroups).flatMap((lag) => unreadPositions(lag.partitions, agedPartitions)))
+    await this.#times.find(aged.slice(0, agedGroups).flatMap((lag) => unreadPositions(lag.partitions)))
     const at = deps.clock.now()
     const progress = new Map<string, Progress>()
     const groups = lags.map((lag) => {
       const own = nextProgress(this.#progress.get(lag.group.groupId), lag, at)
       progress.set(lag.group.groupId, own)
-      return summaryOf(lag, own, this.#times, at)
+      return this.#summaryOf(lag, own, at)
     })
+    const suspects = groups.filter((group, index) => needsAttention(group) && lags[index]?.group.type !== 'share')
+    const urgent = suspects.sort(mostUrgentFirst).slice(0, diagnosedGroups)
+    this.diagnoses
+      .refresh(urgent.map(({ group }) => group))
+      .catch((bug: unknown) => deps.logger.error({ err: bug }, 'could not diagnose a group'))
     this.#progress = progress
     this.history.add(lags, at)
     const freshMs = lags.reduce((sum, { partitions }) => sum + 1 + partitions.length, 0) * freshMsPerEntry
     this.#staleAt = freshMs < minFreshMs ? 0 : deps.clock.monotonic() + freshMs
     return { at, groups }
+  }
+
+  #summaryOf(lag: GroupLag, progress: Progress, now: Timestamp): LagSummary {
+    const { group, partitions } = lag
+    const lagMs = this.#times.lagMsOf(partitions, now)
+    const estimate = rateGroup(lag, progress, lagMs, now)
+    const findings = this.diagnoses.findingsOf(group.groupId, estimate.status)
+    return {
+      group: group.groupId,
+      lag: totalLag(partitions),
+      lagMs,
+      members: group.members.length,
+      topics: [...new Set(partitions.map(({ topic }) => topic))],
+      ...(findings === undefined ? estimate : rateGroup(lag, progress, lagMs, now, findings)),
+    }
   }
 }
 
@@ -91,32 +116,4 @@ export class Lags {
 function runningFirst(a: GroupLag, b: GroupLag): number {
   const isRunning = ({ group }: GroupLag): number => Number(group.members.length > 0)
   return isRunning(b) - isRunning(a) || (totalLag(b.partitions) ?? 0) - (totalLag(a.partitions) ?? 0)
-}
-
-/** Returns the next offset to be consumed in each of the partitions with the highest lag. */
-export function unreadPositions(partitions: readonly PartitionLag[], count: number): readonly RecordPosition[] {
-  return partitions
-    .filter(({ lag }) => (lag ?? 0) > 0)
-    .sort((a, b) => (b.lag ?? 0) - (a.lag ?? 0))
-    .slice(0, count)
-    .map(({ topic, partition, committed, start }) => ({
-      topic,
-      partition,
-      offset: Math.max(committed ?? 0, start ?? 0),
-    }))
-}
-
-function summaryOf(groupLag: GroupLag, progress: Progress, times: UnreadTimes, now: Timestamp): LagSummary {
-  const { group, partitions } = groupLag
-  const lag = totalLag(partitions)
-  const unread = unreadPositions(partitions, agedPartitions).flatMap((position) => times.timeAt(position) ?? [])
-  const lagMs = lag === 0 ? 0 : unread.length === 0 ? null : Math.max(0, now - Math.min(...unread))
-  return {
-    group: group.groupId,
-    lag,
-    lagMs,
-    members: group.members.length,
-    topics: [...new Set(partitions.map(({ topic }) => topic))],
-    ...rateGroup(groupLag, progress, lagMs, now),
-  }
 }

@@ -100,7 +100,7 @@ function groupFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
       help: 'Number of members in the group.',
       samples: groups(({ group }) => group.members.length),
     },
-    ...(lags.some(({ group }) => group.type === 'share') ? [unacceptedFamily(lags)] : []),
+    ...(lags.some(({ group }) => group.type === 'share') ? [unacceptedFamily(lags), ...inFlightFamilies(lags)] : []),
   ]
 }
 
@@ -121,6 +121,31 @@ function unacceptedFamily(lags: readonly GroupLag[]): MetricFamily {
       ),
     ),
   }
+}
+
+function inFlightFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
+  const reported = lags.flatMap(({ group, partitions }) =>
+    partitions.flatMap(({ activity, ...entry }) =>
+      activity ? [{ ...activity, labels: { consumergroup: group.groupId, ...labelsOf(entry) } }] : [],
+    ),
+  )
+  return [
+    {
+      name: 'samsa_share_group_in_progress_records',
+      type: 'gauge',
+      help: 'Number of records that the members of a share group hold.',
+      samples: reported.map(({ labels, inProgress }) => ({ labels, value: inProgress })),
+    },
+    {
+      name: 'samsa_share_group_blocked_dead_letters',
+      type: 'gauge',
+      help: 'Number of failed records that are kept because their dead letters cannot be written.',
+      samples: reported.map(({ labels, deadLetterProblem: problem, awaitingDeadLetter }) => ({
+        labels: { ...labels, cause: problem?.cause ?? 'none' },
+        value: problem === null ? 0 : awaitingDeadLetter,
+      })),
+    },
+  ]
 }
 
 function labelsOf({ topic, partition }: NamedPartition) {

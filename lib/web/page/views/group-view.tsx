@@ -1,5 +1,6 @@
 /** The view of one consumer group: its lag in records and in time, and a form for resetting its offsets. */
 import type { Finding } from '../../../client/explain/finding.ts'
+import type { Rating } from '../../../client/explain/group-status.ts'
 import { LagChart } from '../charts/charts.tsx'
 import { useTraffic } from '../charts/use-traffic.ts'
 import type { GroupView as Group } from '../live/picture.ts'
@@ -14,11 +15,14 @@ import { count, duration, perSecond, plural } from '../parts/text.ts'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { store, useStore, useWatch } from '../store.ts'
+import { StatusBadge } from './group-status.tsx'
 import { ResetOffsets } from './reset-offsets.tsx'
 
 /** The diagnosis is refreshed at this interval, when the members change, and when records start or stop waiting. */
 const explainedAgainMs = 60_000
 const waitingMs = 15_000
+/** The diagnosis of a share group takes only one reading, so it can be repeated more often. */
+const shareExplainedAgainMs = 5000
 
 /** The live view of one group. */
 export function GroupView({ name }: { readonly name: string }) {
@@ -139,9 +143,10 @@ function columnsOf(group: Group): readonly Column<Partition>[] {
 type Partition = Group['partitions'][number]
 
 /**
- * The partitions of a share group have no single consumer. These columns count the records that it has not accepted.
+ * The partitions of a share group have no single consumer. These columns count its records by their state.
  */
 const shareColumns = [
+  { title: 'In progress', isNumber: true, cell: ({ inProgress }: Partition) => count(inProgress ?? null) },
   { title: 'Dead letters', isNumber: true, cell: ({ deadLettered }: Partition) => count(deadLettered ?? null) },
   { title: 'Discarded', isNumber: true, cell: ({ discarded }: Partition) => count(discarded ?? null) },
   { title: 'Expired', isNumber: true, cell: ({ expired }: Partition) => count(expired ?? null) },
@@ -164,14 +169,17 @@ function progress({ lag, lagMs, partitions }: Group): string {
 const tones = { unhealthy: 'bad', uncertain: 'warn', healthy: 'good' } as const
 
 /** Shows the findings of `samsa explain group`. */
-function Diagnosis({ group: { group, members, lagMs }, at }: { readonly group: Group; readonly at: number }) {
+function Diagnosis({ group: { group, type, members, lagMs }, at }: { readonly group: Group; readonly at: number }) {
   const path = `/api/groups/${encodeURIComponent(group)}/explanation`
-  const version = `${Math.floor(at / explainedAgainMs)} ${members.length} ${(lagMs ?? 0) > waitingMs}`
-  const { data, problem } = useData<{ readonly findings: readonly Finding[] }>(path, version)
+  const version = `${Math.floor(at / (type === 'share' ? shareExplainedAgainMs : explainedAgainMs))} ${members.length} ${(lagMs ?? 0) > waitingMs}`
+  const { data, problem } = useData<Rating & { readonly findings: readonly Finding[] }>(path, version)
   if (problem !== undefined) return <p class="problem">{problem}</p>
   if (data === undefined) return <p class="quiet">Watching the group to diagnose it, which can take up to a minute …</p>
   return (
     <>
+      <p>
+        Status: <StatusBadge group={data} />
+      </p>
       {data.findings.map(({ health, sentences: [first, ...others], observations, possibleCauses, remedies }) => (
         <div class="finding" data-tone={tones[health]} key={first}>
           <Icon name={tones[health]} />

@@ -1,6 +1,7 @@
 /** The list of consumer groups, with those that need help first. */
 import { useMemo } from 'preact/hooks'
 import type { ListedGroup } from '../../../client/admin/groups.ts'
+import { urgencyOf } from '../../../client/explain/status-names.ts'
 import { usePolled } from '../parts/action.tsx'
 import { Empty, Loading, View } from '../parts/layout.tsx'
 import { useSearch } from '../parts/search.tsx'
@@ -8,7 +9,7 @@ import { type Column, Table } from '../parts/table.tsx'
 import { count, duration, plural } from '../parts/text.ts'
 import { linkTo, useRoute } from '../route.ts'
 import { useWatch } from '../store.ts'
-import { type RatedGroup, StatusBadge, urgencyOf, useRatedGroups } from './group-status.tsx'
+import { type RatedGroup, StatusBadge, useRatedGroups } from './group-status.tsx'
 
 const refreshMs = 3000
 

@@ -1,4 +1,5 @@
 /** The overview, which shows whether anything is wrong: nodes, partitions, groups, traffic and recent events. */
+import { needsAttention } from '../../../client/explain/status-names.ts'
 import { Charts } from '../charts/charts.tsx'
 import { type Traffic, useTraffic } from '../charts/use-traffic.ts'
 import { healthOf, unknownHealth } from '../live/health.ts'
@@ -13,7 +14,7 @@ import { TopicState } from '../parts/topic-state.tsx'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
-import { needsAttention, type RatedGroup, StatusBadge, useRatedGroups } from './group-status.tsx'
+import { type RatedGroup, StatusBadge, useRatedGroups } from './group-status.tsx'
 
 const maxListed = 4
 const maxEvents = 20
