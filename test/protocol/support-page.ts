@@ -102,6 +102,8 @@ const purposes: Readonly<Record<number, string>> = {
   10006: 'Lists the clients that the receiving node is throttling because of a quota (`samsa quota list`).',
   10010: 'Returns the recent traffic of the receiving node, and recent cluster events (the charts of the web UI).',
   10020: 'Carries a request of the [schema registry](schema-registry.md) to the broker that serves it.',
+  10030:
+    'Observes and holds the requests of other clients (`samsa chaos app`, `samsa chaos at`). Rejected unless `chaos.enabled=true`.',
 }
 
 function ownRow(api: ApiSchema): string {

@@ -10,6 +10,7 @@ import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
 import type { Quorum } from '../quorum/types.ts'
 import type { FetchSessions } from './apis/shared/fetch-sessions.ts'
+import type { Session } from './interception/session.ts'
 import type { Client, KnownActivity } from './monitoring/group-activity-types.ts'
 import type { RequestUsage } from './throttling/throttling.ts'
 import type { ThrottledClients } from './throttling/throttled-clients.ts'
@@ -80,6 +81,8 @@ export interface Services {
   hungBrokers?(): ReadonlySet<NodeId>
   /** Undefined unless `chaos.enabled` is true. */
   readonly faults?: FaultControl | undefined
+  /** Undefined unless `chaos.enabled` is true. */
+  readonly interceptor?: { sessionOf(context: RequestContext): Session } | undefined
 }
 
 /** Injects faults into this node. */

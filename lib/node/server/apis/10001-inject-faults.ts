@@ -4,21 +4,26 @@
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { type Fault, maxFaults } from '../../../common/faults.ts'
+import type { NodeId } from '../../../common/ids.ts'
 import { faultFields, faultOf } from '../../../protocol/fault-fields.ts'
 import { injectFaults } from '../../../protocol/schemas/10001-inject-faults.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
+
+/** Returns the error of a node that does not allow faults. */
+export function faultsDisabled(nodeId: NodeId): ApiError {
+  return new ApiError(
+    'CLUSTER_AUTHORIZATION_FAILED',
+    `node ${nodeId} does not allow faults: its chaos.enabled is false.`,
+  )
+}
 
 export function injectFaultsApi({ nodeId, faults: control, logger }: Services): ApiHandler {
   return defineApi({
     schema: injectFaults,
     handle({ heal, healPeers, faults: requestedFaults }, context) {
       requireCluster(context, 'alter')
-      if (control === undefined)
-        throw new ApiError(
-          'CLUSTER_AUTHORIZATION_FAILED',
-          `node ${nodeId} does not allow faults: its chaos.enabled is false.`,
-        )
+      if (control === undefined) throw faultsDisabled(nodeId)
       if (requestedFaults.length > maxFaults)
         throw new ApiError('INVALID_REQUEST', `a request may have at most ${maxFaults} faults.`)
       const faults: Fault[] = []

@@ -79,6 +79,7 @@ import { describeGroupActivityApi } from './10005-describe-group-activity.ts'
 import { describeThrottledClientsApi } from './10006-describe-throttled-clients.ts'
 import { describeTrafficApi } from './10010-describe-traffic.ts'
 import { schemaRegistryApi } from './10020-schema-registry.ts'
+import { interceptRequestsApi } from './10030-intercept-requests.ts'
 
 type HandlerName = `${ApiName}Api`
 type CreateHandler = (services: Services) => ApiHandler
@@ -163,6 +164,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   describeThrottledClientsApi,
   describeTrafficApi,
   schemaRegistryApi,
+  interceptRequestsApi,
 }
 
 /** A handler for each API in schemas/index.ts. */

@@ -48,10 +48,15 @@ export class Dispatcher {
 
   /** Without `authorizer`, everything is allowed. */
   constructor(handlers: readonly ApiHandler[], logger: Logger, authorizer?: Authorizer, throttling?: Throttling) {
-    for (const handler of handlers) this.#handlers.set(handler.schema.key, handler)
+    this.install(handlers)
     this.#logger = logger
     this.#authorizer = authorizer
     this.#throttling = throttling
+  }
+
+  /** Sets the handlers for the requests that start from now on. */
+  install(handlers: readonly ApiHandler[]): void {
+    for (const handler of handlers) this.#handlers.set(handler.schema.key, handler)
   }
 
   /** Returns the traits of the API that the request in `frame` belongs to, if it is supported. */

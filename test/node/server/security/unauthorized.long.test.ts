@@ -96,6 +96,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   removeRaftVoter: [cluster],
   transferLeadership: [cluster],
   injectFaults: [cluster],
+  interceptRequests: [cluster],
   describePartitionHistory: [topic],
   dumpLog: [topic],
   verifyLog: [topic],
@@ -134,6 +135,7 @@ const more: readonly Sample[] = [
   sample(schemas.alterConfigs, () => ({ resources, validateOnly: false })),
   sample(schemas.incrementalAlterConfigs, () => ({ resources, validateOnly: false })),
   sample(schemas.transferLeadership, () => ({ voterId: 1, timeoutMs: 1000 })),
+  sample(schemas.interceptRequests, () => ({ breakpoints: [], isTracing: false, releases: [], maxWaitMs: 0 })),
   sample(schemas.injectFaults, () => ({ heal: false, healPeers: null, faults: [] })),
   sample(schemas.describePartitionHistory, ({ name }) => ({
     topic: name,
