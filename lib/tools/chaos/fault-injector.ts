@@ -131,8 +131,7 @@ export class FaultInjector {
       }
       await this.#until(() => this.#recorder.now() >= Math.min(dueAt, untilMs))
       if (this.#signal.aborted || this.#recorder.now() >= untilMs) break
-      await this.#perform(fault)
-      await this.#reviveCrashed()
+      await this.inject(fault)
       healedAt = this.#recorder.now()
       // A late fault delays the following faults, so that the intervals between them are preserved.
       lateMs = Math.max(lateMs, healedAt - fault.atMs - fault.holdMs)
@@ -162,7 +161,22 @@ export class FaultInjector {
     if (failures.length > 0) throw failures[0]
   }
 
-  async #perform(fault: PlannedFault): Promise<void> {
+  /** Records a fault that `work` injects and heals. If `work` fails, the fault counts as missed. */
+  async during(kind: string, what: string, work: () => Promise<void>): Promise<void> {
+    const id = this.#nextId++
+    this.#recorder.add({ e: 'fault', t: this.#recorder.now(), id, kind, nodes: [], what })
+    this.#inForce = [...this.#inForce, { id, what: kind }]
+    await work().catch((error: unknown) => this.#recordMiss(id, kind, error))
+    await this.#end({ id, made: { nodes: [], heal: () => Promise.resolve() } })
+  }
+
+  #recordMiss(id: number, kind: string, error: unknown): void {
+    if (!this.#signal.aborted) this.#missed++
+    this.#recorder.trouble(`fault ${id} (${kind})`, error)
+  }
+
+  /** Injects one fault now, and heals it when its time is over. */
+  async inject(fault: PlannedFault): Promise<void> {
     // The mild fault starts first: with a slow disk or network, a crash interrupts more work.
     const companion = fault.with === undefined ? undefined : await this.#begin(fault.with, this.#nextId + 1)
     if (companion !== undefined) {
@@ -174,6 +188,7 @@ export class FaultInjector {
     await this.#until(() => this.#recorder.now() >= end)
     // The mild fault also ends last, because healing it may require a node that is down until the main fault ends.
     for (const injected of [main, companion]) if (injected !== undefined) await this.#end(injected)
+    await this.#reviveCrashed()
   }
 
   async #begin(
@@ -198,8 +213,7 @@ export class FaultInjector {
       this.#inForce = [...this.#inForce, { id, what }]
       return { id, made: injected }
     } catch (error) {
-      if (!this.#signal.aborted) this.#missed++
-      this.#recorder.trouble(`fault ${id} (${shape.kind})`, error)
+      this.#recordMiss(id, shape.kind, error)
       return undefined
     }
   }

@@ -1,4 +1,5 @@
-/** Parses the arguments of faults: delays, loss rates, clock skews and the sides of a split. */
+/** Parses the arguments of faults: delays, loss rates, clock skews, errors and the sides of a split. */
+import { type ErrorName, errorTable } from '../../common/errors.ts'
 import { maxFaultDelayMs, maxSkewMs } from '../../common/faults.ts'
 import { shortDurationMs } from '../../common/time-text.ts'
 import { usageFailure } from '../common/failure.ts'
@@ -53,4 +54,11 @@ export function parseSides(text: string): readonly (readonly number[])[] {
 function parseMs(text: string): number | undefined {
   const ms = shortDurationMs(text.trim().replace(/\d$/, '$&ms').replace(/min$/, 'm'))
   return ms === undefined ? undefined : Math.round(ms)
+}
+
+/** Parses the name of a Kafka error. Throws Failure. */
+export function parseErrorName(text: string): ErrorName {
+  const name = errorTable().find((entry) => entry.name === text)?.name
+  if (name !== undefined && name !== 'NONE') return name
+  throw usageFailure(`there is no error "${text}".`, 'Use a Kafka error name, such as NOT_LEADER_OR_FOLLOWER.')
 }

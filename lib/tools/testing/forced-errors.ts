@@ -1,6 +1,7 @@
 /** Implements `fail()` of a test cluster, which makes client requests fail without being handled. */
 import { usageFailure } from '../common/failure.ts'
-import { type ErrorName, errorTable } from '../../common/errors.ts'
+import { parseErrorName } from '../chaos/fault-values.ts'
+import type { ErrorName } from '../../common/errors.ts'
 import type { TopicId } from '../../common/ids.ts'
 import { apis } from '../../protocol/apis.ts'
 import type { ApiHandler } from '../../node/server/handler.ts'
@@ -28,11 +29,9 @@ export class ForcedErrors {
   /** Adds an error. Throws Failure if the API or error name is not part of the Kafka protocol. */
   add(api: string, topic: string | undefined, error: string, times: number): void {
     const key = apis.find(({ name }) => name === api)?.key
-    const name = errorTable().find((entry) => entry.name === error)?.name
     if (key === undefined)
       throw usageFailure(`there is no API "${api}".`, `Use one of ${apis.map((schema) => schema.name).join(', ')}.`)
-    if (name === undefined || name === 'NONE')
-      throw usageFailure(`there is no error "${error}".`, 'Use a Kafka error name, such as NOT_LEADER_OR_FOLLOWER.')
+    const name = parseErrorName(error)
     if (!(times >= 1)) throw usageFailure(`times is ${times}, but must be at least 1.`)
     this.#errors.push({ key, topic, error: name, left: times })
   }

@@ -74,6 +74,47 @@ export interface RequestError {
   readonly times?: number
 }
 
+/** A kind of request of an application. */
+export type RequestStep =
+  | 'fetch'
+  | 'produce'
+  | 'offset-commit'
+  | 'acknowledge'
+  | 'init-txn'
+  | 'add-partitions'
+  | 'add-offsets'
+  | 'txn-offset-commit'
+  | 'end-txn'
+  | 'join'
+  | 'sync'
+
+/** A fault just before a request takes effect, or after it has taken effect but before the response is sent. */
+export type CrashPoint = `${'before' | 'after'}-${RequestStep}:${'kill' | 'drop' | 'error' | 'rebalance'}`
+
+/** The requests that a trigger applies to, and the parameters of its action. */
+export interface TriggerOptions {
+  /** Limits the trigger to requests for this topic. */
+  readonly topic?: string
+  /** Limits the trigger to requests of this group. It is also the group that `rebalance` affects. */
+  readonly group?: string
+  /** Limits the trigger to requests with this client id. */
+  readonly clientId?: string
+  /** Number of requests. Defaults to 1. */
+  readonly times?: number
+  /** Kafka's name for the error that `error` returns. Defaults to a retriable error. */
+  readonly error?: string
+  /** The child process that `kill` kills, or a function that ends the worker. The request is then dropped. */
+  readonly kill?: Worker
+}
+
+/** An armed fault. */
+export interface Trigger {
+  /** Resolves with the number of affected requests, once the trigger is used up or cancelled. */
+  readonly done: Promise<number>
+  /** Disarms the trigger. Stopping or resetting the cluster also does. */
+  cancel(): Promise<void>
+}
+
 /** Options for `advance`. */
 export interface AdvanceOptions {
   /** The `clientId` of consumers to treat as hung, as if they had sent no heartbeats during the skipped time. */
@@ -148,6 +189,8 @@ export interface Cluster extends AsyncDisposable {
   chaos(action: Deed, target?: string, options?: DeedOptions): Promise<void>
   /** Makes the next matching requests fail. The error applies to the whole request, which has no effect. */
   fail(error: RequestError): void
+  /** Arms a fault for the next matching request, like `samsa chaos at`, and resolves when it is armed. */
+  at(point: CrashPoint, options?: TriggerOptions): Promise<Trigger>
   /**
    * Ages the stored state by a duration such as `7d` or `45s`. Expired records are deleted, and disconnected group
    * members time out. Connected clients are unaffected, and the clocks that they see do not change.
@@ -189,12 +232,22 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       }
     }
     await finish()
+    const triggers = new Set<Trigger>()
+    const cancelTriggers = () => Promise.all([...triggers].map((trigger) => trigger.cancel()))
+    const stop = (): Promise<void> => cancelTriggers().then(() => nodes.kill())
     return {
       bootstrap: nodes.addresses.join(),
       brokers: [...nodes.addresses],
       schemaRegistryUrl: nodes.registryUrls[0] ?? '',
       schemaRegistryUrls: [...nodes.registryUrls],
-      reset: () => explained(() => nodes.reset().then(finish)),
+      reset: () =>
+        explained(() =>
+          cancelTriggers()
+            .then(() => nodes.reset())
+            .then(finish),
+        ),
+      at: (point, triggerOptions = {}) =>
+        explained(async () => (await import('./triggers.ts')).addTrigger(nodes, triggers, point, triggerOptions)),
       chaos: (action, target = 'all', actionOptions = {}) =>
         explained(async () => (await import('./chaos.ts')).act(nodes, action, target, actionOptions)),
       fail: ({ api, topic, error, times = 1 }) => {
@@ -208,8 +261,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       verify: (verifyOptions, start) =>
         explained(async () => (await import('./verify.ts')).verify(nodes, verifyOptions, start)),
       save: () => nodes.save(),
-      stop: () => nodes.kill(),
-      [Symbol.asyncDispose]: () => nodes.kill(),
+      stop,
+      [Symbol.asyncDispose]: stop,
     }
   })
 }

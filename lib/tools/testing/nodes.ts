@@ -1,5 +1,5 @@
 /** The nodes of a test cluster, which run in this process and keep their data in memory. */
-import { formatAddress } from '../../common/address.ts'
+import { type Address, formatAddress } from '../../common/address.ts'
 import type { Fault } from '../../common/faults.ts'
 import type { Millis, NodeId, TopicId } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
@@ -103,8 +103,12 @@ export class TestNodes {
     return this.#plan.nodes.map(({ id }) => id)
   }
 
+  get brokers(): readonly (Address & { readonly id: NodeId })[] {
+    return this.#plan.nodes.map(({ id, host, port }) => ({ id, host, port: port ?? 0 }))
+  }
+
   get addresses(): readonly string[] {
-    return this.#plan.nodes.map(({ host, port }) => formatAddress({ host, port: port ?? 0 }))
+    return this.brokers.map(formatAddress)
   }
 
   get registryUrls(): readonly string[] {

@@ -1,5 +1,6 @@
 /** Implements `verify()` of a test cluster: the equivalent of `samsa chaos app` for a worker that the test starts. */
-import { ApplicationRun, type FaultPlan } from '../chaos/application/run.ts'
+import type { FaultPlan } from '../chaos/application/fault-phase.ts'
+import { ApplicationRun } from '../chaos/application/run.ts'
 import { findObstacle } from '../chaos/core/application/baseline.ts'
 import type { Expectation } from '../chaos/core/application/events.ts'
 import { firstSerial } from '../chaos/core/application/ids.ts'
@@ -14,21 +15,16 @@ import {
 } from '../chaos/core/application/sample.ts'
 import { findingLines, totalsText } from '../chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../chaos/core/application/verdict.ts'
-import {
-  applicationFaultKinds,
-  type FaultKind,
-  faultKinds,
-  noticedKinds,
-  possibleKinds,
-} from '../chaos/core/schedule.ts'
-import type { ApplicationProcesses } from '../chaos/deps.ts'
+import { defaultKinds, planCrashPoints, type TestedKind, testedKinds } from '../chaos/core/application/crash-points.ts'
+import { profileOf } from '../chaos/core/application/profile.ts'
+import { possibleKinds } from '../chaos/core/schedule.ts'
 import { Failure, exit, usageFailure } from '../common/failure.ts'
 import { systemRandom } from '../../common/system-deps.ts'
 import { localClientDeps } from '../local-cluster/node-client.ts'
-import { signalFor } from '../../platform/signals.ts'
 import { canInject } from '../local-cluster/application-signals.ts'
 import { act } from './chaos.ts'
 import type { TestNodes } from './nodes.ts'
+import { type StartWorker, Workers } from './workers.ts'
 
 /** Duplicates the public type in index.ts, which must not export types from other files. */
 interface VerifyOptions {
@@ -47,18 +43,6 @@ interface VerifyOptions {
   readonly ordered?: boolean
 }
 
-type Signal = NonNullable<ReturnType<typeof signalFor>>
-
-interface WorkerProcess {
-  readonly exitCode: number | null
-  readonly signalCode: string | null
-  kill(signal?: Signal): boolean
-  once(event: 'exit', listener: (code: number | null) => void): unknown
-}
-
-type Worker = WorkerProcess | (() => unknown)
-type StartWorker = () => Worker | undefined | void | Promise<Worker | undefined | void>
-
 /** The first serial number that no run of this process has used. Workers may deduplicate across runs. */
 let unusedSerial: number | undefined
 
@@ -66,7 +50,7 @@ let unusedSerial: number | undefined
 export async function verify(nodes: TestNodes, options: VerifyOptions, start: StartWorker): Promise<void> {
   const workers = new Workers(start)
   const seed = options.seed ?? systemRandom.below(1_000_000_000)
-  const requested = options.faults?.map(kindOf) ?? noticedKinds
+  const requested = options.faults?.map(kindOf) ?? defaultKinds
   const shared = runOptions(nodes, options, seed)
   const runOnce = async (faults: FaultPlan | undefined) => {
     const deps = { ...runDeps(nodes), application: workers }
@@ -87,7 +71,10 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
       kind !== 'kill-all' && (workers.areProcesses ? canInject(kind) : kind !== 'app-kill' && kind !== 'app-pause'),
   )
   const { normal } = baseline.learned
-  const faulty = await runOnce({ kinds, normal, durationMs: (options.seconds ?? 10) * 1000, pauseMs: 500 })
+  const profile = profileOf(baseline.seen)
+  const points = planCrashPoints(profile, kinds, seed)
+  const durationMs = (options.seconds ?? 10) * 1000
+  const faulty = await runOnce({ kinds, points, normal, profile, durationMs, pauseMs: 500 })
   if (!faulty.verdict.passed) throw verdictFailure(faulty, `To reproduce, use seed: ${seed}`)
 }
 
@@ -99,10 +86,9 @@ function asOptions(text: string): string {
     .replaceAll(/--(match|expect|out|sample|lookup|reset)(?: (?:TOPIC=)?FILE)?/g, 'the option "$1"')
 }
 
-function kindOf(word: string): FaultKind {
-  const allKinds = [...applicationFaultKinds, ...faultKinds]
-  const kind = allKinds.find((candidate) => candidate === word)
-  if (kind === undefined) throw usageFailure(`"${word}" is not a kind of fault.`, `Use ${allKinds.join(', ')}.`)
+function kindOf(word: string): TestedKind {
+  const kind = testedKinds.find((candidate) => candidate === word)
+  if (kind === undefined) throw usageFailure(`"${word}" is not a kind of fault.`, `Use ${testedKinds.join(', ')}.`)
   return kind
 }
 
@@ -113,12 +99,9 @@ function runOptions(nodes: TestNodes, options: VerifyOptions, seed: number) {
     ([topic, table]) =>
       [topic, Object.entries(table).map(([key, value]) => ({ key: Buffer.from(key), value: bytesOf(value) }))] as const,
   )
-  const brokers = [...nodes.running.values()].flatMap(({ nodeId, client }) =>
-    client === undefined ? [] : [{ id: nodeId, host: client.host, port: client.port }],
-  )
   return {
     seed,
-    brokers,
+    brokers: nodes.brokers,
     name: 'the worker',
     nodes: nodes.ids,
     workload: { topics: [options.in].flat(), match, sample: sampleOf(options, match), keys: 100 },
@@ -183,76 +166,4 @@ function verdictFailure(
   lastLine: string,
 ): Failure {
   return new Failure(exit.failed, totalsText(verdict), { advice: asOptions([...lines, lastLine].join('\n')) })
-}
-
-/** Controls the worker under test, which is either a child process or runs in this process. */
-class Workers implements ApplicationProcesses {
-  readonly count = 1
-  readonly #start: StartWorker
-  #worker: Worker | undefined
-  #onEnd: (instance: number, code: number | undefined) => void = () => undefined
-  areProcesses = false
-
-  constructor(start: StartWorker) {
-    this.#start = start
-  }
-
-  onEnd(callback: (instance: number, code: number | undefined) => void): void {
-    this.#onEnd = callback
-  }
-
-  async start(): Promise<void> {
-    if (this.#worker !== undefined) return
-    const worker = (this.#worker = (await this.#start()) ?? (() => undefined))
-    this.areProcesses = isProcess(worker)
-    if (isProcess(worker))
-      worker.once('exit', (code) => {
-        if (this.#worker !== worker) return
-        this.#worker = undefined
-        this.#onEnd(1, code ?? undefined)
-      })
-  }
-
-  async stop(): Promise<void> {
-    await this.#end('stop')
-  }
-
-  async kill(): Promise<void> {
-    await this.#end('kill')
-  }
-
-  pause(): Promise<void> {
-    return this.#signal('pause')
-  }
-
-  resume(): Promise<void> {
-    return this.#signal('resume')
-  }
-
-  async #end(action: 'stop' | 'kill'): Promise<void> {
-    const worker = this.#worker
-    this.#worker = undefined
-    if (worker === undefined) return
-    if (!isProcess(worker)) return void (await worker())
-    const ended =
-      worker.exitCode === null && worker.signalCode === null
-        ? new Promise<void>((resolve) => worker.once('exit', () => resolve()))
-        : undefined
-    const resume = signalFor('resume')
-    if (resume !== undefined) worker.kill(resume)
-    worker.kill(signalFor(action) ?? 'SIGKILL')
-    const timer = setTimeout(() => worker.kill('SIGKILL'), 5000)
-    await ended
-    clearTimeout(timer)
-  }
-
-  #signal(action: 'pause' | 'resume'): Promise<void> {
-    const signal = signalFor(action)
-    if (signal !== undefined && this.#worker !== undefined && isProcess(this.#worker)) this.#worker.kill(signal)
-    return Promise.resolve()
-  }
-}
-
-function isProcess(worker: Worker): worker is WorkerProcess {
-  return typeof worker !== 'function'
 }

@@ -2,7 +2,6 @@
 import t from 'tap'
 import { learn } from '../../../lib/tools/chaos/core/application/behaviour.ts'
 import type { ApplicationEvent } from '../../../lib/tools/chaos/core/application/events.ts'
-import { killTiming } from '../../../lib/tools/chaos/core/application/kill-timing.ts'
 import { totalsText } from '../../../lib/tools/chaos/core/application/text.ts'
 import type { ApplicationVerdict } from '../../../lib/tools/chaos/core/application/verdict.ts'
 import { History } from './application-history.ts'
@@ -89,18 +88,6 @@ t.test('key order is checked if the application preserves it without faults, or 
   const replayed = new History({ expect: 'at-least-once' }).send(0, 0).write([1]).restart().write([0, 1])
   t.strictSame(problems(replayed.end()), [], 'a replay restores the order')
 })
-
-t.test(
-  'an application that writes in batches is killed shortly before a batch, and the next time just after a batch',
-  async (t) => {
-    // The outputs are read at 500 ms and 2500 ms.
-    const run = new History().send(0, 0).write([0]).wait(1900).write([1])
-    t.strictSame(killTiming(run.seen, 'exactly-once', 2510), { at: 4000, onOutput: false })
-    run.restart().wait(9000).write([1])
-    t.strictSame(killTiming(run.seen, 'exactly-once', 12_000), { at: 14_100, onOutput: true })
-    t.strictSame(killTiming(run.seen, 'at-least-once', 12_000), { at: 13_700, onOutput: false })
-  },
-)
 
 t.test('the longest pause between the results of the --result command is measured', async (t) => {
   const run = new History({ out: [] }).send(0, 0).store(0).killNode().wait(2700).store(1)

@@ -4,6 +4,7 @@ import { findingLines } from '../../../lib/tools/chaos/core/application/text.ts'
 import { type ApplicationVerdict, judge } from '../../../lib/tools/chaos/core/application/verdict.ts'
 import { History } from './application-history.ts'
 
+const plain = { idempotent: false }
 const transactional = { transactional: true }
 /** Returns a history in which the first of three records is processed and committed. */
 const begun = (settings = {}) => new History(settings).send(0).write([0]).commit(1).wait(5000).send(0, 0)
@@ -79,6 +80,26 @@ const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | read
   'two sends during a node fault may be retries of the producer or of the application': [
     begun().killNode().write([1, 1], { idempotent: false }).write([2]).end(),
     ['not-idempotent', 'application-retry'],
+  ],
+  'a rebalance in an earlier process does not explain two sends during a node fault': [
+    begun().assign().restart().killNode().write([1, 1], { idempotent: false }).write([2]).end(),
+    ['not-idempotent', 'application-retry'],
+  ],
+  'a record that was fetched only once was not processed again, despite a rebalance': [
+    begun().fetch(1).write([1], plain).at('after-produce:drop').assign().write([1], plain).write([2]).end(),
+    ['not-idempotent', 'application-retry'],
+  ],
+  'a record that was fetched twice by one process may also have been retried': [
+    begun().fetch(1).write([1], plain).at('after-produce:drop').assign().fetch(1).write([1], plain).write([2]).end(),
+    ['no-transaction', 'not-idempotent'],
+  ],
+  'a retry does not survive a crash': [
+    begun().fetch(1).write([1], plain).at('after-produce:drop').restart().fetch(1).write([1, 2], plain).end(),
+    'no-transaction',
+  ],
+  'a record that met another fault before the crash may have been dropped then': [
+    begun().fetch(1).at('before-fetch:rebalance').write([2]).commit(3).at('after-offset-commit:kill').end(),
+    ['committed-before-stored', 'dropped'],
   ],
   'a row is inserted again after a crash': [
     new History({ out: [] }).send(0).store(0).restart().store(0).end(),

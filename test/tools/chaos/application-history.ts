@@ -78,6 +78,22 @@ export class History {
     return this.process('killed').start()
   }
 
+  /** Delivers a record to the application. */
+  fetch(offset: number): this {
+    this.seen.add({ e: 'delivered', t: this.#next(), ...orders, offset, count: 1 })
+    return this
+  }
+
+  /** Injects the fault of a crash point. */
+  at(point: string): this {
+    const id = this.seen.faults.length
+    this.seen.add({ e: 'fault', t: this.#next(), id, kind: point, nodes: [], what: point })
+    if (point.endsWith(':kill')) this.process('killed').process('started')
+    this.seen.add({ e: 'healed', t: this.#next(), id })
+    this.seen.add({ e: 'point', t: this.#t, point, isReached: true })
+    return point.endsWith(':kill') ? this.assign() : this
+  }
+
   /** Kills node 2 for a moment. */
   killNode(): this {
     const id = this.seen.faults.length

@@ -19,11 +19,10 @@ import {
 } from '../../../protocol/coordinator-records.ts'
 import { readVersioned } from '../../../protocol/prefixed-message.ts'
 import { DecodeError, Reader } from '../../../protocol/reader.ts'
-import { leaveGroup } from '../../../protocol/schemas/13-leave-group.ts'
-import { consumerGroupHeartbeat } from '../../../protocol/schemas/68-consumer-group-heartbeat.ts'
 import type { CommitEvent, GoneEvent, MembersEvent } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
 import { delay } from '../deps.ts'
+import { removeMembers } from '../eviction.ts'
 import { Follower } from './follower.ts'
 
 const offsetsTopic = '__consumer_offsets'
@@ -153,19 +152,13 @@ export class GroupWatch {
   async remove(isDead: (member: string) => boolean): Promise<void> {
     for (const [groupId, { members, isClassic }] of this.#groups) {
       const dead = members.map(({ id }) => id).filter(isDead)
-      if (dead.length === 0) continue
-      const coordinator = new GroupCoordinator(this.#adminClient, groupId)
-      const errorOf = ({ errorCode }: { readonly errorCode: number }) => ({ code: errorCode })
-      if (isClassic) {
-        const input = { groupId, memberId: dead[0] ?? '', members: dead.map((memberId) => ({ memberId })) }
-        await coordinator.requestWithRetry({ api: leaveGroup, input, errorOf }, 10_000)
-        continue
-      }
-      for (const memberId of dead) {
-        const input = { groupId, memberId, memberEpoch: -1 }
-        await coordinator.requestWithRetry({ api: consumerGroupHeartbeat, input, errorOf }, 10_000)
-      }
+      await removeMembers(this.#adminClient, groupId, isClassic ? 'classic' : 'consumer', dead)
     }
+  }
+
+  /** The ids of the watched groups. */
+  get ids(): readonly string[] {
+    return [...this.#groups.keys()]
   }
 
   /** Returns the members whose connections closed between these times. */

@@ -1,11 +1,15 @@
 /**
  * Supervises the application's processes during a run. It writes their events to the history, restarts processes that
- * exit unexpectedly, and removes the group members that dead processes leave behind.
+ * exit unexpectedly, and clears the group members and transactions that dead processes leave behind.
  */
+import type { Cluster } from '../../../client/cluster.ts'
+import type { RequestFacts } from '../../../common/request-steps.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { ProcessEvent } from '../core/application/events.ts'
 import { type ApplicationProcesses, delay } from '../deps.ts'
+import { expireTransaction, removeAllMembers } from '../eviction.ts'
+import type { RequestWatch } from './request-watch.ts'
 import type { GroupWatch } from './group-watch.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 
@@ -15,26 +19,41 @@ const restartMs: Millis = 1000
 /** How long a coordinator may need to notice closed connections. */
 const disconnectDetectionMs: Millis = 3000
 
+/** The parts of a run that know the application's clients. */
+export interface ClientWatchers {
+  readonly groups: GroupWatch
+  readonly requests: RequestWatch
+  readonly adminClient: Cluster
+}
+
 /** Wraps the application's processes, and records what happens to them. */
 export class WatchedProcesses implements ApplicationProcesses {
   readonly count: number
   readonly #processes: ApplicationProcesses
   readonly #groups: GroupWatch
+  readonly #requests: RequestWatch
+  readonly #adminClient: Cluster
   readonly #recorder: ApplicationRecorder
   readonly #clock: Clock
   readonly #down = new Set<number>()
   #hasStopped = false
+  /** The latest start, which waits for the one before it. */
+  #starting: Promise<void> = Promise.resolve()
   /** The unexpected exits of processes. */
   ended: ProcessEvent[] = []
-  /** A hook that is awaited before each kill, so that the caller can choose the moment of the kill. */
-  beforeKill: () => Promise<void> = () => Promise.resolve()
 
-  constructor(processes: ApplicationProcesses, groups: GroupWatch, recorder: ApplicationRecorder, clock: Clock) {
+  constructor(
+    processes: ApplicationProcesses,
+    { groups, requests, adminClient }: ClientWatchers,
+    recorder: ApplicationRecorder,
+  ) {
     this.count = processes.count
     this.#processes = processes
     this.#groups = groups
     this.#recorder = recorder
-    this.#clock = clock
+    this.#requests = requests
+    this.#adminClient = adminClient
+    this.#clock = adminClient.deps.clock
     processes.onEnd((instance, code) => this.#onExit(instance, code))
   }
 
@@ -42,14 +61,32 @@ export class WatchedProcesses implements ApplicationProcesses {
     this.#processes.onEnd(callback)
   }
 
-  async start(instance: number): Promise<void> {
-    this.#down.delete(instance)
-    await this.#processes.start(instance)
-    this.#record(instance, 'started')
+  start(instance: number): Promise<void> {
+    const start = async (): Promise<void> => {
+      if (this.#down.size === this.count) await this.#clearLeftovers()
+      if (this.#hasStopped) return
+      this.#down.delete(instance)
+      await this.#processes.start(instance)
+      this.#record(instance, 'started')
+    }
+    return (this.#starting = this.#starting.then(start, start))
+  }
+
+  /** Removes all members of the application's groups, including the sender of a request. Throws the broker's error. */
+  async removeAllMembers(sender?: RequestFacts): Promise<void> {
+    const groupIds = new Set([...this.#groups.ids, ...this.#requests.groups])
+    const joining = (groupId: string): string | null => (sender?.groupId === groupId ? sender.memberId : null)
+    await Promise.all([...groupIds].map((groupId) => removeAllMembers(this.#adminClient, groupId, joining(groupId))))
+  }
+
+  /** Spares the application the timeouts of its members and transactions. It is safe only while no process runs. */
+  async #clearLeftovers(): Promise<void> {
+    const aborts = [...this.#requests.transactionalIds].map((id) => expireTransaction(this.#adminClient, id))
+    for (const outcome of await Promise.allSettled([this.removeAllMembers(), ...aborts]))
+      if (outcome.status === 'rejected') this.#recorder.trouble('dead clients', outcome.reason)
   }
 
   async kill(instance: number): Promise<void> {
-    await this.beforeKill()
     this.#down.add(instance)
     const isDead = this.#deadMemberFilter()
     this.#record(instance, 'killed')
@@ -82,10 +119,11 @@ export class WatchedProcesses implements ApplicationProcesses {
   }
 
   /** Stops all processes permanently, and removes their members so that they do not delay the next run. */
-  async close(): Promise<void> {
+  async close(how: 'stop' | 'kill'): Promise<void> {
     this.#hasStopped = true
+    await this.#starting.catch(() => undefined)
     const members = new Set(this.#groups.members)
-    await Promise.all(Array.from({ length: this.count }, (_, index) => this.#processes.stop(index + 1)))
+    await Promise.all(Array.from({ length: this.count }, (_, index) => this.#processes[how](index + 1)))
     await this.#groups.remove((member) => members.has(member)).catch(() => undefined)
   }
 

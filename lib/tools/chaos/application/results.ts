@@ -32,6 +32,8 @@ export class Results {
   /** The time at which the last result was read, and the last time that an input record got its first result. */
   lastAt: Millis = 0
   lastNewAt: Millis = 0
+  /** The time at which the newest input record with a result was sent. */
+  newestInputAt: Millis = -Infinity
 
   constructor(workload: Workload, recorder: ApplicationRecorder, wallClock: Timestamp) {
     this.#workload = workload
@@ -83,7 +85,9 @@ export class Results {
         continue
       }
       const producer = { transactional: isTransactional(batch.bytes), idempotent: producerId(batch.bytes) >= 0 }
-      for (const { id, timestamp } of this.#recordsOf(found.get(place) ?? [])) {
+      for (const linked of this.#recordsOf(found.get(place) ?? [])) {
+        const { id, timestamp } = linked
+        this.#noteInput(linked)
         // Use the timestamp as the send time only if it is plausible. Kafka Streams and some other applications copy
         // the input's timestamp, or use an event time.
         const isOwnTime = record.timestamp > timestamp && record.timestamp - this.#wallClock <= t + 1
@@ -98,7 +102,9 @@ export class Results {
   takeLines(lines: readonly string[], since: Millis): readonly string[] {
     const t = this.#recorder.now()
     const links = this.links.get(commandDestination) as Links
-    const perLine = lines.map((line) => this.#recordsOf(serialsIn(line)).map(({ id }) => id))
+    const inputs = lines.map((line) => this.#recordsOf(serialsIn(line)))
+    for (const input of inputs.flat()) this.#noteInput(input)
+    const perLine = inputs.map((records) => records.map(({ id }) => id))
     const unlinked = lines.filter((_, index) => perLine[index]?.length === 0)
     links.unlinked = unlinked.length
     links.example = { key: null, value: Buffer.from(unlinked.at(-1) ?? ''), headers: [] }
@@ -117,6 +123,10 @@ export class Results {
     links.linked++
     this.lastAt = t
     if (isFirst) this.lastNewAt = t
+  }
+
+  #noteInput({ timestamp }: SentRecord): void {
+    this.newestInputAt = Math.max(this.newestInputAt, timestamp - this.#wallClock)
   }
 
   #recordsOf(serials: readonly number[]): readonly SentRecord[] {

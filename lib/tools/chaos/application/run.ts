@@ -13,41 +13,34 @@ import type { Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
 import type { Baseline } from '../core/application/baseline.ts'
 import { learn } from '../core/application/behaviour.ts'
 import { completeness, endingOf } from '../core/application/ending.ts'
-import type { Behaviour, Ending, Expectation } from '../core/application/events.ts'
-import { killTiming } from '../core/application/kill-timing.ts'
+import type { Ending, Expectation } from '../core/application/events.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
 import { kindCount, recordMaker, type SampleRecord, type Workload } from '../core/application/sample.ts'
 import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
-import { drawSchedule, type FaultKind } from '../core/schedule.ts'
+import { splitPending } from '../core/application/windows.ts'
 import { chaosClient } from '../clients.ts'
 import { FaultInjector } from '../fault-injector.ts'
 import { type ApplicationProcesses, type ChaosDeps, delay } from '../deps.ts'
 import { TopicWatch } from '../topic-watch.ts'
+import { FaultPhase, type FaultPlan } from './fault-phase.ts'
 import { feed, fill } from './feeder.ts'
 import { Follower } from './follower.ts'
 import { GroupWatch } from './group-watch.ts'
 import { WatchedProcesses } from './processes.ts'
 import { ApplicationRecorder } from './recorder.ts'
+import { RequestWatch } from './request-watch.ts'
 import { ResultPoller } from './result-poller.ts'
 import { Results } from './results.ts'
 import { TopicSchemas } from './schemas.ts'
 import { endsOfTopics, forgetInput, grownTopics, requireTopics, topicsWithOpenTransactions } from './topics.ts'
-
-/** The faults of a run, and the behaviour that the application must keep under them. */
-export interface FaultPlan {
-  readonly kinds: readonly FaultKind[]
-  /** How long the run sends records and injects faults. */
-  readonly durationMs: Millis
-  /** The mean time between two faults. */
-  readonly pauseMs: Millis
-  readonly normal: Behaviour
-}
 
 /** The workload, the faults and the cluster of a run. */
 export interface ApplicationRunOptions {
   readonly seed: number
   /** Undefined for the run without faults, which shows the application's normal behaviour. */
   readonly faults: FaultPlan | undefined
+  /** Whether the run repeats a failure with the behaviour of an earlier history, without a run before it. */
+  readonly isRepeat?: boolean
   readonly workload: Workload
   /** The serial number in the id of the first record. */
   readonly firstSerial: number
@@ -115,6 +108,7 @@ interface Watchers {
   readonly adminClient: Cluster
   readonly processes: WatchedProcesses
   readonly groups: GroupWatch
+  readonly requests: RequestWatch
   readonly follower: Follower
   readonly watch: TopicWatch
   readonly poller: ResultPoller | undefined
@@ -178,7 +172,9 @@ export class ApplicationRun {
       wallClock: this.#wallClock,
       hasCommand: deps.results !== undefined,
       requiresOrder,
-      ...(faults === undefined ? {} : { normal: faults.normal }),
+      ...(faults === undefined
+        ? {}
+        : { normal: faults.normal, profile: faults.profile, points: faults.points, only: faults.only }),
     })
     this.#results = new Results(workload, this.#recorder, this.#wallClock)
   }
@@ -224,31 +220,34 @@ export class ApplicationRun {
   }
 
   async #run(): Promise<ApplicationVerdict> {
-    const { faults, isDisposable } = this.#options
+    const { faults, isDisposable, isRepeat, brokers, workload, out } = this.#options
     const { results, application, client } = this.#deps
     const adminClient = this.#client()
     await this.#prepare(adminClient)
     const ids = new Map(this.#topics.map(({ id, name }) => [id, name]))
     const groups = new GroupWatch(this.#client(), adminClient, ids, this.#recorder, this.#wallClock)
     const follower = await this.#follow(adminClient)
-    const processes = new WatchedProcesses(application, groups, this.#recorder, client.clock)
+    const scope = { in: workload.topics, out, isAlone: isDisposable, hasGroup: (id: string) => groups.ids.includes(id) }
+    const requests = new RequestWatch(brokers, client, scope, this.#recorder)
+    const processes = new WatchedProcesses(application, { groups, requests, adminClient }, this.#recorder)
     const watch = new TopicWatch(adminClient, [...ids.values()], () => this.#recorder.now())
     const poller = results && new ResultPoller(results, this.#results, this.#recorder, client.clock)
-    const watchers = { adminClient, processes, groups, follower, watch, poller }
+    const watchers = { adminClient, processes, groups, requests, follower, watch, poller }
     const watching = [groups.run(), follower.run(), watch.run()]
     try {
+      await requests.open()
       const usesGroup = await this.#start(watchers)
       poller?.start()
       this.#phase = 'running'
       this.#runningSince = this.#recorder.now()
       await (faults === undefined ? this.#feedBaseline(watchers) : this.#feedWithFaults(watchers, faults))
       await this.#end(watchers, await this.#untilIdle(watchers, usesGroup))
-      await processes.close()
+      await processes.close(isRepeat === true ? 'kill' : 'stop')
       if (faults === undefined && isDisposable) await forgetInput(adminClient, this.#inputs(), groups.committers)
       return judge(this.seen)
     } finally {
       await this.#injector?.restore().catch((error: unknown) => this.#recorder.trouble('end', error))
-      await Promise.all([processes.close(), poller?.stop()])
+      await Promise.all([processes.close('stop'), poller?.stop(), requests.close()])
       groups.stop()
       watch.stop()
       follower.stop()
@@ -258,14 +257,14 @@ export class ApplicationRun {
   }
 
   async #prepare(cluster: Cluster): Promise<void> {
-    const { workload, out, lookups, partitions, seed, faults } = this.#options
+    const { workload, out, lookups, partitions, seed, faults, isRepeat } = this.#options
     this.#topics = await requireTopics(cluster, [...new Set([...workload.topics, ...out])], partitions)
     await requireTopics(cluster, [...lookups.keys()], partitions)
     const schemas = new TopicSchemas(cluster)
     await schemas.open([...workload.topics, ...lookups.keys()], this.#options.schemas)
     schemas.check(workload)
     this.#schemas = schemas
-    if (faults === undefined) await fill(cluster, lookups, schemas.encode)
+    if (faults === undefined || isRepeat === true) await fill(cluster, lookups, schemas.encode)
     this.#initialEnds = await endsOfTopics(cluster)
     // Create the offsets topic now with a FindCoordinator request, so that the application does not get errors while
     // that topic is being created.
@@ -293,12 +292,16 @@ export class ApplicationRun {
     const { processes } = watchers
     for (let instance = 1; instance <= processes.count; instance++) await processes.start(instance)
     const hasJoined = (): boolean => this.#isReading(watchers) && this.seen.rebalances.some(({ t }) => t >= 0)
-    await this.#until(() => hasJoined() || processes.ended.length > 0, this.#options.startMs)
+    // Share consumers and consumers with manual assignment are ready when they fetch.
+    const { fetched } = watchers.requests
+    const isOnItsOwn = (): boolean =>
+      fetched.size > 0 && !this.seen.steps.some(({ step }) => step === 'sync') && watchers.groups.ids.length === 0
+    await this.#until(() => hasJoined() || isOnItsOwn() || processes.ended.length > 0, this.#options.startMs)
     this.#throwIfExited(processes)
-    if (!hasJoined()) return false
-    // The application still has to look up its start offsets.
-    await this.#until(() => processes.ended.length > 0, 1000)
-    return true
+    if (!hasJoined() && !isOnItsOwn()) return false
+    // The application has looked up its start offsets once it fetches. A share group does that after the request.
+    await this.#until(() => processes.ended.length > 0 || (hasJoined() && fetched.size === this.#inputs().length), 1000)
+    return hasJoined()
   }
 
   /**
@@ -338,12 +341,10 @@ export class ApplicationRun {
     return this.#feed({ ...workload, keys: Math.min(workload.keys, keys) }, count, burst, isOver)
   }
 
-  async #feedWithFaults({ processes, watch }: Watchers, { kinds, durationMs, pauseMs }: FaultPlan): Promise<void> {
+  async #feedWithFaults(watchers: Watchers, plan: FaultPlan): Promise<void> {
     const { nodes, brokers, seed, startMs, patienceMs, workload } = this.#options
-    let isOver = false
-    const feeding = this.#feed(workload, Infinity, 0, () => isOver)
-    // Faults start after the first result, because an application that has not started cannot lose anything.
-    await this.#until(() => this.#results.lastAt > 0, patienceMs)
+    const { processes, watch } = watchers
+    const [recorder, results, signal] = [this.#recorder, this.#results, this.#signal]
     const cluster = {
       nodes,
       brokers: brokers.map(({ id }) => id),
@@ -351,33 +352,23 @@ export class ApplicationRun {
       // An application that starts slowly would otherwise be killed before it has processed anything.
       patienceMs: startMs,
       // The application must also have produced a result since `sinceMs`.
-      isHealthy: (sinceMs: Millis) => watch.isWholeSince(sinceMs) && this.#results.lastAt > sinceMs,
+      isHealthy: (sinceMs: Millis) => watch.isWholeSince(sinceMs) && results.lastAt > sinceMs,
     }
-    processes.beforeKill = () => this.#untilVulnerable()
-    const deps = { ...this.#deps, application: processes }
-    const injector = (this.#injector = new FaultInjector(deps, cluster, this.#recorder, this.#signal))
-    const plan = {
-      seed,
-      durationMs,
-      pauseMs,
-      kinds,
-      nodes: nodes.length,
-      partitions: partitionsOf(this.#topics).length,
-    }
+    const injector = new FaultInjector({ ...this.#deps, application: processes }, cluster, recorder, signal)
+    this.#injector = injector
+    const schedule = { seed, nodes: nodes.length, partitions: partitionsOf(this.#topics).length }
+    const parts = { recorder, results, signal, injector, actions: this.#deps.actions, until: this.#until.bind(this) }
+    let isOver = false
+    let feeding: Promise<void> | undefined
     try {
-      await injector.run(drawSchedule(plan), this.#recorder.now() + durationMs)
-      await injector.restore().catch((error: unknown) => this.#recorder.trouble('recovery', error))
+      const phase = new FaultPhase(plan, { ...watchers, ...parts, schedule, startMs, patienceMs })
+      await phase.run(() => void (feeding = this.#feed(workload, Infinity, 0, () => isOver)))
+      await injector.restore().catch((error: unknown) => recorder.trouble('recovery', error))
     } finally {
       isOver = true
     }
     await feeding
     await processes.startAll()
-  }
-
-  async #untilVulnerable(): Promise<void> {
-    const now = this.#recorder.now()
-    const { at, onOutput } = killTiming(this.seen, this.#options.expect, now)
-    await this.#until(() => onOutput && this.#results.lastAt > now, at - now, 2)
   }
 
   /** Waits until the application is idle or stuck. */
@@ -404,7 +395,11 @@ export class ApplicationRun {
         mayHaveDeadMember: faults !== undefined && now - since < Math.max(startMs, groups.longestSessionMs + 5000),
       } as const
       const isBroken = faults === undefined && poller?.isFailing === true
-      const ending = isBroken ? 'stuck' : endingOf(progress, this.#options.patienceMs, faults !== undefined)
+      const ending = isBroken
+        ? 'stuck'
+        : this.#isRepeatOver(now - since, isRejoining)
+          ? 'idle'
+          : endingOf(progress, this.#options.patienceMs, faults !== undefined)
       if (ending === undefined && this.#phase !== 'blocked') {
         this.#phase = 'waiting'
         continue
@@ -418,6 +413,14 @@ export class ApplicationRun {
       activeAt = now
     }
     return 'interrupted'
+  }
+
+  /** A repeat ends once the application has moved past all records, because the first run ruled out late output. */
+  #isRepeatOver(waitedMs: Millis, isRejoining: boolean): boolean {
+    const { isRepeat, faults } = this.#options
+    if (isRepeat !== true || isRejoining || this.seen.inputs.size < this.#results.sent) return false
+    const quietMs = Math.min(waitedMs, this.#recorder.now() - this.#results.lastAt)
+    return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && splitPending(this.seen, Infinity).waiting === 0
   }
 
   /** Returns whether the application has shown no sign of reading its input. */
@@ -456,10 +459,10 @@ export class ApplicationRun {
     })
   }
 
-  async #until(condition: () => boolean, limitMs: Millis, intervalMs: Millis = 20): Promise<void> {
+  async #until(condition: () => boolean, limitMs: Millis): Promise<void> {
     const deadline = this.#recorder.now() + limitMs
     while (!this.#signal.aborted && !condition() && this.#recorder.now() < deadline)
-      await delay(this.#deps.client.clock, intervalMs)
+      await delay(this.#deps.client.clock, 20)
   }
 
   #client(): Cluster {

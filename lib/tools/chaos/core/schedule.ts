@@ -62,12 +62,12 @@ export function isOfApplication(kind: FaultKind): kind is ApplicationFaultKind {
 export const runDefaults = { pauseBetween: 1.5, rate: 2000, partitions: 6 } as const
 
 /** Network faults, which need several nodes. */
-const networkKinds: readonly FaultKind[] = ['isolate', 'one-way', 'split', 'slow']
+const networkKinds: readonly string[] = ['isolate', 'one-way', 'split', 'slow']
 
 /** Fault kinds that do not take a node down, and can therefore accompany another fault. */
 const mild: readonly FaultKind[] = ['slow', 'disk-slow', 'skew']
 
-/** Default faults of `samsa chaos app`. They are visible to clients, and a cluster recovers from them quickly. */
+/** Default random faults of `samsa chaos app`. Clients notice them, and a cluster recovers from them quickly. */
 export const noticedKinds: readonly FaultKind[] = [
   ...applicationFaultKinds,
   ...(['kill', 'pause', 'stop', 'isolate', 'slow', 'disk-slow'] as const),
@@ -140,13 +140,12 @@ const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
 }
 
 /** Removes the network faults if the cluster has only one node. */
-export function possibleKinds(wanted: readonly FaultKind[], nodes: number): readonly FaultKind[] {
+export function possibleKinds<Kind extends string>(wanted: readonly Kind[], nodes: number): readonly Kind[] {
   return wanted.filter((kind) => nodes > 1 || !networkKinds.includes(kind))
 }
 
 /**
- * Returns each kind once, in random order. Every second fault targets the application, starting with a SIGKILL before
- * the application has committed any offsets.
+ * Returns each kind once, in random order. Every second fault targets the application, starting with a SIGKILL.
  */
 function nextKinds(kinds: readonly FaultKind[], isFirst: boolean, random: SeededRandom): FaultKind[] {
   const ofNodes = random.shuffled(kinds.filter((kind) => !isOfApplication(kind)))

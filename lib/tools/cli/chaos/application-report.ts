@@ -2,9 +2,11 @@
 import type { ChaosAppFlags } from './flags.ts'
 import type { ApplicationEndedError, ApplicationRun, ApplicationRunOptions } from '../../chaos/application/run.ts'
 import type { SampleProblem } from '../../chaos/core/application/sample.ts'
-import { totalsText } from '../../chaos/core/application/text.ts'
-import type { ApplicationVerdict } from '../../chaos/core/application/verdict.ts'
-import type { FaultKind } from '../../chaos/core/schedule.ts'
+import { coverageLines, totalsText } from '../../chaos/core/application/text.ts'
+import { type ApplicationVerdict, faultToRepeat } from '../../chaos/core/application/verdict.ts'
+import type { TestedKind } from '../../chaos/core/application/crash-points.ts'
+import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
+import { type Learned, repeatCommand } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { print, styled } from '../shared/output.ts'
@@ -15,7 +17,10 @@ export interface Plan {
   readonly command: readonly string[]
   readonly flags: ChaosAppFlags
   readonly seed: number
-  readonly kinds: readonly FaultKind[]
+  readonly kinds: readonly TestedKind[]
+  readonly only: FaultPlan['only']
+  /** The behaviour from `--baseline`. */
+  readonly learned: Learned | undefined
   readonly options: Omit<ApplicationRunOptions, 'faults' | 'firstSerial' | 'nodes' | 'brokers'>
   readonly logPath: string
   readonly stop: AbortController
@@ -71,10 +76,13 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
   const { flags, seed, logPath } = plan
   const { verdict, lines, history, page, processes } = outcome
   const { passed, ending } = verdict
-  if (flags.json === true) print(JSON.stringify({ ...verdict, withFaults: hadFaults, history, page }))
+  const fault = faultToRepeat(verdict)
+  const repeat = fault === undefined ? null : repeatCommand(plan.command, fault, history)
+  if (flags.json === true) print(JSON.stringify({ ...verdict, withFaults: hadFaults, history, page, repeat }))
   else {
     print(totalsText(verdict))
-    for (const line of lines) print(line.replace(/^RED/, styled('RED', 'red')))
+    for (const line of lines)
+      print(line.replace(/^RED/, styled('RED', 'red')).replace(/^WARNING/, styled('WARNING', 'yellow')))
     if (!hadFaults && !passed) print('This failed with no faults injected. Fix it first, then run again.')
     const isStuck = verdict.findings.some(({ kind }) => kind === 'unfinished')
     if (isStuck && processes.tail !== '')
@@ -85,7 +93,11 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
     if (ending === 'interrupted') print('Interrupted: missing output was not checked.')
     else if (passed)
       print(`${styled('GREEN', 'green')}  every record produced its expected output ${outcomeText(flags.expect)}.`)
-    print(`     Repeat: --seed ${seed}      Timeline: ${page}      History: ${history}`)
+    if (passed) for (const line of coverageLines(verdict)) print(line)
+    if (repeat !== null) print(`     Repeat: ${repeat}`)
+    print(
+      `     ${repeat === null ? 'Repeat' : 'Whole run'}: --seed ${seed}      Timeline: ${page}      History: ${history}`,
+    )
   }
   return passed ? (ending === 'interrupted' ? exit.interrupted : exit.ok) : exit.failed
 }

@@ -3,16 +3,11 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import type { ChaosAppFlags } from './flags.ts'
-import {
-  ApplicationEndedError,
-  ApplicationNotReadingError,
-  ApplicationRun,
-  type FaultPlan,
-} from '../../chaos/application/run.ts'
+import { ApplicationEndedError, ApplicationNotReadingError, ApplicationRun } from '../../chaos/application/run.ts'
 import { behaviourLines, findObstacle, recordText } from '../../chaos/core/application/baseline.ts'
 import { learn } from '../../chaos/core/application/behaviour.ts'
 import { firstSerial } from '../../chaos/core/application/ids.ts'
-import { findingLines, totalsText } from '../../chaos/core/application/text.ts'
+import { coverageLines, findingLines, totalsText } from '../../chaos/core/application/text.ts'
 import { judge } from '../../chaos/core/application/verdict.ts'
 import { parseApplicationEvent } from '../../chaos/core/application/events.ts'
 import { Observation } from '../../chaos/core/application/observation.ts'
@@ -20,12 +15,16 @@ import { runPage } from '../../chaos/core/application/page.ts'
 import { type Match, parseMatch } from '../../chaos/core/application/match.ts'
 import { defaultSample, maxSampleRecords, type SampleRecord } from '../../chaos/core/application/sample.ts'
 import {
-  applicationFaultKinds,
-  type FaultKind,
-  faultKinds,
-  noticedKinds,
-  possibleKinds,
-} from '../../chaos/core/schedule.ts'
+  defaultKinds,
+  isCrashPoint,
+  planCrashPoints,
+  type TestedKind,
+  testedKinds,
+} from '../../chaos/core/application/crash-points.ts'
+import { profileOf } from '../../chaos/core/application/profile.ts'
+import { possibleKinds } from '../../chaos/core/schedule.ts'
+import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
+import { type Learned, parseOnly, readBaseline } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
@@ -56,7 +55,7 @@ export async function chaosApplication(command: readonly string[], flags: ChaosA
   const plan = await buildPlan(command, flags)
   const release = stopOnSignal(plan.stop)
   try {
-    if (flags.json !== true) say(`${plan.options.name} without faults…`)
+    if (flags.json !== true && plan.learned === undefined) say(`${plan.options.name} without faults…`)
     return await withCluster(flags, (cluster) => runTwice(plan, cluster))
   } finally {
     release()
@@ -65,7 +64,8 @@ export async function chaosApplication(command: readonly string[], flags: ChaosA
 
 /** Both runs use one cluster, because an application may keep offsets or state that refer to its topics. */
 async function runTwice(plan: Plan, cluster: UsedCluster): Promise<number> {
-  const { flags, kinds, seed } = plan
+  const { flags, learned } = plan
+  if (learned !== undefined) return runWithFaults(plan, cluster, learned)
   const clean = await runOnce(plan, cluster, undefined)
   if (clean.verdict.ending === 'interrupted') return report(plan, clean, false)
   const baseline = clean.run.baseline()
@@ -75,12 +75,22 @@ async function runTwice(plan: Plan, cluster: UsedCluster): Promise<number> {
   if (flags.json !== true) {
     say(`${totalsText(clean.verdict)} without faults. The first record was ${recordText(baseline.sent[0])}.`)
     for (const line of behaviourLines(baseline)) say(`  ${line}`)
-    say(`Running for ${flags.seconds} s with faults, seed ${seed}…`)
   }
+  return runWithFaults(plan, cluster, { normal: baseline.learned.normal, profile: profileOf(baseline.seen) })
+}
+
+async function runWithFaults(plan: Plan, cluster: UsedCluster, learned: Learned): Promise<number> {
+  const { flags, kinds, seed, only } = plan
+  if (flags.json !== true)
+    say(
+      only === undefined
+        ? `Running for ${flags.seconds} s with faults, seed ${seed}…`
+        : `Repeating ${only} for up to ${flags.seconds} s…`,
+    )
   if (flags.reset !== undefined) await runShellCommand('--reset', flags.reset, cluster.env)
-  const { normal } = baseline.learned
-  const faults = { kinds, normal, durationMs: flags.seconds * 1000, pauseMs: flags.pauseBetween * 1000 }
-  return report(plan, await runOnce(plan, cluster, faults), true)
+  const points = only === undefined ? planCrashPoints(learned.profile, kinds, seed) : [only].filter(isCrashPoint)
+  const times = { durationMs: flags.seconds * 1000, pauseMs: flags.pauseBetween * 1000 }
+  return report(plan, await runOnce(plan, cluster, { kinds, points, only, ...learned, ...times }), true)
 }
 
 async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Promise<Plan> {
@@ -96,6 +106,8 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
       'Set --out to the output topic, or --result to a command that prints the results.',
     )
   requireCommand(command)
+  const only = parseOnly(flags)
+  const learned = await readBaseline(flags)
   const workload = { topics: flags.in, match, sample: await readSample(flags, match), keys: flags.keys }
   const lookups = new Map<string, readonly SampleRecord[]>()
   for (const [topic, file] of flags.lookup ?? [])
@@ -112,10 +124,13 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
     flags,
     seed,
     kinds: parseKinds(flags),
+    only,
+    learned,
     logPath,
     stop: new AbortController(),
     options: {
       seed,
+      isRepeat: learned !== undefined,
       workload,
       lookups,
       schemas: await readSchemas(flags),
@@ -147,8 +162,8 @@ async function readSample(flags: ChaosAppFlags, match: Match): Promise<readonly 
   return sample.slice(0, maxSampleRecords)
 }
 
-function parseKinds({ faults, nodes }: ChaosAppFlags): readonly FaultKind[] {
-  const kinds = faults === undefined ? noticedKinds : faultsOf(faults, [...applicationFaultKinds, ...faultKinds])
+function parseKinds({ faults, nodes }: ChaosAppFlags): readonly TestedKind[] {
+  const kinds = faults === undefined ? defaultKinds : faultsOf(faults, testedKinds)
   const missing = kinds.filter((kind) => !canInject(kind))
   if (faults !== undefined && missing.length > 0)
     throw usageFailure(`this system has no signal for ${missing.join(' and ')}.`, 'Use app-kill instead.')
@@ -183,7 +198,13 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
       'Its records have no output, or equal records have different numbers of outputs. "samsa chaos app" explains why.',
     )
   if (flags.json === true) print(JSON.stringify({ ...verdict, history: path }))
-  else for (const line of [totalsText(verdict), ...findingLines(verdict, seen.judged)]) print(line)
+  else
+    for (const line of [
+      totalsText(verdict),
+      ...findingLines(verdict, seen.judged),
+      ...(verdict.passed ? coverageLines(verdict) : []),
+    ])
+      print(line)
   return verdict.passed ? exit.ok : exit.failed
 }
 
@@ -247,7 +268,7 @@ async function runOnce(
     const verdict = await run.run()
     const lines = findingLines(verdict, run.seen.judged)
     const page = join(historiesPath(newClusterDir()), `${seed}.html`)
-    await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines]))
+    await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict)]))
     return { run, verdict, lines, history: history.path, page, processes }
   } catch (error) {
     if (error instanceof ApplicationEndedError) throw endedFailure(plan, error, processes)

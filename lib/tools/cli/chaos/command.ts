@@ -10,6 +10,7 @@ import {
   declareFault,
   declareSlow,
   declareDiskLoss,
+  declareTrigger,
   declareChaosRun,
   declareChaosApp,
 } from './flags.ts'
@@ -22,6 +23,7 @@ export function addChaos(program: CliCommand): void {
   addProcessActions(chaos)
   addNodeFaults(chaos)
   addOtherFaults(chaos)
+  declareTrigger(chaos).handler(async () => (await import('./trigger.ts')).chaosAt)
   addDiskLoss(chaos)
   addRun(chaos)
   addApplication(chaos)

@@ -271,15 +271,19 @@ async function request(
   try {
     return await queryNodes([node], timeoutMs, (cluster) => injectFaults(cluster, command))
   } catch (error) {
-    if (!(error instanceof ResponseError)) throw error
-    const isDisabled = error.detail?.includes('chaos.enabled') === true
-    const advice = isDisabled
-      ? `Restart the cluster with chaos.enabled=true: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)} --set chaos.enabled=true".`
-      : undefined
-    const notes = { advice, detail: protocolError(error), cause: error }
-    const isDenied = error.error === 'CLUSTER_AUTHORIZATION_FAILED'
-    throw new Failure(isDenied ? exit.denied : exit.failed, error.message, notes)
+    throw error instanceof ResponseError ? faultFailure(error, dir) : error
   }
+}
+
+/** Converts the error of a node that has rejected a fault. */
+export function faultFailure(error: ResponseError, dir: string): Failure {
+  const isDisabled = error.detail?.includes('chaos.enabled') === true
+  const advice = isDisabled
+    ? `Restart the cluster with chaos.enabled=true: "samsa down${dirFlag(dir)}", then "samsa up${dirFlag(dir)} --set chaos.enabled=true".`
+    : undefined
+  const notes = { advice, detail: protocolError(error), cause: error }
+  const isDenied = error.error === 'CLUSTER_AUTHORIZATION_FAILED'
+  return new Failure(isDenied ? exit.denied : exit.failed, error.message, notes)
 }
 
 /**

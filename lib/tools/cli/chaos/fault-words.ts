@@ -3,7 +3,7 @@ import { type FaultKind, faultKinds, possibleKinds } from '../../chaos/core/sche
 import { usageFailure } from '../../common/failure.ts'
 
 /** Parses a comma-separated list of faults. Throws Failure for one that is not in `known`. */
-export function faultsOf(words: string, known: readonly FaultKind[]): readonly FaultKind[] {
+export function faultsOf<Kind extends string>(words: string, known: readonly Kind[]): readonly Kind[] {
   return words.split(',').map((word) => {
     const kind = known.find((each) => each === word.trim())
     if (kind === undefined) throw usageFailure(`"${word.trim()}" is not a kind of fault.`, `Use ${known.join(', ')}.`)

@@ -1,14 +1,9 @@
 /** Declares the arguments and flags of `samsa chaos`, and their parsed types. */
+import { steps } from '../../../common/request-steps.ts'
+import { commonActions, defaultKinds, testedKinds } from '../../chaos/core/application/crash-points.ts'
 import { expectations } from '../../chaos/core/application/events.ts'
 import { workloadKinds } from '../../chaos/core/events.ts'
-import {
-  applicationFaultKinds,
-  type DiskLossKind,
-  diskLossKinds,
-  faultKinds,
-  noticedKinds,
-  runDefaults,
-} from '../../chaos/core/schedule.ts'
+import { type DiskLossKind, diskLossKinds, faultKinds, runDefaults } from '../../chaos/core/schedule.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
 import { configEntry } from '../shared/config-units.ts'
@@ -89,6 +84,32 @@ export const declareDiskLoss = (
     .examples(...examples)
 
 export type DiskLossFlags = FlagsOf<typeof declareDiskLoss>
+
+export const declareTrigger = (chaos: CliCommand) =>
+  chaos
+    .command('at')
+    .summary('inject a fault into the next matching request')
+    .description('wait for the next matching request of a client, and inject a fault before or after it takes effect')
+    .argument(
+      '<point>',
+      `before-STEP:ACTION or after-STEP:ACTION; steps: ${steps.join(', ')}; actions: ${commonActions.join(', ')}`,
+    )
+    .option('--topic <name>', 'only requests for this topic')
+    .option('--group <id>', 'only requests of this group; also the group to rebalance')
+    .option('--client-id <id>', 'only requests of this client')
+    .option('--times <count>', 'number of requests', integer(1, 100_000), 1)
+    .option('--error <name>', 'Kafka error for the action "error" (default: a retriable error)')
+    .option('--pid <pid>', 'process for the action "kill"', integer(2, 2 ** 31 - 1))
+    .option('--timeout <seconds>', 'how long to wait for the requests', positiveNumber, 60)
+    .option('--background', 'return as soon as the fault is armed')
+    .dirOptions()
+    .examples(
+      'samsa chaos at before-offset-commit:error --group billing',
+      'samsa chaos at after-produce:drop --topic invoices --background',
+      'samsa chaos at after-end-txn:kill --pid 4711',
+    )
+
+export type TriggerFlags = FlagsOf<typeof declareTrigger>
 
 export const declareChaosRun = (chaos: CliCommand) =>
   chaos
@@ -181,7 +202,8 @@ const declareApplication = (chaos: CliCommand) =>
       new Option('--expect <promise>', 'delivery guarantee to check').choices(expectations).default('exactly-once'),
     )
 
-export const declareChaosApp = (chaos: CliCommand) =>
+/** Adds the options that select the faults. */
+const declareApplicationFaults = (chaos: CliCommand) =>
   declareApplication(chaos)
     .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
     .option(
@@ -191,9 +213,20 @@ export const declareChaosApp = (chaos: CliCommand) =>
     )
     .option(
       '--faults <kinds>',
-      `comma-separated faults to inject: ${[...applicationFaultKinds, ...faultKinds].join(', ')} (default: ${noticedKinds.join(', ')})`,
+      `comma-separated faults to inject: ${testedKinds.join(', ')} (default: ${defaultKinds.join(', ')})`,
     )
-    .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
+    .option(
+      '--only <fault>',
+      'repeat one crash point, such as after-produce:kill, or one kind of fault, until the output is wrong',
+    )
+    .option(
+      '--baseline <file>',
+      'with --only: take the normal behaviour from this history, and skip the run without faults',
+    )
+    .option('--pause-between <seconds>', 'mean time between random faults', positiveNumber, runDefaults.pauseBetween)
+
+export const declareChaosApp = (chaos: CliCommand) =>
+  declareApplicationFaults(chaos)
     .option('--rate <count>', 'records per second', integer(1, 100_000), 50)
     .option(
       '--keys <count>',

@@ -35,15 +35,21 @@ t.test('reports an application that commits offsets before processing the record
   const options = `${words} --faults app-kill --nodes 1 --partitions 2 --json -- ${process.execPath} ${file}`
   const ran = await samsa(options.split(' '), { env })
   t.equal(ran.code, 1, ran.stderr)
-  const verdict = JSON.parse(ran.stdout) as { readonly history: string; readonly page: string }
+  const verdict = JSON.parse(ran.stdout) as { readonly history: string; readonly page: string; readonly repeat: string }
   assertMatch(t, verdict, {
     passed: false,
     withFaults: true,
-    findings: [{ kind: 'missing', cause: 'committed-before-work' }],
+    findings: [{ kind: 'missing', cause: 'committed-before-work', fault: { kind: /^\w+-produce:kill$/ } }],
   })
   assertMatch(t, await readFile(verdict.page, 'utf8'), /^<!doctype html>[^]*billing\.js was killed/)
   const again = await samsa(['chaos', 'check', verdict.history], { env })
   assertMatch(t, again, { code: 1, stdout: /RED {2}Missing output for id \d+ \(orders\/\d @\d+\)/ })
+  const repeated = await samsa(verdict.repeat.split(' ').slice(1), { env })
+  assertMatch(t, repeated, { code: 1, stderr: '' })
+  assertMatch(t, JSON.parse(repeated.stdout), {
+    findings: [{ kind: 'missing' }],
+    crashPoints: { tried: [/-produce:kill$/], untried: [] },
+  })
   t.strictSame(await leftBehind(), [], 'its clusters are gone')
 })
 
@@ -56,6 +62,11 @@ t.test('explains why an application cannot be checked', async (t) => {
     app('--sample', join(folder, 'orders.jsonl'), '--', 'true'),
     app('--', 'sh', '-c', 'echo no config; exit 3'),
   ])
+  assertMatch(t, await app('--only', 'after-lunch:kill', '--', 'true'), { code: 2, stderr: /is not a crash point/ })
+  assertMatch(t, await app('--only', 'app-kill', '--baseline', join(folder, 'orders.jsonl'), '--', 'true'), {
+    code: 2,
+    stderr: /is not the history of a run with crash points\.\n {2}Omit --baseline/,
+  })
   assertMatch(t, missing, { code: 127, stderr: /command "no-such-program" was not found/ })
   assertMatch(t, sample, { code: 2, stderr: /record 1 has no field "id"\.\n {2}Its fields are order/ })
   assertMatch(t, ended, {
@@ -65,12 +76,20 @@ t.test('explains why an application cannot be checked', async (t) => {
   t.strictSame(await leftBehind(), [], 'nothing is left')
 })
 
-t.test('chaos app reports a topic that is missing from a running cluster', async (t) => {
+t.test('on a running cluster, chaos app needs its topics, and chaos at fails the next batch', async (t) => {
   const dir = join(folder, 'running')
   t.equal((await samsa(['up', '--nodes', '1', '--port', '0', '--dir', dir], { env })).code, 0)
   t.teardown(() => samsa(['down', '--wipe', '--dir', dir], { env }))
   const words = ['chaos', 'app', '--dir', dir, '--in', 'orders', '--out', 'orders', '--', 'true']
   assertMatch(t, await samsa(words, { env }), { code: 5, stderr: /topic "orders" does not exist/ }, 'the command exits')
+
+  const on = (command: string, input = '') => samsa([...command.split(' '), '--dir', dir], { env, input })
+  t.equal((await on('topic create orders')).code, 0)
+  assertMatch(t, await on('chaos at before-produce:drop --timeout 0.2'), { code: 3, stderr: /0 of 1 request reached/ })
+  const armed = await on('chaos at before-produce:error --topic orders --error MESSAGE_TOO_LARGE --background')
+  assertMatch(t, armed, { code: 0, stdout: /^Armed before-produce:error for up to 60 s \(pid \d+\)\.\n$/ })
+  t.not((await on('produce orders', 'tea\n')).code, 0)
+  t.equal((await on('produce orders', 'coffee\n')).code, 0)
 })
 
 t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {

@@ -162,5 +162,5 @@ const descriptions = {
 /** A cause of wrong output. */
 export type Cause = keyof typeof descriptions
 
-/** The description of each cause. docs/application-faults.md has code examples. */
+/** The description of each cause. */
 export const advice: Readonly<Record<Cause, CauseText>> = descriptions

@@ -5,11 +5,14 @@
  */
 import type { Millis } from '../../../../common/ids.ts'
 import type { Cause } from './advice.ts'
+import { faultInFlight } from './attribution.ts'
+import { isCrashPoint } from './crash-points.ts'
 import type { InputEvent } from './events.ts'
 import type { Reordering } from './key-order.ts'
 import { type Observation, type Output, placeName, recordName, sentAt } from './observation.ts'
 import type { PartitionHistory, Tenure } from './partition-history.ts'
-import { nodeFaultsDuring, type Period } from './story.ts'
+import { nodeFaultsDuring, type Period, sendFaultsDuring } from './story.ts'
+import { precisionMs } from './windows.ts'
 
 /** The possible causes, and the period that contains the evidence for them. */
 export interface Diagnosis {
@@ -22,8 +25,8 @@ export interface Diagnosis {
 export interface Habits {
   /** Whether all output records were written in transactions. */
   readonly isTransactional: boolean
-  /** Whether all output records were written by idempotent producers. */
-  readonly isIdempotent: boolean
+  /** Whether any output may have been written with acks=0 or acks=1. */
+  readonly hasWeakAcks: boolean
   /** Whether the application also writes to topics that may be the input of a later stage. */
   readonly hasStages: boolean
   /** Whether most outputs were sent after the commit of their input. */
@@ -42,9 +45,6 @@ export interface Case {
   readonly input: InputEvent
 }
 
-/** The tolerance for comparing timestamps of different processes on one machine. */
-const precisionMs: Millis = 5
-
 /** The time for which a fault or a commit may still have an effect, through retries, buffers and leader elections. */
 const aftermathMs: Millis = 3000
 
@@ -60,7 +60,8 @@ export function habitsOf(seen: Observation, partitions: readonly PartitionHistor
   )
   return {
     isTransactional: results.length > 0 && results.every(({ transactional }) => transactional),
-    isIdempotent: results.every(({ idempotent }) => idempotent),
+    hasWeakAcks:
+      seen.steps.length > 0 ? seen.steps.some(({ acks }) => acks >= 0) : results.some(({ idempotent }) => !idempotent),
     hasStages: seen.judged?.elsewhere.some((topic) => !topic.endsWith('-changelog')) ?? false,
     commitsFirst: sentLate.filter(Boolean).length > 0.8 * sentLate.length,
     lastOutputAt: seen.outputTimes().at(-1) ?? 0,
@@ -102,15 +103,6 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
   const processed = processedDuring(subject, tenure)
   const previous = partition.tenures.findLast((other) => other.from < tenure.from && other.down !== undefined)
   const hasSkipped = skipping !== undefined
-  // Records that were sent while the application was down cannot have been in progress.
-  const skippedUnread =
-    hasSkipped &&
-    partition.inputs.some(
-      (other) =>
-        missing.has(other) &&
-        other.offset < (processed[0]?.offset ?? Infinity) &&
-        sentAt(other) > (previous?.down?.t ?? -Infinity),
-    )
   const { down } = tenure
   const wasInProgress =
     !hasSkipped &&
@@ -122,9 +114,10 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
   // A send may be retried until the commit, even if later records have their output.
   const dueFrom = Math.max(from, tenure.from)
   const dueTo = Math.max(dueFrom, hasSkipped ? (nextAt ?? 0) : (commit?.t ?? seen.judged?.t ?? 0))
-  const nodeFaults = nodeFaultsDuring(seen, dueFrom - aftermathMs, dueTo + 500)
+  const sendFaults = sendFaultsDuring(seen, dueFrom - aftermathMs, dueTo + 500)
+  const hasNodeFault = sendFaults.some(({ nodes, kind }) => nodes.length > 0 || kind.endsWith(':failover'))
   const wasPaused = seen.processes.some(({ what, t }) => what === 'resumed' && t >= dueFrom && t <= dueTo + aftermathMs)
-  const wasDisturbed = (nodeFaults.length > 0 || wasPaused) && !(wasInProgress && habits.commitsFirst)
+  const wasDisturbed = (sendFaults.length > 0 || wasPaused) && !(wasInProgress && habits.commitsFirst)
   const writesTopics = seen.results.size > 0
   const isNewGroup = previous?.owner !== undefined && previous.owner.group !== tenure.owner?.group
   const fits: Fits = {
@@ -133,14 +126,18 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     'skipped-backlog': shownIf(hasSkipped && tenure.committed !== undefined),
     'committed-before-work': shownIf(wasInProgress && habits.commitsFirst),
     'committed-before-stored': shownIf(wasInProgress && !habits.commitsFirst),
-    'marked-before-stored': from < (previous?.down?.t ?? -Infinity) && !skippedUnread,
+    'marked-before-stored':
+      previous !== undefined && wasSkippedOnRetry(subject, previous, tenure, hasSkipped ? missing : new Set()),
     'send-failed': wasDisturbed && writesTopics,
-    'client-dropped': wasDisturbed && nodeFaults.length > 0 && writesTopics && !hasSkipped && !wasInProgress,
-    'weak-acks': wasDisturbed && nodeFaults.length > 0 && !habits.isIdempotent,
+    'client-dropped': wasDisturbed && hasNodeFault && writesTopics && !hasSkipped && !wasInProgress,
+    'weak-acks': wasDisturbed && sendFaults.length > 0 && habits.hasWeakAcks,
     'aborted-not-rewound': habits.isTransactional && !hasSkipped,
     'lost-state': habits.lastOutputAt < tenure.from,
     'later-stage': habits.hasStages && !hasSkipped,
-    dropped: !hasSkipped && !wasInProgress,
+    // A record that has met an earlier fault may have been lost before the process went down.
+    dropped:
+      !hasSkipped &&
+      (!wasInProgress || (!habits.commitsFirst && (faultInFlight(seen, input)?.healedAt ?? Infinity) < down.t)),
   }
   const moments =
     next === undefined || nextAt === undefined
@@ -149,7 +146,21 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
   const to = Math.max(dueTo, commit?.t ?? 0, wasInProgress ? down.t : 0)
   const isSinceStart = hasSkipped || habits.lastOutputAt < tenure.from
   const start = isSinceStart ? Math.min(from, previous?.down?.t ?? 0) : from
-  return conclude(fits, 'dropped', { from: Math.min(start, nodeFaults.at(-1)?.healedAt ?? start), to, moments })
+  return conclude(fits, 'dropped', { from: Math.min(start, sendFaults.at(-1)?.healedAt ?? start), to, moments })
+}
+
+/**
+ * Returns whether the record can have been in progress when one owner went down, and then fetched by the next owner.
+ * `skipped` are the records that the next owner may have skipped without fetching them.
+ */
+function wasSkippedOnRetry(subject: Case, previous: Tenure, next: Tenure, skipped: ReadonlySet<InputEvent>): boolean {
+  const downAt = previous.down?.t ?? -Infinity
+  if (sentAt(subject.input) >= downAt || wasFetched(subject, previous) === false) return false
+  // Records that were sent while the application was down cannot have been in progress.
+  const resumedAt = processedDuring(subject, next)[0]?.offset ?? Infinity
+  const isUnread = (other: InputEvent): boolean =>
+    skipped.has(other) && other.offset < resumedAt && sentAt(other) > downAt
+  return wasFetched(subject, next) ?? !subject.partition.inputs.some(isUnread)
 }
 
 /** Caches the result of `processedDuring`, because consecutive missing records usually fall into the same tenure. */
@@ -167,9 +178,17 @@ function isDuring(tenure: Tenure): (output: Output) => boolean {
   return ({ to }) => to >= tenure.from - precisionMs && to < tenure.to
 }
 
+/** Returns whether an owner fetched the record before `to`, or undefined if the history cannot tell. */
+function wasFetched({ seen, input }: Case, tenure: Tenure, to = tenure.to): boolean | undefined {
+  const end = Math.min(to, tenure.to)
+  if (seen.deliveriesOf(input).some((t) => t >= tenure.from && t <= end)) return true
+  return seen.hasAllDeliveries(tenure.from, end) ? false : undefined
+}
+
 /** Returns whether the owner wrote no output for the records that were waiting when it got the partition. */
 function skippedBacklog(subject: Case, tenure: Tenure, isLast: boolean): boolean {
   const { partition, input } = subject
+  if (wasFetched(subject, tenure) === true) return false
   const firstWaiting = partition.inputs.find(({ offset }) => offset >= (tenure.committed ?? 0))
   // A consumer looks up the end offset some time after the assignment, so it may also skip later records.
   if (firstWaiting === undefined || firstWaiting.t > tenure.from || sentAt(input) > tenure.from + aftermathMs)
@@ -192,13 +211,15 @@ function diagnoseUnattributed({ partition, input }: Case): Diagnosis {
 export function diagnoseDoubled(subject: Case, first: Output, second: Output): Diagnosis {
   const { seen, habits, partition, input } = subject
   const { tenures } = partition
-  // A new owner reads the record again if the previous owner could have read it and has not committed it.
-  const handovers = tenures.flatMap((tenure, index) => {
-    const previous = tenures[index - 1]
-    if (previous === undefined || tenure.from < sentAt(input) || tenure.from > second.to + precisionMs) return []
-    // A previous owner that is still alive may write its output after the handover.
-    return tenure.from > first.from - precisionMs || previous.down === undefined ? [{ previous, tenure }] : []
-  })
+  // An owner can have written one of the outputs only if it fetched the record, and outlived the first output's start.
+  const readers = tenures.filter(
+    (each) =>
+      each.to >= sentAt(input) &&
+      each.from <= second.to + precisionMs &&
+      (each.to > first.from - precisionMs || (each.down === undefined && !wasRestarted(seen, each.from, first.from))) &&
+      wasFetched(subject, each, second.record?.t ?? second.to) !== false,
+  )
+  const handovers = readers.slice(1).map((tenure, index) => ({ previous: readers[index], tenure }))
   const handover = handovers.findLast(({ tenure }) => (tenure.committed ?? 0) <= input.offset)
   const { previous, tenure } = handover ?? handovers.at(-1) ?? {}
   const isNewGroup = previous?.owner?.group !== tenure?.owner?.group
@@ -212,22 +233,31 @@ export function diagnoseDoubled(subject: Case, first: Output, second: Output): D
   const slowness = isReread && !isTransactional ? slownessOf(seen, previous) : false
   const mayBeRetry = !one.idempotent && placeName(one) === placeName(other) && one.checksum === other.checksum
   const isSameSend = first.from === first.to && first.to === second.to
-  const hasFault = nodeFaultsDuring(seen, first.from - aftermathMs, other.t).length > 0
+  const hasFault = sendFaultsDuring(seen, first.from - aftermathMs, other.t).length > 0
+  // A producer's retry does not survive its process. Otherwise, a handover does not rule it out.
+  const isRetry = mayBeRetry && hasFault && !wasRestarted(seen, first.to, second.from)
+  // A consumer that seeks back reads a record again without a handover.
+  const isRewound = handovers.length === 0 && seen.deliveriesOf(input).some((t, index) => index > 0 && t <= second.to)
   const fits: Fits = {
     'new-group': shownIf(isNewGroup),
     'slow-handler': slowness,
-    'no-transaction': shownIf(isReread && !isTransactional && slowness !== 'shown'),
+    'no-transaction': shownIf(isReread && !isTransactional && slowness !== 'shown') || (isRewound && !isTransactional),
     'commit-off-by-one': shownIf(isReread && isTransactional && isOneShort),
     'offsets-outside': shownIf(isReread && isTransactional && !isOneShort),
     'not-fenced': isReread && isTransactional && previous?.down === undefined,
     'ignores-commit': handover === undefined && handovers.length > 0,
-    'not-idempotent': handovers.length === 0 && mayBeRetry && hasFault && (isSameSend ? 'shown' : true),
-    'application-retry': handover === undefined && !(mayBeRetry && hasFault && isSameSend),
+    'not-idempotent': isRetry && (isSameSend ? 'shown' : true),
+    'application-retry': handover === undefined && !(isRetry && isSameSend),
     'later-stage': handover === undefined && habits.hasStages,
     'independent-consumers':
       partition.concurrentGroups.length > 0 || (tenures[0]?.owner === undefined && seen.begun?.processes !== 1),
   }
   return conclude(fits, 'application-retry', period)
+}
+
+/** Returns whether the only process of the application went down in a period. */
+function wasRestarted({ begun, processes }: Observation, from: Millis, to: Millis): boolean {
+  return begun?.processes === 1 && processes.some(({ what, t }) => what === 'started' && t > from && t <= to)
 }
 
 function periodOfDuplicate({ seen, input }: Case, first: Output, second: Output, previous: Tenure | undefined): Period {
@@ -248,6 +278,9 @@ function slownessOf(seen: Observation, tenure: Tenure | undefined): boolean | 's
   const wasDisturbed =
     (down !== undefined && down.t <= leftAt + precisionMs) ||
     seen.processes.some(({ what, t }) => what === 'paused' && t <= leftAt && t > since - aftermathMs) ||
+    seen.faults.some(
+      ({ kind, t, healedAt }) => isCrashPoint(kind) && t <= leftAt + precisionMs && healedAt >= leftAt,
+    ) ||
     nodeFaultsDuring(seen, since, leftAt).some(({ nodes }) => nodes.includes(owner.coordinator))
   if (wasDisturbed) return false
   // Clients leave the group if the application stops polling, and not all of them report that reason.
@@ -286,7 +319,7 @@ export function diagnoseReordered({ seen, input }: Case, { result, overtaking }:
   const text = `the output of a later record with the same key was stored first (${recordName(overtaking)})`
   const fits: Fits = {
     concurrent: true,
-    'not-idempotent': !result.idempotent && nodeFaultsDuring(seen, from - aftermathMs, result.t).length > 0,
+    'not-idempotent': !result.idempotent && sendFaultsDuring(seen, from - aftermathMs, result.t).length > 0,
   }
   return conclude(fits, 'concurrent', { from, to: result.t, moments: [{ t: overtaking.sent, text }] })
 }

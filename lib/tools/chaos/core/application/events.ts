@@ -23,6 +23,17 @@ export interface Behaviour {
   readonly isOrdered: boolean
 }
 
+/** The steps that an application takes without faults, and its pace. */
+export interface Profile {
+  readonly steps: readonly string[]
+  /** The values of `acks` that its producers use. */
+  readonly acks: readonly number[]
+  /** The time between two commits. */
+  readonly commitMs: Millis
+  /** The median time from an input to its output. */
+  readonly latencyMs: Millis
+}
+
 /** The start of a run, with the parameters needed to repeat it. */
 export interface ApplicationEvent {
   readonly e: 'application'
@@ -45,6 +56,11 @@ export interface ApplicationEvent {
   readonly requiresOrder?: boolean
   /** The behaviour that a run with faults is compared with. */
   readonly normal?: Behaviour
+  readonly profile?: Profile
+  /** The crash points that the run plans to try. */
+  readonly points?: readonly string[]
+  /** The fault that the run repeats. Such a run ends as soon as the output is wrong. */
+  readonly only?: string | undefined
 }
 
 interface LinkedRecord {
@@ -135,6 +151,38 @@ export interface ProcessEvent {
   readonly code?: number
 }
 
+/** The brokers saw a step for the first time. `acks` is -1 except for producers that do not wait for all replicas. */
+export interface StepEvent {
+  readonly e: 'step'
+  readonly t: Millis
+  readonly step: string
+  readonly acks: number
+}
+
+/** A broker sent input records to the application. */
+export interface DeliveredEvent {
+  readonly e: 'delivered'
+  readonly t: Millis
+  readonly topic: string
+  readonly partition: number
+  readonly offset: Offset
+  readonly count: number
+}
+
+/** A broker did not report its requests, so deliveries shortly before this time may be missing from the history. */
+export interface GapEvent {
+  readonly e: 'gap'
+  readonly t: Millis
+}
+
+/** The attempt at a crash point is over. */
+export interface PointEvent {
+  readonly e: 'point'
+  readonly t: Millis
+  readonly point: string
+  readonly isReached: boolean
+}
+
 /** The reason why the run stopped waiting for results. */
 export type Ending = 'idle' | 'stuck' | 'interrupted'
 
@@ -162,6 +210,10 @@ export type ApplicationRunEvent =
   | MembersEvent
   | GoneEvent
   | ProcessEvent
+  | StepEvent
+  | DeliveredEvent
+  | GapEvent
+  | PointEvent
   | FaultEvent
   | HealedEvent
   | TroubleEvent
@@ -176,6 +228,11 @@ const isBehaviour = (value: unknown): boolean => {
   if (typeof value !== 'object' || value === null) return false
   const { outputs, isOrdered } = value as Readonly<Record<string, unknown>>
   return listOf(listOf(listOf(integerFrom(0))))(outputs) && isTruth(isOrdered)
+}
+const isProfile = (value: unknown): boolean => {
+  if (typeof value !== 'object' || value === null) return false
+  const { steps, acks, commitMs, latencyMs } = value as Readonly<Record<string, unknown>>
+  return listOf(isText)(steps) && listOf(isNumber)(acks) && isNumber(commitMs) && isNumber(latencyMs)
 }
 const position: Shape = { topic: isText, partition: integerFrom(0, 100_000), offset: integerFrom(0, 2 ** 53) }
 const linkedRecord: Shape = { t: isNumber, id: isText, key: isTextOrNull, ...position }
@@ -201,6 +258,9 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
     hasCommand: optional(isTruth),
     requiresOrder: optional(isTruth),
     normal: optional(isBehaviour),
+    profile: optional(isProfile),
+    points: optional(listOf(isText)),
+    only: optional(isText),
   },
   input: { ...linkedRecord, sent: optional(isNumber), kind: optional(integerFrom(0, 1_000_000)) },
   result: {
@@ -216,6 +276,10 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
   members: { t: isNumber, group: isText, coordinator: isNumber, members: listOf(isMember) },
   gone: { t: isNumber, group: isText, member: isText, how: isText, reason: isTextOrNull },
   process: { t: isNumber, instance: integerFrom(1, 1001), what: isText },
+  step: { t: isNumber, step: isText, acks: isNumber },
+  delivered: { t: isNumber, ...position, count: integerFrom(1, 2 ** 53) },
+  gap: { t: isNumber },
+  point: { t: isNumber, point: isText, isReached: isTruth },
   ...faultShapes,
   judged: {
     t: isNumber,

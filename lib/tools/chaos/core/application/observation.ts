@@ -5,20 +5,27 @@ import type {
   ApplicationEvent,
   ApplicationRunEvent,
   CommitEvent,
+  DeliveredEvent,
   GoneEvent,
   InputEvent,
   JudgedEvent,
   MembersEvent,
+  PointEvent,
   ProcessEvent,
   ResultEvent,
+  StepEvent,
 } from './events.ts'
 
-/** A fault that affected nodes. */
+/** An injected fault. */
 export interface SeenFault {
   readonly id: number
   readonly t: Millis
+  /** The kind of a random fault, or the name of a crash point. */
   readonly kind: string
+  readonly what: string
   readonly nodes: readonly number[]
+  /** Whether this mild fault only accompanies another fault. */
+  readonly isCompanion: boolean
   /** The time at which the fault was healed; Infinity while it is active. */
   healedAt: Millis
 }
@@ -36,6 +43,9 @@ export interface Output {
 
 /** The name of the destination that the `--result` command reads. */
 export const commandDestination = '--result'
+
+/** How long it can take to notice that a broker has stopped reporting requests. */
+const gapDelayMs: Millis = 3000
 
 /** Formats a partition as `orders/3`. */
 export function placeName({ topic, partition }: { readonly topic: string; readonly partition: number }): string {
@@ -67,6 +77,11 @@ export class Observation {
   readonly rebalances: MembersEvent[] = []
   /** The commits of all groups, by partition. */
   readonly commits = new Map<string, CommitEvent[]>()
+  readonly steps: StepEvent[] = []
+  readonly points: PointEvent[] = []
+  /** The deliveries of input records, by partition. */
+  readonly deliveries = new Map<string, DeliveredEvent[]>()
+  readonly gaps: Millis[] = []
   /** The number of lines that the `--result` command printed for each id at the end of the run. */
   #printed: Map<string, number> | undefined
 
@@ -97,17 +112,21 @@ export class Observation {
         return
       }
       case 'members':
-        this.rebalances.push(event)
-        return
+        return void this.rebalances.push(event)
       case 'gone':
-        this.gone.push(event)
-        return
+        return void this.gone.push(event)
       case 'process':
-        this.processes.push(event)
-        return
+        return void this.processes.push(event)
+      case 'step':
+        return void this.steps.push(event)
+      case 'point':
+        return void this.points.push(event)
+      case 'delivered':
+        return addTo(this.deliveries, placeName(event), event)
+      case 'gap':
+        return void this.gaps.push(event.t)
       case 'fault':
-        this.faults.push({ id: event.id, t: event.t, kind: event.kind, nodes: event.nodes, healedAt: Infinity })
-        return
+        return void this.faults.push({ ...event, isCompanion: event.beside !== undefined, healedAt: Infinity })
       case 'healed': {
         const fault = this.faults.find(({ id }) => id === event.id)
         if (fault !== undefined) fault.healedAt = event.t
@@ -144,6 +163,19 @@ export class Observation {
       record: undefined,
     }))
     return [...records, ...lines]
+  }
+
+  /** Returns the times at which the brokers sent an input record to the application. */
+  deliveriesOf(input: InputEvent): readonly Millis[] {
+    const deliveries = this.deliveries.get(placeName(input)) ?? []
+    return deliveries
+      .filter(({ offset, count }) => offset <= input.offset && input.offset < offset + count)
+      .map(({ t }) => t)
+  }
+
+  /** Returns whether the history contains all deliveries of a period. Histories of version 0.2.0 contain none. */
+  hasAllDeliveries(from: Millis, to: Millis): boolean {
+    return this.deliveries.size > 0 && !this.gaps.some((t) => t >= from && t <= to + gapDelayMs)
   }
 
   /** Returns the times at which outputs were read, in order. */

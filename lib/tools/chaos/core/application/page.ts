@@ -1,5 +1,6 @@
 /** Renders the HTML report of a run: a timeline of its faults, processes and results, and the findings. */
 import type { Millis } from '../../../../common/ids.ts'
+import { isCrashPoint } from './crash-points.ts'
 import type { Observation } from './observation.ts'
 
 interface Bar {
@@ -17,6 +18,7 @@ export function runPage(seen: Observation, lines: readonly string[]): string {
   const end = seen.judged?.t ?? 0
   const lanes: readonly (readonly [name: string, bars: readonly Bar[]])[] = [
     ...processLanes(seen, end),
+    ...pointLanes(seen, end),
     ...nodeLanes(seen, end),
   ]
   const title = `${seen.begun?.name ?? 'application'}, seed ${seen.begun?.seed ?? '?'}`
@@ -69,6 +71,13 @@ function processLanes({ begun, processes }: Observation, end: Millis): (readonly
     })
     return [`process ${index + 1}`, bars] as const
   })
+}
+
+function pointLanes({ faults }: Observation, end: Millis): (readonly [string, readonly Bar[]])[] {
+  const bars = faults
+    .filter(({ kind }) => isCrashPoint(kind))
+    .map(({ t, healedAt, kind }) => ({ from: t, to: Math.min(healedAt, end), text: kind, tone: 'fault' }))
+  return bars.length === 0 ? [] : [['crash points', bars]]
 }
 
 function nodeLanes({ faults }: Observation, end: Millis): (readonly [string, readonly Bar[]])[] {

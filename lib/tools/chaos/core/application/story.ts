@@ -1,6 +1,7 @@
 /** Builds the timeline of a record. It states only what was observed; diagnosis.ts draws the conclusions. */
 import { nodeNames } from '../../../../common/enumeration.ts'
 import type { Millis } from '../../../../common/ids.ts'
+import { isCrashPoint } from './crash-points.ts'
 import type { InputEvent, ProcessEvent } from './events.ts'
 import { type Observation, type Output, recordName, type SeenFault, sentAt } from './observation.ts'
 import { byTime, type PartitionHistory, type Tenure } from './partition-history.ts'
@@ -35,6 +36,9 @@ export function storyOf(
     ...seen.processes
       .filter(({ what }) => what !== 'stopped')
       .map((event) => ({ t: event.t, text: processText(seen, event) })),
+    ...seen.faults.flatMap(({ t, kind }) =>
+      isCrashPoint(kind) ? [{ t, text: `crash point ${kind} was reached` }] : [],
+    ),
     ...partition.tenures.flatMap((tenure) => tenureMoments(seen, partition, tenure)),
   ]
     .filter(isWithin)
@@ -44,6 +48,7 @@ export function storyOf(
   const gap = { t: events[maxEvents / 2]?.t ?? 0, text: `(${omitted} events are omitted)` }
   return [
     { t: sentAt(input), text: `the record was sent (${recordName(input)})` },
+    ...seen.deliveriesOf(input).slice(0, maxOutputs).map(deliveryMoment),
     ...seen.outputsOf(input).slice(0, maxOutputs).map(outputMoment),
     ...commit.filter(({ t }) => t <= to),
     ...moments,
@@ -56,6 +61,18 @@ export function nodeFaultsDuring(seen: Observation, from: Millis, to: Millis): r
   return seen.faults.filter(
     ({ t, healedAt, nodes, kind }) => nodes.length > 0 && kind !== 'skew' && t <= to && healedAt >= from,
   )
+}
+
+/** Returns the faults in a period that can make a send fail: node faults, and failed Produce requests. */
+export function sendFaultsDuring(seen: Observation, from: Millis, to: Millis): readonly SeenFault[] {
+  const atProduce = seen.faults.filter(
+    ({ t, healedAt, kind }) => /-produce:(drop|error|outage|failover)$/.test(kind) && t <= to && healedAt >= from,
+  )
+  return [...nodeFaultsDuring(seen, from, to), ...atProduce].sort(byTime)
+}
+
+function deliveryMoment(t: Millis, index: number): Moment {
+  return { t, text: `the application fetched the record${index === 0 ? '' : ' again'}` }
 }
 
 function commitText(offset: number, { name }: PartitionHistory): string {

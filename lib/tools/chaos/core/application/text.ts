@@ -1,6 +1,7 @@
 /** Formats the verdict on an application, for terminals and for the messages of failed tests. */
 import { count, duration, plural } from '../../../../common/quantities.ts'
 import { advice } from './advice.ts'
+import { crashPoints, isCrashPoint, splitPoint } from './crash-points.ts'
 import type { JudgedEvent } from './events.ts'
 import { commandDestination } from './observation.ts'
 import type { ApplicationVerdict, Finding } from './verdict.ts'
@@ -17,7 +18,7 @@ export function totalsText(verdict: ApplicationVerdict): string {
   if (faults === 0) return totals
   // The --result command is only polled, so its results have no exact times.
   const pause = longestPauseMs === 0 ? '' : `, longest pause ${hasCommand ? 'about ' : ''}${duration(longestPauseMs)}`
-  const time = ending === 'interrupted' ? '' : ` in ${begun?.seconds ?? '?'} s`
+  const time = ending === 'interrupted' || begun?.only !== undefined ? '' : ` in ${begun?.seconds ?? '?'} s`
   return `${totals}      ${plural(faults, 'fault')}${time}${pause}`
 }
 
@@ -35,7 +36,7 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
     const known = findings.slice(0, index).flatMap(({ cause }) => cause ?? [])
     const details = known.some((cause) => finding.possibleCauses.includes(cause))
       ? ['The cause above could also explain this problem, but the observations do not rule out other causes.']
-      : [...observationLines(verdict, finding), ...diagnosisLines(finding)]
+      : [...observationLines(verdict, finding), ...faultLines(finding), ...diagnosisLines(finding)]
     return [`RED  ${headline(verdict, finding)}`, ...details.map((line) => `     ${line}`)]
   })
   const { crashes = 0, missedFaults = 0 } = judged ?? {}
@@ -46,7 +47,51 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
     crashes > 0 && `The run failed because of the cluster: ${plural(crashes, 'node')} exited unexpectedly.`,
     missedFaults > 0 && `The run is incomplete, because ${plural(missedFaults, 'fault')} could not be injected.`,
   ]
-  return [...lines, ...notes.filter((note) => note !== false)]
+  return [...lines, ...warningLines(verdict), ...notes.filter((note) => note !== false)]
+}
+
+function warningLines({ lossWindow }: ApplicationVerdict): readonly string[] {
+  if (lossWindow === null) return []
+  const { records, record, longestMs } = lossWindow
+  return [
+    `WARNING  The offsets of ${plural(records, 'record')} were committed before their output was written, by up to ${duration(longestMs)} (${record}).`,
+    '     No output was lost in this run, but a crash in that window loses it, unless the application keeps pending work on disk.',
+  ]
+}
+
+function faultLines({ fault }: Finding): readonly string[] {
+  if (fault === null) return []
+  return [isCrashPoint(fault.kind) ? `Crash point: ${fault.kind} (${fault.what}).` : `Fault: ${fault.what}.`]
+}
+
+/** Lists the crash points that a run has tried, and those that it has not. */
+export function coverageLines({
+  crashPoints: { tried, unreached, untried },
+  begun,
+}: ApplicationVerdict): readonly string[] {
+  const total = tried.length + unreached.length + untried.length
+  if (begun?.profile?.steps.length === 0)
+    return ['No crash point was tried, because the nodes did not report any requests. They need chaos.enabled=true.']
+  const section = (title: string, points: readonly string[]): readonly string[] =>
+    points.length === 0 ? [] : [title, ...pointLines(points)]
+  return [
+    ...section(`Crash points tried (${tried.length} of ${total}):`, tried),
+    ...section('Not reached, because the application did not take the step:', unreached),
+    ...section('Not reached in time; use a higher --seconds or another --seed:', untried),
+  ].map((line) => `     ${line}`)
+}
+
+/** Formats crash points with one line for each action. */
+function pointLines(points: readonly string[]): readonly string[] {
+  const ordered = crashPoints.filter((point) => points.includes(point)).map(splitPoint)
+  return [...new Set(crashPoints.map((point) => splitPoint(point).action))].flatMap((action) => {
+    const same = ordered.filter((point) => point.action === action)
+    const names = [...new Set(same.map(({ step }) => step))].map((step) => {
+      const phases = same.filter((point) => point.step === step).map(({ phase }) => phase)
+      return `${phases.join('/')}-${step}`
+    })
+    return names.length === 0 ? [] : [`  ${action.padEnd(10)} ${names.join(', ')}`]
+  })
 }
 
 function headline({ begun }: ApplicationVerdict, { kind, id, record, others }: Finding): string {

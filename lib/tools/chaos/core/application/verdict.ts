@@ -2,7 +2,9 @@
 import type { Millis } from '../../../../common/ids.ts'
 import { addTo } from '../../../../common/lists.ts'
 import type { Cause } from './advice.ts'
+import { faultInFlight, faultOfDuplicate } from './attribution.ts'
 import { compare, countOutputs, learn } from './behaviour.ts'
+import { isCrashPoint } from './crash-points.ts'
 import {
   type Case,
   diagnoseDoubled,
@@ -14,9 +16,10 @@ import {
 } from './diagnosis.ts'
 import type { ApplicationEvent, Behaviour, Ending, InputEvent, OutputCounts } from './events.ts'
 import { findReordered } from './key-order.ts'
-import { type Observation, placeName, recordName } from './observation.ts'
+import { type Observation, placeName, recordName, type SeenFault } from './observation.ts'
 import { firstUnprocessed, partitionHistories } from './partition-history.ts'
 import { type Moment, storyOf } from './story.ts'
+import { findLossWindow, type LossWindow } from './windows.ts'
 
 /** The ways in which the results of a record can be wrong. */
 export type FindingKind = 'missing' | 'doubled' | 'reordered' | 'unfinished'
@@ -36,7 +39,18 @@ export interface Finding {
   readonly cause: Cause | null
   /** All causes that fit the observations. */
   readonly possibleCauses: readonly Cause[]
+  /** The fault that the record met: the name of a crash point or the kind of a random fault, and its description. */
+  readonly fault: { readonly kind: string; readonly what: string } | null
   readonly others: number
+}
+
+/** The crash points of a run. */
+export interface Coverage {
+  readonly tried: readonly string[]
+  /** The application did not take the step while it was awaited. */
+  readonly unreached: readonly string[]
+  /** The run had no time left for these points. */
+  readonly untried: readonly string[]
 }
 
 /** The verdict on a run. */
@@ -52,6 +66,9 @@ export interface ApplicationVerdict {
   readonly faults: number
   /** The longest time between two results, or before the first one. */
   readonly longestPauseMs: Millis
+  readonly crashPoints: Coverage
+  /** A window in which a crash could lose output, unless output was really lost. It does not fail the run. */
+  readonly lossWindow: LossWindow | null
 }
 
 /** The maximum number of records that are diagnosed per kind of problem. Additional records are only counted. */
@@ -63,6 +80,8 @@ interface Problem {
   /** The normal output counts of the record, for the destinations that are wrong. */
   readonly normal: readonly (number | undefined)[]
   readonly diagnose: () => Diagnosis
+  /** Defaults to the fault that was injected while the record was in flight. */
+  readonly findFault?: () => SeenFault | undefined
 }
 
 /** Judges a run. If the run was interrupted, only duplicate and reordered results are reported. */
@@ -80,7 +99,20 @@ export function judge(seen: Observation): ApplicationVerdict {
     rerouted,
     faults: seen.faults.length,
     longestPauseMs: longestPause(seen),
+    crashPoints: coverageOf(seen),
+    lossWindow: problems.some(({ kind }) => kind === 'missing') ? null : (findLossWindow(seen) ?? null),
   }
+}
+
+function coverageOf({ begun, points }: Observation): Coverage {
+  const outcomeOf = (name: string): keyof Coverage => {
+    if (points.some(({ point, isReached }) => point === name && isReached)) return 'tried'
+    // A run skips the other actions at a breakpoint that the application has not reached.
+    const isMissed = points.some(({ point, isReached }) => !isReached && point.split(':')[0] === name.split(':')[0])
+    return isMissed ? 'unreached' : 'untried'
+  }
+  const having = (outcome: keyof Coverage) => (begun?.points ?? []).filter((name) => outcomeOf(name) === outcome)
+  return { tried: having('tried'), unreached: having('unreached'), untried: having('untried') }
 }
 
 function findProblems(seen: Observation, normal: Behaviour | undefined) {
@@ -122,6 +154,7 @@ function findProblems(seen: Observation, normal: Behaviour | undefined) {
         subject,
         normal: limits,
         diagnose: () => diagnoseDoubled(subject, first, second),
+        findFault: () => faultOfDuplicate(seen, input, first, second),
       })
     }
   }
@@ -155,17 +188,30 @@ function summarize(problems: readonly Problem[]): readonly Finding[] {
   }
   return [...groups.values()]
     .flatMap((same): readonly Finding[] => {
-      // Choose the example from the records with the most frequent diagnosis.
-      const byCauses = new Map<string, typeof same>()
-      for (const each of same) if (each.diagnosis !== undefined) addTo(byCauses, each.diagnosis.causes.join(), each)
-      const example = [...byCauses.values()].sort((a, b) => b.length - a.length)[0]?.[0] ?? same[0]
+      // Choose the example from the records with the most frequent fault and diagnosis. Crash points are preferred,
+      // because they can be repeated exactly.
+      const alike = new Map<string, typeof same>()
+      for (const each of same) {
+        if (each.diagnosis === undefined) continue
+        const kind = faultOf(each.problem)?.kind ?? ''
+        addTo(alike, `${isCrashPoint(kind) ? 'point' : 'random'} ${kind} ${each.diagnosis.causes.join()}`, each)
+      }
+      const isRandom = (key: string): number => Number(key.startsWith('random'))
+      const [best] = [...alike].sort(([a, as], [b, bs]) => isRandom(a) - isRandom(b) || bs.length - as.length)
+      const example = best?.[1][0] ?? same[0]
       if (example === undefined) return []
       return [findingOf(example.problem, example.diagnosis ?? example.problem.diagnose(), same.length - 1)]
     })
     .sort((a, b) => Number(a.cause === null) - Number(b.cause === null) || b.others - a.others)
 }
 
-function findingOf({ kind, subject, normal }: Problem, diagnosis: Diagnosis, others: number): Finding {
+function faultOf({ findFault, subject }: Problem): SeenFault | undefined {
+  return findFault === undefined ? faultInFlight(subject.seen, subject.input) : findFault()
+}
+
+function findingOf(problem: Problem, diagnosis: Diagnosis, others: number): Finding {
+  const { kind, subject, normal } = problem
+  const fault = faultOf(problem)
   const { seen, partition, input } = subject
   const actual = countOutputs(seen, seen.outputsOf(input))
   return {
@@ -180,6 +226,7 @@ function findingOf({ kind, subject, normal }: Problem, diagnosis: Diagnosis, oth
     story: storyOf(seen, partition, input, diagnosis.period),
     cause: diagnosis.isCertain ? (diagnosis.causes[0] ?? null) : null,
     possibleCauses: diagnosis.causes,
+    fault: fault === undefined ? null : { kind: fault.kind, what: fault.what },
     others,
   }
 }
@@ -192,4 +239,10 @@ function longestPause(seen: Observation): Millis {
     before = t
   }
   return longest
+}
+
+/** Returns the fault that reproduces a failed run best, which is a crash point if there is one. */
+export function faultToRepeat({ findings }: ApplicationVerdict): string | undefined {
+  const kinds = findings.flatMap(({ fault }) => fault?.kind ?? [])
+  return kinds.find(isCrashPoint) ?? kinds[0]
 }

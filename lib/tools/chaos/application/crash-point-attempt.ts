@@ -1,0 +1,212 @@
+/** Injects the fault of a crash point: holds a request of the application, and acts while the request waits. */
+import type { Millis } from '../../../common/ids.ts'
+import { type Release, retriableErrors } from '../../../common/request-steps.ts'
+import { type CrashPoint, describePoint, provocationOf, splitPoint } from '../core/application/crash-points.ts'
+import type { Profile } from '../core/application/events.ts'
+import { placeName } from '../core/application/observation.ts'
+import { commitWaitMs } from '../core/application/profile.ts'
+import { findLossWindow, isExposed } from '../core/application/windows.ts'
+import type { ChaosActions } from '../deps.ts'
+import type { FaultInjector } from '../fault-injector.ts'
+import type { GroupWatch } from './group-watch.ts'
+import type { WatchedProcesses } from './processes.ts'
+import type { ApplicationRecorder } from './recorder.ts'
+import type { HeldRequest, RequestWatch } from './request-watch.ts'
+
+/** The parts of a run that crash points use. */
+export interface CrashPointDeps {
+  readonly requests: RequestWatch
+  readonly processes: WatchedProcesses
+  readonly groups: GroupWatch
+  readonly recorder: ApplicationRecorder
+  readonly injector: FaultInjector
+  readonly actions: ChaosActions
+  /** Waits for a condition, for at most `limitMs`, or until the run is interrupted. */
+  readonly until: (condition: () => boolean, limitMs: Millis) => Promise<void>
+}
+
+/** How long a step is awaited, which exceeds the default interval of automatic commits. */
+const reachMs: Millis = 6500
+
+/** How long a kill after a commit waits for a commit that is ahead of the output, before it takes any commit. */
+const aimMs: Millis = 1000
+
+/** The duration of an outage, which outlasts a few retries but not the default `delivery.timeout.ms`. */
+const outageMs: Millis = 6500
+
+/** How long a request is held while the application shuts down. */
+const shutdownMs: Millis = 1500
+
+/** How long a removed member may take to rejoin. It finds out with its next heartbeat, by default within 3 s. */
+const rejoinMs: Millis = 4000
+
+/** One attempt to inject the fault of a crash point. */
+export class CrashPointAttempt {
+  readonly #point: CrashPoint
+  readonly #profile: Profile
+  readonly #deps: CrashPointDeps
+  readonly #armedAt: Millis
+  #held: HeldRequest[] = []
+  /** The response to all further requests at the breakpoint, or undefined while they are held. */
+  #standing: Release | undefined
+  #onFirst: () => void = () => undefined
+
+  constructor(point: CrashPoint, profile: Profile, deps: CrashPointDeps) {
+    this.#point = point
+    this.#profile = profile
+    this.#deps = deps
+    this.#armedAt = deps.recorder.now()
+  }
+
+  /** Sets the breakpoint. */
+  arm(): Promise<void> {
+    return this.#deps.requests.arm(splitPoint(this.#point).breakpoint, (request) => {
+      const release = this.#standing ?? (this.#accepts(request) ? undefined : 'continue')
+      if (release !== undefined) return request.release(release)
+      this.#held.push(request)
+      this.#onFirst()
+    })
+  }
+
+  /**
+   * Injects the fault, and returns false if the application does not reach the breakpoint. `startMs` is the time that
+   * the application may take to start, and `extraMs` extends the wait for the breakpoint.
+   */
+  async run(startMs: Millis, extraMs: Millis): Promise<boolean> {
+    const { injector, requests } = this.#deps
+    const provocation = provocationOf(this.#point)
+    const during = (work: () => Promise<void>): Promise<void> =>
+      injector.during(this.#point, describePoint(this.#point), work)
+    let request: HeldRequest | undefined
+    const act = async (): Promise<void> => request && this.#act(request)
+    try {
+      if (provocation === undefined) {
+        request = await this.#reach(extraMs)
+        if (request !== undefined) await during(act)
+        return request !== undefined
+      }
+      // The provocation is a part of the fault, because it can also cause a loss or a duplicate.
+      await during(async () => {
+        await (provocation === 'kill' ? this.#restart('kill') : this.#deps.processes.removeAllMembers())
+        request = await this.#reach(startMs)
+        await act()
+      })
+      return request !== undefined
+    } finally {
+      this.#release('continue')
+      await requests.disarm()
+    }
+  }
+
+  #accepts(request: HeldRequest): boolean {
+    const { action } = splitPoint(this.#point)
+    // While a process goes down, none of its requests may pass the breakpoint.
+    if (this.#held.length > 0) return action === 'kill' || action === 'stop'
+    if (action === 'failover') return request.acks === 1
+    const { recorder } = this.#deps
+    if (this.#point !== 'after-offset-commit:kill' || recorder.now() - this.#armedAt > aimMs) return true
+    const offsets = new Map(request.partitions.map((partition) => [placeName(partition), partition.offset]))
+    return isExposed(recorder.seen, this.#armedAt, (name) => offsets.get(name))
+  }
+
+  async #reach(extraMs: Millis): Promise<HeldRequest | undefined> {
+    const limitMs = Math.max(reachMs, 3 * this.#profile.latencyMs) + extraMs
+    // Polling alone would delay a kill, while the application's other threads finish their work.
+    const first = new Promise<void>((resolve) => (this.#onFirst = resolve))
+    let isOver = false
+    await Promise.race([first, this.#deps.until(() => isOver || this.#held.length > 0, limitMs)])
+    isOver = true
+    return this.#held[0]
+  }
+
+  async #act(request: HeldRequest): Promise<void> {
+    const { phase, step, action } = splitPoint(this.#point)
+    const { processes, until } = this.#deps
+    const error = retriableErrors[step][phase]
+    switch (action) {
+      case 'kill':
+        if (this.#point === 'before-produce:kill') await this.#untilExposed()
+        return this.#restart('kill', request)
+      case 'stop':
+        void until(() => false, shutdownMs).then(() => this.#release('continue'))
+        return this.#restart('stop', request)
+      case 'drop':
+      case 'error':
+        // A client that misses the response joins again as another member, and the group would wait for the first one.
+        if (phase === 'after' && step === 'join') await processes.removeAllMembers(request)
+        return this.#release(action === 'drop' ? 'drop' : error)
+      case 'outage': {
+        const exits = processes.ended.length
+        // A commit past the failed output shows that the application has given up, unless it always commits early.
+        const commitsEarly = findLossWindow(this.#deps.recorder.seen) !== undefined
+        this.#release(error)
+        this.#standing = error
+        return until(() => processes.ended.length > exits || (!commitsEarly && this.#isExposed()), outageMs)
+      }
+      case 'rebalance':
+        return this.#rebalance(request)
+      case 'failover':
+        return this.#failOver(request)
+    }
+  }
+
+  /** Releases the held requests, and lets further requests continue. */
+  #release(release: Release): void {
+    this.#standing = 'continue'
+    for (const request of this.#held.splice(0)) request.release(release)
+  }
+
+  #isExposed(): boolean {
+    const { recorder, groups } = this.#deps
+    // Output that is already stored takes a moment to be read back.
+    const isSettled = recorder.now() - Math.max(this.#armedAt, groups.committedAt) > 50
+    const isBusy = recorder.now() - this.#armedAt > aimMs
+    return (isSettled || isBusy) && isExposed(recorder.seen, this.#armedAt, (name) => groups.committedOf(name))
+  }
+
+  /** Keeps the output from being stored for one commit interval. A correct application does not commit it meanwhile. */
+  async #untilExposed(): Promise<void> {
+    const { steps } = this.#profile
+    const isAtomic = steps.includes('txn-offset-commit') && !steps.includes('offset-commit')
+    if (!isAtomic) await this.#deps.until(() => this.#isExposed(), commitWaitMs(this.#profile))
+  }
+
+  /** Restarts all processes, because a request does not show which process has sent it. */
+  async #restart(how: 'kill' | 'stop', request?: HeldRequest): Promise<void> {
+    const { processes } = this.#deps
+    const instances = Array.from({ length: processes.count }, (_, index) => index + 1)
+    await Promise.all(instances.map((instance) => processes[how](instance)))
+    if (request === undefined) for (const stale of this.#held.splice(0)) stale.release('drop')
+    else {
+      this.#release('drop')
+      await this.#deps.requests.disarm()
+      if (request.breakpoint === 'before-join') await processes.removeAllMembers(request)
+    }
+    await processes.startAll()
+  }
+
+  async #rebalance(request: HeldRequest): Promise<void> {
+    const { processes, requests, recorder, until } = this.#deps
+    const since = recorder.now()
+    await processes.removeAllMembers()
+    const hasRejoined = (): boolean => requests.joinedAt > since
+    // If another process takes over the partitions first, the held request is that of a zombie.
+    if (processes.count > 1) {
+      await until(hasRejoined, rejoinMs)
+      await until(() => false, 500)
+    }
+    this.#release('continue')
+    if (request.breakpoint !== 'after-join') await until(hasRejoined, 2 * rejoinMs)
+  }
+
+  /** Lets a leader acknowledge a batch that no follower has, which it does only for `acks=1`. */
+  async #failOver({ node }: HeldRequest): Promise<void> {
+    const { actions, until } = this.#deps
+    await actions.isolate(node, 'both')
+    this.#release('continue')
+    await until(() => false, 300)
+    await actions.kill(node)
+    await until(() => false, 1000)
+    await actions.start(node)
+  }
+}

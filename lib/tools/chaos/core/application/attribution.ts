@@ -1,0 +1,35 @@
+/** Finds the fault that a record met on its way, from the times at which the brokers delivered the record. */
+import type { Millis } from '../../../../common/ids.ts'
+import type { InputEvent } from './events.ts'
+import { type Observation, type Output, placeName, type SeenFault, sentAt } from './observation.ts'
+
+/** Returns the fault that began last before a time. An accompanying mild fault begins before its main fault. */
+function lastBefore({ faults }: Observation, t: Millis): SeenFault | undefined {
+  return faults.findLast((fault) => fault.t <= t)
+}
+
+/** Returns the first fault that was not over at a time. */
+function firstFrom({ faults }: Observation, t: Millis): SeenFault | undefined {
+  return faults.find(({ healedAt, isCompanion }) => healedAt >= t && !isCompanion) ?? faults.at(-1)
+}
+
+/** Returns the fault that interrupted the processing of a record, or after which the application skipped it. */
+export function faultInFlight(seen: Observation, input: InputEvent): SeenFault | undefined {
+  const [deliveredAt] = seen.deliveriesOf(input)
+  if (deliveredAt !== undefined) return firstFrom(seen, deliveredAt)
+  const skip = seen.deliveries.get(placeName(input))?.find(({ offset }) => offset > input.offset)
+  return skip === undefined ? firstFrom(seen, sentAt(input)) : lastBefore(seen, skip.t)
+}
+
+/** Returns the fault after which a record was delivered again, or else the fault that its first output met. */
+export function faultOfDuplicate(
+  seen: Observation,
+  input: InputEvent,
+  first: Output,
+  second: Output,
+): SeenFault | undefined {
+  const again = seen.deliveriesOf(input).findLast((t, index) => index > 0 && t <= second.to)
+  if (again !== undefined && again >= first.from) return lastBefore(seen, again)
+  const met = firstFrom(seen, first.from)
+  return met !== undefined && met.t <= (second.record?.t ?? second.to) ? met : lastBefore(seen, second.to)
+}

@@ -1,0 +1,71 @@
+/** Finds the moments at which a crash would lose output, and the records whose output is overdue. */
+import type { Millis, Offset } from '../../../../common/ids.ts'
+import { compare, countOutputs } from './behaviour.ts'
+import type { InputEvent } from './events.ts'
+import { findReordered } from './key-order.ts'
+import { type Observation, placeName, recordName, sentAt } from './observation.ts'
+import { firstUnprocessed, partitionHistories } from './partition-history.ts'
+
+/** The tolerance for comparing timestamps of different processes on one machine. */
+export const precisionMs: Millis = 5
+
+/** The evidence that an application commits offsets before it writes the output of their records. */
+export interface LossWindow {
+  /** The number of records whose first output was written after their offset had been committed. */
+  readonly records: number
+  /** The location of the record with the longest delay, and that delay. */
+  readonly record: string
+  readonly longestMs: Millis
+}
+
+/** Returns the window in which a crash can lose output, if the history shows one and a loss would be a failure. */
+export function findLossWindow(seen: Observation): LossWindow | undefined {
+  if (seen.begun?.expect === 'at-most-once') return undefined
+  const isAtomic = seen.steps.some(({ step }) => step === 'txn-offset-commit')
+  let window: LossWindow | undefined
+  for (const { inputs, commits } of partitionHistories(seen)) {
+    let next = 0
+    for (const input of inputs) {
+      while ((commits[next]?.offset ?? Infinity) <= input.offset) next++
+      const outputs = seen.outputsOf(input)
+      if (outputs.length === 0 || (isAtomic && outputs.some(({ record }) => record?.transactional))) continue
+      const lateMs = Math.round(Math.min(...outputs.map(({ from }) => from)) - (commits[next]?.t ?? Infinity))
+      if (lateMs <= precisionMs) continue
+      const longest = lateMs > (window?.longestMs ?? 0) ? { record: recordName(input), longestMs: lateMs } : window
+      window = { ...(longest as LossWindow), records: (window?.records ?? 0) + 1 }
+    }
+  }
+  return window
+}
+
+function deviationOf(seen: Observation, input: InputEvent) {
+  return compare(seen.begun?.normal, input, countOutputs(seen, seen.outputsOf(input)))
+}
+
+/** Returns the records that were sent in a period and still lack output. */
+export function pendingInputs(seen: Observation, from: Millis, to: Millis): readonly InputEvent[] {
+  return [...seen.inputs.values()].filter(
+    (input) => sentAt(input) >= from && sentAt(input) <= to && deviationOf(seen, input).missing !== undefined,
+  )
+}
+
+/** Returns whether a crash would lose a record that was sent since `from`, given the committed offsets. */
+export function isExposed(seen: Observation, from: Millis, committedOf: (name: string) => Offset | undefined): boolean {
+  return pendingInputs(seen, from, Infinity).some((input) => input.offset < (committedOf(placeName(input)) ?? 0))
+}
+
+/** Splits the records that lack output into those that the application has moved past, and the others. */
+export function splitPending(seen: Observation, to: Millis): { readonly passed: number; readonly waiting: number } {
+  const ends = new Map(partitionHistories(seen).map((each) => [each.name, firstUnprocessed(seen, each)]))
+  const pending = pendingInputs(seen, -Infinity, to)
+  const passed = pending.filter((input) => input.offset < (ends.get(placeName(input)) ?? 0)).length
+  return { passed, waiting: pending.length - passed }
+}
+
+/** Returns whether the run fails unless late output arrives for the records that were sent until `to`. */
+export function looksWrong(seen: Observation, to: Millis): boolean {
+  const { expect, normal } = seen.begun ?? {}
+  if (expect !== 'at-most-once' && splitPending(seen, to).passed > 0) return true
+  if (normal?.isOrdered === true && findReordered(seen).length > 0) return true
+  return expect !== 'at-least-once' && [...seen.inputs.values()].some((input) => deviationOf(seen, input).excess)
+}

@@ -1,0 +1,74 @@
+/** Tests which crash points a run plans, and what its verdict says about them. */
+import t from 'tap'
+import { defaultKinds, planCrashPoints } from '../../../lib/tools/chaos/core/application/crash-points.ts'
+import { coverageLines, findingLines } from '../../../lib/tools/chaos/core/application/text.ts'
+import { faultToRepeat } from '../../../lib/tools/chaos/core/application/verdict.ts'
+import { History } from './application-history.ts'
+
+const profile = (steps: readonly string[], acks = [-1]) => ({ steps, acks, commitMs: 100, latencyMs: 10 })
+
+t.test('plans four faults before and after each step that the application takes', async (t) => {
+  const steps = ['fetch', 'produce', 'txn-offset-commit', 'end-txn', 'join']
+  const planned = planCrashPoints(profile(steps), defaultKinds, 1)
+  const expected = steps.flatMap((step) =>
+    ['before', 'after'].flatMap((phase) =>
+      ['kill', 'drop', 'error', 'rebalance'].map((action) => `${phase}-${step}:${action}`),
+    ),
+  )
+  t.strictSame(planned.toSorted(), [...expected, 'before-produce:outage', 'before-produce:stop'].sort())
+  t.equal(planned[0], 'after-produce:kill')
+})
+
+t.test(
+  'plans only the selected faults, and expects commits that the run without faults was too short for',
+  async (t) => {
+    t.strictSame(planCrashPoints(profile(['produce']), ['app-kill', 'rebalance'], 1), [
+      'after-produce:kill',
+      'before-produce:kill',
+      'before-offset-commit:kill',
+      'after-offset-commit:kill',
+    ])
+    t.strictSame(planCrashPoints(profile(['produce']), ['isolate', 'kill'], 1), [])
+    t.strictSame(planCrashPoints(profile(['produce'], [1]), ['isolate', 'kill'], 1), ['before-produce:failover'])
+  },
+)
+
+t.test('the verdict lists the points that were tried, not reached, and left out', async (t) => {
+  const points = ['before-produce:kill', 'after-produce:kill', 'after-sync:drop', 'before-fetch:error']
+  const history = new History({ points }).at('before-produce:kill').at('after-produce:kill')
+  history.seen.add({ e: 'point', t: 900, point: 'after-sync:drop', isReached: false })
+  t.strictSame(
+    coverageLines(history.end()).map((line) => line.trim()),
+    [
+      'Crash points tried (2 of 4):',
+      'kill       before/after-produce',
+      'Not reached, because the application did not take the step:',
+      'drop       after-sync',
+      'Not reached in time; use a higher --seconds or another --seed:',
+      'error      before-fetch',
+    ],
+  )
+})
+
+t.test('a wrong record names the crash point that it met, and not the ones before and after', async (t) => {
+  const begun = () => new History().send(0).fetch(0).write([0]).commit(1).send(0).at('after-fetch:drop').fetch(1)
+  const lost = begun().commit(2).at('after-offset-commit:kill').at('before-fetch:error')
+  t.equal(faultToRepeat(lost.end()), 'after-offset-commit:kill')
+  const processedAgain = begun().write([1]).at('before-fetch:error').at('before-offset-commit:kill').fetch(1).write([1])
+  t.equal(faultToRepeat(processedAgain.at('after-sync:error').end()), 'before-offset-commit:kill')
+  const retried = begun().write([1]).at('after-produce:drop').at('before-fetch:error').write([1])
+  t.equal(faultToRepeat(retried.end()), 'after-produce:drop')
+})
+
+t.test('output after the commit is a warning, unless output was lost or may be lost', async (t) => {
+  const late = (settings = {}) => new History(settings).send(0, 0, 0).write([0]).commit(3).write([1])
+  const verdict = late().write([2]).end()
+  t.strictSame([verdict.passed, verdict.lossWindow], [true, { records: 2, record: 'orders/0 @2', longestMs: 199 }])
+  t.equal(
+    findingLines(verdict, undefined)[0],
+    'WARNING  The offsets of 2 records were committed before their output was written, by up to 199 ms (orders/0 @2).',
+  )
+  t.equal(late().end().lossWindow, null)
+  t.equal(late({ expect: 'at-most-once' }).write([2]).end().lossWindow, null)
+  t.equal(new History().send(0).write([0]).commit(1).end().lossWindow, null)
+})
