@@ -15,7 +15,10 @@ t.test('plans four faults before and after each step that the application takes'
       ['kill', 'drop', 'error', 'rebalance'].map((action) => `${phase}-${step}:${action}`),
     ),
   )
-  t.strictSame(planned.toSorted(), [...expected, 'before-produce:outage', 'before-produce:stop'].sort())
+  t.strictSame(
+    planned.toSorted(),
+    [...expected, 'before-produce:abort', 'before-produce:outage', 'before-produce:stop'].sort(),
+  )
   t.equal(planned[0], 'after-produce:kill')
 })
 
@@ -54,6 +57,8 @@ t.test('a wrong record names the crash point that it met, and not the ones befor
   const begun = () => new History().send(0).fetch(0).write([0]).commit(1).send(0).at('after-fetch:drop').fetch(1)
   const lost = begun().commit(2).at('after-offset-commit:kill').at('before-fetch:error')
   t.equal(faultToRepeat(lost.end()), 'after-offset-commit:kill')
+  const lostInAftermath = new History().send(0).at('before-produce:abort').fetch(0).commit(1)
+  t.equal(faultToRepeat(lostInAftermath.at('before-produce:outage').end()), 'before-produce:abort')
   const processedAgain = begun().write([1]).at('before-fetch:error').at('before-offset-commit:kill').fetch(1).write([1])
   t.equal(faultToRepeat(processedAgain.at('after-sync:error').end()), 'before-offset-commit:kill')
   const retried = begun().write([1]).at('after-produce:drop').at('before-fetch:error').write([1])

@@ -31,8 +31,11 @@ const reachMs: Millis = 6500
 /** How long a kill after a commit waits for a commit that is ahead of the output, before it takes any commit. */
 const aimMs: Millis = 1000
 
-/** The duration of an outage, which outlasts a few retries but not the default `delivery.timeout.ms`. */
-const outageMs: Millis = 6500
+/**
+ * An outage lasts for `minMs`, and then until one partition has had `attempts` errors, but at most for `maxMs`. That
+ * exhausts a small retry budget, such as the five retries of KafkaJS, but not the default `delivery.timeout.ms`.
+ */
+const outage = { minMs: 6500, maxMs: 12_000, attempts: 6 } as const
 
 /** How long a request is held while the application shuts down. */
 const shutdownMs: Millis = 1500
@@ -47,8 +50,8 @@ export class CrashPointAttempt {
   readonly #deps: CrashPointDeps
   readonly #armedAt: Millis
   #held: HeldRequest[] = []
-  /** The response to all further requests at the breakpoint, or undefined while they are held. */
-  #standing: Release | undefined
+  /** Chooses the response to further requests at the breakpoint. Undefined while they are held. */
+  #respond: ((request: HeldRequest) => Release) | undefined
   #onFirst: () => void = () => undefined
 
   constructor(point: CrashPoint, profile: Profile, deps: CrashPointDeps) {
@@ -61,7 +64,7 @@ export class CrashPointAttempt {
   /** Sets the breakpoint. */
   arm(): Promise<void> {
     return this.#deps.requests.arm(splitPoint(this.#point).breakpoint, (request) => {
-      const release = this.#standing ?? (this.#accepts(request) ? undefined : 'continue')
+      const release = this.#respond?.(request) ?? (this.#accepts(request) ? undefined : 'continue')
       if (release !== undefined) return request.release(release)
       this.#held.push(request)
       this.#onFirst()
@@ -103,6 +106,7 @@ export class CrashPointAttempt {
     // While a process goes down, none of its requests may pass the breakpoint.
     if (this.#held.length > 0) return action === 'kill' || action === 'stop'
     if (action === 'failover') return request.acks === 1
+    if (action === 'abort') return request.transactionalId !== null
     const { recorder } = this.#deps
     if (this.#point !== 'after-offset-commit:kill' || recorder.now() - this.#armedAt > aimMs) return true
     const offsets = new Map(request.partitions.map((partition) => [placeName(partition), partition.offset]))
@@ -135,14 +139,11 @@ export class CrashPointAttempt {
         // A client that misses the response joins again as another member, and the group would wait for the first one.
         if (phase === 'after' && step === 'join') await processes.removeAllMembers(request)
         return this.#release(action === 'drop' ? 'drop' : error)
-      case 'outage': {
-        const exits = processes.ended.length
-        // A commit past the failed output shows that the application has given up, unless it always commits early.
-        const commitsEarly = findLossWindow(this.#deps.recorder.seen) !== undefined
-        this.#release(error)
-        this.#standing = error
-        return until(() => processes.ended.length > exits || (!commitsEarly && this.#isExposed()), outageMs)
-      }
+      case 'outage':
+        return this.#keepFailing(request, error)
+      case 'abort':
+        // Brokers return this error if they cannot verify a transaction, and all clients must then abort it.
+        return this.#release('INVALID_TXN_STATE')
       case 'rebalance':
         return this.#rebalance(request)
       case 'failover':
@@ -152,7 +153,7 @@ export class CrashPointAttempt {
 
   /** Releases the held requests, and lets further requests continue. */
   #release(release: Release): void {
-    this.#standing = 'continue'
+    this.#respond = () => 'continue'
     for (const request of this.#held.splice(0)) request.release(release)
   }
 
@@ -169,6 +170,22 @@ export class CrashPointAttempt {
     const { steps } = this.#profile
     const isAtomic = steps.includes('txn-offset-commit') && !steps.includes('offset-commit')
     if (!isAtomic) await this.#deps.until(() => this.#isExposed(), commitWaitMs(this.#profile))
+  }
+
+  async #keepFailing(first: HeldRequest, error: Release): Promise<void> {
+    const { processes, recorder, until } = this.#deps
+    const [startedAt, exits, names] = [recorder.now(), processes.ended.length, first.partitions.map(placeName)]
+    // A commit past the failed output shows that the application has given up, unless it always commits early.
+    const commitsEarly = findLossWindow(recorder.seen) !== undefined
+    const hasGivenUp = (): boolean => processes.ended.length > exits || (!commitsEarly && this.#isExposed())
+    let attempts = 1
+    this.#release(error)
+    this.#respond = ({ partitions }) => {
+      if (partitions.some((partition) => names.includes(placeName(partition)))) attempts++
+      return error
+    }
+    const isLongEnough = (): boolean => attempts >= outage.attempts && recorder.now() - startedAt > outage.minMs
+    await until(() => hasGivenUp() || isLongEnough(), outage.maxMs)
   }
 
   /** Restarts all processes, because a request does not show which process has sent it. */

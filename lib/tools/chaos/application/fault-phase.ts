@@ -49,6 +49,14 @@ const aimed = { point: 'after-offset-commit:kill', attempts: 3 } as const
 /** How long the records that a fault has delayed are awaited, once later records have their output. */
 const catchUpMs: Millis = 1000
 
+/** How long input is held back before a crash point, so that the fault interrupts a batch of several records. */
+const backlogMs: Millis = 500
+
+function needsBacklog(point: CrashPoint): boolean {
+  const { action } = splitPoint(point)
+  return provocationOf(point) === undefined && (action === 'kill' || action === 'stop' || action === 'rebalance')
+}
+
 /** The faults of one run. */
 export class FaultPhase {
   readonly #plan: FaultPlan
@@ -56,24 +64,25 @@ export class FaultPhase {
   #endsAt: Millis = Infinity
   /** The time at which the last fault was over. */
   #healedAt: Millis = 0
+  /** Whether input must be held back. It is at the start, so that the first request cannot miss its breakpoint. */
+  holdsInput: boolean
 
   constructor(plan: FaultPlan, deps: FaultPhaseDeps) {
     this.#plan = plan
     this.#deps = deps
+    this.holdsInput = plan.points.length > 0
   }
 
-  /** Injects the faults. `startFeeding` is called once the first breakpoint is set, so that no request can miss it. */
-  async run(startFeeding: () => void): Promise<void> {
+  /** Injects the faults until the time is over. */
+  async run(): Promise<void> {
     const { only, points, durationMs, kinds } = this.#plan
     const { recorder, results, injector, until, patienceMs } = this.#deps
     const [first] = points
-    const attempt = first === undefined ? undefined : await this.#arm(first)
-    startFeeding()
     // Random faults start after the first result, because an application that has not started cannot lose anything.
     if (first === undefined) await until(() => results.lastAt > 0, patienceMs)
     const startedAt = recorder.now()
     this.#endsAt = startedAt + durationMs
-    const isFirstReached = first !== undefined && (await this.#try(first, attempt, patienceMs))
+    const isFirstReached = first !== undefined && (await this.#try(first, Math.min(patienceMs, durationMs)))
     if (only !== undefined) return this.#repeat(only)
     const randomKinds = kinds.filter(isRandomKind)
     const share = randomKinds.length === 0 ? 1 : crashPointShare
@@ -121,16 +130,15 @@ export class FaultPhase {
     return drawSchedule({ ...this.#deps.schedule, kinds, durationMs, pauseMs: this.#plan.pauseMs })
   }
 
-  async #arm(point: CrashPoint): Promise<CrashPointAttempt> {
-    const attempt = new CrashPointAttempt(point, this.#plan.profile, this.#deps)
-    await attempt.arm()
-    return attempt
-  }
-
   /** Tries a crash point, waits until the application has recovered, and returns whether the point was reached. */
-  async #try(point: CrashPoint, armed?: CrashPointAttempt, extraMs: Millis = 0): Promise<boolean> {
-    const { recorder, signal, startMs } = this.#deps
-    const isReached = await (armed ?? (await this.#arm(point))).run(startMs, Math.min(extraMs, this.#plan.durationMs))
+  async #try(point: CrashPoint, extraMs: Millis = 0): Promise<boolean> {
+    const { recorder, signal, startMs, until } = this.#deps
+    const attempt = new CrashPointAttempt(point, this.#plan.profile, this.#deps)
+    this.holdsInput = true
+    if (needsBacklog(point)) await until(() => false, backlogMs)
+    await attempt.arm()
+    this.holdsInput = false
+    const isReached = await attempt.run(startMs, extraMs)
     if (isReached || !signal.aborted) recorder.add({ e: 'point', t: recorder.now(), point, isReached })
     if (isReached || provocationOf(point) !== undefined) await this.#untilRecovered()
     return isReached

@@ -16,18 +16,20 @@ export interface Feed {
   /** The total number of records, and how many of them are sent in one burst at the end. */
   readonly count: number
   readonly burst: number
+  /** While this returns true, records are held back. They are then sent in one burst. */
+  readonly isHeld: () => boolean
   readonly encode: Encode
   readonly onSend: (record: MadeRecord, timestamp: Timestamp) => void
 }
 
 /** Sends records until there are enough or `isOver` returns true, and resolves once all of them are acknowledged. */
 export async function feed(cluster: Cluster, plan: Feed, isOver: () => boolean): Promise<void> {
-  const { make, rate, count, burst, encode, onSend } = plan
+  const { make, rate, count, burst, isHeld, encode, onSend } = plan
   const { clock } = cluster.deps
   const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
   const startedAt = clock.monotonic()
   for (let number = 0; number < count && !isOver();) {
-    const due = ((clock.monotonic() - startedAt) / 1000) * rate
+    const due = isHeld() ? 0 : ((clock.monotonic() - startedAt) / 1000) * rate
     for (; number < (due >= count - burst ? count : due); number++) {
       const [record, timestamp] = [make(number), clock.now()]
       onSend(record, timestamp)

@@ -322,13 +322,13 @@ export class ApplicationRun {
     if (first !== undefined && this.#options.faults === undefined) throw new ApplicationEndedError(first.code)
   }
 
-  #feed(workload: Workload, count: number, burst: number, isOver: () => boolean): Promise<void> {
+  #feed(workload: Workload, count: number, burst: number, isOver: () => boolean, isHeld = () => false): Promise<void> {
     const { rate, firstSerial } = this.#options
     const { encode } = this.#schemas as TopicSchemas
     const onSend = this.#results.onSend.bind(this.#results)
     return feed(
       this.#client(),
-      { make: recordMaker(workload, firstSerial), rate, count, burst, encode, onSend },
+      { make: recordMaker(workload, firstSerial), rate, count, burst, isHeld, encode, onSend },
       isOver,
     )
   }
@@ -359,10 +359,16 @@ export class ApplicationRun {
     const schedule = { seed, nodes: nodes.length, partitions: partitionsOf(this.#topics).length }
     const parts = { recorder, results, signal, injector, actions: this.#deps.actions, until: this.#until.bind(this) }
     let isOver = false
-    let feeding: Promise<void> | undefined
+    const phase = new FaultPhase(plan, { ...watchers, ...parts, schedule, startMs, patienceMs })
+    const feeding = this.#feed(
+      workload,
+      Infinity,
+      0,
+      () => isOver,
+      () => phase.holdsInput,
+    )
     try {
-      const phase = new FaultPhase(plan, { ...watchers, ...parts, schedule, startMs, patienceMs })
-      await phase.run(() => void (feeding = this.#feed(workload, Infinity, 0, () => isOver)))
+      await phase.run()
       await injector.restore().catch((error: unknown) => recorder.trouble('recovery', error))
     } finally {
       isOver = true

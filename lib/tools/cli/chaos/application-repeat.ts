@@ -30,7 +30,7 @@ export function parseOnly({ only, faults, nodes }: ChaosAppFlags): FaultPlan['on
       `"${only}" is not a crash point or a kind of random fault.`,
       [
         `A crash point is before-STEP:ACTION or after-STEP:ACTION. The steps are ${steps.join(', ')}.`,
-        'The actions are kill, drop, error and rebalance, and at before-produce also stop, outage and failover.',
+        'The actions are kill, drop, error and rebalance, and at before-produce also stop, outage, abort and failover.',
         `The random faults are ${randomKinds.join(', ')}.`,
       ].join('\n'),
     )

@@ -13,10 +13,21 @@ function firstFrom({ faults }: Observation, t: Millis): SeenFault | undefined {
   return faults.find(({ healedAt, isCompanion }) => healedAt >= t && !isCompanion) ?? faults.at(-1)
 }
 
+function endsProcess({ kind }: SeenFault): boolean {
+  return /(^app-|:)(kill|stop)$/.test(kind)
+}
+
 /** Returns the fault that interrupted the processing of a record, or after which the application skipped it. */
 export function faultInFlight(seen: Observation, input: InputEvent): SeenFault | undefined {
   const [deliveredAt] = seen.deliveriesOf(input)
-  if (deliveredAt !== undefined) return firstFrom(seen, deliveredAt)
+  if (deliveredAt !== undefined) {
+    const next = firstFrom(seen, deliveredAt)
+    const commit = seen.commits.get(placeName(input))?.find(({ offset }) => offset > input.offset)
+    // Only the end of its process explains the loss of a record that was committed before the fault began. Otherwise,
+    // the application was still handling the previous fault.
+    if (next === undefined || commit === undefined || commit.t >= next.t || endsProcess(next)) return next
+    return lastBefore(seen, commit.t) ?? next
+  }
   const skip = seen.deliveries.get(placeName(input))?.find(({ offset }) => offset > input.offset)
   return skip === undefined ? firstFrom(seen, sentAt(input)) : lastBefore(seen, skip.t)
 }

@@ -27,6 +27,7 @@ const actions = {
   rebalance: { needs: ['rebalance'], text: 'the members were removed from their group' },
   stop: { needs: ['app-stop'], text: 'the application was asked to stop' },
   outage: { needs: ['request-error'], text: 'the brokers kept returning a retriable error' },
+  abort: { needs: ['request-error'], text: 'the broker failed the transaction' },
   failover: { needs: ['isolate', 'kill'], text: 'the leader was isolated, and then killed,' },
 } as const satisfies Readonly<Record<string, { readonly needs: readonly TestedKind[]; readonly text: string }>>
 
@@ -66,6 +67,7 @@ const foremost: readonly CrashPoint[] = [
   'after-produce:error',
   'after-produce:drop',
   'after-end-txn:drop',
+  'before-produce:abort',
   'before-produce:failover',
   'before-produce:outage',
   'before-offset-commit:kill',
@@ -79,7 +81,7 @@ const foremost: readonly CrashPoint[] = [
   'before-offset-commit:rebalance',
 ]
 
-/** All crash points. `stop`, `outage` and `failover` exist only before a batch is stored. */
+/** All crash points. `stop`, `outage`, `abort` and `failover` exist only before a batch is stored. */
 export const crashPoints: readonly CrashPoint[] = [
   ...new Set([...breakpoints.flatMap((at) => commonActions.map((act) => `${at}:${act}` as const)), ...foremost]),
 ]
@@ -122,6 +124,7 @@ export function planCrashPoints(
     action === undefined ||
     (actions[action].needs.every((kind) => kinds.includes(kind)) &&
       (action !== 'rebalance' || steps.includes('join')) &&
+      (action !== 'abort' || steps.includes('end-txn')) &&
       (action !== 'failover' || acks.includes(1)))
   const rest = new SeededRandom(seed).shuffled(crashPoints.filter((point) => !foremost.includes(point)))
   const cost = (point: CrashPoint): number =>

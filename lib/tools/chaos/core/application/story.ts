@@ -66,7 +66,7 @@ export function nodeFaultsDuring(seen: Observation, from: Millis, to: Millis): r
 /** Returns the faults in a period that can make a send fail: node faults, and failed Produce requests. */
 export function sendFaultsDuring(seen: Observation, from: Millis, to: Millis): readonly SeenFault[] {
   const atProduce = seen.faults.filter(
-    ({ t, healedAt, kind }) => /-produce:(drop|error|outage|failover)$/.test(kind) && t <= to && healedAt >= from,
+    ({ t, healedAt, kind }) => /-produce:(drop|error|outage|abort|failover)$/.test(kind) && t <= to && healedAt >= from,
   )
   return [...nodeFaultsDuring(seen, from, to), ...atProduce].sort(byTime)
 }
