@@ -122,6 +122,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/web/http', // types of the API responses
     'lib/client',
     'lib/common/acls.ts',
+    'lib/common/config-value.ts',
     'lib/common/quantities.ts',
     'lib/common/topic-names.ts',
     'lib/common/traffic.ts',
@@ -204,7 +205,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/disk/quorum-recovery.ts',
     'lib/node/start/process/system-refusal.ts',
     'lib/node/registry/schema-jobs.ts', // the jobs of `samsa --sandbox`
-    'lib/web/http/records/record-jobs.ts',
+    'lib/web/http/jobs.ts',
     'lib/web/http/app-server.ts', // `samsa http` runs as a separate process for any cluster
     'lib/web/http/listener.ts',
     'lib/web/http/types.ts',

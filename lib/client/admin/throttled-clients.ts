@@ -16,18 +16,28 @@ export interface ThrottledClient {
 
 /** Queries all brokers, and skips any that do not respond. Only Samsa supports this request. */
 export async function listThrottledClients(cluster: Cluster, timeoutMs: Millis): Promise<readonly ThrottledClient[]> {
+  return (await throttledByBroker(cluster, timeoutMs)).flatMap(({ clients = [] }) => clients)
+}
+
+/** Returns the clients of each broker. They are undefined for a broker that does not respond. */
+export async function throttledByBroker(
+  cluster: Cluster,
+  timeoutMs: Millis,
+): Promise<readonly { readonly broker: number; readonly clients?: readonly ThrottledClient[] }[]> {
   const { brokers } = await cluster.metadata([])
-  const all = await Promise.all(
+  return Promise.all(
     brokers.map(async ({ id: broker }) => {
       try {
         // Use a spare connection, because Apache Kafka closes the connection on an unknown API key.
         const connection = await cluster.broker(broker, 'spare')
         const response = await connection.request(describeThrottledClients, {}, { unadvertised: true, timeoutMs })
-        return response.clients.map(({ agoMs, ...client }) => ({ broker, ...client, forMs: agoMs }))
+        return {
+          broker,
+          clients: response.clients.map(({ agoMs, ...client }) => ({ broker, ...client, forMs: agoMs })),
+        }
       } catch {
-        return []
+        return { broker }
       }
     }),
   )
-  return all.flat()
 }

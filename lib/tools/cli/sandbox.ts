@@ -6,6 +6,6 @@ export async function serveSandbox(name: string | undefined): Promise<void> {
   await serveJobs(
     name === 'registry'
       ? (await import('../../node/registry/schema-jobs.ts')).schemaJobs
-      : (await import('../../web/http/records/record-jobs.ts')).recordJobs,
+      : (await import('../../web/http/jobs.ts')).httpJobs,
   )
 }

@@ -1,14 +1,13 @@
 /** Builds a reassignment plan from command-line flags, and validates the flags against the cluster. */
 import { describeCluster } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { cordonedBrokers, type ReplicaSize, sizesOnBroker } from '../../client/admin/log-dirs.ts'
+import { cordonedBrokers } from '../../client/admin/log-dirs.ts'
 import { existingTopics } from '../common/existing-topics.ts'
-import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
-import { partitionKey } from '../../client/topic-partition.ts'
+import { currentAssignments, withSizes } from '../../client/reassign/assignments.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
 import { plural } from '../../common/quantities.ts'
-import type { PlanBroker } from './placement.ts'
-import { type Assignment, type Move, planMoves } from './planner.ts'
+import type { PlanBroker } from '../../client/reassign/placement.ts'
+import { type Assignment, type Move, planMoves } from '../../client/reassign/planner.ts'
 
 /** Flags that describe a plan. */
 export interface PlanFlags {
@@ -81,29 +80,6 @@ export async function decommissionMoves(
   return planMoves(await withSizes(cluster, partitions, timeoutMs), goal)
 }
 
-/** Adds to each partition the size of its largest replica. */
-async function withSizes(
-  cluster: Cluster,
-  partitions: readonly Assignment[],
-  timeoutMs: number,
-): Promise<readonly Assignment[]> {
-  const sizes = new Map<string, number>()
-  for (const size of await sizesOnBrokers(cluster, partitions, timeoutMs))
-    sizes.set(partitionKey(size), Math.max(size.sizeBytes, sizes.get(partitionKey(size)) ?? 0))
-  return partitions.map((assignment) => ({ ...assignment, sizeBytes: sizes.get(partitionKey(assignment)) ?? 0 }))
-}
-
-/** Returns the sizes of the partitions' replicas on all brokers that respond. */
-export async function sizesOnBrokers(
-  cluster: Cluster,
-  partitions: readonly Assignment[],
-  timeoutMs: number,
-): Promise<readonly ReplicaSize[]> {
-  const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
-  const sizes = brokers.map(({ id }) => sizesOnBroker(cluster, id, partitions, timeoutMs))
-  return (await Promise.all(sizes)).flat()
-}
-
 function describeBrokers(brokers: readonly PlanBroker[]): string {
   return brokers.length === 0
     ? 'no broker is available'
@@ -120,21 +96,7 @@ export async function assignmentsOf(
   timeoutMs: number,
   excluded: 'adding' | 'removing' = 'adding',
 ): Promise<readonly Assignment[]> {
-  const topics = await existingTopics(cluster, names, timeoutMs)
-  const excludedReplicas = new Map(
-    (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [
-      partitionKey(reassignment),
-      reassignment[excluded],
-    ]),
-  )
-  return [...topics]
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .flatMap(({ name: topic, partitions }) =>
-      partitions.map(({ partition, replicas }) => {
-        const omitted = excludedReplicas.get(partitionKey({ topic, partition })) ?? []
-        return { topic, partition, replicas: replicas.filter((id) => !omitted.includes(id)) }
-      }),
-    )
+  return currentAssignments(cluster, await existingTopics(cluster, names, timeoutMs), timeoutMs, excluded)
 }
 
 async function targetBrokers(

@@ -1,11 +1,13 @@
 /** The routes that need a cluster connection. They run with the permissions of one user, or of the server itself. */
 import { Hono } from 'hono'
+import { accessRoutes } from './api/access.ts'
 import { chaosRoutes } from './api/chaos.ts'
 import { clusterRoutes } from './api/cluster.ts'
 import { configRoutes } from './api/configs.ts'
 import { connectorRoutes } from './api/connectors.ts'
 import { groupRoutes } from './api/groups.ts'
 import { operationRoutes } from './api/operations.ts'
+import { rebalanceRoutes } from './api/rebalance.ts'
 import { recordSearchRoutes } from './api/record-search.ts'
 import { recordStreamRoutes } from './api/record-stream.ts'
 import { recordRoutes } from './api/records.ts'
@@ -57,9 +59,11 @@ function createRoutes(options: HttpOptions, kafka: Kafka, stopped: AbortSignal, 
   app.route('/api', recordSearchRoutes(kafka, streams))
   app.route('/api', schemaRoutes(kafka))
   app.route('/api', groupRoutes(kafka))
-  app.route('/api', configRoutes(kafka))
+  app.route('/api', configRoutes(options, kafka))
   app.route('/api', trafficRoutes(kafka))
   app.route('/api', operationRoutes(kafka))
+  app.route('/api', accessRoutes(kafka))
+  app.route('/api', rebalanceRoutes(kafka))
   app.route('/api', connectorRoutes(options, kafka))
   app.route('/api', liveRoutes(options, kafka, topology, streams))
   app.route('/api', chaosRoutes(options, token))

@@ -89,13 +89,9 @@ export function failureOf(error: unknown): HttpFailure | undefined {
       ? new HttpFailure(
           422,
           'LIMIT_EXCEEDED',
-          `The records cannot be processed: ${error.message}. Simplify the filter or the schema, or use the command line, which has no such limit.`,
+          `The request is too expensive: ${error.message}. Simplify its filter or schema, or use the command line, which has no such limit.`,
         )
-      : new HttpFailure(
-          503,
-          'BROKER_NOT_AVAILABLE',
-          `The records cannot be processed now: ${error.message}. Try again.`,
-        )
+      : new HttpFailure(503, 'BROKER_NOT_AVAILABLE', `The request cannot be served now: ${error.message}. Try again.`)
   if (error instanceof RegistryResponseError) {
     const status = ([403, 404, 422] as const).find((known) => known === error.status) ?? 503
     return new HttpFailure(status, status === 404 ? 'SCHEMA_NOT_FOUND' : 'SCHEMA_REGISTRY_ERROR', error.message)

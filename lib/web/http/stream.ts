@@ -3,7 +3,7 @@ import type { Context } from 'hono'
 import { stream } from 'hono/streaming'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
-import { failureOf, unknownFailure } from './failure.ts'
+import { failureOf, HttpFailure, unknownFailure } from './failure.ts'
 
 /** Writes to the response, and resolves when the client can accept more data. */
 export type Write = (text: string) => Promise<unknown>
@@ -14,6 +14,8 @@ export interface StreamDeps {
   readonly stopped: AbortSignal
   readonly logger: Logger
 }
+
+const stoppedFailure = new HttpFailure(503, 'BROKER_NOT_AVAILABLE', 'The server or the session has ended.')
 
 /** Streams the response that `produce` writes. When `ended` is aborted, `produce` must return or throw. */
 export function streamed(
@@ -28,8 +30,10 @@ export function streamed(
     stopped.addEventListener('abort', end)
     try {
       await produce((text) => out.write(text), ended.signal)
-    } catch (error) {
-      if (ended.signal.aborted) return
+      stopped.throwIfAborted()
+    } catch (thrown) {
+      if (ended.signal.aborted && !stopped.aborted) return
+      const error = stopped.aborted ? stoppedFailure : thrown
       // The status has already been sent, so report the error in the body.
       const { error: name, message } = failureOf(error) ?? unknownFailure
       if (failureOf(error) === undefined) logger.error({ err: error, path: context.req.path }, 'HTTP stream failed')

@@ -1,18 +1,18 @@
 /** `samsa cluster rebalance` */
 import { electLeaders } from '../../../client/admin/brokers.ts'
 import { cordonedBrokers } from '../../../client/admin/log-dirs.ts'
-import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { exit, Failure } from '../../common/failure.ts'
-import { requestedMoves, sizesOnBrokers } from '../../reassign/requested-plan.ts'
+import { requestedMoves } from '../../reassign/requested-plan.ts'
 import { planJson } from '../reassign/plan-file.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { awaitMetadata, moveData, movesText } from './data-movement.ts'
 import type { RebalanceFlags } from './flags.ts'
+import { downReplicaHosts, sizesOnBrokers } from '../../../client/reassign/assignments.ts'
 
 /** Balances all topics over the brokers, waits for the reassignments, and elects the preferred leaders. */
 export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
@@ -50,12 +50,9 @@ export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
   })
 }
 
-/** Throws Failure if a broker with replicas is down. A rebalance would drain it, although it may be restarting. */
+/** Throws Failure if a broker with replicas is down. */
 async function requireLiveReplicas(cluster: Cluster, timeoutMs: number): Promise<void> {
-  const { brokers } = await describeCluster(cluster, timeoutMs)
-  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
-  const hosts = new Set(topics.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas)))
-  const down = brokers.flatMap(({ id, fenced }) => (fenced && hosts.has(id) ? id : []))
+  const down = await downReplicaHosts(cluster, timeoutMs)
   if (down.length > 0)
     throw new Failure(
       exit.conflict,

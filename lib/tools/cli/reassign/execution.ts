@@ -5,7 +5,7 @@ import type { ResponseError } from '../../../client/errors.ts'
 import { plural } from '../../../common/quantities.ts'
 import { exit, Failure, protocolError } from '../../common/failure.ts'
 import { Progress } from '../shared/output.ts'
-import type { Move } from '../../reassign/planner.ts'
+import type { Move } from '../../../client/reassign/planner.ts'
 import { viewReassignments } from '../../../client/admin/reassignment-progress.ts'
 import { overallProgress } from './progress.ts'
 

@@ -3,7 +3,7 @@ import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
-import type { Move } from '../../reassign/planner.ts'
+import type { Move } from '../../../client/reassign/planner.ts'
 
 /** Returns the errors for moves whose partition or broker does not exist, keyed by partition. */
 export async function expectedRejections(

@@ -5,7 +5,7 @@
 import { type Failure, usageFailure } from '../../common/failure.ts'
 import { inputName } from '../../common/input.ts'
 import { isIndex, isObject, parseJson, readEntries } from '../shared/partition-list.ts'
-import type { Assignment } from '../../reassign/planner.ts'
+import type { Assignment } from '../../../client/reassign/planner.ts'
 
 /** The JSON of a plan. */
 export function planJson(plan: readonly Assignment[]) {

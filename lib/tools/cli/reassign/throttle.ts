@@ -5,7 +5,7 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import { alterConfigs, type ConfigResource, describeConfigs } from '../../../client/admin/configs.ts'
 import { listReassignments } from '../../../client/admin/reassignments.ts'
-import type { Move } from '../../reassign/planner.ts'
+import type { Move } from '../../../client/reassign/planner.ts'
 
 const rates = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'] as const
 const [senders, receivers] = [

@@ -1,50 +1,31 @@
-/** The routes for users, ACLs, quotas, open transactions and reassignments. The cluster checks all permissions. */
+/** The routes for open transactions and reassignments. The cluster checks all permissions. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
-import { listAcls } from '../../../client/admin/acls.ts'
-import { listQuotas } from '../../../client/admin/quotas.ts'
 import { viewReassignments } from '../../../client/admin/reassignment-progress.ts'
-import { listThrottledClients } from '../../../client/admin/throttled-clients.ts'
 import {
   abortHanging,
   abortTransaction,
   isOpenTransaction,
   listTransactions,
 } from '../../../client/admin/transactions.ts'
-import { listUsers } from '../../../client/admin/users.ts'
-import { ResponseError } from '../../../client/errors.ts'
-import { everyAcl } from '../../../common/acls.ts'
-import type { Millis } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
+import { offlineNotice } from '../incomplete.ts'
 import { body, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-
-/** The timeout for listing throttled clients. It is short, because the quotas are useful without them. */
-const throttledMs: Millis = 1000
 
 /** Creates the routes. */
 export function operationRoutes(kafka: Kafka): Hono {
   const routes = new Hono()
-  routes.get('/users', async (context) => context.json({ users: await listUsers(kafka.cluster, [], timeoutMs) }))
-  routes.get('/acls', async (context) => {
-    try {
-      return context.json({ enabled: true, acls: await listAcls(kafka.cluster, everyAcl, timeoutMs) })
-    } catch (error) {
-      if (!(error instanceof ResponseError) || error.error !== 'SECURITY_DISABLED') throw error
-      return context.json({ enabled: false, acls: [] })
-    }
-  })
-  routes.get('/quotas', async (context) => {
-    const quotas = await listQuotas(kafka.cluster, timeoutMs)
-    const throttled = quotas.length === 0 ? [] : await listThrottledClients(kafka.cluster, throttledMs)
-    return context.json({ quotas, throttled })
-  })
   routes.get('/reassignments', async (context) =>
     context.json({ reassignments: await viewReassignments(kafka.cluster, timeoutMs) }),
   )
   const openTransactions = async () => (await listTransactions(kafka.cluster, timeoutMs)).filter(isOpenTransaction)
   routes.get('/transactions', async (context) =>
-    context.json({ transactions: await openTransactions(), at: kafka.deps.clock.now() }),
+    context.json({
+      transactions: await openTransactions(),
+      incomplete: await offlineNotice(kafka, 'transactions', null),
+      at: kafka.deps.clock.now(),
+    }),
   )
   routes.post('/transactions/abort', async (context) => {
     // The request identifies the transaction by its start time too, because the producer may have begun another

@@ -1,7 +1,15 @@
 /** `/api/schemas`: subjects with their versions and rules, each in one response, for the web UI. */
 import { Hono } from 'hono'
-import { subjectPath, type VersionJson } from '../../../client/schemas/registry-client.ts'
+import * as v from 'valibot'
+import {
+  type CheckResult,
+  subjectPath,
+  unlessNotFound,
+  type VersionJson,
+} from '../../../client/schemas/registry-client.ts'
 import { listSubjects, type SubjectSummary } from '../../../client/schemas/subject-list.ts'
+import { schemaTypes } from '../../../schema/types.ts'
+import { body } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 
 /** The number of versions whose text is included. Older versions are available from the registry's own routes. */
@@ -24,6 +32,21 @@ export interface SubjectJson {
   readonly versions: readonly VersionJson[]
 }
 
+/** The response of `POST /api/schemas/SUBJECT/preview`: what registering a schema would do. */
+export interface SchemaPreview extends CheckResult {
+  /** The version that already has this schema. */
+  readonly existing: number | undefined
+  /** The latest version, or undefined for a new subject. */
+  readonly latest: number | undefined
+  readonly compatibility: string
+}
+
+const newSchema = v.strictObject({
+  schema: v.string(),
+  schemaType: v.picklist(schemaTypes),
+  references: v.array(v.strictObject({ name: v.string(), subject: v.string(), version: v.number() })),
+})
+
 /** Creates the schema routes under `/api`. */
 export function schemaRoutes({ registry }: Kafka): Hono {
   const routes = new Hono()
@@ -45,6 +68,21 @@ export function schemaRoutes({ registry }: Kafka): Hono {
       ),
     ])
     return context.json({ subject, compatibility, mode, versionNumbers, versions } satisfies SubjectJson)
+  })
+  routes.post('/schemas/:subject/preview', async (context) => {
+    const subject = context.req.param('subject')
+    const schema = await body(context, newSchema)
+    const [check, existing, latest, config] = await Promise.all([
+      registry.check(subject, schema),
+      registry.lookUp(subject, schema),
+      unlessNotFound(registry.version(subject)),
+      registry.request<{ compatibilityLevel: string }>(
+        'GET',
+        `/config/${encodeURIComponent(subject)}?defaultToGlobal=true`,
+      ),
+    ])
+    const versions = { existing: existing?.version, latest: latest?.version }
+    return context.json({ ...check, ...versions, compatibility: config.compatibilityLevel } satisfies SchemaPreview)
   })
   return routes
 }

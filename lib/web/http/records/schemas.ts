@@ -9,20 +9,16 @@ import { isWithoutRegistry, RegistryResponseError } from '../../../client/schema
 import { decodeRecords, type RecordSchemas } from '../../../client/schemas/schema-decoder.ts'
 import { failedLookup, schemaIdsOf } from '../../../client/schemas/schema-lookups.ts'
 import { namesSchema } from '../../../client/schemas/wire-format.ts'
-import { Sandbox, SandboxError } from '../../../platform/sandbox.ts'
-import { SchemaError, ValueError } from '../../../schema/errors.ts'
+import { SandboxError } from '../../../platform/sandbox.ts'
 import type { SchemaSource } from '../../../schema/references.ts'
 import type { FieldUse } from '../../../sql/compile.ts'
-import { SqlError } from '../../../sql/syntax.ts'
 import type { Kafka } from '../kafka.ts'
+import { sandbox } from '../sandbox.ts'
 import { cutRecordJson } from './cut.ts'
-import type { Match, recordJobs, Selected, Selection } from './record-jobs.ts'
+import type { Match, Selected, Selection } from './record-jobs.ts'
 
 /** The query parameter `decode`. */
 export const decodeParameter = v.optional(v.picklist(['true', 'false']))
-
-/** All servers in a process share the sandbox, which holds no state of a user. */
-const sandbox = new Sandbox<typeof recordJobs>('records', { SchemaError, ValueError, SqlError })
 
 /** The size of one job. Copying its records takes a few milliseconds of the server's event loop. */
 const sliceRecords = 2000

@@ -30,7 +30,7 @@ export function createPlot(host: HTMLElement, { lines, formatAxis, current, onHo
   const options: uPlot.Options = {
     width: host.clientWidth,
     height,
-    padding: [labelPixels, 12, 0, 0],
+    padding: [labelPixels, 26, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false }, points: { show: false } },
     scales: {

@@ -83,3 +83,17 @@ export function usePolled<T>(path: string, intervalMs: number, version: unknown 
   const { at } = useStore().recording.picture
   return useData<T>(path, JSON.stringify([version, Math.floor(at / intervalMs)]))
 }
+
+/** The time after a change at which data is fetched once more, because the node may not have known the change yet. */
+const settleMs = 700
+
+/** Returns a version for `useData`, and a function that increases it after the user has changed something. */
+export function useReload(): readonly [version: number, reload: () => void] {
+  const [version, setVersion] = useState(0)
+  const increase = (): void => setVersion((before) => before + 1)
+  const reload = (): void => {
+    increase()
+    setTimeout(increase, settleMs)
+  }
+  return [version, reload]
+}

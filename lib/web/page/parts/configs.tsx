@@ -1,6 +1,6 @@
 /** The configs of a topic or broker. Configs that differ from their defaults are listed first. */
 import { useState } from 'preact/hooks'
-import type { ConfigEntry } from '../../../client/admin/configs.ts'
+import type { ConfigJson } from '../../http/api/configs.ts'
 import { store } from '../store.ts'
 import { useAction, useData } from './action.tsx'
 import { Badge } from './badge.tsx'
@@ -9,7 +9,7 @@ import { useSearch } from './search.tsx'
 import { bytes, duration, fieldOf } from './text.ts'
 
 interface ConfigsResponse {
-  readonly configs: readonly ConfigEntry[]
+  readonly configs: readonly ConfigJson[]
 }
 
 /** A searchable, editable list of configs. */
@@ -18,7 +18,7 @@ export function Configs({ type, name }: { readonly type: 'topic' | 'broker'; rea
   const [version, setVersion] = useState(0)
   const { field, matchesSearch } = useSearch('configs')
   const { data, problem } = useData<ConfigsResponse>(path, version)
-  const isSet = ({ source }: ConfigEntry): boolean => source !== 'default'
+  const isSet = ({ source }: ConfigJson): boolean => source !== 'default'
   const configs = (data?.configs ?? [])
     .filter((config) => matchesSearch(config.name))
     .toSorted((a, b) => Number(isSet(b)) - Number(isSet(a)) || a.name.localeCompare(b.name))
@@ -36,11 +36,11 @@ export function Configs({ type, name }: { readonly type: 'topic' | 'broker'; rea
 }
 
 function Config({
-  config: { name, value, source, readOnly, sensitive, documentation },
+  config: { name, value, source, readOnly, sensitive, documentation, noEffect },
   path,
   changed,
 }: {
-  readonly config: ConfigEntry
+  readonly config: ConfigJson
   readonly path: string
   readonly changed: () => void
 }) {
@@ -83,6 +83,7 @@ function Config({
             <code>{sensitive ? 'hidden' : (value ?? 'not set')}</code>{' '}
             <small>{humanReadable(name, Number(value))}</small>{' '}
             {source !== 'default' && <Badge tone="accent">set for {source}</Badge>}{' '}
+            {noEffect && <Badge>no effect in Samsa</Badge>}{' '}
             {!readOnly && (
               <button
                 type="button"

@@ -111,8 +111,14 @@ export function Empty({ icon, title, children }: Parent & { readonly icon: IconN
   )
 }
 
-/** Shows the error of a request, or a placeholder until its first response arrives. */
+/** Shows the error of a request, a placeholder until its first response arrives, or why the response is incomplete. */
 export function Loading({ state: { data, problem } }: { readonly state: DataState<unknown> }) {
   if (problem !== undefined) return <p class="problem">{problem}</p>
-  return data === undefined ? <Waiting /> : null
+  if (data === undefined) return <Waiting />
+  const { incomplete } = data as { readonly incomplete?: string }
+  return incomplete === undefined ? null : (
+    <p class="caution" role="status">
+      {incomplete}
+    </p>
+  )
 }

@@ -1,4 +1,5 @@
 /** A card that shows a node's state, with buttons for injecting faults. */
+import { useState } from 'preact/hooks'
 import type { NodeView } from '../../http/api/cluster.ts'
 import type { PartitionMetrics } from '../../http/live/partition-metrics.ts'
 import { RequestError } from '../live/connection.ts'
@@ -7,6 +8,7 @@ import { type Picture, silenceOf } from '../live/picture.ts'
 import { store } from '../store.ts'
 import { useAction } from './action.tsx'
 import { Badge } from './badge.tsx'
+import { ChangeDialog } from './change-form.tsx'
 import { plural } from './text.ts'
 
 interface FaultAction {
@@ -30,13 +32,16 @@ export function NodeCard({
   node,
   picture,
   shown = [],
+  confirmsFaults = false,
 }: {
   readonly node: NodeView
   readonly picture: Picture
   readonly shown?: readonly PartitionMetrics[]
+  readonly confirmsFaults?: boolean
 }) {
   const { id, fenced, faults, host, port } = node
   const { run, isBusy, problem } = useAction()
+  const [asked, setAsked] = useState<FaultAction>()
   const canInjectFaults = store.connection?.canInjectFaults === true && store.shownAt === undefined
   const led = picture.health && (picture.health.leaders[id] ?? 0)
   const isOut = fenced || (shown.length > 0 && silenceOf(picture, id) !== undefined)
@@ -81,7 +86,7 @@ export function NodeCard({
                 aria-label={`${fault.text} node ${id}`}
                 title={fault.title}
                 disabled={isBusy}
-                onClick={() => run(() => inject(id, fault))}
+                onClick={() => (confirmsFaults ? setAsked(fault) : run(() => inject(id, fault)))}
               >
                 {fault.text}
               </button>
@@ -89,8 +94,22 @@ export function NodeCard({
         </p>
       )}
       {problem}
+      {asked && <Confirmation id={id} fault={asked} close={() => setAsked(undefined)} />}
     </article>
   )
+}
+
+function Confirmation({
+  id,
+  fault,
+  close,
+}: {
+  readonly id: number
+  readonly fault: FaultAction
+  readonly close: () => void
+}) {
+  const plan = () => ({ preview: <p>{fault.title}. "Repair" restores the node.</p>, apply: () => inject(id, fault) })
+  return <ChangeDialog title={`${fault.text} node ${id}`} verb={fault.text} plan={plan} done={close} close={close} />
 }
 
 async function inject(id: number, { action, more }: Pick<FaultAction, 'action' | 'more'>): Promise<void> {

@@ -1,5 +1,5 @@
 /** Formats numbers, sizes and times. */
-import { bytes as sizeText } from '../../../common/quantities.ts'
+import { bytes as sizeText, duration as durationText } from '../../../common/quantities.ts'
 
 const short = new Intl.NumberFormat(undefined, { notation: 'compact', maximumSignificantDigits: 3 })
 const whole = new Intl.NumberFormat()
@@ -55,18 +55,10 @@ export function perSecond(value: number | null | undefined): string {
   return value > 0 && value < 10 ? value.toFixed(1) : whole.format(Math.round(value))
 }
 
-/** Formats a duration as in "40 s". */
+/** Formats a duration as the command line does, but without a zero at the end: "40 s", "7 d". */
 export function duration(ms: number | null | undefined): string {
   if (ms === null || ms === undefined) return '–'
-  if (ms < 1000) return `${Math.round(ms)} ms`
-  const steps = [
-    ['s', 1000],
-    ['min', 60_000],
-    ['h', 3_600_000],
-    ['days', 86_400_000],
-  ] as const
-  const [unit, size] = steps.findLast(([, size]) => ms >= 2 * size) ?? steps[0]
-  return `${Math.round(ms / size)} ${unit}`
+  return durationText(ms).replace(/\.0(?= s)| 0 (?:min|h)$/, '')
 }
 
 /** Formats a time as in "14:03:07". */

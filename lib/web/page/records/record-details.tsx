@@ -129,7 +129,7 @@ type View = 'JSON' | 'Text' | 'Hex'
 function summaryOf(raw: Uint8Array<ArrayBuffer>, text: string | undefined, decoded: DecodedJson | undefined): string {
   const size = bytes(raw.length)
   if (decoded?.schemaType !== undefined) return size
-  if (text !== undefined) return size
+  if (text !== undefined) return decoded === undefined ? `${size}, text without a schema` : size
   const number = numberOf(raw)
   return `${size}, ${formatOf(raw) ?? 'binary'}${number === undefined ? '' : `, ${number} as a number`}`
 }

@@ -1,10 +1,14 @@
 /** The form for producing a new record or resending an existing one. */
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import type { BytesJson, RecordJson } from '../../../client/consumer/record-json.ts'
 import { useAction } from '../parts/action.tsx'
-import { Dialog } from '../parts/dialog.tsx'
-import { count, fieldOf } from '../parts/text.ts'
+import { Dialog, takeFocus } from '../parts/dialog.tsx'
+import { capitalized, count, fieldOf } from '../parts/text.ts'
+import { Waiting } from '../parts/waiting.tsx'
 import { store } from '../store.ts'
+import { EncodingChoice, type TopicSchemas, useTopicSchemas } from './encoding.tsx'
+
+type Part = 'key' | 'value'
 
 interface Sent {
   readonly partition: number
@@ -23,72 +27,144 @@ export function RecordForm({
   readonly again: RecordJson | undefined
   readonly close: () => void
 }) {
-  const form = useRef<HTMLFormElement>(null)
-  const [sent, setSent] = useState<Sent>()
-  const { run, isBusy, problem } = useAction()
-  useLayoutEffect(() => {
-    if (again !== undefined && form.current !== null) fillForm(form.current, again)
-  }, [again])
-  const send = (event: SubmitEvent): void => {
-    event.preventDefault()
-    const fields = new FormData(event.currentTarget as HTMLFormElement)
-    const text = (name: string): string => fieldOf(fields, name)
-    setSent(undefined)
-    run(async () => {
-      const record = {
-        key: text('key') === '' && again?.key !== '' ? null : original(text('key'), again?.key),
-        value: fields.has('tombstone') ? null : original(text('value'), again?.value ?? undefined),
-        headers: parseHeaders(text('headers'), again?.headers ?? []),
-        ...(text('partition') === '' ? {} : { partition: Number(text('partition')) }),
-      }
-      setSent(await store.connection?.request<Sent>('POST', `/api/topics/${encodeURIComponent(topic)}/records`, record))
-    })
-  }
+  const schemas = useTopicSchemas(topic)
   return (
     <Dialog title="Send a record" close={close}>
-      <form class="fields" onSubmit={send} ref={form}>
-        <label class="full">
-          Key{isBinary(again?.key) && ' (base64)'} <textarea name="key" rows={1} placeholder="none" />
-        </label>
-        <label class="full">
-          Value{isBinary(again?.value) && ' (base64)'} <textarea name="value" rows={5} />
-        </label>
-        <label class="full">
-          Headers <textarea name="headers" rows={2} placeholder="name: value" />
-        </label>
-        <label>
-          Partition <input name="partition" type="number" min="0" placeholder="by key" />
-        </label>
-        <label title="A record with a null value, which makes compaction remove its key">
-          <input name="tombstone" type="checkbox" /> Tombstone
-        </label>
-        {problem}
-        <footer>
-          {' '}
-          {sent !== undefined && (
-            <output>
-              Stored in partition {sent.partition} at offset {count(sent.offset)}.
-            </output>
-          )}
-          <button class="primary" disabled={isBusy}>
-            Send
-          </button>
-        </footer>
-      </form>
+      {schemas === undefined ? <Waiting /> : <Fields topic={topic} again={again} schemas={schemas} />}
     </Dialog>
   )
 }
 
-function fillForm({ elements }: HTMLFormElement, again: RecordJson): void {
-  const fill = (name: string, text: string): void => {
-    const field = elements.namedItem(name)
-    if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) field.value = text
+/** A key or value of the record to resend. `shown` is its decoded text if that can be encoded again. */
+interface Before {
+  readonly stored: BytesJson
+  readonly shown: BytesJson
+  readonly isDecoded: boolean
+}
+
+function beforeOf(again: RecordJson, part: Part, schemas: TopicSchemas): Before {
+  const text = schemas[part] && (part === 'key' ? again.decodedKey : again.decodedValue)?.text
+  return { stored: again[part], shown: text ?? again[part], isDecoded: text !== undefined }
+}
+
+/** Returns the request for the form's fields. Throws an error to show to the user. */
+function requestOf(fields: FormData, again: RecordJson | undefined, schemas: TopicSchemas): object {
+  const text = (name: string): string => fieldOf(fields, name)
+  const contentOf = (part: Part, isNull: boolean): readonly [content: BytesJson, subject?: string] => {
+    const subject = text(`${part}Subject`)
+    const before = again && again[part] !== null ? beforeOf(again, part, schemas) : undefined
+    if (isNull) return [null]
+    // Form fields normalize line breaks, so an unedited field is sent as it was stored.
+    const isUnedited = before !== undefined && editable(before.shown).replaceAll(/\r\n?/g, '\n') === text(part)
+    if (isUnedited && before.isDecoded === (subject !== '')) return [before.stored]
+    if (subject !== '') return [text(part), subject]
+    return [isBinary(before?.shown) ? { base64: text(part) } : text(part)]
   }
-  fill('key', editable(again.key))
-  fill('value', editable(again.value))
-  fill('headers', again.headers.map(headerLine).join('\n'))
-  const tombstone = elements.namedItem('tombstone')
-  if (tombstone instanceof HTMLInputElement) tombstone.checked = again.value === null
+  const [key, keySubject] = contentOf('key', text('key') === '' && again?.key !== '')
+  const [value, subject] = contentOf('value', fields.has('tombstone'))
+  // A header that names the old schema would take precedence over the id in the newly encoded bytes.
+  const outdated = [keySubject && '__key_schema_id', subject && '__value_schema_id']
+  const headers = parseHeaders(text('headers'), again?.headers ?? []).filter((header) => !outdated.includes(header.key))
+  const partition = text('partition') === '' ? undefined : Number(text('partition'))
+  return { key, keySubject, value, subject, headers, partition, message: text('message') || undefined }
+}
+
+function Fields({
+  topic,
+  again,
+  schemas,
+}: {
+  readonly topic: string
+  readonly again: RecordJson | undefined
+  readonly schemas: TopicSchemas
+}) {
+  const [sent, setSent] = useState<Sent>()
+  const { run, isBusy, problem } = useAction()
+  const send = (event: SubmitEvent): void => {
+    event.preventDefault()
+    const fields = new FormData(event.currentTarget as HTMLFormElement)
+    setSent(undefined)
+    run(async () => {
+      const path = `/api/topics/${encodeURIComponent(topic)}/records`
+      setSent(await store.connection?.request<Sent>('POST', path, requestOf(fields, again, schemas)))
+    })
+  }
+  return (
+    <form class="fields" onSubmit={send}>
+      {schemas.problem !== undefined && <p class="caution">{schemas.problem}</p>}
+      <PartFields part="key" again={again} schemas={schemas} />
+      <PartFields part="value" again={again} schemas={schemas} />
+      <label class="full">
+        Headers{' '}
+        <textarea
+          name="headers"
+          rows={2}
+          placeholder="name: value"
+          defaultValue={again?.headers.map(headerLine).join('\n')}
+        />
+      </label>
+      <label>
+        Partition <input name="partition" type="number" min="0" placeholder="by key" />
+      </label>
+      <label title="A record with a null value, which makes compaction remove its key">
+        <input name="tombstone" type="checkbox" defaultChecked={again?.value === null} /> Tombstone
+      </label>
+      {problem}
+      <footer>
+        {' '}
+        {sent !== undefined && (
+          <output>
+            Stored in partition {sent.partition} at offset {count(sent.offset)}.
+          </output>
+        )}
+        <button class="primary" disabled={isBusy}>
+          Send
+        </button>
+      </footer>
+    </form>
+  )
+}
+
+function PartFields({
+  part,
+  again,
+  schemas,
+}: {
+  readonly part: Part
+  readonly again: RecordJson | undefined
+  readonly schemas: TopicSchemas
+}) {
+  const [title, schema, isKey] = [capitalized(part), schemas[part], part === 'key']
+  const before = again && beforeOf(again, part, schemas)
+  const isEncoded = before === undefined || before.stored === null || before.isDecoded
+  return (
+    <>
+      <label class="full">
+        {title}
+        {isBinary(before?.shown) && ' (base64)'}{' '}
+        <textarea
+          name={part}
+          rows={isKey ? 1 : 5}
+          placeholder={isKey ? 'none' : schema && 'JSON'}
+          defaultValue={editable(before?.shown ?? null)}
+          ref={isKey ? takeFocus : null}
+        />
+      </label>
+      {schema && (
+        <EncodingChoice
+          label={`Encoding of the ${part}`}
+          name={`${part}Subject`}
+          schema={schema}
+          isDefault={isEncoded}
+        />
+      )}
+      {!isKey && schema?.schemaType === 'PROTOBUF' && (
+        <label>
+          Message <input name="message" placeholder="the first" />
+        </label>
+      )}
+    </>
+  )
 }
 
 function isBinary(value: BytesJson | undefined): value is { readonly base64: string } {
@@ -97,14 +173,6 @@ function isBinary(value: BytesJson | undefined): value is { readonly base64: str
 
 function editable(value: BytesJson): string {
   return isBinary(value) ? value.base64 : (value ?? '')
-}
-
-/**
- * Returns the original value if the field is unedited, since form fields normalize line breaks. Binary stays base64.
- */
-function original(text: string, before: BytesJson | undefined): BytesJson {
-  if (before !== undefined && editable(before).replaceAll(/\r\n?/g, '\n') === text) return before
-  return isBinary(before) ? { base64: text } : text
 }
 
 type Header = RecordJson['headers'][number]

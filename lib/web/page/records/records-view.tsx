@@ -1,12 +1,13 @@
 /** The records of a topic. The query is stored in the URL, so that it can be shared. */
 import { useMemo, useState } from 'preact/hooks'
 import type { RecordJson } from '../../../client/consumer/record-json.ts'
-import { Table } from '../parts/table.tsx'
-import { count, shortMoment, utc } from '../parts/text.ts'
+import { Badge } from '../parts/badge.tsx'
+import { type Column, Table } from '../parts/table.tsx'
+import { count, formatNames, shortMoment, utc } from '../parts/text.ts'
 import { linkWith, useRoute } from '../route.ts'
 import { useStore } from '../store.ts'
 import { ColumnChoice, useColumns } from './columns.tsx'
-import { DownloadLink } from './download-link.tsx'
+import { DownloadButton } from './download-button.tsx'
 import { highlighted } from './json-tree.tsx'
 import { type RecordPosition, RecordDetails, useRecord } from './record-details.tsx'
 import { RecordForm } from './record-form.tsx'
@@ -46,9 +47,7 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
     <>
       <QueryForm criteria={criteria} from={query.get('from') ?? ''} partitions={partitions} action={send}>
         <ColumnChoice records={records} fields={columns} choose={setColumns} />
-        <p>
-          <DownloadLink criteria={criteria} />
-        </p>
+        <DownloadButton criteria={criteria} />
       </QueryForm>
       {problem !== '' && (
         <p class="problem" role="alert">
@@ -134,6 +133,7 @@ function RecordTable({
           title: 'Key',
           cell: ({ key, decodedKey }) => <code class="line key">{lineOf(decodedKey?.text ?? key)}</code>,
         },
+        ...(records.some(({ decodedValue }) => decodedValue !== undefined) ? [encodingColumn] : []),
         ...columns.map((name) => ({
           title: name,
           cell: ({ value, decodedValue }: ListedRecord) => (
@@ -150,6 +150,15 @@ function RecordTable({
       ]}
     />
   )
+}
+
+/** Tells a decoded value from plain JSON text, which looks the same but which a consumer with a schema cannot read. */
+const encodingColumn: Column<ListedRecord> = {
+  title: 'Encoding',
+  cell: ({ value, decodedValue }) =>
+    decodedValue?.schemaType !== undefined
+      ? `${formatNames[decodedValue.schemaType]}, schema ${decodedValue.schemaId}`
+      : value !== null && <Badge tone="warn">{decodedValue === undefined ? 'no schema' : 'not decoded'}</Badge>,
 }
 
 /** More characters than this do not fit into a row, even on a very wide screen. */

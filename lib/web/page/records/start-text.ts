@@ -3,6 +3,8 @@
 /** Times without a zone use the browser's time zone, not the node's. "14:05" means its most recent occurrence. */
 export function startText(typed: string, nowMs: number): string {
   const text = typed.trim()
+  // Offsets are displayed with the separators of the browser's language.
+  if (/^-?\d{1,3}(?:[,.\s’]\d{3})+$/.test(text)) return text.replaceAll(/[^-\d]/g, '')
   const [, hours, minutes, seconds = '0'] = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(text) ?? []
   if (hours !== undefined) {
     const date = new Date(nowMs)

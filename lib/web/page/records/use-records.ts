@@ -142,7 +142,11 @@ class Reading {
       this.#show({ more: undefined })
       void this.#load(next).then((page) => {
         if (page !== undefined)
-          this.#show({ records: [...this.#state.records, ...page.records], status: '', more: this.#moreOf(page) })
+          this.#show({
+            records: [...this.#state.records, ...page.records],
+            status: page.silent.length > 0 ? statusOf(page, '') : '',
+            more: this.#moreOf(page),
+          })
       })
     }
   }
@@ -176,8 +180,15 @@ class Reading {
   /** Reads a stream to its end. Returns false if the request was rejected, so that a retry would fail too. */
   async #readStream(path: string, onEvent: StreamListener['onEvent']): Promise<boolean> {
     const { connection } = store
+    let isTooExpensive = false
     try {
-      const listener = { onOpen: () => this.#show({ problem: '' }), onEvent }
+      const listener: StreamListener = {
+        onOpen: () => this.#show({ problem: '' }),
+        onEvent: (name, data, id) => {
+          isTooExpensive = name === 'failure' && data.startsWith('{"error":"LIMIT_EXCEEDED"')
+          onEvent(name, data, id)
+        },
+      }
       await readEvents(connection?.address(path) ?? path, connection?.headers ?? {}, this.#ended.signal, listener)
     } catch (error) {
       const rejection = error instanceof StreamRejection ? error : undefined
@@ -186,7 +197,8 @@ class Reading {
       this.#show({ status: '' })
       return false
     }
-    return true
+    if (isTooExpensive) this.#show({ status: '' })
+    return !isTooExpensive
   }
 
   #onEvent(name: string, data: string, isEnding: boolean): void {
@@ -222,6 +234,7 @@ class Reading {
         ? [record, ...this.#state.records]
         : [record, ...this.#state.records].sort((a, b) => b.timestamp - a.timestamp || b.offset - a.offset)
     this.#show({ records: records.slice(0, Math.max(keptRecords, this.#state.records.length)), isRead: true })
+    if (newest === undefined && this.#criteria.search === '' && this.#criteria.where === '') this.#show({ status: '' })
   }
 
   #showProgress(progress: SearchProgress, isEnding: boolean): void {

@@ -23,7 +23,7 @@ export function NodesView({ broker }: { readonly broker: string }) {
       {picture.cluster === undefined && <Waiting />}
       <div class="nodes">
         {nodes.map((node) => (
-          <NodeCard node={node} picture={picture} key={node.id} />
+          <NodeCard confirmsFaults node={node} picture={picture} key={node.id} />
         ))}
       </div>
       <QuorumStrip picture={picture} />

@@ -1,25 +1,35 @@
 /** The partition reassignments in progress. */
 import type { ReassignmentView } from '../../../client/admin/reassignment-progress.ts'
-import { usePolled } from '../parts/action.tsx'
+import { usePolled, useReload } from '../parts/action.tsx'
 import { Empty, Loading, View } from '../parts/layout.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import { bytes, plural } from '../parts/text.ts'
 import { linkTo } from '../route.ts'
 import { useWatch } from '../store.ts'
+import { Rebalance } from './rebalance.tsx'
 
 const refreshMs = 2000
 
 /** The list of reassignments. */
 export function ReassignmentsView() {
   useWatch({})
-  const state = usePolled<{ readonly reassignments: readonly ReassignmentView[] }>('/api/reassignments', refreshMs)
+  const [version, done] = useReload()
+  const state = usePolled<{ readonly reassignments: readonly ReassignmentView[] }>(
+    '/api/reassignments',
+    refreshMs,
+    version,
+  )
   const rows = state.data?.reassignments
   return (
-    <View title="Reassignments" summary={rows && `${plural(rows.length, 'partition')} in progress`}>
+    <View
+      title="Reassignments"
+      summary={rows && `${plural(rows.length, 'partition')} in progress`}
+      actions={<Rebalance done={done} />}
+    >
       <Loading state={state} />
       {rows?.length === 0 && (
         <Empty icon="reassignments" title="No reassignment is in progress">
-          <code>samsa reassign</code> moves replicas between nodes.
+          "Rebalance" spreads the replicas evenly, and <code>samsa reassign</code> moves selected ones.
         </Empty>
       )}
       {rows !== undefined && rows.length > 0 && (

@@ -1,34 +1,30 @@
 /** One subject of the schema registry: a version of its schema, and its differences from another version. */
-import { diffArrays } from 'diff'
-import { useMemo } from 'preact/hooks'
 import type { VersionJson } from '../../../client/schemas/registry-client.ts'
 import type { SubjectJson } from '../../http/api/schemas.ts'
-import { useData } from '../parts/action.tsx'
+import { useData, useReload } from '../parts/action.tsx'
 import { Card, Loading, Stat, View } from '../parts/layout.tsx'
 import { count, formatNames } from '../parts/text.ts'
-import { highlighted, JsonTree } from '../records/json-tree.tsx'
+import { JsonTree } from '../records/json-tree.tsx'
 import { indented } from '../records/values.ts'
 import { linkTo, linkWith, useRoute } from '../route.ts'
 import { useWatch } from '../store.ts'
-
-/** Versions with more changed lines are shown as entirely different, so that the tab stays responsive. */
-const maxEditLength = 2000
-
-const versionPath = (subject: string, version: number): string =>
-  `/subjects/${encodeURIComponent(subject)}/versions/${version}`
+import { NewSchema } from './new-schema.tsx'
+import { Difference, versionPath } from './schema-difference.tsx'
 
 /** The view of one subject. The query parameters `version` and `base` select the versions to compare. */
 export function SchemaView({ subject }: { readonly subject: string }) {
   useWatch({})
   const { query } = useRoute()
-  const state = useData<SubjectJson>(`/api/schemas/${encodeURIComponent(subject)}`)
+  const [reloads, reload] = useReload()
+  const state = useData<SubjectJson>(`/api/schemas/${encodeURIComponent(subject)}`, reloads)
+  const latest = state.data?.versions[0]
   const numbers = state.data?.versionNumbers ?? []
   const version = Number(query.get('version')) || numbers.at(-1)
   const base = query.has('base')
     ? Number(query.get('base'))
     : (numbers.findLast((number) => number < (version ?? 0)) ?? 0)
   return (
-    <View title={subject} parent="schemas">
+    <View title={subject} parent="schemas" actions={latest && <NewSchema latest={latest} done={reload} />}>
       <Loading state={state} />
       {state.data !== undefined && version !== undefined && (
         <>
@@ -125,35 +121,5 @@ function Version({
         </ul>
       )}
     </Card>
-  )
-}
-
-/** Shows `text` with the lines that were added and removed since the version at `path`. */
-function Difference({ path, text }: { readonly path: string; readonly text: string }) {
-  const state = useData<VersionJson>(path)
-  const before = state.data && (indented(state.data.schema) ?? state.data.schema)
-  const changes = useMemo(() => {
-    const [older, newer] = [before?.trimEnd().split('\n') ?? [], text.trimEnd().split('\n')]
-    // A line that only gains a comma, because a field follows it now, has not changed.
-    const comparator = (a: string, b: string): boolean => a.replace(/,$/, '') === b.replace(/,$/, '')
-    const replaced = [
-      { removed: true, added: false, value: older },
-      { removed: false, added: true, value: newer },
-    ]
-    return diffArrays(older, newer, { comparator, maxEditLength }) ?? replaced
-  }, [before, text])
-  if (before === undefined) return <Loading state={state} />
-  return (
-    <pre class="code diff" tabIndex={0}>
-      {changes.flatMap(({ added, removed, value }) => {
-        const Line = added ? 'ins' : removed ? 'del' : 'span'
-        return value.map((line) => (
-          <Line>
-            {highlighted(line)}
-            {'\n'}
-          </Line>
-        ))
-      })}
-    </pre>
   )
 }

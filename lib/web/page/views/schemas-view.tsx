@@ -9,6 +9,7 @@ import { Table } from '../parts/table.tsx'
 import { formatNames, plural } from '../parts/text.ts'
 import { linkTo, useRoute } from '../route.ts'
 import { useWatch } from '../store.ts'
+import { NewSchema } from './new-schema.tsx'
 
 const refreshMs = 10_000
 
@@ -23,13 +24,18 @@ export function SchemasView() {
     all.some(({ subject }) => subject === name) ? linkTo('schemas', name) : undefined,
   )
   return (
-    <View title="Schemas" summary={state.data && plural(all.length, 'subject')}>
+    <View
+      title="Schemas"
+      summary={state.data && plural(all.length, 'subject')}
+      actions={<NewSchema done={() => undefined} />}
+    >
       {id !== null && <Forward id={id} preferred={query.get('subject')} />}
       <div class="toolbar">{field}</div>
       <Loading state={state} />
       {state.data?.subjects.length === 0 && (
         <Empty icon="schemas" title="No schemas yet">
-          Serializers register their schemas when they first produce. You can also use <code>samsa schema</code>.
+          Serializers register their schemas when they first produce. You can also use "New schema" or{' '}
+          <code>samsa schema</code>.
         </Empty>
       )}
       {all.length > 0 && (

@@ -2,8 +2,8 @@
 import t from 'tap'
 import { partitionKey } from '../../../../lib/client/topic-partition.ts'
 import { parsePlan, planJson } from '../../../../lib/tools/cli/reassign/plan-file.ts'
-import type { PlanBroker } from '../../../../lib/tools/reassign/placement.ts'
-import { type Assignment, type Move, planMoves, type PlanGoal } from '../../../../lib/tools/reassign/planner.ts'
+import type { PlanBroker } from '../../../../lib/client/reassign/placement.ts'
+import { type Assignment, type Move, planMoves, type PlanGoal } from '../../../../lib/client/reassign/planner.ts'
 import { assertThrows } from '../../../support/assertions.ts'
 import { chooseSeed, type Seeded, seeded } from '../../../support/seed.ts'
 

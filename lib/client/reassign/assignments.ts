@@ -1,0 +1,61 @@
+/** Reads the input of a reassignment plan from the cluster. */
+import { type ReplicaSize, sizesOnBroker } from '../admin/log-dirs.ts'
+import { reassignmentsIfSupported } from '../admin/reassignments.ts'
+import { describeCluster } from '../admin/topics.ts'
+import type { Cluster, TopicInfo } from '../cluster.ts'
+import { partitionKey } from '../topic-partition.ts'
+import type { Assignment } from './planner.ts'
+
+/** Returns the assignments of topics, without the replicas that a reassignment is adding, or those it is removing. */
+export async function currentAssignments(
+  cluster: Cluster,
+  topics: readonly TopicInfo[],
+  timeoutMs: number,
+  excluded: 'adding' | 'removing',
+): Promise<readonly Assignment[]> {
+  const excludedReplicas = new Map(
+    (await reassignmentsIfSupported(cluster, timeoutMs)).map((reassignment) => [
+      partitionKey(reassignment),
+      reassignment[excluded],
+    ]),
+  )
+  return [...topics]
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partition, replicas }) => {
+        const omitted = excludedReplicas.get(partitionKey({ topic, partition })) ?? []
+        return { topic, partition, replicas: replicas.filter((id) => !omitted.includes(id)) }
+      }),
+    )
+}
+
+/** Adds to each partition the size of its largest replica. */
+export async function withSizes(
+  cluster: Cluster,
+  partitions: readonly Assignment[],
+  timeoutMs: number,
+): Promise<readonly Assignment[]> {
+  const sizes = new Map<string, number>()
+  for (const size of await sizesOnBrokers(cluster, partitions, timeoutMs))
+    sizes.set(partitionKey(size), Math.max(size.sizeBytes, sizes.get(partitionKey(size)) ?? 0))
+  return partitions.map((assignment) => ({ ...assignment, sizeBytes: sizes.get(partitionKey(assignment)) ?? 0 }))
+}
+
+/** Returns the sizes of the partitions' replicas on all brokers that respond. */
+export async function sizesOnBrokers(
+  cluster: Cluster,
+  partitions: readonly Assignment[],
+  timeoutMs: number,
+): Promise<readonly ReplicaSize[]> {
+  const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+  const sizes = brokers.map(({ id }) => sizesOnBroker(cluster, id, partitions, timeoutMs))
+  return (await Promise.all(sizes)).flat()
+}
+
+/** Returns the brokers that are down and have replicas. A rebalance would drain them, but they may be restarting. */
+export async function downReplicaHosts(cluster: Cluster, timeoutMs: number): Promise<number[]> {
+  const { brokers } = await describeCluster(cluster, timeoutMs)
+  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+  const hosts = new Set(topics.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas)))
+  return brokers.flatMap(({ id, fenced }) => (fenced && hosts.has(id) ? id : []))
+}
