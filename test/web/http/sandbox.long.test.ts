@@ -66,6 +66,19 @@ t.test('runs schemas, decoding and filters outside of the node', { skip }, async
     records: [{ decodedValue: { error: /larger than 67108864 bytes|longer than 5 s/ } }],
   })
 
+  await ask('POST', '/api/topics', { name: 'wide', partitions: 1 })
+  const wide = Buffer.from(`000000000300${'0a00'.repeat(100)}`, 'hex').toString('base64')
+  const records = Array.from({ length: 60 }, () => ({ value: wide }))
+  await ask('POST', '/topics/wide', { records }, { 'Content-Type': 'application/vnd.kafka.binary.v2+json' })
+  const lines = (await ask('GET', '/topics/wide/records?until=end&decode=true')).text.trim().split('\n')
+  t.strictSame(
+    lines
+      .map((line) => JSON.parse(line))
+      .map(({ offset, decodedValue }) => [offset, JSON.parse(decodedValue.text).rows.length]),
+    records.map((_, offset) => [offset, 100]),
+    'a batch that decodes to more than one job may return is exported completely',
+  )
+
   assertMatch(t, JSON.parse((await ask('GET', '/topics/text/records?until=end&search=aaa')).text), { offset: 0 })
   const sandboxes = await children()
   t.ok(sandboxes.length > 0)

@@ -14,6 +14,7 @@ import { ResponseError } from '../../../client/errors.ts'
 import { assessGroup } from '../../../client/explain/explain-group.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import { HttpFailure } from '../failure.ts'
+import { offlineNotice } from '../incomplete.ts'
 import { body, query, whole } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { GroupProgress } from '../live/group-progress.ts'
@@ -37,7 +38,11 @@ const reset = v.strictObject({
 export function groupRoutes(kafka: Kafka): Hono {
   const routes = new Hono()
   routes.get('/groups', async (context) =>
-    context.json({ at: kafka.deps.clock.now(), groups: await listGroups(kafka.cluster, timeoutMs) }),
+    context.json({
+      at: kafka.deps.clock.now(),
+      groups: await listGroups(kafka.cluster, timeoutMs),
+      incomplete: await offlineNotice(kafka, 'groups', ['__consumer_offsets']),
+    }),
   )
   const lags = new Lags(kafka)
   routes.get('/lags', async (context) => context.json(await lags.read()))

@@ -12,6 +12,7 @@ import type { Kafka } from '../kafka.ts'
 import { listing, listRecords } from '../records/listing.ts'
 import { checkPartition, only, rangesOf, readOnOwnClient } from '../records/reading.ts'
 import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
+import { streamed } from '../stream.ts'
 import { foreignNames } from './record-stream.ts'
 
 const bytes = v.union(
@@ -29,21 +30,24 @@ const newRecord = v.strictObject({
   message: v.optional(v.string()),
 })
 
-const jsonHeaders = { 'Content-Type': 'application/json' }
-
 /** Creates the record routes under `/api`. */
 export function recordRoutes(kafka: Kafka, stopped: AbortSignal): Hono {
   const routes = new Hono()
   routes.get('/topics/:topic/records', async (context) => {
     const params = query(context, listing, foreignNames)
-    return context.body(await listRecords(kafka, context.req.param('topic'), params, stopped), 200, jsonHeaders)
+    const pieces = await listRecords(kafka, context.req.param('topic'), params, stopped)
+    // A page can have many megabytes, which would block the event loop if they were encoded at once.
+    context.header('Content-Type', 'application/json')
+    return streamed(context, { stopped, logger: kafka.deps.logger }, async (write) => {
+      for (const piece of pieces) await write(piece)
+    })
   })
   routes.get('/topics/:topic/partitions/:partition{[0-9]{1,7}}/records/:offset{[0-9]{1,16}}', async (context) => {
     const { topic, partition, offset } = context.req.param()
     const { decode } = query(context, v.object({ decode: decodeParameter }))
     const stored = await oneRecord(kafka, topic, Number(partition), Number(offset), stopped)
     const [match] = await new RecordSelector(kafka, { topic, decode }).format(Number(partition), [stored])
-    return context.body(match?.json ?? 'null', 200, jsonHeaders)
+    return context.body(match?.json ?? 'null', 200, { 'Content-Type': 'application/json' })
   })
   routes.post('/topics/:topic/records', async (context) => {
     const { key, value, headers, ...options } = await body(context, newRecord)

@@ -5,6 +5,7 @@ import { unreadPositions, UnreadTimes } from '../../../client/admin/unread-times
 import { nextProgress, type Progress, rateGroup, type Rating } from '../../../client/explain/group-status.ts'
 import { mostUrgentFirst, needsAttention } from '../../../client/explain/status-names.ts'
 import type { Millis, Timestamp } from '../../../common/ids.ts'
+import { offlineNotice } from '../incomplete.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { Diagnoses } from './diagnoses.ts'
 import { LagHistory } from './lag-history.ts'
@@ -39,6 +40,8 @@ export interface LagsJson {
   /** The time of the reading. */
   readonly at: Timestamp
   readonly groups: readonly LagSummary[]
+  /** The reason why groups are missing. */
+  readonly incomplete: string | undefined
 }
 
 /** Reads the lag of the first `maxLags` groups. One instance is shared by all requests. */
@@ -73,7 +76,9 @@ export class Lags {
 
   async #readAll(): Promise<LagsJson> {
     const { cluster, readableEnds, deps } = this.#kafka
-    const ids = (await listGroups(cluster, timeoutMs)).slice(0, maxLags).map(({ groupId }) => groupId)
+    const listed = await listGroups(cluster, timeoutMs)
+    const offline = await offlineNotice(this.#kafka, 'groups', ['__consumer_offsets'])
+    const ids = listed.slice(0, maxLags).map(({ groupId }) => groupId)
     const lags = (await groupLags(cluster, ids, timeoutMs, readableEnds)).flatMap(({ result }) => result ?? [])
     const aged = lags.filter(({ partitions }) => (totalLag(partitions) ?? 0) > 0).sort(runningFirst)
     await this.#times.find(aged.slice(0, agedGroups).flatMap((lag) => unreadPositions(lag.partitions)))
@@ -93,7 +98,8 @@ export class Lags {
     this.history.add(lags, at)
     const freshMs = lags.reduce((sum, { partitions }) => sum + 1 + partitions.length, 0) * freshMsPerEntry
     this.#staleAt = freshMs < minFreshMs ? 0 : deps.clock.monotonic() + freshMs
-    return { at, groups }
+    const partial = `The lag of ${listed.length - groups.length} of the ${listed.length} groups was not read.`
+    return { at, groups, incomplete: offline ?? (groups.length < listed.length ? partial : undefined) }
   }
 
   #summaryOf(lag: GroupLag, progress: Progress, now: Timestamp): LagSummary {

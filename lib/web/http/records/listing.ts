@@ -25,7 +25,7 @@ export const listing = v.object({
 const boundsMs: Millis = 2000
 
 /**
- * Returns a page as JSON, newest first, or oldest first with `from` or `after`. Throws HttpFailure,
+ * Returns the pieces of a page's JSON, newest first, or oldest first with `from` or `after`. Throws HttpFailure,
  * ResponseError and ClientError.
  */
 export async function listRecords(
@@ -33,7 +33,7 @@ export async function listRecords(
   topic: string,
   params: v.InferOutput<typeof listing>,
   stopped: AbortSignal,
-): Promise<string> {
+): Promise<readonly string[]> {
   const topicRanges = await rangesOf(kafka, topic, only(params.partition), boundsMs)
   checkPartition(topic, params.partition, topicRanges)
   const ranges = await requestedRanges(kafka, topicRanges, params)
@@ -66,7 +66,11 @@ export async function listRecords(
       ...page.silent.map((partition) => ({ partition, leader: partitions[partition]?.leader ?? -1 })),
     ],
   }
-  return `{"records":[${records.join(',')}],${JSON.stringify(rest).slice(1)}`
+  return [
+    '{"records":[',
+    ...records.map((json, index) => (index === 0 ? json : `,${json}`)),
+    `],${JSON.stringify(rest).slice(1)}`,
+  ]
 }
 
 /** Returns the JSON of each record. */

@@ -15,6 +15,9 @@ import { recordCondition } from '../../../sql/record-condition.ts'
 import { cutRecordJson } from './cut.ts'
 import { recordFilter, type SearchField } from './search.ts'
 
+const jobReadBytes = 8 * 1024 * 1024
+const jobResultBytes = 1024 * 1024
+
 /** The records that a request selects, and how they are shown. */
 export interface Selection {
   readonly topic: string
@@ -38,7 +41,7 @@ export interface SelectInput {
   readonly fields: Map<string, FieldUse>
   /** The maximum number of matches whose JSON is needed. */
   readonly limit: number
-  /** The maximum size of the decoded text in that JSON. */
+  /** The maximum size of a decoded key or value in that JSON. */
   readonly maxDecodedBytes: number
 }
 
@@ -53,6 +56,8 @@ export interface Selected {
   readonly matches: readonly Match[]
   /** The number of matches, including those beyond the limit. */
   readonly count: number
+  /** The number of records that the job has examined. The others need another job. */
+  readonly read: number
   readonly fields: Map<string, FieldUse>
   /** The likely reason why no record matches. */
   readonly hint: string | undefined
@@ -71,16 +76,13 @@ function parsed(sources: ReadonlyMap<SchemaId, Lookup<SchemaSource>> = new Map()
   )
 }
 
-/** Replaces a text that is too large by an error. A few bytes can decode to megabytes, which the server must hold. */
-function withinBudget(part: DecodedJson | undefined, budget: { bytes: number }): DecodedJson | undefined {
-  if (part?.text === undefined) return part
-  if (part.text.length > budget.bytes)
-    return {
-      schemaId: part.schemaId,
-      error: 'The decoded text is too large for this response. Use "samsa consume --decode".',
-    }
-  budget.bytes -= part.text.length
-  return part
+/** Replaces a text that is too large by an error. */
+function limited(part: DecodedJson | undefined, maxBytes: number): DecodedJson | undefined {
+  if (part?.text === undefined || part.text.length <= maxBytes) return part
+  return {
+    schemaId: part.schemaId,
+    error: 'The decoded text is too large for this response. Use "samsa consume --decode".',
+  }
 }
 
 /** The functions by name. */
@@ -90,18 +92,26 @@ export const recordJobs = {
     const { topic, nowMs, search, places = ['key', 'value', 'headers'], where, cut } = selection
     const condition = where === undefined ? undefined : recordCondition(where, topic, nowMs, fields)
     const hasText = recordFilter(search, places)
-    const readable: readonly ConsumedRecord[] =
-      schemas === undefined
-        ? records
-        : decodeRecords(records, { key: parsed(schemas.key), value: parsed(schemas.value) })
-    const all = readable.filter((record) => hasText(record) && condition?.isMet(record, { topic, partition }) !== false)
-    const budget = { bytes: maxDecodedBytes }
-    const matches = all.slice(0, limit).map((record) => {
-      const json = cutRecordJson(topic, partition, record, cut)
-      const [decodedKey, decodedValue] = [json.decodedKey, json.decodedValue].map((part) => withinBudget(part, budget))
-      return { offset: record.offset, json: JSON.stringify({ ...json, decodedKey, decodedValue }) }
-    })
-    return { matches, count: all.length, fields, hint: condition?.hint() }
+    const loaded = schemas && { key: parsed(schemas.key), value: parsed(schemas.value) }
+    const matches: Match[] = []
+    let [read, count, readBytes, resultBytes] = [0, 0, 0, 0]
+    for (const stored of records) {
+      const [record = stored] = loaded === undefined ? [] : decodeRecords([stored], loaded)
+      read++
+      readBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
+      if (hasText(record) && condition?.isMet(record, { topic, partition }) !== false && count++ < limit) {
+        const json = cutRecordJson(topic, partition, record, cut)
+        const [decodedKey, decodedValue] = [json.decodedKey, json.decodedValue].map((part) =>
+          limited(part, maxDecodedBytes),
+        )
+        const text = JSON.stringify({ ...json, decodedKey, decodedValue })
+        matches.push({ offset: record.offset, json: text })
+        resultBytes += text.length
+      }
+      // A few bytes can decode to megabytes. The job then ends early, which keeps it short and its result small.
+      if (readBytes > jobReadBytes || resultBytes > jobResultBytes) break
+    }
+    return { matches, count, read, fields, hint: condition?.hint() }
   },
 
   /** Encodes JSON text. Throws SchemaError and ValueError. */

@@ -23,11 +23,12 @@ export const decodeParameter = v.optional(v.picklist(['true', 'false']))
 /** The size of one job. Copying its records takes a few milliseconds of the server's event loop. */
 const sliceRecords = 2000
 const sliceBytes = 512 * 1024
-/** The limit on the decoded text of one job, and of all records that are formatted for one page. */
-const maxDecodedBytes = 16 * 1024 * 1024
+/** The limits on the decoded text of one key or value, and of one page. */
+const maxPartBytes = 4 * 1024 * 1024
+const maxPageBytes = 32 * 1024 * 1024
 
 /** The result for some records of a chunk. */
-export type SelectedSlice = Pick<Selected, 'matches' | 'count'>
+export type SelectedSlice = Pick<Selected, 'matches' | 'count' | 'read'>
 
 /** Selects and formats the records of one request. */
 export class RecordSelector {
@@ -62,9 +63,12 @@ export class RecordSelector {
     limit: number,
     abandoned?: AbortSignal,
   ): AsyncGenerator<SelectedSlice> {
-    let left = limit
-    for (const slice of slicesOf(records)) {
-      const selected = await this.#selectSlice(partition, slice, left, abandoned)
+    for (let start = 0, left = limit; start < records.length;) {
+      // Records that need no sandbox are formatted here, so other work must get a turn between slices.
+      if (start > 0 || this.#heldBytes > sliceBytes)
+        await new Promise<void>((resolve) => void this.#kafka.deps.clock.after(0, resolve))
+      const selected = await this.#selectSlice(partition, sliceFrom(records, start), left, abandoned)
+      start += selected.read
       left -= selected.matches.length
       yield selected
     }
@@ -90,6 +94,7 @@ export class RecordSelector {
     const { topic, cut } = this.#selection
     const formatted = (shown: readonly ConsumedRecord[]): SelectedSlice => ({
       count: shown.length,
+      read: shown.length,
       matches: shown.slice(0, limit).map((record) => ({
         offset: record.offset,
         json: JSON.stringify(cutRecordJson(topic, partition, record, cut)),
@@ -139,7 +144,7 @@ export class RecordSelector {
       schemas,
       fields: this.#fields,
       limit,
-      maxDecodedBytes: maxDecodedBytes - this.#heldBytes,
+      maxDecodedBytes: Math.min(maxPartBytes, maxPageBytes - this.#heldBytes),
     }
     const selected = await sandbox.run('select', input, abandoned)
     this.#fields = selected.fields
@@ -148,18 +153,11 @@ export class RecordSelector {
   }
 }
 
-function* slicesOf(records: readonly ConsumedRecord[]): Generator<readonly ConsumedRecord[]> {
-  let slice: ConsumedRecord[] = []
+function sliceFrom(records: readonly ConsumedRecord[], start: number): readonly ConsumedRecord[] {
+  const slice = records.slice(start, start + sliceRecords)
   let bytes = 0
-  for (const record of records) {
-    slice.push(record)
-    bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
-    if (slice.length < sliceRecords && bytes < sliceBytes) continue
-    yield slice
-    slice = []
-    bytes = 0
-  }
-  if (slice.length > 0) yield slice
+  const last = slice.findIndex(({ key, value }) => (bytes += (key?.length ?? 0) + (value?.length ?? 0)) >= sliceBytes)
+  return last < 0 ? slice : slice.slice(0, last + 1)
 }
 
 function unavailableSchemas(records: readonly ConsumedRecord[], reason: string): RecordSchemas<never> {

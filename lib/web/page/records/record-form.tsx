@@ -10,6 +10,12 @@ import { EncodingChoice, type TopicSchemas, useTopicSchemas } from './encoding.t
 
 type Part = 'key' | 'value'
 
+interface FormProps {
+  readonly topic: string
+  readonly again: RecordJson | undefined
+  readonly onSent: () => void
+}
+
 interface Sent {
   readonly partition: number
   readonly offset: number
@@ -18,19 +24,11 @@ interface Sent {
 /**
  * The record form. `again` is a record to resend; its unedited parts keep their exact bytes, even if they are binary.
  */
-export function RecordForm({
-  topic,
-  again,
-  close,
-}: {
-  readonly topic: string
-  readonly again: RecordJson | undefined
-  readonly close: () => void
-}) {
-  const schemas = useTopicSchemas(topic)
+export function RecordForm({ close, ...props }: FormProps & { readonly close: () => void }) {
+  const schemas = useTopicSchemas(props.topic)
   return (
     <Dialog title="Send a record" close={close}>
-      {schemas === undefined ? <Waiting /> : <Fields topic={topic} again={again} schemas={schemas} />}
+      {schemas === undefined ? <Waiting /> : <Fields {...props} schemas={schemas} />}
     </Dialog>
   )
 }
@@ -69,15 +67,7 @@ function requestOf(fields: FormData, again: RecordJson | undefined, schemas: Top
   return { key, keySubject, value, subject, headers, partition, message: text('message') || undefined }
 }
 
-function Fields({
-  topic,
-  again,
-  schemas,
-}: {
-  readonly topic: string
-  readonly again: RecordJson | undefined
-  readonly schemas: TopicSchemas
-}) {
+function Fields({ topic, again, onSent, schemas }: FormProps & { readonly schemas: TopicSchemas }) {
   const [sent, setSent] = useState<Sent>()
   const { run, isBusy, problem } = useAction()
   const send = (event: SubmitEvent): void => {
@@ -87,6 +77,7 @@ function Fields({
     run(async () => {
       const path = `/api/topics/${encodeURIComponent(topic)}/records`
       setSent(await store.connection?.request<Sent>('POST', path, requestOf(fields, again, schemas)))
+      onSent()
     })
   }
   return (

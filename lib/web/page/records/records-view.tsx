@@ -17,7 +17,15 @@ import { type ListedRecord, useRecords, type RecordQuery } from './use-records.t
 import { fieldText, lineOf } from './values.ts'
 
 /** The record browser. `partitions` is the topic's partition count. */
-export function Records({ topic, partitions }: { readonly topic: string; readonly partitions: number }) {
+export function Records({
+  topic,
+  partitions,
+  onSent,
+}: {
+  readonly topic: string
+  readonly partitions: number
+  readonly onSent: () => void
+}) {
   // Re-render when the web UI fails over to another node.
   useStore()
   const { query } = useRoute()
@@ -55,7 +63,7 @@ export function Records({ topic, partitions }: { readonly topic: string; readonl
         </p>
       )}
       {sending !== undefined && position === undefined && (
-        <RecordForm topic={topic} again={sending.again} close={() => setSending(undefined)} />
+        <RecordForm topic={topic} again={sending.again} onSent={onSent} close={() => setSending(undefined)} />
       )}
       <p class="quiet list-status" role="status">
         {status}

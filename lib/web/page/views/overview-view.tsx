@@ -60,10 +60,16 @@ function Verdict({ groups = [] }: { readonly groups: readonly RatedGroup[] | und
   const { picture, connection } = useStore()
   const { tone, problems } = connection?.isLost === true ? unknownHealth : healthOf(picture)
   const troubled = groups.filter(needsAttention).length
+  const inactive = groups.filter(({ status }) => status === 'inactive').length
   const sentences = [
     ...(tone === 'good' ? ['All nodes are up, and no partition is under-replicated'] : problems),
     ...(tone === 'warn' ? ['Every partition has a leader'] : []),
     ...(troubled > 0 ? [`${plural(troubled, 'group')} ${troubled === 1 ? 'needs' : 'need'} attention`] : []),
+    ...(inactive > 0
+      ? [
+          `${plural(inactive, troubled > 0 ? 'other group' : 'group')} ${inactive === 1 ? 'has' : 'have'} unread records but no members`,
+        ]
+      : []),
   ]
   const shown = tone === 'good' && troubled > 0 ? 'warn' : tone
   return (

@@ -3,7 +3,7 @@ import { useRef, useState } from 'preact/hooks'
 import type { TopicSummary } from '../../http/api/topics.ts'
 import { Charts } from '../charts/charts.tsx'
 import { useTraffic } from '../charts/use-traffic.ts'
-import { useAction, useData } from '../parts/action.tsx'
+import { useAction, useData, useReload } from '../parts/action.tsx'
 import { Badge } from '../parts/badge.tsx'
 import { Configs } from '../parts/configs.tsx'
 import { DialogButton } from '../parts/dialog.tsx'
@@ -38,11 +38,12 @@ const wide = 200
 /** The view of one topic. `tab` selects records, metrics, partitions or configs. */
 export function TopicView({ name, tab }: { readonly name: string; readonly tab: string }) {
   const [version, setVersion] = useState(0)
+  const [sends, onSent] = useReload()
   const { picture } = useStore()
   const intervalMs = useRef(refreshMs)
   const { data, problem } = useData<TopicDetails>(
     `/api/topics/${encodeURIComponent(name)}`,
-    `${version} ${Math.floor(picture.at / intervalMs.current)}`,
+    `${version} ${sends} ${Math.floor(picture.at / intervalMs.current)}`,
   )
   if ((data?.partitions.length ?? 0) > wide) intervalMs.current = wideRefreshMs
   useWatch({})
@@ -75,7 +76,7 @@ export function TopicView({ name, tab }: { readonly name: string; readonly tab: 
       ) : tab === 'partitions' ? (
         <Partitions topic={name} partitions={data?.partitions ?? []} refresh={refresh} />
       ) : (
-        <Records topic={name} partitions={data?.partitions.length ?? 1} key={version} />
+        <Records topic={name} partitions={data?.partitions.length ?? 1} onSent={onSent} key={version} />
       )}
     </View>
   )

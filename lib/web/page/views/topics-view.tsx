@@ -86,7 +86,11 @@ function columnsOf(usage: ReadonlyMap<string, TopicStats>): readonly Column<Topi
       title: 'Topic',
       isWide: true,
       sortBy: ({ name }) => name,
-      cell: ({ name }) => <a href={linkTo('topics', name)}>{name}</a>,
+      cell: ({ name }) => (
+        <a href={linkTo('topics', name)} title={name}>
+          {name}
+        </a>
+      ),
     },
     {
       title: 'Records',
