@@ -71,7 +71,7 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
       [200, 403],
     )
     t.equal((await admin('DELETE', '/subjects/orders-value/versions/latest')).json, 1)
-    t.equal((await admin('DELETE', '/api/topics/_schemas')).status < 300, true)
+    t.equal((await admin('DELETE', '/api/topics/_schemas?loseSchemas=true')).status < 300, true)
     t.strictSame((await admin('GET', '/subjects?deleted=true')).json, [])
   })
 

@@ -168,7 +168,7 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
     ],
     'the topic matches the command line',
   )
-  t.equal(await cell(page, 'orders', 'Retention'), '3 days')
+  t.equal(await cell(page, 'orders', 'Retention'), '3 d')
   await page.getByRole('link', { name: 'orders' }).click()
   await figure(page, 'Records')
     .getByText(`≤ ${count(kept)}`)
@@ -198,7 +198,7 @@ async function lists(t: Test, page: Page, bootstrap: string): Promise<void> {
   await page.getByRole('heading', { name: 'orders-2' }).waitFor()
   await figure(page, 'Records').getByText('0').waitFor()
   await navigate(page, 'Topics')
-  await page.getByRole('cell', { name: '2 days' }).waitFor()
+  await page.getByRole('cell', { name: '2 d', exact: true }).waitFor()
   await page.keyboard.press('/')
   await page.keyboard.type('orders')
   await page.keyboard.press('Enter')

@@ -230,7 +230,12 @@ async function security(t, { page, cli }): Promise<void> {
   await navigate(page, 'Security')
   await page.getByText(`1 user, ${acls.length} ACL`).waitFor()
   const table = (name) => page.getByRole('table', { name }).locator('td').allInnerTexts()
-  t.strictSame(await table('Users'), ['billing', users[0].mechanisms.join(', '), `${acls.length}`])
+  t.strictSame(await table('Users'), [
+    'billing',
+    users[0].mechanisms.join(', '),
+    `${acls.length}`,
+    'Change password Delete',
+  ])
   t.strictSame(
     await table('ACLs'),
     acls.flatMap((acl) => [
@@ -241,6 +246,7 @@ async function security(t, { page, cli }): Promise<void> {
       acl.resourceType,
       acl.patternType,
       'any',
+      'Delete',
     ]),
   )
   await assertAccessible(t, page)

@@ -1,4 +1,4 @@
-/** `/api/rebalance`: plans a rebalance as `samsa cluster rebalance` does, and starts the plan that the user has seen. */
+/** `/api/rebalance`: plans a rebalance as `samsa cluster rebalance` does, and starts a previewed plan. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
 import { cordonedBrokers } from '../../../client/admin/log-dirs.ts'

@@ -16,16 +16,15 @@ import { startText } from './start-text.ts'
 import { type ListedRecord, useRecords, type RecordQuery } from './use-records.ts'
 import { fieldText, lineOf } from './values.ts'
 
-/** The record browser. `partitions` is the topic's partition count. */
-export function Records({
-  topic,
-  partitions,
-  onSent,
-}: {
+interface RecordsProps {
   readonly topic: string
+  /** The topic's partition count. */
   readonly partitions: number
   readonly onSent: () => void
-}) {
+}
+
+/** The record browser. */
+export function Records({ topic, partitions, onSent }: RecordsProps) {
   // Re-render when the web UI fails over to another node.
   useStore()
   const { query } = useRoute()
