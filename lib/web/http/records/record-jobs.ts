@@ -1,5 +1,4 @@
 /** Decodes, filters and encodes records for the HTTP API. These functions run only in the server's sandbox. */
-import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import type { DecodedJson } from '../../../client/consumer/record-json.ts'
 import { decodeRecords, type RecordSchemas } from '../../../client/schemas/schema-decoder.ts'
 import { SchemaEncoder } from '../../../client/schemas/schema-encoder.ts'
@@ -13,6 +12,7 @@ import type { Schema } from '../../../schema/types.ts'
 import type { FieldUse } from '../../../sql/compile.ts'
 import { recordCondition } from '../../../sql/record-condition.ts'
 import { cutRecordJson } from './cut.ts'
+import { type PackedRecords, unpackRecords } from './packed-records.ts'
 import { recordFilter, type SearchField } from './search.ts'
 
 const jobReadBytes = 8 * 1024 * 1024
@@ -34,7 +34,7 @@ export interface Selection {
 export interface SelectInput {
   readonly selection: Selection
   readonly partition: number
-  readonly records: readonly ConsumedRecord[]
+  readonly records: PackedRecords
   /** Undefined if the records are not decoded. */
   readonly schemas: RecordSchemas<SchemaSource> | undefined
   /** The fields that the condition has read in the earlier records of the request. */
@@ -95,7 +95,7 @@ export const recordJobs = {
     const loaded = schemas && { key: parsed(schemas.key), value: parsed(schemas.value) }
     const matches: Match[] = []
     let [read, count, readBytes, resultBytes] = [0, 0, 0, 0]
-    for (const stored of records) {
+    for (const stored of unpackRecords(records)) {
       const [record = stored] = loaded === undefined ? [] : decodeRecords([stored], loaded)
       read++
       readBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)

@@ -15,13 +15,14 @@ import type { FieldUse } from '../../../sql/compile.ts'
 import type { Kafka } from '../kafka.ts'
 import { sandbox } from '../sandbox.ts'
 import { cutRecordJson } from './cut.ts'
+import { packRecords } from './packed-records.ts'
 import type { Match, Selected, Selection } from './record-jobs.ts'
 
 /** The query parameter `decode`. */
 export const decodeParameter = v.optional(v.picklist(['true', 'false']))
 
 /** The size of one job. Copying its records takes a few milliseconds of the server's event loop. */
-const sliceRecords = 2000
+const sliceRecords = 5000
 const sliceBytes = 512 * 1024
 /** The limits on the decoded text of one key or value, and of one page. */
 const maxPartBytes = 4 * 1024 * 1024
@@ -65,7 +66,7 @@ export class RecordSelector {
   ): AsyncGenerator<SelectedSlice> {
     for (let start = 0, left = limit; start < records.length;) {
       // Records that need no sandbox are formatted here, so other work must get a turn between slices.
-      if (start > 0 || this.#heldBytes > sliceBytes)
+      if (!this.#hasFilter && (start > 0 || this.#heldBytes > sliceBytes))
         await new Promise<void>((resolve) => void this.#kafka.deps.clock.after(0, resolve))
       const selected = await this.#selectSlice(partition, sliceFrom(records, start), left, abandoned)
       start += selected.read
@@ -140,7 +141,7 @@ export class RecordSelector {
     const input = {
       selection: this.#selection,
       partition,
-      records,
+      records: packRecords(records),
       schemas,
       fields: this.#fields,
       limit,
