@@ -1,5 +1,5 @@
 /** The public share consumer. */
-import { messageOf } from '../../common/errors.ts'
+import { inspect } from 'node:util'
 import type { Millis } from '../../common/ids.ts'
 import { maxReasonLength } from '../../common/share-groups.ts'
 import { warn } from '../../common/system-deps.ts'
@@ -142,7 +142,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
     } catch (error) {
       decide({ type: 'release', reason: reasonOf(error) })
       if (onError !== undefined) onError(error, record)
-      else this.#warn(`Attempt ${record.deliveryCount} to process ${describe([delivery])} failed: ${messageOf(error)}`)
+      else this.#warn(`Attempt ${record.deliveryCount} to process ${describe([delivery])} failed: ${textOf(error)}`)
     }
   }
 
@@ -155,7 +155,13 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
 }
 
 function reasonOf(reason: unknown): string | undefined {
-  return reason === undefined ? undefined : messageOf(reason).slice(0, maxReasonLength)
+  return reason === undefined ? undefined : textOf(reason).slice(0, maxReasonLength)
+}
+
+/** A handler can throw any value, and `String` fails for some objects. */
+function textOf(reason: unknown): string {
+  const message = reason instanceof Error ? reason.message : reason
+  return typeof message === 'string' ? message : inspect(message, { breakLength: Infinity })
 }
 
 /** Rejects consumer options that a share consumer would otherwise ignore, although they change what is delivered. */

@@ -77,7 +77,8 @@ export function rateGroup(
   const hasWaited = isLate || (lagMs === null && (totalLag(partitions) ?? 0) > 0)
   if (!isActive && hasWaited) return { status: 'inactive', cause: 'It has unread records, but no members.' }
   if (totalLag(partitions) === null) return { status: 'uncommitted', cause: 'It has not committed any offsets.' }
-  return { status: 'healthy', cause: '' }
+  const doubt = findings?.find(({ health }) => health === 'uncertain')?.sentences[0]
+  return doubt === undefined ? { status: 'healthy', cause: '' } : { status: 'uncertain', cause: doubt }
 }
 
 function withoutProgress(partitions: readonly PartitionLag[], progress: Progress, now: Timestamp): Rating | undefined {

@@ -210,7 +210,10 @@ function notFetched({ name, group, reported }: ShareCase): Verdict | undefined {
     health: 'unhealthy',
     sentences: [`${name} is stuck on ${formatPartitions(partitions)}: ${formatClient(member)} has stopped fetching.`],
     observations: [`The last fetch was ${duration(partitions[0]?.activity.fetchedAgoMs ?? 0)} ago.`],
-    possibleCauses: ['The worker is frozen, or its handler is blocked. A stack dump shows where it is waiting.'],
+    possibleCauses: [
+      'The worker is frozen, or its handler is blocked. A stack dump shows where it is waiting.',
+      'The worker has died. Its partitions are reassigned after share.session.timeout.ms.',
+    ],
     partitions,
   }
 }

@@ -9,6 +9,7 @@ export const statusLabels = {
   rebalancing: 'Rebalancing',
   inactive: 'No members',
   uncommitted: 'No offsets',
+  uncertain: 'Uncertain',
   healthy: 'Healthy',
 } as const
 

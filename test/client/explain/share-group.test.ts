@@ -91,3 +91,11 @@ t.test('a diagnosis decides whether a group is stuck, but never hides that it is
   t.strictSame(statuses(finding('member does not commit', 'unhealthy')), ['stuck', 'stuck'])
   t.strictSame(statuses(finding('rebalances', 'unhealthy')), ['unhealthy', 'unhealthy'])
 })
+
+t.test('a group with an uncertain finding is not called healthy', async (t) => {
+  const lag = reading({}, { expired: 9 })
+  t.strictSame(rateGroup(lag, nextProgress(undefined, lag, 0), 0, 0), {
+    status: 'uncertain',
+    cause: 'workers earlier lost 9 records in jobs/0.',
+  })
+})

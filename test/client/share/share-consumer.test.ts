@@ -80,6 +80,16 @@ t.test('failed records are retried up to the delivery limit, and the dead letter
   ])
 })
 
+t.test('a handler may throw a value that cannot be converted to a string', async (t) => {
+  await create('odd', ['job'], { 'share.delivery.count.limit': '2' })
+  const stop = new AbortController()
+  await consumer('odd', { signal: stop.signal, onError: () => undefined }).forEach(({ deliveryCount }) => {
+    if (deliveryCount === 2) stop.abort()
+    return Promise.reject(Object.assign(Object.create(null), { code: 5 }))
+  })
+  assertMatch(t, await read('dlq.odd', 1), [{ headers: { '__dlq.errors.message': /code: 5/ } }])
+})
+
 t.test('a record that cannot be decoded is rejected, and the others are processed', async (t) => {
   await create('typed', ['{"id":1}', 'not JSON', '{"id":3}'])
   const [values, invalid] = [[] as unknown[], [] as string[]]

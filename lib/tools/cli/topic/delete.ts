@@ -12,6 +12,7 @@ import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { nodesWithFullDisk, reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { errorsJson } from './format.ts'
+import { unfinishedRecords } from './unfinished-records.ts'
 import { isHiddenTopic, schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
 
 const isPattern = (word: string): boolean => /[*?]/.test(word)
@@ -66,12 +67,18 @@ async function confirm(verb: string, topics: readonly string[]): Promise<void> {
 export async function topicDelete(words: readonly string[], flags: RemovalFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const names = await selectTopics(cluster, words, 'delete', flags, timeoutMs)
+    const unfinished = await unfinishedRecords(cluster, names)
     const deletion = flags.dryRun === true ? lookUp(cluster, names, timeoutMs) : deleteTopics(cluster, names, timeoutMs)
     const [outcomes, full] = await Promise.all([deletion, nodesWithFullDisk(flags)])
-    return report(outcomes, 'deleted', flags, () => {
+    const code = await report(outcomes, 'deleted', flags, () => {
       const note = describeSpaceAfterDeletion(full)
       if (note !== undefined) say(note)
     })
+    const verb = flags.dryRun === true ? 'would lose' : 'has lost'
+    for (const { topic, group, records } of unfinished)
+      if (outcomes.some(({ name, error }) => name === topic && error === undefined))
+        say(`Share group "${group}" ${verb} ${plural(records, 'unfinished record')} of topic "${topic}".`)
+    return code
   })
 }
 

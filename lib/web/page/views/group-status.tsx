@@ -15,6 +15,7 @@ const tones = {
   rebalancing: 'warn',
   inactive: 'plain',
   uncommitted: 'plain',
+  uncertain: 'plain',
   healthy: 'good',
 } as const
 

@@ -1,0 +1,37 @@
+/** Finds the records that share groups lose when a topic is deleted. Their counts are deleted with the topic. */
+import { listGroups } from '../../../client/admin/groups.ts'
+import { groupLags, totalLag } from '../../../client/admin/lag.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { KafkaError } from '../../../client/errors.ts'
+import { withTimeLimit } from '../../../client/time-limit.ts'
+import type { Millis } from '../../../common/ids.ts'
+
+/** A short limit, because an unhealthy cluster must not keep topics from being deleted. */
+const limitMs: Millis = 2000
+
+/** The number of records of a topic that a share group has not finished. */
+export interface Unfinished {
+  readonly topic: string
+  readonly group: string
+  readonly records: number
+}
+
+/** Returns the unfinished records in these topics, as far as the cluster reports them in time. */
+export async function unfinishedRecords(cluster: Cluster, topics: readonly string[]): Promise<readonly Unfinished[]> {
+  const read = async (): Promise<readonly Unfinished[]> => {
+    const ids = (await listGroups(cluster, 0)).flatMap(({ groupId, type }) => (type === 'share' ? [groupId] : []))
+    const lags = ids.length === 0 ? [] : await groupLags(cluster, ids, limitMs)
+    return lags.flatMap(({ name: group, result }) =>
+      topics.flatMap((topic) => {
+        const records = totalLag(result?.partitions.filter((partition) => partition.topic === topic) ?? []) ?? 0
+        return records === 0 ? [] : [{ topic, group, records }]
+      }),
+    )
+  }
+  return withTimeLimit(cluster.deps.clock, limitMs, 'The share groups could not be read.', read()).catch(
+    (error: unknown) => {
+      if (!(error instanceof KafkaError)) throw error
+      return []
+    },
+  )
+}
