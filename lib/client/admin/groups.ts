@@ -10,7 +10,7 @@ import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
 import { type NamedPartitions, readAssignment, readSubscription } from '../consumer/consumer-protocol.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
-import { ResponseError, checkCode, ClientError, shouldRetry } from '../errors.ts'
+import { ResponseError, checkCode, ClientError, shouldRetry, withOperation } from '../errors.ts'
 
 /** Maximum number of groups to process concurrently. */
 const maxParallel = 16
@@ -105,7 +105,8 @@ async function describeOnce(coordinator: GroupCoordinator): Promise<GroupDescrip
   try {
     return await describeConsumerOrClassic(coordinator)
   } catch (error) {
-    if (!isOtherType(error) || !(await coordinator.connection()).supports(shareGroupDescribe)) throw error
+    if (!isOtherType(error) || !(await coordinator.connection()).supports(shareGroupDescribe))
+      throw withOperation('describe', error)
     return describeShare(coordinator).catch((shareError: unknown) => {
       throw isOtherType(shareError) ? error : shareError
     })

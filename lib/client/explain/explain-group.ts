@@ -44,18 +44,18 @@ export async function assessGroup(
   timeoutMs: Millis,
   onWatch?: () => void,
 ): Promise<Rating & { readonly findings: readonly Finding[] }> {
-  const findings = await explainGroup(cluster, groupId, timeoutMs, onWatch)
+  const diagnosis = await explainGroup(cluster, groupId, timeoutMs, onWatch)
   // A group whose clients are denied access may not exist, and then has no lag to read.
-  const problem = rateFindings(findings)
-  if (problem !== undefined) return { ...problem, findings }
+  const problem = rateFindings(diagnosis)
+  if (problem !== undefined) return { ...problem, findings: diagnosis }
   const lag = await groupLag(cluster, groupId, timeoutMs)
+  // The status of a share group follows from this reading, so its findings must too.
+  const findings = lag.group.type === 'share' ? diagnoseShareGroup(lag) : diagnosis
   const times = new UnreadTimes(() => new Cluster(cluster.options, cluster.deps))
   await times.find(unreadPositions(lag.partitions))
   const now = cluster.deps.clock.now()
-  return {
-    ...rateGroup(lag, nextProgress(undefined, lag, now), times.lagMsOf(lag.partitions, now), now, findings),
-    findings,
-  }
+  const rating = rateGroup(lag, nextProgress(undefined, lag, now), times.lagMsOf(lag.partitions, now), now, findings)
+  return { ...rating, findings }
 }
 
 /** Takes snapshots of a group until its diagnosis is final or `maxWatchMs` has passed, and returns the last one. */

@@ -92,7 +92,7 @@ async function run(
     const failure = failureOf(error)
     if (!isExecuted) throw failure
     const resume = `${plural(report.counts.send, 'dead letter')} had been sent. Run the command again to send the rest.`
-    throw failure.with({ advice: [failure.advice ?? [], resume].flat().join(' ') })
+    throw failure.with({ advice: [failure.advice ?? [], resume].flat().join('\n  ') })
   } finally {
     progress.clear()
     interrupted.removeListeners()

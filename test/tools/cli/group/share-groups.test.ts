@@ -1,7 +1,7 @@
 /** Tests share groups in `samsa consume`, `samsa group` and `samsa explain`. */
 import t from 'tap'
 import { numbers, startQueues } from '../../../client/share/queue-fixture.ts'
-import { assertMatch } from '../../../support/assertions.ts'
+import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { until } from '../../../support/waiting.ts'
 
@@ -191,4 +191,22 @@ t.test('deleting a topic reports the records that share groups had not finished'
   await run('consume dropped --share-group dropped --max 1')
   const stderr = 'Share group "dropped" has lost 2 unfinished records of topic "dropped".\n'
   assertMatch(t, await run('topic delete dropped'), { code: 0, stderr })
+})
+
+t.test('an ACL denial names the permission that is missing', async (t) => {
+  const secured = await startQueues(t, 1, {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  })
+  const errorOf = async (words: string) =>
+    (await runCommand([...words.split(' '), '--bootstrap', secured.bootstrapServers])).stderr
+  await secured.create('guarded', ['job'])
+  await errorOf('acl allow ANONYMOUS to describe guarded')
+  await assertRejects(
+    t,
+    secured.consumer('guarded').forEach(() => undefined),
+    /may not read topic "guarded"/,
+  )
+  await errorOf('acl allow other to read group guarded')
+  assertMatch(t, await errorOf('group describe guarded'), /may not describe group "guarded"/)
 })
