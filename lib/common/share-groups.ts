@@ -39,7 +39,7 @@ export const deadLetterHeaderPrefix = '__dlq.errors.'
  */
 export const deadLetterCopiedHeader = `${deadLetterHeaderPrefix}record.copied`
 
-/** The header with the id of the source topic, which tells a recreated topic apart. Kafka does not write it. */
+/** The header with the id of the source topic, which identifies a recreated topic. Kafka does not write it. */
 export const deadLetterTopicIdHeader = `${deadLetterHeaderPrefix}topic.id`
 
 /** Cumulative counts of the records that a share group has finished without accepting them. */

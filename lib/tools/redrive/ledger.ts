@@ -38,7 +38,7 @@ export interface Round {
   })[]
 }
 
-/** The position of a dead letter. The topic id tells a recreated dead-letter topic apart. */
+/** The position of a dead letter. The topic id distinguishes a recreated dead-letter topic. */
 export interface LetterPosition {
   readonly topicId: TopicId
   readonly partition: number

@@ -95,7 +95,7 @@ export class RedrivePlanner {
     if (this.#ledger.hasLetter(letterKey)) return { ...position, outcome: 'alreadySent' }
     const content = await this.#contentOf(record, letter)
     const { key = null, value = null } = content ?? {}
-    // A recreated topic uses the same offsets again. Without its id, only the content tells the records apart.
+    // A recreated topic uses the same offsets again. Without its id, only the content distinguishes the records.
     const incarnation = sourceTopicId === undefined ? [key, value] : [sourceTopicId]
     const identity =
       source === undefined ? [letterKey] : [targetName, source.topic, source.partition, source.offset, ...incarnation]

@@ -1,4 +1,4 @@
-/** A worker process for accounting.long.test.ts. Each job says how its handler behaves. */
+/** A worker process for accounting.long.test.ts. Each job specifies how its handler behaves. */
 import { appendFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { json, ShareConsumer } from '../../../lib/client/index.ts'

@@ -47,7 +47,7 @@ class Workers {
       if (this.#isStopped) child.process.kill('SIGKILL')
       const { signal } = await child.ended
       this.#children.delete(child)
-      equal(signal, 'SIGKILL', `a worker has exited by itself: ${child.stderr()}`)
+      equal(signal, 'SIGKILL', `a worker has exited unexpectedly: ${child.stderr()}`)
     }
   }
 

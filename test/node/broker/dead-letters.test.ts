@@ -1,4 +1,4 @@
-/** Tests what happens to a failed record when its dead letter cannot be written at once. */
+/** Tests what happens to a failed record when its dead letter cannot be written immediately. */
 import t from 'tap'
 import { DeadLetterWriter } from '../../../lib/node/broker/share/dead-letters.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'

@@ -30,7 +30,7 @@ export interface Letter {
 const [recordOverheadBytes, headerOverheadBytes] = [36, 10]
 const copiedHeader = { key: deadLetterCopiedHeader, value: Buffer.from('true') }
 
-/** Yields the dead letters in groups that fit into one batch. A larger dead letter is a group of its own. */
+/** Yields the dead letters in groups that fit into one batch. A larger dead letter is yielded separately. */
 export async function* batchesOfLetters(
   source: DeadLetterSource,
   ranges: readonly ArchivingRange[],

@@ -152,7 +152,7 @@ t.test('a rejected dead letter does not affect the others, and is discarded only
   assertMatch(t, await stateWhen(({ lag }) => lag === 0), { deadLettered: 3, discarded: 1, deadLetterProblem: null })
 })
 
-t.test('records that are deleted while no worker runs are reported, also in a partition that is new', async (t) => {
+t.test('records that are deleted while no worker runs are reported, even in a new partition', async (t) => {
   await create('idle', ['first'])
   await run('consume idle --share-group idle --max 1')
   await admin.createPartitions('idle', 2)
