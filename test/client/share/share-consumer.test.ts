@@ -85,7 +85,7 @@ t.test('a handler may throw a value that cannot be converted to a string', async
   const stop = new AbortController()
   await consumer('odd', { signal: stop.signal, onError: () => undefined }).forEach(({ deliveryCount }) => {
     if (deliveryCount === 2) stop.abort()
-    return Promise.reject(Object.assign(Object.create(null), { code: 5 }))
+    throw Object.assign(Object.create(null), { code: 5 }) as Error
   })
   assertMatch(t, await read('dlq.odd', 1), [{ headers: { '__dlq.errors.message': /code: 5/ } }])
 })
