@@ -106,6 +106,7 @@ class Workers {
         maxProcessingMs: 60_000,
         handle: (delivery, decide) => this.#handle(name, delivery, decide),
         onRetry: (error) => trace(`${name}: ${error.message}`),
+        onLockLost: (error) => trace(`${name}: ${error.message}`),
       })
       this.#open.add(worker)
       clock.after(2000 + choice.below(20_000), () => {
