@@ -105,6 +105,8 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
     instead: {
       'node worker.mjs': `KAFKA_BROKERS=${addresses} node worker.mjs`,
       'node worker.mjs fixed': `KAFKA_BROKERS=${addresses} node worker.mjs fixed`,
+      'samsa redrive TOPIC': 'samsa redrive dlq.workers',
+      'samsa explain group': 'samsa explain group workers',
     },
   },
   'docs/topics-file.md': {
@@ -125,15 +127,14 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
   'docs/chaos.md': {
     before: ['samsa up'],
     instead: {
-      'samsa produce orders': 'samsa topic create orders && seq 9 | samsa produce orders',
       'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100',
       'samsa chaos check .samsa/chaos/FILE': 'samsa chaos check "$(ls .samsa/chaos/*.jsonl | head -1)"',
     },
     omitted: {
       'samsa chaos run': aMinute,
-      'samsa chaos run --faults kill,pause,split --json': aMinute,
-      'samsa chaos run --faults wipe,rollback,kill,kill-all': aMinute,
-      'samsa chaos run --workload transactions': aMinute,
+      'samsa chaos run --faults wipe,rollback,kill': aMinute,
+      'samsa chaos at before-offset-commit:error --group billing': 'needs a running application; test/tools/chaos',
+      'samsa chaos at after-produce:drop --topic invoices': 'needs a running application; test/tools/chaos',
     },
   },
   'docs/command-line.md': {

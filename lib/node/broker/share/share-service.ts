@@ -114,7 +114,7 @@ export class ShareService implements LocalShareGroups {
       deadLetterTopics: new DeadLetterTopics({
         ...deps,
         image: () => this.#image,
-        problemOf: options.deadLetterProblemOf,
+        problemOf: (topic, image) => options.deadLetterProblemOf(topic, image),
       }),
     })
   }
