@@ -1,4 +1,4 @@
-/** Does at once what the brokers do when a client times out: removes its group members, and aborts its transaction. */
+/** Removes the group members of a client and aborts its transaction, without waiting for their timeouts. */
 import { describeGroup, type GroupDescription } from '../../client/admin/groups.ts'
 import { ResponseError } from '../../client/errors.ts'
 import type { Cluster } from '../../client/cluster.ts'

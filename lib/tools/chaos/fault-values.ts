@@ -60,5 +60,8 @@ function parseMs(text: string): number | undefined {
 export function parseErrorName(text: string): ErrorName {
   const name = errorTable().find((entry) => entry.name === text)?.name
   if (name !== undefined && name !== 'NONE') return name
-  throw usageFailure(`there is no error "${text}".`, 'Use a Kafka error name, such as NOT_LEADER_OR_FOLLOWER.')
+  throw usageFailure(
+    `"${text}" is not the name of an error.`,
+    'Use a Kafka error name, such as NOT_LEADER_OR_FOLLOWER.',
+  )
 }

@@ -79,8 +79,8 @@ function matches(request: InterceptedRequest, step: Step, { topic, group, client
 }
 
 /**
- * Arms a trigger on all brokers. A broker that is down gets it shortly after it starts. Throws Failure, and the error
- * of a broker if that broker does not allow faults or no broker is reachable.
+ * Arms a trigger on all brokers. A broker that is down gets it shortly after it starts. Throws Failure. Rethrows a
+ * broker's error if that broker does not allow faults or no broker is reachable.
  */
 export async function armTrigger(
   brokers: readonly Broker[],

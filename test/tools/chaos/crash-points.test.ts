@@ -1,8 +1,9 @@
-/** Tests which crash points a run plans, and what its verdict says about them. */
+/** Tests which crash points a run plans, and what its verdict reports about them. */
 import t from 'tap'
 import { defaultKinds, planCrashPoints } from '../../../lib/tools/chaos/core/application/crash-points.ts'
 import { coverageLines, findingLines } from '../../../lib/tools/chaos/core/application/text.ts'
 import { faultToRepeat } from '../../../lib/tools/chaos/core/application/verdict.ts'
+import { arePendingFinal } from '../../../lib/tools/chaos/core/application/windows.ts'
 import { History } from './application-history.ts'
 
 const profile = (steps: readonly string[], acks = [-1]) => ({ steps, acks, commitMs: 100, latencyMs: 10 })
@@ -76,4 +77,10 @@ t.test('output after the commit is a warning, unless output was lost or may be l
   t.equal(late().end().lossWindow, null)
   t.equal(late({ expect: 'at-most-once' }).write([2]).end().lossWindow, null)
   t.equal(new History().send(0).write([0]).commit(1).end().lossWindow, null)
+})
+
+t.test('a repeat waits for a record until its offset is committed, even if later records have output', async (t) => {
+  const history = new History().send(0, 0).write([1])
+  t.equal(arePendingFinal(history.seen), false)
+  t.equal(arePendingFinal(history.commit(2).seen), true)
 })

@@ -93,7 +93,7 @@ t.test('rejects triggers that could never match', async (t) => {
     ['before-join:drop', { topic: 'orders' }, /requests of join name no topic/],
     ['before-produce:rebalance', {}, /needs the group to rebalance/],
     ['before-produce:kill', {}, /needs the process to kill/],
-    ['before-produce:error', { error: 'OOPS' }, /there is no error "OOPS"/],
+    ['before-produce:error', { error: 'OOPS' }, /"OOPS" is not the name of an error/],
     ['before-produce:drop', { times: 0 }, /must be at least 1/],
     ['before-produce:drop', { groupId: 'billing' }, /has no option "groupId"/],
   ]

@@ -136,7 +136,7 @@ export class CrashPointAttempt {
         return this.#restart('stop', request)
       case 'drop':
       case 'error':
-        // A client that misses the response joins again as another member, and the group would wait for the first one.
+        // A client that misses the response rejoins as another member, and the group would wait for the first one.
         if (phase === 'after' && step === 'join') await processes.removeAllMembers(request)
         return this.#release(action === 'drop' ? 'drop' : error)
       case 'outage':
@@ -207,7 +207,7 @@ export class CrashPointAttempt {
     const since = recorder.now()
     await processes.removeAllMembers()
     const hasRejoined = (): boolean => requests.joinedAt > since
-    // If another process takes over the partitions first, the held request is that of a zombie.
+    // If another process takes over the partitions first, the held request comes from a zombie.
     if (processes.count > 1) {
       await until(hasRejoined, rejoinMs)
       await until(() => false, 500)

@@ -11,7 +11,7 @@ import {
 import type { Behaviour, InputEvent, Profile } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
-import { findLossWindow, looksWrong, pendingInputs, splitPending } from '../core/application/windows.ts'
+import { findLossWindow, hasSkipped, looksWrong, pendingInputs } from '../core/application/windows.ts'
 import { drawSchedule, type FaultKind, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
 import { CrashPointAttempt, type CrashPointDeps } from './crash-point-attempt.ts'
 import type { Results } from './results.ts'
@@ -108,7 +108,7 @@ export class FaultPhase {
   #hasUnprovenWindow(): boolean {
     const { seen } = this.#deps.recorder
     if (!this.#plan.points.includes(aimed.point) || findLossWindow(seen) === undefined) return false
-    return splitPending(seen, this.#healedAt).passed === 0
+    return !hasSkipped(seen, this.#healedAt)
   }
 
   async #repeat(only: CrashPoint | FaultKind): Promise<void> {

@@ -2,10 +2,15 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import { decodedBatch, type FetchedBatch, type RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { readBatches } from '../../../client/consumer/ranges.ts'
+import { ClientError } from '../../../client/errors.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
-import type { Offset } from '../../../common/ids.ts'
+import type { Millis, Offset } from '../../../common/ids.ts'
 import { nextOffset } from '../../../common/record-batch.ts'
+import { placeName } from '../core/application/observation.ts'
 import { delay } from '../deps.ts'
+
+/** How long reading the remaining records may take. */
+const reachMs: Millis = 90_000
 
 /** The offset at which reading a partition starts. */
 export interface Beginning {
@@ -37,6 +42,17 @@ export class Follower {
   /** Returns the next offset to read. */
   positionOf(topicPartition: { readonly topic: string; readonly partition: number }): Offset {
     return this.#positions.get(partitionKey(topicPartition))?.offset ?? 0
+  }
+
+  /** Waits until these offsets are read, or `signal` is aborted. They are keyed by `placeName`. Throws ClientError. */
+  async reach(ends: ReadonlyMap<string, Offset>, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#cluster.deps
+    for (const deadline = clock.monotonic() + reachMs; !signal.aborted; await delay(clock, 20)) {
+      const behind = [...this.#positions.values()].find((at) => at.offset < (ends.get(placeName(at)) ?? 0))
+      if (behind === undefined) return
+      if (clock.monotonic() > deadline)
+        throw new ClientError('timeout', `Cannot read ${placeName(behind)} to its end, so the run has no verdict.`)
+    }
   }
 
   /** Reads until `stop` is called. */

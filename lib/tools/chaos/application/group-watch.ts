@@ -68,6 +68,11 @@ export class GroupWatch {
   #hasStopped = false
   /** The time of the last offset commit. */
   committedAt: Millis = -Infinity
+  /**
+   * The longest time for which a dead member can block its group. Former members count too, because a member that dies
+   * while it joins is never listed.
+   */
+  longestSessionMs: Millis = 0
 
   /** `topics` are the application's input topics. `adminClient` is a second client, for requests to coordinators. */
   constructor(
@@ -118,14 +123,6 @@ export class GroupWatch {
   /** The ids of the current members of all watched groups. */
   get members(): readonly string[] {
     return [...this.#groups.values()].flatMap(({ members }) => members.map(({ id }) => id))
-  }
-
-  /** The longest time for which a dead member can keep its partitions. */
-  get longestSessionMs(): Millis {
-    return Math.max(
-      0,
-      ...[...this.#groups.values()].flatMap(({ members }) => members.map(({ sessionMs }) => sessionMs)),
-    )
   }
 
   /** The groups that have committed offsets for the application's topics. */
@@ -245,6 +242,7 @@ export class GroupWatch {
     if (group === undefined && members.every(({ partitions }) => partitions.length === 0)) return
     if (group === undefined) this.#groups.set(groupId, { isClassic, members, gone: new Set() })
     else group.members = members
+    this.longestSessionMs = Math.max(this.longestSessionMs, ...members.map(({ sessionMs }) => sessionMs))
     const coordinator = this.#cluster.knownTopic(offsetsTopic)?.partitions[partition]?.leader ?? -1
     this.#log.add({ e: 'members', t, group: groupId, coordinator, members })
   }

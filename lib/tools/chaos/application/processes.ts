@@ -35,10 +35,14 @@ export class WatchedProcesses implements ApplicationProcesses {
   readonly #adminClient: Cluster
   readonly #recorder: ApplicationRecorder
   readonly #clock: Clock
-  readonly #down = new Set<number>()
+  readonly #up = new Set<number>()
   #hasStopped = false
   /** The latest start, which waits for the one before it. */
   #starting: Promise<void> = Promise.resolve()
+  /** The latest kill or stop of each process. A start waits for all of them. */
+  readonly #ending = new Map<number, Promise<void>>()
+  /** The processes that have exited unexpectedly, and that no fault has taken over since. */
+  readonly #awaitingRestart = new Map<number, ProcessEvent>()
   /** The unexpected exits of processes. */
   ended: ProcessEvent[] = []
 
@@ -61,11 +65,15 @@ export class WatchedProcesses implements ApplicationProcesses {
     this.#processes.onEnd(callback)
   }
 
+  /** Starts a process unless it is running. A start never overlaps with another start, a kill or a stop. */
   start(instance: number): Promise<void> {
+    const ending = [...this.#ending.values()]
     const start = async (): Promise<void> => {
-      if (this.#down.size === this.count) await this.#clearLeftovers()
+      await Promise.allSettled(ending)
+      if (this.#hasStopped || this.#up.has(instance)) return
+      if (this.#up.size === 0 && this.#recorder.seen.processes.length > 0) await this.#clearLeftovers()
       if (this.#hasStopped) return
-      this.#down.delete(instance)
+      this.#up.add(instance)
       await this.#processes.start(instance)
       this.#record(instance, 'started')
     }
@@ -86,21 +94,32 @@ export class WatchedProcesses implements ApplicationProcesses {
       if (outcome.status === 'rejected') this.#recorder.trouble('dead clients', outcome.reason)
   }
 
-  async kill(instance: number): Promise<void> {
-    this.#down.add(instance)
-    const isDead = this.#deadMemberFilter()
-    this.#record(instance, 'killed')
-    await this.#processes.kill(instance)
-    this.#removeMembers(isDead)
+  kill(instance: number): Promise<void> {
+    return this.#end(instance, async () => {
+      this.#record(instance, 'killed')
+      await this.#processes.kill(instance)
+    })
   }
 
-  async stop(instance: number): Promise<void> {
-    this.#down.add(instance)
-    const isDead = this.#deadMemberFilter()
-    this.#record(instance, 'stopping')
-    await this.#processes.stop(instance)
-    this.#record(instance, 'stopped')
-    this.#removeMembers(isDead)
+  stop(instance: number): Promise<void> {
+    return this.#end(instance, async () => {
+      this.#record(instance, 'stopping')
+      await this.#processes.stop(instance)
+      this.#record(instance, 'stopped')
+    })
+  }
+
+  /** Takes a process down after the pending starts. The process stays down until `start` is called. */
+  #end(instance: number, end: () => Promise<void>): Promise<void> {
+    const ending = Promise.allSettled([this.#starting, this.#ending.get(instance)]).then(async () => {
+      this.#awaitingRestart.delete(instance)
+      if (!this.#up.delete(instance)) return
+      const isDead = this.#deadMemberFilter()
+      await end()
+      this.#removeMembers(isDead)
+    })
+    this.#ending.set(instance, ending)
+    return ending
   }
 
   async pause(instance: number): Promise<void> {
@@ -115,7 +134,7 @@ export class WatchedProcesses implements ApplicationProcesses {
 
   /** Starts all processes that are down. */
   async startAll(): Promise<void> {
-    for (let instance = 1; instance <= this.count; instance++) if (this.#down.has(instance)) await this.start(instance)
+    for (let instance = 1; instance <= this.count; instance++) await this.start(instance)
   }
 
   /** Stops all processes permanently, and removes their members so that they do not delay the next run. */
@@ -128,13 +147,14 @@ export class WatchedProcesses implements ApplicationProcesses {
   }
 
   #onExit(instance: number, code: number | undefined): void {
-    if (this.#hasStopped || this.#down.has(instance)) return
+    if (this.#hasStopped || !this.#up.delete(instance)) return
     const isDead = this.#deadMemberFilter()
-    this.#down.add(instance)
-    this.ended.push(this.#record(instance, 'ended', code))
+    const exit = this.#record(instance, 'ended', code)
+    this.ended.push(exit)
+    this.#awaitingRestart.set(instance, exit)
     this.#removeMembers(isDead)
     void delay(this.#clock, restartMs).then(async () => {
-      if (!this.#hasStopped && this.#down.has(instance)) await this.start(instance)
+      if (this.#awaitingRestart.get(instance) === exit) await this.start(instance)
     })
   }
 

@@ -2,10 +2,8 @@
  * A chaos run against the user's application. Records are sent to its input topics while faults are injected. Once the
  * application is idle, its results are compared with its normal behaviour. The verdict depends only on the history.
  */
-import { committedOffsets } from '../../../client/admin/group-offsets.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import type { FetchedBatch, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { SchemaJson } from '../../../client/schemas/registry-client.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Address } from '../../../common/address.ts'
@@ -17,7 +15,7 @@ import type { Ending, Expectation } from '../core/application/events.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
 import { kindCount, recordMaker, type SampleRecord, type Workload } from '../core/application/sample.ts'
 import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
-import { splitPending } from '../core/application/windows.ts'
+import { arePendingFinal } from '../core/application/windows.ts'
 import { chaosClient } from '../clients.ts'
 import { FaultInjector } from '../fault-injector.ts'
 import { type ApplicationProcesses, type ChaosDeps, delay } from '../deps.ts'
@@ -32,7 +30,14 @@ import { RequestWatch } from './request-watch.ts'
 import { ResultPoller } from './result-poller.ts'
 import { Results } from './results.ts'
 import { TopicSchemas } from './schemas.ts'
-import { endsOfTopics, forgetInput, grownTopics, requireTopics, topicsWithOpenTransactions } from './topics.ts'
+import {
+  endsOfTopics,
+  forgetInput,
+  grownTopics,
+  requireOffsetsTopic,
+  requireTopics,
+  topicsWithOpenTransactions,
+} from './topics.ts'
 
 /** The workload, the faults and the cluster of a run. */
 export interface ApplicationRunOptions {
@@ -226,7 +231,7 @@ export class ApplicationRun {
     await this.#prepare(adminClient)
     const ids = new Map(this.#topics.map(({ id, name }) => [id, name]))
     const groups = new GroupWatch(this.#client(), adminClient, ids, this.#recorder, this.#wallClock)
-    const follower = await this.#follow(adminClient)
+    const follower = this.#follow()
     const scope = { in: workload.topics, out, isAlone: isDisposable, hasGroup: (id: string) => groups.ids.includes(id) }
     const requests = new RequestWatch(brokers, client, scope, this.#recorder)
     const processes = new WatchedProcesses(application, { groups, requests, adminClient }, this.#recorder)
@@ -266,22 +271,18 @@ export class ApplicationRun {
     this.#schemas = schemas
     if (faults === undefined || isRepeat === true) await fill(cluster, lookups, schemas.encode)
     this.#initialEnds = await endsOfTopics(cluster)
-    // Create the offsets topic now with a FindCoordinator request, so that the application does not get errors while
-    // that topic is being created.
-    const coordinator = new GroupCoordinator(cluster, `samsa-chaos-${seed}`)
-    await cluster.retry(10_000, () => committedOffsets(coordinator, 10_000))
+    await requireOffsetsTopic(cluster, `samsa-chaos-${seed}`)
   }
 
   #inputs(): readonly NamedPartition[] {
     return partitionsOf(this.#topics.filter(({ name }) => this.#options.workload.topics.includes(name)))
   }
 
-  async #follow(cluster: Cluster): Promise<Follower> {
+  #follow(): Follower {
     const startPositions = partitionsOf(this.#topics).map((topicPartition) => ({
       ...topicPartition,
       offset: this.#initialEnds.get(placeName(topicPartition)) ?? 0,
     }))
-    await Promise.all(this.#topics.map(({ name }) => cluster.topic(name)))
     const onBatch = async (batch: FetchedBatch, chunk: RecordChunk): Promise<void> =>
       this.#results.take(batch, (await this.#schemas?.decode(chunk)) ?? chunk)
     return new Follower(this.#client(), startPositions, onBatch, (error) => this.#recorder.trouble('reader', error))
@@ -379,7 +380,7 @@ export class ApplicationRun {
 
   /** Waits until the application is idle or stuck. */
   async #untilIdle(watchers: Watchers, usesGroup: boolean): Promise<Ending> {
-    const { processes, groups, poller, adminClient } = watchers
+    const { processes, groups, poller, follower, adminClient } = watchers
     const { faults, startMs } = this.#options
     const since = this.#recorder.now()
     let [activeAt, wasRejoining] = [since, false]
@@ -413,20 +414,24 @@ export class ApplicationRun {
       // The transaction of a killed process hides all later output until it times out.
       this.#openTransactions = await topicsWithOpenTransactions(adminClient)
       const isOpen = this.#openTransactions.length > 0
-      if (isOpen && now - since > transactionMs) return 'stuck'
-      if (!isOpen && this.#phase !== 'blocked' && ending !== undefined) return ending
+      // Output that is stored but not read back yet must not count as missing.
+      await follower.reach(await endsOfTopics(adminClient, 'readCommitted'), this.#signal)
+      const { lastNewAt } = this.#results
+      const isSettled = lastNewAt <= now && !this.#signal.aborted
+      if (isSettled && isOpen && now - Math.max(since, lastNewAt) > transactionMs) return 'stuck'
+      if (isSettled && !isOpen && this.#phase !== 'blocked' && ending !== undefined) return ending
       this.#phase = isOpen ? 'blocked' : 'waiting'
       activeAt = now
     }
     return 'interrupted'
   }
 
-  /** A repeat ends once the application has moved past all records, because the first run ruled out late output. */
+  /** A repeat ends once the application cannot return to any record, because the first run ruled out late output. */
   #isRepeatOver(waitedMs: Millis, isRejoining: boolean): boolean {
     const { isRepeat, faults } = this.#options
     if (isRepeat !== true || isRejoining || this.seen.inputs.size < this.#results.sent) return false
     const quietMs = Math.min(waitedMs, this.#recorder.now() - this.#results.lastAt)
-    return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && splitPending(this.seen, Infinity).waiting === 0
+    return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && arePendingFinal(this.seen)
   }
 
   /** Returns whether the application has shown no sign of reading its input. */

@@ -1,6 +1,6 @@
 /** Creates, fills and empties an application's topics, and looks up their end offsets. */
 import { throwError } from '../../../client/admin/changes.ts'
-import { deleteOffsets } from '../../../client/admin/group-offsets.ts'
+import { committedOffsets, deleteOffsets } from '../../../client/admin/group-offsets.ts'
 import { type Isolation, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import { createTopics, deleteRecords } from '../../../client/admin/topics.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
@@ -9,12 +9,16 @@ import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { placeName } from '../core/application/observation.ts'
 
-const timeoutMs = 15_000
+/** The timeout of each operation, including retries. A single request times out much sooner. */
+const timeoutMs = 60_000
+
+async function allTopics(cluster: Cluster): Promise<readonly TopicInfo[]> {
+  return (await cluster.retry(timeoutMs, () => cluster.metadata(null))).topics
+}
 
 /** Returns the end offset of each partition, keyed by names such as `orders/3`. Internal topics are left out. */
 export async function endsOfTopics(cluster: Cluster, isolation?: Isolation): Promise<ReadonlyMap<string, Offset>> {
-  const { topics } = await cluster.metadata(null)
-  const queries = topics
+  const queries = (await allTopics(cluster))
     .filter(({ name }) => !name.startsWith('__'))
     .flatMap(({ name, partitions }) =>
       partitions.map(({ partition }) => ({ topic: name, partition, timestamp: latestTimestamp })),
@@ -32,13 +36,19 @@ export async function requireTopics(
   names: readonly string[],
   partitions: number | undefined,
 ): Promise<readonly TopicInfo[]> {
-  const { topics } = await cluster.metadata(null)
+  const topics = await allTopics(cluster)
   const missing = names.filter((name) => !topics.some((topic) => topic.name === name))
   if (partitions !== undefined && missing.length > 0) {
     const newTopics = missing.map((name) => ({ name, partitions, replicationFactor: -1, configs: {} }))
     throwError(await createTopics(cluster, newTopics, timeoutMs))
   }
   return Promise.all(names.map((name) => cluster.retryTopic(timeoutMs, () => cluster.topic(name))))
+}
+
+/** Creates the offsets topic, so that the application does not get errors while that topic is being created. */
+export async function requireOffsetsTopic(cluster: Cluster, groupId: string): Promise<void> {
+  const coordinator = new GroupCoordinator(cluster, groupId)
+  await cluster.retry(timeoutMs, () => committedOffsets(coordinator, timeoutMs))
 }
 
 /** Returns the topics in which a partition ends later in `after` than in `before`. */

@@ -86,7 +86,7 @@ export const crashPoints: readonly CrashPoint[] = [
   ...new Set([...breakpoints.flatMap((at) => commonActions.map((act) => `${at}:${act}` as const)), ...foremost]),
 ]
 
-/** Returns whether a text is the name of a crash point. */
+/** Returns whether a string is the name of a crash point. */
 export function isCrashPoint(text: string): text is CrashPoint {
   return crashPoints.some((point) => point === text)
 }

@@ -4,7 +4,7 @@ import { compare, countOutputs } from './behaviour.ts'
 import type { InputEvent } from './events.ts'
 import { findReordered } from './key-order.ts'
 import { type Observation, placeName, recordName, sentAt } from './observation.ts'
-import { firstUnprocessed, partitionHistories } from './partition-history.ts'
+import { firstUnprocessed, partitionHistories, type PartitionHistory } from './partition-history.ts'
 
 /** The tolerance for comparing timestamps of different processes on one machine. */
 export const precisionMs: Millis = 5
@@ -54,18 +54,27 @@ export function isExposed(seen: Observation, from: Millis, committedOf: (name: s
   return pendingInputs(seen, from, Infinity).some((input) => input.offset < (committedOf(placeName(input)) ?? 0))
 }
 
-/** Splits the records that lack output into those that the application has moved past, and the others. */
-export function splitPending(seen: Observation, to: Millis): { readonly passed: number; readonly waiting: number } {
+/** Returns whether the application has moved past a record that was sent until `to` and lacks output. */
+export function hasSkipped(seen: Observation, to: Millis): boolean {
   const ends = new Map(partitionHistories(seen).map((each) => [each.name, firstUnprocessed(seen, each)]))
-  const pending = pendingInputs(seen, -Infinity, to)
-  const passed = pending.filter((input) => input.offset < (ends.get(placeName(input)) ?? 0)).length
-  return { passed, waiting: pending.length - passed }
+  return pendingInputs(seen, -Infinity, to).some((input) => input.offset < (ends.get(placeName(input)) ?? 0))
+}
+
+/**
+ * Returns whether the application cannot return to any record that lacks output. In a consumer group, only a commit
+ * shows that. The output of later records does not, because records may be processed concurrently or retried.
+ */
+export function arePendingFinal(seen: Observation): boolean {
+  const endOf = (history: PartitionHistory): Offset =>
+    seen.rebalances.length === 0 ? firstUnprocessed(seen, history) : (history.commits.at(-1)?.offset ?? 0)
+  const ends = new Map(partitionHistories(seen).map((history) => [history.name, endOf(history)]))
+  return pendingInputs(seen, -Infinity, Infinity).every((input) => input.offset < (ends.get(placeName(input)) ?? 0))
 }
 
 /** Returns whether the run fails unless late output arrives for the records that were sent until `to`. */
 export function looksWrong(seen: Observation, to: Millis): boolean {
   const { expect, normal } = seen.begun ?? {}
-  if (expect !== 'at-most-once' && splitPending(seen, to).passed > 0) return true
+  if (expect !== 'at-most-once' && hasSkipped(seen, to)) return true
   if (normal?.isOrdered === true && findReordered(seen).length > 0) return true
   return expect !== 'at-least-once' && [...seen.inputs.values()].some((input) => deviationOf(seen, input).excess)
 }
