@@ -14,6 +14,7 @@ import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, hasSkipped, looksWrong, pendingInputs } from '../core/application/windows.ts'
 import { drawSchedule, type FaultKind, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
 import { CrashPointAttempt, type CrashPointDeps } from './crash-point-attempt.ts'
+import type { Pace } from './feeder.ts'
 import type { Results } from './results.ts'
 
 /** The faults of a run, and the behaviour that the application must keep under them. */
@@ -52,6 +53,12 @@ const catchUpMs: Millis = 1000
 /** How long input is held back before a crash point, so that the fault interrupts a batch of several records. */
 const backlogMs: Millis = 500
 
+/**
+ * With more records in flight, a commit is more likely to be ahead of the output. A repeat sends less while the
+ * application lags, because it has no verdict until the backlog is processed.
+ */
+const paces = { aiming: 5, lagging: 0.1 } as const
+
 function needsBacklog(point: CrashPoint): boolean {
   const { action } = splitPoint(point)
   return provocationOf(point) === undefined && (action === 'kill' || action === 'stop' || action === 'rebalance')
@@ -62,15 +69,28 @@ export class FaultPhase {
   readonly #plan: FaultPlan
   readonly #deps: FaultPhaseDeps
   #endsAt: Millis = Infinity
+  /** The time at which the last breakpoint was set. */
+  #armedAt: Millis = 0
   /** The time at which the last fault was over. */
   #healedAt: Millis = 0
   /** Whether input must be held back. It is at the start, so that the first request cannot miss its breakpoint. */
-  holdsInput: boolean
+  #holdsInput: boolean
+  /** Whether a kill is waiting for a commit that is ahead of the output. */
+  #isAiming = false
 
   constructor(plan: FaultPlan, deps: FaultPhaseDeps) {
     this.#plan = plan
     this.#deps = deps
-    this.holdsInput = plan.points.length > 0
+    this.#holdsInput = plan.points.length > 0
+  }
+
+  /** The pace at which input must be sent now. */
+  get pace(): Pace {
+    const { recorder, results } = this.#deps
+    if (this.#holdsInput) return 'held'
+    const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
+    if (lagMs <= backlogMs + this.#plan.profile.latencyMs) return this.#isAiming ? paces.aiming : 1
+    return this.#plan.only !== undefined && isCrashPoint(this.#plan.only) ? paces.lagging : 1
   }
 
   /** Injects the faults until the time is over. */
@@ -134,11 +154,14 @@ export class FaultPhase {
   async #try(point: CrashPoint, extraMs: Millis = 0): Promise<boolean> {
     const { recorder, signal, startMs, until } = this.#deps
     const attempt = new CrashPointAttempt(point, this.#plan.profile, this.#deps)
-    this.holdsInput = true
+    this.#holdsInput = true
     if (needsBacklog(point)) await until(() => false, backlogMs)
     await attempt.arm()
-    this.holdsInput = false
+    this.#holdsInput = false
+    this.#armedAt = recorder.now()
+    this.#isAiming = point === aimed.point && (this.#plan.only !== undefined || this.#hasUnprovenWindow())
     const isReached = await attempt.run(startMs, extraMs)
+    this.#isAiming = false
     if (isReached || !signal.aborted) recorder.add({ e: 'point', t: recorder.now(), point, isReached })
     if (isReached || provocationOf(point) !== undefined) await this.#untilRecovered()
     return isReached

@@ -8,6 +8,9 @@ import { delay } from '../deps.ts'
 /** Converts a record to the format of its topic. */
 type Encode = (topic: string, record: SampleRecord) => SampleRecord
 
+/** A factor for the rate. While the pace is `held`, records are held back, and they are then sent in one burst. */
+export type Pace = number | 'held'
+
 /** The records to send, and their rate. */
 export interface Feed {
   readonly make: (number: number) => MadeRecord
@@ -16,20 +19,22 @@ export interface Feed {
   /** The total number of records, and how many of them are sent in one burst at the end. */
   readonly count: number
   readonly burst: number
-  /** While this returns true, records are held back. They are then sent in one burst. */
-  readonly isHeld: () => boolean
+  readonly pace: () => Pace
   readonly encode: Encode
   readonly onSend: (record: MadeRecord, timestamp: Timestamp) => void
 }
 
 /** Sends records until there are enough or `isOver` returns true, and resolves once all of them are acknowledged. */
 export async function feed(cluster: Cluster, plan: Feed, isOver: () => boolean): Promise<void> {
-  const { make, rate, count, burst, isHeld, encode, onSend } = plan
+  const { make, rate, count, burst, pace, encode, onSend } = plan
   const { clock } = cluster.deps
   const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
-  const startedAt = clock.monotonic()
+  let [accrued, accruedAt] = [0, clock.monotonic()]
   for (let number = 0; number < count && !isOver();) {
-    const due = isHeld() ? 0 : ((clock.monotonic() - startedAt) / 1000) * rate
+    const [factor, now] = [pace(), clock.monotonic()]
+    accrued += ((now - accruedAt) / 1000) * rate * (factor === 'held' ? 1 : factor)
+    accruedAt = now
+    const due = factor === 'held' ? 0 : accrued
     for (; number < (due >= count - burst ? count : due); number++) {
       const [record, timestamp] = [make(number), clock.now()]
       onSend(record, timestamp)

@@ -21,7 +21,7 @@ import { FaultInjector } from '../fault-injector.ts'
 import { type ApplicationProcesses, type ChaosDeps, delay } from '../deps.ts'
 import { TopicWatch } from '../topic-watch.ts'
 import { FaultPhase, type FaultPlan } from './fault-phase.ts'
-import { feed, fill } from './feeder.ts'
+import { feed, fill, type Pace } from './feeder.ts'
 import { Follower } from './follower.ts'
 import { GroupWatch } from './group-watch.ts'
 import { WatchedProcesses } from './processes.ts'
@@ -323,13 +323,13 @@ export class ApplicationRun {
     if (first !== undefined && this.#options.faults === undefined) throw new ApplicationEndedError(first.code)
   }
 
-  #feed(workload: Workload, count: number, burst: number, isOver: () => boolean, isHeld = () => false): Promise<void> {
+  #feed(workload: Workload, count: number, burst: number, isOver: () => boolean, pace = (): Pace => 1): Promise<void> {
     const { rate, firstSerial } = this.#options
     const { encode } = this.#schemas as TopicSchemas
     const onSend = this.#results.onSend.bind(this.#results)
     return feed(
       this.#client(),
-      { make: recordMaker(workload, firstSerial), rate, count, burst, isHeld, encode, onSend },
+      { make: recordMaker(workload, firstSerial), rate, count, burst, pace, encode, onSend },
       isOver,
     )
   }
@@ -366,7 +366,7 @@ export class ApplicationRun {
       Infinity,
       0,
       () => isOver,
-      () => phase.holdsInput,
+      () => phase.pace,
     )
     try {
       await phase.run()
