@@ -35,6 +35,11 @@ const nameOf = ({ pid, id, folderKey }: ChannelName): string => `${pid}-${id}-${
 /** While the main thread of a node is paused, a worker thread listens on this second socket. */
 const pausedNameOf = (channel: ChannelName): string => `${nameOf(channel)}.paused`
 
+/** Removes the sockets of a node that was killed. */
+export function removeChannel(channel: ChannelName): void {
+  for (const name of [nameOf(channel), pausedNameOf(channel)]) unregisterSocket(name)
+}
+
 /** Lists the channels of this user's nodes, and removes the sockets that killed nodes have left behind. */
 export function listChannels(): readonly ChannelName[] {
   return socketNames().flatMap((name) => {

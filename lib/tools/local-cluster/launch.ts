@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { nodeAllocatorSettings, nodeFlags } from '../../node/start/process/garbage-collection.ts'
 import { configPath, dirFlag, logPath, maxLogBytes, olderLogPath } from './cluster-files.ts'
 import { type ClusterState, type NodeState, withNodes, writeState, writeAtomically } from './cluster-state.ts'
+import { removeChannel } from './control-channel.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { renamePath } from '../../platform/files.ts'
 import { hasProcessTable } from '../../platform/process-table.ts'
@@ -158,7 +159,10 @@ export async function killNode(dir: string, node: Pick<NodeState, 'id' | 'pid'>)
   const running = await findProcess({ dir, ...node })
   if (running === undefined) return false
   await control(running, 'kill')
-  if (await waitForExit({ dir, ...node }, 10_000)) return true
+  if (await waitForExit({ dir, ...node }, 10_000)) {
+    removeChannel(running)
+    return true
+  }
   throw new Failure(exit.failed, `node ${node.id} (pid ${running.pid}) did not exit after SIGKILL.`, {
     advice: 'It may be waiting for a disk that does not respond.',
   })
