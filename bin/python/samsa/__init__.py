@@ -1,0 +1,154 @@
+"""Temporary Kafka-compatible clusters for tests, run by the ``samsa`` command."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Mapping
+from contextlib import ExitStack
+from typing import Any, Union
+
+__all__ = ["Cluster", "SamsaError"]
+
+Configs = Mapping[str, Union[str, int, float, bool]]
+
+# "samsa exec" runs this program, and removes the cluster when it exits. It exits at a line of input or at the end of
+# its input, so the cluster also ends when its owner is killed.
+_HOLDER = """
+import json, os, sys
+names = "SAMSA_BOOTSTRAP", "SAMSA_DIR", "SCHEMA_REGISTRY_URL", "SCHEMA_REGISTRY_URLS"
+try:
+    os.write(1, json.dumps({name: os.environ.get(name, "") for name in names}).encode() + b"\\n")
+except OSError:
+    sys.exit()
+sys.stdin.readline()
+"""
+
+
+class SamsaError(Exception):
+    """A ``samsa`` command has failed. The message is the command's error output."""
+
+    def __init__(self, message: str, exit_code: int = 1) -> None:
+        super().__init__(message)
+        self.exit_code = exit_code
+
+
+class Cluster:
+    """A temporary cluster on free ports. It runs inside of a ``with`` block, and is deleted afterwards."""
+
+    #: The value for a client's ``bootstrap.servers``.
+    bootstrap_servers: str
+    #: The URL of the schema registry on the first node.
+    schema_registry_url: str
+    #: The URLs of the schema registry on all nodes, for tests that kill nodes.
+    schema_registry_urls: list[str]
+
+    def __init__(self, nodes: int = 1, *, config: Configs | None = None, timeout: float = 60) -> None:
+        """``config`` has broker configs. ``timeout`` is the number of seconds that the nodes may take to start."""
+        self._flags = ["--nodes", str(nodes), "--timeout", str(timeout), *_repeated("--set", config)]
+        self._executable = _find_executable()
+        self._cleanup = ExitStack()
+        self._directory: str | None = None
+
+    def __enter__(self) -> Cluster:
+        if self._directory is not None:
+            raise SamsaError("The cluster is already running.")
+        with ExitStack() as cleanup:
+            errors = cleanup.enter_context(tempfile.TemporaryFile())
+            process = subprocess.Popen(
+                [self._executable, "exec", *self._flags, "--", sys.executable, "-I", "-S", "-c", _HOLDER],
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=errors,
+                env=_environment(),
+                # Ctrl-C must not stop the nodes before the tests have closed their clients.
+                start_new_session=True,
+            )
+            # Closing the input would not be enough, because a forked process may have inherited it.
+            cleanup.callback(process.communicate, b"\n")
+            assert process.stdout is not None
+            line = process.stdout.readline()
+            if not line:
+                exit_code = process.wait()
+                errors.seek(0)
+                raise SamsaError(errors.read().decode(errors="replace").strip(), exit_code)
+            variables = json.loads(line)
+            self._cleanup = cleanup.pop_all()
+        self.bootstrap_servers = variables["SAMSA_BOOTSTRAP"]
+        self.schema_registry_url = variables["SCHEMA_REGISTRY_URL"]
+        self.schema_registry_urls = variables["SCHEMA_REGISTRY_URLS"].split(",")
+        self._directory = variables["SAMSA_DIR"]
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self._directory = None
+        self._cleanup.close()
+
+    def create_topic(
+        self,
+        name: str,
+        *,
+        partitions: int | None = None,
+        replication_factor: int | None = None,
+        config: Configs | None = None,
+    ) -> None:
+        """Creates a topic. Omitted arguments have the cluster's defaults."""
+        flags = _repeated("--config", config)
+        if partitions is not None:
+            flags += ["--partitions", str(partitions)]
+        if replication_factor is not None:
+            flags += ["--replication-factor", str(replication_factor)]
+        self.run("topic", "create", name, *flags)
+
+    def kill(self, node: int | str) -> list[int]:
+        """Kills a node by id, or "controller", "leader:TOPIC/PARTITION", "random" or "all". Returns the node ids."""
+        return [killed["id"] for killed in self.run("chaos", "kill", str(node))["nodes"]]
+
+    def restart(self, node: int | str = "all") -> None:
+        """Starts a node that is down, by default all such nodes, and waits until it is ready."""
+        self.run("chaos", "start", str(node))
+
+    def run(self, *arguments: str, input: str = "") -> Any:
+        """Runs a ``samsa`` command with ``--json``, and returns its parsed output: a list for ``consume``."""
+        if self._directory is None:
+            raise SamsaError('The cluster is not running. Use it in a "with" block.')
+        result = subprocess.run(
+            [self._executable, *arguments, "--json"],
+            input=input,
+            capture_output=True,
+            encoding="utf-8",
+            env={**_environment(), "SAMSA_DIR": self._directory},
+        )
+        if result.returncode != 0:
+            raise SamsaError(result.stderr.strip() or result.stdout.strip(), result.returncode)
+        documents = [json.loads(line) for line in result.stdout.split("\n") if line]
+        return documents[0] if len(documents) == 1 and arguments[0] not in ("consume", "sql", "logs") else documents
+
+
+def _repeated(flag: str, configs: Configs | None) -> list[str]:
+    words = []
+    for key, value in (configs or {}).items():
+        words += [flag, f"{key}={str(value).lower() if isinstance(value, bool) else value}"]
+    return words
+
+
+def _environment() -> dict[str, str]:
+    """Returns the environment without the variables that would direct a command to another cluster."""
+    other_cluster = "SAMSA_BOOTSTRAP", "SAMSA_COMMAND_CONFIG", "SAMSA_DIR", "SCHEMA_REGISTRY_URL"
+    return {name: value for name, value in os.environ.items() if name not in other_cluster}
+
+
+def _find_executable() -> str:
+    """Returns the executable of this wheel. It is not on the PATH unless the virtual environment is activated."""
+    from importlib import metadata
+
+    name = "samsa.exe" if os.name == "nt" else "samsa"
+    installed = [str(file.locate()) for file in metadata.files("samsa") or [] if file.name == name]
+    # "pip install --target" moves the file after it has recorded the path.
+    for path in [os.path.join(os.path.dirname(__file__), os.pardir, "bin", name), *installed]:
+        if os.path.isfile(path):
+            return os.path.abspath(path)
+    raise SamsaError(f"The executable {name} is missing. Install the wheel again.")

@@ -1,0 +1,41 @@
+"""The pytest fixtures. pytest loads this module through the wheel's entry point."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from . import Cluster
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addini("samsa_nodes", "number of nodes of the samsa fixture", default="3")
+    parser.addini("samsa_config", "broker configs of the samsa fixture, one KEY=VALUE per line", type="linelist")
+
+
+@pytest.fixture
+def samsa(pytestconfig: pytest.Config) -> Iterator[Cluster]:
+    """A new cluster for each test."""
+    with _configured_cluster(pytestconfig) as cluster:
+        yield cluster
+
+
+@pytest.fixture(scope="session")
+def samsa_session(pytestconfig: pytest.Config) -> Iterator[Cluster]:
+    """A cluster that all tests share. Each worker of pytest-xdist has its own."""
+    with _configured_cluster(pytestconfig) as cluster:
+        yield cluster
+
+
+def _configured_cluster(pytestconfig: pytest.Config) -> Cluster:
+    nodes = str(pytestconfig.getini("samsa_nodes"))
+    if not nodes.isdecimal():
+        raise pytest.UsageError(f'samsa_nodes must be a number, not "{nodes}".')
+    config = {}
+    for line in pytestconfig.getini("samsa_config"):
+        key, separator, value = line.partition("=")
+        if not separator:
+            raise pytest.UsageError(f'Each line of samsa_config must be KEY=VALUE, not "{line}".')
+        config[key.strip()] = value.strip()
+    return Cluster(int(nodes), config=config)

@@ -1,0 +1,79 @@
+"""Tests of the installed wheel. executable.long.test.ts and the release workflow run them."""
+
+import json
+import os
+import socket
+import time
+import urllib.request
+
+import pytest
+from confluent_kafka import Consumer, Producer
+from samsa import Cluster, SamsaError
+
+
+def read(cluster, topic, count):
+    consumer = Consumer({"bootstrap.servers": cluster.bootstrap_servers, "group.id": "g", "auto.offset.reset": "earliest"})
+    consumer.subscribe([topic])
+    values, deadline = [], time.monotonic() + 60
+    while len(values) < count and time.monotonic() < deadline:
+        values += [record.value().decode() for record in consumer.consume(100, 0.1) if not record.error()]
+    consumer.close()
+    return values
+
+
+def leader(producer, topic):
+    return producer.list_topics(topic, timeout=60).topics[topic].partitions[0].leader
+
+
+def test_records_survive_the_loss_of_their_leader(samsa):
+    samsa.create_topic("orders", partitions=1, replication_factor=3, config={"min.insync.replicas": 2})
+    producer = Producer({"bootstrap.servers": samsa.bootstrap_servers, "enable.idempotence": True})
+    values = [str(number) for number in range(200)]
+    for value in values[:100]:
+        producer.produce("orders", value)
+    assert producer.flush(60) == 0
+    first = leader(producer, "orders")
+
+    assert samsa.kill("leader:orders/0") == [first]
+    for value in values[100:]:
+        producer.produce("orders", value)
+    assert producer.flush(60) == 0
+    assert leader(producer, "orders") != first
+    assert read(samsa, "orders", 200) == values
+
+    samsa.restart(first)
+    assert samsa.kill(first) == [first]
+
+
+def test_the_registry_accepts_a_schema(samsa_session):
+    request = urllib.request.Request(
+        f"{samsa_session.schema_registry_url}/subjects/numbers-value/versions",
+        json.dumps({"schema": '"int"'}).encode(),
+        {"Content-Type": "application/json"},
+    )
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
+        assert json.load(response)["id"] == 1
+    assert len(samsa_session.schema_registry_urls) == 3
+
+
+def test_a_cluster_ignores_other_clusters_and_ends_with_its_block(monkeypatch):
+    monkeypatch.setenv("SAMSA_COMMAND_CONFIG", os.path.join("missing", "client.properties"))
+    with Cluster(config={"num.partitions": 4, "auto.create.topics.enable": False}) as cluster:
+        cluster.create_topic("t")
+        cluster.run("produce", "t", input='{"value": "a\u2028b", "partition": 3}\n')
+        records = cluster.run("consume", "t", "--exit-at-end")
+        assert [(record["partition"], record["value"]) for record in records] == [(3, "a\u2028b")]
+        with pytest.raises(SamsaError, match="already exists") as failure:
+            cluster.create_topic("t")
+        assert failure.value.exit_code == 6
+    host, port = cluster.bootstrap_servers.split(":")
+    with pytest.raises(ConnectionRefusedError):
+        socket.create_connection((host, int(port)))
+    with pytest.raises(SamsaError, match="not running"):
+        cluster.kill(1)
+
+
+def test_a_failed_start_reports_the_reason():
+    with pytest.raises(SamsaError, match="num.partitions"):
+        with Cluster(config={"num.partitions": "many"}):
+            pass
