@@ -198,7 +198,7 @@ function shareGroupsElsewhere(replicas: ScriptedReplicas, groups: ScriptedGroups
     })),
   })
   return {
-    groups: { heartbeat: fail, statePartitions: fail, describeOffsets: fail, alterOffsets: fail, deleteOffsets: fail },
+    groups: { heartbeat: fail, partitionsOf: fail, describeOffsets: fail, alterOffsets: fail, deleteOffsets: fail },
     fetch: (request) => respond(request, request.added),
     acknowledge: (request) => respond(request),
     handleState: fail,
