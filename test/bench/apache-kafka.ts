@@ -63,6 +63,8 @@ export async function installKafka(): Promise<string | undefined> {
 /** Returns the arguments that put all jars of a folder on Java's class path. */
 export const classPath = (libs: string): readonly string[] => ['-cp', join(resolve(libs), '*')]
 
+type Configs = Readonly<Record<string, string>>
+
 interface KafkaNode {
   readonly id: number
   readonly address: string
@@ -70,7 +72,7 @@ interface KafkaNode {
   readonly configFile: string
 }
 
-function configOf(node: KafkaNode, nodes: readonly KafkaNode[]): string {
+function configOf(node: KafkaNode, nodes: readonly KafkaNode[], set: Configs): string {
   return Object.entries({
     'node.id': node.id,
     'process.roles': 'broker,controller',
@@ -81,6 +83,7 @@ function configOf(node: KafkaNode, nodes: readonly KafkaNode[]): string {
     'offsets.topic.replication.factor': Math.min(3, nodes.length),
     // By default, the files of a deleted topic would be removed a minute later, during another measurement.
     'log.segment.delete.delay.ms': 250,
+    ...set,
   })
     .map(([key, value]) => `${key}=${value}\n`)
     .join('')
@@ -96,7 +99,7 @@ async function countBrokers(address: string): Promise<number> {
 }
 
 /** Starts a new cluster from the jars in `libs`, and waits until every node knows all brokers. */
-export async function startKafka(libs: string, count: number): Promise<Cluster> {
+export async function startKafka(libs: string, count: number, set: Configs = {}): Promise<Cluster> {
   const folder = await temporaryFolder()
   const nodes: KafkaNode[] = []
   for (let id = 1; id <= count; id++) {
@@ -105,7 +108,7 @@ export async function startKafka(libs: string, count: number): Promise<Cluster> 
   }
   const children = new Map<number, Child>()
   const format = async (node: KafkaNode): Promise<void> => {
-    await writeFile(node.configFile, configOf(node, nodes))
+    await writeFile(node.configFile, configOf(node, nodes, set))
     const args = ['kafka.tools.StorageTool', 'format', '--cluster-id', clusterId, '--config', node.configFile]
     const { code, stdout, stderr } = await runChild('java', ['-XX:TieredStopAtLevel=1', ...classPath(libs), ...args])
     if (code !== 0) throw new Error(`Kafka could not format the storage of node ${node.id}:\n${stdout}${stderr}`)

@@ -199,8 +199,11 @@ export const samples: readonly Sample[] = [
   ),
   sample(
     schemas.addPartitionsToTxn,
-    () => ({
-      transactions: [],
+    ({ name }, version) => ({
+      transactions:
+        version < 4
+          ? []
+          : [{ transactionalId: 'x', producerId: 1, producerEpoch: 0, topics: [{ name, partitions: [0] }] }],
       v3AndBelowTransactionalId: 'x',
       v3AndBelowProducerId: 1,
       v3AndBelowProducerEpoch: 0,

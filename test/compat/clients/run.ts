@@ -1,0 +1,70 @@
+/**
+ * `npm run test:clients -- [--kafka] [NAME…]`: installs Kafka clients, and runs each against a new cluster of three
+ * nodes. `--kafka` uses Apache Kafka instead of Samsa, which shows whether a failure is the client's fault.
+ */
+import { parseArgs } from 'node:util'
+import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
+import { installKafka, startKafka } from '../../bench/apache-kafka.ts'
+import { type Cluster, startSamsa } from '../../bench/clusters.ts'
+import { type Client, clients, failedCheck, type Toolchain } from './clients.ts'
+import type { Command } from './program.ts'
+import { Scenario } from './scenario.ts'
+
+const { values: options, positionals: names } = parseArgs({
+  allowPositionals: true,
+  options: { kafka: { type: 'boolean' } },
+})
+const unknown = names.find((name) => !clients.some((client) => client.name === name))
+if (unknown !== undefined) {
+  console.error(`There is no client "${unknown}". The clients are ${clients.map(({ name }) => name).join(', ')}.`)
+  process.exit(2)
+}
+
+const installations = new Map<Toolchain, Promise<Command>>()
+const counts = { passed: 0, failed: 0, skipped: 0 }
+
+async function startCluster(): Promise<Cluster> {
+  const set = { 'min.insync.replicas': '2', 'group.initial.rebalance.delay.ms': '0' }
+  if (options.kafka !== true) return startSamsa({ name: 'Samsa', nodes: 3, program: 'bin/samsa.cjs', set })
+  const libs = await installKafka()
+  if (libs === undefined) throw new Error('--kafka needs Java 17 or newer, and Maven.')
+  return startKafka(libs, 3, set)
+}
+
+async function test(client: Client): Promise<void> {
+  const installation = installations.get(client.toolchain) ?? client.toolchain.install()
+  installations.set(client.toolchain, installation)
+  const command: Command = [...(await installation), ...client.args]
+  const cluster = await startCluster()
+  const scenario = new Scenario(cluster, client, command)
+  try {
+    let start = performance.now()
+    for await (const step of scenario.run()) {
+      console.log(`ok ${client.name}: ${step} (${((performance.now() - start) / 1000).toFixed(1)} s)`)
+      counts.passed++
+      start = performance.now()
+    }
+  } catch (error) {
+    console.log(scenario.log)
+    throw error
+  } finally {
+    await scenario.end()
+    await cluster.end()
+  }
+}
+
+await loadCodecs()
+for (const client of clients.filter(({ name }) => names.length === 0 || names.includes(name))) {
+  const check = await failedCheck(client.toolchain)
+  if (check !== undefined) {
+    console.log(`Skipped: ${client.name} # its toolchain is missing: "${check}" failed`)
+    counts.skipped++
+    continue
+  }
+  await test(client).catch((error: unknown) => {
+    console.log(`Failed: ${client.name}\n${error instanceof Error ? error.stack : String(error)}`)
+    counts.failed++
+  })
+}
+console.log(`Clients: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`)
+process.exitCode = counts.failed === 0 ? 0 : 1

@@ -1,0 +1,46 @@
+/** The accepted differences from Kafka. Each one cites the row of docs/kafka-differences.md that explains it. */
+import type { Difference } from './comparison.ts'
+
+export interface Explanation {
+  /** The first cell of a table row in docs/kafka-differences.md. */
+  readonly row: string
+  readonly step: RegExp
+  readonly field: RegExp
+  /** Patterns for the two values, where the row explains only certain values. A missing value is `undefined`. */
+  readonly samsa?: RegExp
+  readonly kafka?: RegExp
+}
+
+export const explanations: readonly Explanation[] = [
+  { row: 'Kerberos and delegation tokens', step: /ApiVersions/, field: /^apiKeys\[(38|39|40|41)\]/ },
+  { row: 'streams groups (KIP-1071)', step: /ApiVersions/, field: /^apiKeys\[(88|89|93)\]/ },
+  { row: 'UnregisterController', step: /ApiVersions/, field: /^apiKeys\[94\]/ },
+  { row: 'feature levels', step: /ApiVersions/, field: /Features\[(metadata|kraft|streams)\.version\]/ },
+  // The sample asks for Samsa's metadata.version, which is a downgrade for Kafka.
+  { row: 'feature levels', step: /UpdateFeatures/, field: /^(errorCode|errorMessage|results)/ },
+  // Kafka runs with static voters, which is kraft.version 0.
+  { row: 'feature levels', step: /RemoveRaftVoter/, field: /^errorCode$/, samsa: /^127$/, kafka: /^35$/ },
+  { row: 'feature levels', step: /DescribeQuorum/, field: /replicaDirectoryId$/, kafka: /no id/ },
+  { row: 'offsets of the metadata log', step: /DescribeQuorum/, field: /(highWatermark|logEndOffset)$/ },
+  { row: 'first leader epoch of a partition', step: /./, field: /\]\.leaderEpoch$/, samsa: /^\d+$/, kafka: /^0$/ },
+  { row: 'wording of messages', step: /./, field: /(rrorMessage|documentation)$/, samsa: /^"/, kafka: /^"/ },
+  { row: 'wording of messages', step: /delete while active/, field: /errorMessage$/, samsa: /^"/, kafka: /^null$/ },
+  { row: 'first assignment in a share group', step: /ShareGroupHeartbeat/, field: /^assignment/ },
+  {
+    row: 'unused fields of share responses',
+    step: /^shareGroups/,
+    field: /currentLeader/,
+    samsa: /^-1$/,
+    kafka: /^0$/,
+  },
+  {
+    row: 'unused fields of share responses',
+    step: /ReadShareGroupState /,
+    field: /startOffset$/,
+    samsa: /^-1$/,
+    kafka: /^0$/,
+  },
+]
+
+export const explains = (explanation: Explanation, difference: Difference): boolean =>
+  (['step', 'field', 'samsa', 'kafka'] as const).every((key) => explanation[key]?.test(String(difference[key])) ?? true)
