@@ -32,7 +32,7 @@ export interface ClusterOptions extends ConnectionOptions {
 /** The defaults of Kafka's clients, except that the idle limit is below the four minutes of Azure's load balancers. */
 export const defaultClusterOptions = {
   clientId: 'samsa',
-  clientVersion: '0.2.0',
+  clientVersion: '0.3.0',
   connectTimeoutMs: 10_000,
   requestTimeoutMs: 30_000,
   connectionsMaxIdleMs: 180_000,
