@@ -22,7 +22,7 @@ export const declareUp = (program: CliCommand) =>
     )
     .option(
       '--port <port>',
-      'client port of the first node; the other nodes use the following ports (default: as in the last start, else 9092; 0 picks free ports)',
+      'client port of the first node; the other nodes use the following ports; each node also uses the first free ports from 500 higher for HTTP and from 1000 higher for its peers (default: as in the last start, else 9092; 0 picks free ports)',
       integer(0, 65535),
     )
     .option(
