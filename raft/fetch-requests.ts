@@ -8,10 +8,15 @@ import { hasCommittedInEpoch, progressOf } from './leader.ts'
 import type { FetchRequest, FetchResult, FetchSnapshotRequest, FetchSnapshotResult } from './messages.ts'
 import type { ReplicaKey } from './replica.ts'
 import type { Leader, Progress } from './roles.ts'
-import { knownLeader, send, type State } from './state.ts'
+import { becomeUnattached, knownLeader, send, type State } from './state.ts'
 
-/** Handles a Fetch request. A higher epoch in the request is not adopted: observers must not raise epochs. */
+/**
+ * Handles a Fetch request. A leader adopts a higher epoch even from an observer, which ignores leaders of lower epochs
+ * and would otherwise be stuck after the voters were restored from backups. An observer never raises its own epoch, so
+ * it can cause only one election.
+ */
 export function handleFetchRequest(state: State, from: ReplicaKey, request: FetchRequest): void {
+  if (state.role.kind === 'leader' && request.epoch > state.epoch) becomeUnattached(state, request.epoch)
   const role = leaderInEpoch(state, request.epoch)
   if (role === undefined) respond(state, from, request, { kind: 'notLeader' })
   else serveFetch(state, role, from, request)

@@ -2,7 +2,7 @@
  * The run history of a data directory, which a node uses to verify that it is starting from the same directory as last
  * time.
  */
-import type { BrokerEpoch, DirectoryId, NodeId, Uuid } from '../lib/common/ids.ts'
+import type { BrokerEpoch, DirectoryId, NodeId, Offset, Uuid } from '../lib/common/ids.ts'
 
 /** One run of a voter on its data directory. */
 export interface VoterRun {
@@ -10,6 +10,16 @@ export interface VoterRun {
   readonly directoryId: DirectoryId
   readonly runNumber: number
   readonly incarnationId: Uuid
+}
+
+/** The discovery that the cluster's metadata log does not continue this directory's. */
+export interface Fork {
+  /** The controller that has revealed the fork. It is the first node to ask for the new log. */
+  readonly leader: { readonly id: NodeId; readonly directoryId: DirectoryId; readonly address: string }
+  /** `detected`: the old log is still in use. `quarantined`: the node has yet to catch up with the new log. */
+  readonly state: 'detected' | 'quarantined' | 'rejoined'
+  /** The end offset of the new log when the node rejoined. */
+  readonly rejoinedAt?: Offset
 }
 
 /** The history of a data directory. It is stored as JSON, so its keys are part of the disk format. */
@@ -31,6 +41,8 @@ export interface DirectoryHistory {
   readonly suspicion: 'copied' | 'outdated' | null
   /** True if this directory has been in the committed voter set. Earlier releases omit this key. */
   readonly wasVoter?: boolean
+  /** The latest fork, if there was one. Earlier releases ignore this key. */
+  readonly fork?: Fork
   /** The latest run of each other voter that this node has been connected to. */
   readonly voterRuns: readonly VoterRun[]
 }

@@ -9,7 +9,7 @@ import type { DirectoryHistory } from './directory-history.ts'
 import { firstPosition, type Position } from './journal/entry.ts'
 import { keyPart, type LogNumber, table, tableKey, tableRange } from './keys.ts'
 import { encodeValue, encodeJson, decodeValue, decodeJson } from './value-codec.ts'
-import { type Identity, StorageError } from './types.ts'
+import { type Identity, type Lineage, StorageError } from './types.ts'
 
 /** The half-open offset range of the metadata log. */
 export interface MetadataRange {
@@ -52,6 +52,10 @@ export interface Manifest {
   readonly untoldLoss?: boolean
   /** Distinguishes the original files of the directory from copies of them. Earlier releases did not write it. */
   readonly fileId?: string
+  /** Like `fileId`, for the journal's folder, which a restore in place may replace. */
+  readonly journalFolder?: { readonly fileId: string; readonly ino: number; readonly birthtimeMs: number }
+  /** Earlier releases did not write it. */
+  readonly lineage?: Lineage
   /** Absent until the node's first startup. Earlier releases did not write it. */
   readonly history?: DirectoryHistory
   /** The identity of the directory. Stores of format 1 do not have `initialVoters`. */

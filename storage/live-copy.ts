@@ -1,15 +1,43 @@
-/** Detects data directories that were copied while a node was running on them. */
+/**
+ * Detects data directories that were copied while a node was running on them. Epoch ids reveal such a copy only after
+ * its vote has helped to elect a leader that lacks committed entries. This check prevents that loss.
+ */
+import type { Stats } from 'node:fs'
 import { stat } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { IndexWriter } from './index-writer.ts'
 
-/**
- * Returns an id that is independent of a file's path and contents, so a copy has a different id. Returns undefined if
- * the file cannot be accessed.
- */
-export async function fileIdentity(path: string): Promise<string | undefined> {
-  const stats = await stat(path).catch(() => undefined)
+/** The properties of a directory's files that a copy does not preserve. */
+export interface DirectoryFiles {
+  /** See `Manifest.fileId`. */
+  readonly fileId: string
+  readonly journalFolder: Pick<Stats, 'ino' | 'birthtimeMs' | 'ctimeMs'>
+  /** Whether the newest journal file was created after its last modification, as `rsync -a` and `tar` leave it. */
+  readonly isJournalRestored: boolean
+}
+
+/** The tolerance for file systems with coarse timestamps. */
+const timestampSlackMs = 2000
+
+/** Inspects the files of a directory. Returns undefined if they cannot be accessed. */
+export async function inspectFiles(
+  formatFile: string,
+  journalFolder: string,
+  newestJournal: string | undefined,
+): Promise<DirectoryFiles | undefined> {
+  const [format, folder, newest] = await Promise.all(
+    [formatFile, journalFolder, join(journalFolder, newestJournal ?? '')].map((path) =>
+      stat(path).catch(() => undefined),
+    ),
+  )
+  if (format === undefined || folder === undefined || newest === undefined) return undefined
   // File systems reuse the inode numbers of deleted files, and some have no birth time, so neither is enough alone.
-  return stats === undefined ? undefined : `${stats.ino}:${stats.birthtimeMs}`
+  const fileId = `${format.ino}:${format.birthtimeMs}`
+  return {
+    fileId,
+    journalFolder: folder,
+    isJournalRestored: newest.birthtimeMs > newest.mtimeMs + timestampSlackMs,
+  }
 }
 
 /**
@@ -18,15 +46,24 @@ export async function fileIdentity(path: string): Promise<string | undefined> {
  */
 export async function detectLiveCopy(
   writer: IndexWriter,
-  fileId: string | undefined,
+  files: DirectoryFiles | undefined,
   closedCleanly: boolean,
 ): Promise<void> {
-  const { fileId: previous } = writer.manifest
-  if (fileId === undefined || fileId === previous) return
-  const isLiveCopy = previous !== undefined && !closedCleanly
-  await writer.commit([], (manifest) => {
+  if (files === undefined) return
+  const { fileId, journalFolder, isJournalRestored } = files
+  const { ino, birthtimeMs, ctimeMs } = journalFolder
+  const { fileId: previous, journalFolder: saved } = writer.manifest
+  const isMoved = previous !== undefined && previous !== fileId
+  // An earlier release updates only `fileId` when the directory is moved. Where Node.js cannot read birth times, it
+  // reports the time of the last change instead.
+  const isReplaced =
+    saved?.fileId === fileId && (saved.ino !== ino || (saved.birthtimeMs !== birthtimeMs && birthtimeMs !== ctimeMs))
+  const isLiveCopy = !closedCleanly && (isMoved || isReplaced || isJournalRestored)
+  if (!isLiveCopy && !isReplaced && saved?.fileId === fileId && !isMoved) return
+  await writer.commit([], (before) => {
+    const manifest = { ...before, fileId, journalFolder: { fileId, ino, birthtimeMs } }
     const { history } = manifest
-    if (!isLiveCopy || history === undefined) return { ...manifest, fileId }
-    return { ...manifest, fileId, untoldLoss: true, history: { ...history, suspicion: history.suspicion ?? 'copied' } }
+    if (!isLiveCopy || history === undefined) return manifest
+    return { ...manifest, untoldLoss: true, history: { ...history, suspicion: history.suspicion ?? 'copied' } }
   })
 }

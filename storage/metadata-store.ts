@@ -2,6 +2,7 @@
  * The MetadataStore implementation, which uses the index database. Corrupt entries found at startup are initially
  * ignored. The first write deletes them and atomically marks this replica as recovering.
  */
+import { assert } from '../lib/common/assert.ts'
 import type { Offset } from '../lib/common/ids.ts'
 import type { Logger } from '../lib/common/deps.ts'
 import type { Database, Operation } from './database.ts'
@@ -15,6 +16,7 @@ import {
 import { keyPart, table, tableKey } from './keys.ts'
 import { encodeValue, decodeValue } from './value-codec.ts'
 import {
+  type Lineage,
   type MetadataEntry,
   type MetadataSnapshot,
   type MetadataStore,
@@ -116,11 +118,15 @@ export class StoredMetadata implements MetadataStore {
     }
   }
 
+  get lineage(): Lineage | undefined {
+    return this.#writer.manifest.lineage
+  }
+
   get #mustTruncate(): boolean {
     return this.#lostEntries && this.#intact !== undefined
   }
 
-  async write({ quorumState, install, truncateTo, append }: MetadataWrite): Promise<void> {
+  async write({ quorumState, install, truncateTo, append, lineage }: MetadataWrite): Promise<void> {
     const before = this.#metadata
     const onDisk = this.#writer.manifest.metadata
     let { start, end, snapshot } = before
@@ -138,8 +144,22 @@ export class StoredMetadata implements MetadataStore {
       const key = tableKey(table.metadataEntry, end++)
       operations.push({ type: 'put', key, value: packEntry(key, epoch, bytes) })
     }
-    await this.#commit(operations, { start, end, snapshot }, quorumState)
+    assert(start <= (snapshot?.endOffset ?? 0), 'a snapshot must reach the start of the metadata log')
+    assert(
+      quorumState === undefined || quorumState.epoch >= (this.quorumState?.epoch ?? 0),
+      'the stored epoch must not decrease',
+    )
+    await this.#commit(operations, { start, end, snapshot }, quorumState, lineage)
     if (start > onDisk.start) this.#deleteBelow(onDisk.start, Math.min(start, onDisk.end))
+  }
+
+  /** See `Store.discardMetadata`. */
+  async discard(): Promise<void> {
+    const { start, end, snapshot } = this.#writer.manifest.metadata
+    const operations = deletions(start, end)
+    if (snapshot !== null) operations.push({ type: 'del', key: tableKey(table.metadataSnapshot, snapshot.endOffset) })
+    const lineage = { epochs: [], committedEnd: 0, endOffset: 0 }
+    await this.#commit(operations, { start: 0, end: 0, snapshot: null }, undefined, lineage)
   }
 
   async read(from: Offset, maxBytes: number): Promise<readonly MetadataEntry[]> {
@@ -211,6 +231,7 @@ export class StoredMetadata implements MetadataStore {
     const before = this.#metadata
     const onDisk = this.#writer.manifest.metadata
     const { endOffset, epoch } = snapshot
+    assert(startOffset <= endOffset, 'only entries that the snapshot covers may be deleted')
     const metadata = { start: Math.max(before.start, startOffset), end: before.end, snapshot: { endOffset, epoch } }
     await this.#commit(
       [...this.#snapshotOperations(snapshot, onDisk), ...deletions(before.end, onDisk.end)],
@@ -245,9 +266,11 @@ export class StoredMetadata implements MetadataStore {
     operations: readonly Operation[],
     metadata: MetadataRange,
     quorumState: QuorumState | undefined,
+    lineage?: Lineage,
   ): Promise<void> {
     const lost = this.#mustTruncate
-    const change = (manifest: Manifest): Manifest => {
+    const change = (before: Manifest): Manifest => {
+      const manifest = lineage === undefined ? before : { ...before, lineage }
       if (quorumState !== undefined) return { ...manifest, metadata, quorum: savedState(quorumState) }
       return {
         ...manifest,

@@ -2,6 +2,7 @@
  * The interfaces through which the rest of Samsa uses storage: partition logs, the metadata log and the identity of a
  * node. They hide the layout on disk.
  */
+import type { IdentifiedEpoch } from '../lib/common/epoch-ids.ts'
 import type { DirectoryId, Epoch, Millis, NodeId, Offset, Timestamp, TopicPartition, Uuid } from '../lib/common/ids.ts'
 import type { DirectoryHistory } from './directory-history.ts'
 import type { LeaderEpochs } from './log/leader-epochs.ts'
@@ -92,6 +93,8 @@ export interface PartitionLog {
   readonly segments: readonly LogSegment[]
   /** Start offset of every leader epoch in the log. */
   readonly epochs: LeaderEpochs
+  /** Replaces `epochs.ids`, and starts to save them. */
+  setEpochIds(ids: readonly IdentifiedEpoch[]): void
   /** State of idempotent and transactional producers at the end of the log. */
   readonly producers: ProducerStates
   /** The aborted and not yet replicated transactions of the log. */
@@ -247,6 +250,21 @@ export interface QuorumState {
   readonly recovering: boolean
 }
 
+/** An epoch of the metadata log with its id. */
+export interface LineageEpoch extends IdentifiedEpoch {
+  readonly startOffset: Offset
+}
+
+/** The history that the metadata log belongs to. It is stored as JSON, so its keys are part of the disk format. */
+export interface Lineage {
+  /** The latest epochs, oldest first. They include epochs whose entries a snapshot has replaced. */
+  readonly epochs: readonly LineageEpoch[]
+  /** An offset below which all entries are committed. */
+  readonly committedEnd: Offset
+  /** The log end offset at the time of the write. If it differs now, an earlier release has written since. */
+  readonly endOffset: Offset
+}
+
 /** One durable change of the metadata log. The fields are applied in declaration order, in one atomic write. */
 export interface MetadataWrite {
   readonly quorumState: QuorumState | undefined
@@ -255,6 +273,8 @@ export interface MetadataWrite {
   readonly truncateTo: Offset | undefined
   /** Appended after the changes above. */
   readonly append: readonly MetadataEntry[]
+  /** The lineage of the changed log. If undefined, the stored lineage is kept. */
+  readonly lineage?: Lineage | undefined
 }
 
 /** A snapshot of the metadata below `endOffset` (exclusive). */
@@ -281,6 +301,8 @@ export interface MetadataStore {
    */
   read(from: Offset, maxBytes: number): Promise<readonly MetadataEntry[]>
   readonly quorumState: QuorumState | undefined
+  /** The lineage of the last write that had one. Earlier releases keep it, but do not update it. */
+  readonly lineage: Lineage | undefined
   /** The newest snapshot. */
   latestSnapshot(): Promise<MetadataSnapshot | undefined>
   /**
@@ -320,6 +342,8 @@ export interface Store {
   saveHistory(history: DirectoryHistory): Promise<void>
   readonly logs: LogStore
   readonly metadata: MetadataStore
+  /** Empties the metadata log and deletes its snapshot. The vote is kept. */
+  discardMetadata(): Promise<void>
   /** Whether the last process closed the store; false after a kill or a crash. */
   readonly closedCleanly: boolean
   /**

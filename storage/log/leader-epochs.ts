@@ -3,6 +3,7 @@
  * a failover.
  */
 import { assert } from '../../lib/common/assert.ts'
+import type { IdentifiedEpoch } from '../../lib/common/epoch-ids.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 
 /** A leader epoch and its start offset. */
@@ -22,12 +23,14 @@ export interface EpochEnd {
   readonly endOffset: Offset
 }
 
-const none: readonly EpochStart[] = []
+const none: readonly never[] = []
 
 /** The leader epoch cache of one log. Checkpoints save its `entries`. */
 export class LeaderEpochs {
   /** Invariant: epochs and start offsets strictly increase. */
   entries: readonly EpochStart[]
+  /** The ids of the latest epochs, in ascending order of the epochs. The last epochs may have no records yet. */
+  ids: readonly IdentifiedEpoch[] = none
 
   constructor(entries: readonly EpochStart[] = none) {
     this.entries = entries

@@ -39,6 +39,10 @@ class NullLog implements PartitionLog {
     void this.append(batches).then(() => done(undefined))
   }
 
+  setEpochIds(ids: LeaderEpochs['ids']): void {
+    this.epochs.ids = ids
+  }
+
   readCached(from: number): LogSlice {
     return { batches: [], sizeBytes: 0, nextOffset: from }
   }

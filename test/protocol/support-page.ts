@@ -100,6 +100,7 @@ const purposes: Readonly<Record<number, string>> = {
   10005:
     "Returns the recent activity of a group's members and clients, as seen by the receiving node (`samsa explain group`).",
   10006: 'Lists the clients that the receiving node is throttling because of a quota (`samsa quota list`).',
+  10007: 'Lists the logs that the receiving node has quarantined (`samsa status`, `samsa explain`).',
   10010: 'Returns the recent traffic of the receiving node, and recent cluster events (the charts of the web UI).',
   10020: 'Carries a request of the [schema registry](schema-registry.md) to the broker that serves it.',
   10030:

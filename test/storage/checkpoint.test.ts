@@ -4,6 +4,7 @@ import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Database, Operation } from '../../storage/database.ts'
 import { type Deferred, deferred } from '../../storage/deferred.ts'
+import { table, tableKey } from '../../storage/keys.ts'
 import { checkpointLog, logKey } from '../../storage/log/checkpoint.ts'
 import { IndexPage } from '../../storage/log/index-page.ts'
 import { LogState } from '../../storage/log/log-state.ts'
@@ -108,6 +109,28 @@ class SlowDisk {
     await this.#disk.index.write([{ type: 'del', key: pageKey(log, firstOffset) }], true)
   }
 }
+
+t.test('batches that are removed during a checkpoint keep their file until a later checkpoint', async (t) => {
+  const disk = new SlowDisk(await Disk.make())
+  const store = await disk.open()
+  const log = await store.logs.open(partition(0))
+  for (let i = 0; i < 3; i++) await appendOne(log, { payload: Buffer.alloc(100_000) })
+  await checkpoint(store)
+  const { live, journal } = store.logs as NodeLogStore
+  const [first] = journal.files
+  // The only index write of a checkpoint without changed logs is its last one, which updates the manifest.
+  const held = disk.holdWrite('put', tableKey(table.manifest))
+  const saving = checkpoint(store)
+  await held.begun.promise
+  const truncating = log.truncateTo(0)
+  held.released.resolve()
+  await saving
+  t.equal(live.uses(first), true, 'the index on disk still refers to the batches')
+  await truncating
+  await checkpoint(store)
+  t.equal(live.uses(first), false)
+  await store.close()
+})
 
 t.test('acknowledged batches survive a kill after the disk fills up during a checkpoint', async (t) => {
   const disk = new SlowDisk(await Disk.make())

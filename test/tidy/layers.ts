@@ -124,6 +124,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common/acls.ts',
     'lib/common/config-value.ts',
     'lib/common/quantities.ts',
+    'lib/common/quarantine-text.ts',
     'lib/common/topic-names.ts',
     'lib/common/traffic.ts',
   ],
@@ -201,7 +202,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/process/garbage-collection.ts',
     'lib/node/start/process/log-file.ts',
     'lib/node/start/disk/stopped-node.ts', // reads the data directory of a stopped node
-    'lib/node/start/disk/quarantined-logs.ts',
+    'lib/node/broker/recovery/quarantined-logs.ts',
     'lib/node/start/disk/quorum-recovery.ts',
     'lib/node/start/process/system-refusal.ts',
     'lib/node/registry/schema-jobs.ts', // the jobs of `samsa --sandbox`

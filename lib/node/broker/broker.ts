@@ -2,7 +2,8 @@
  * The broker of one node. It follows the metadata, hosts this node's partitions, and serves the APIs of
  * lib/node/server.
  */
-import type { BrokerEpoch, Millis, NodeId } from '../../common/ids.ts'
+import type { EpochId } from '../../common/epoch-ids.ts'
+import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Timer } from '../../common/deps.ts'
 import { createShard } from '../coordinator/groups/shard.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -16,6 +17,8 @@ import { deleteRecords, endOffsetForEpoch, listOffset } from './fetch/offsets.ts
 import { consumerProtocol } from './groups/consumer-protocol.ts'
 import { GroupCoordinatorService, type GroupCoordinatorOptions } from './groups/group-coordinator-service.ts'
 import { createMatchTopics } from './groups/match-topics.ts'
+import { respondToPoll } from './leadership/follower-polls.ts'
+import { type BrokerSession, LeadershipChecks } from './leadership/leadership-checks.ts'
 import { LocalReplicas } from './local-replicas.ts'
 import type { LogConfig } from './log-config.ts'
 import { inspectLogs } from './log-inspection.ts'
@@ -24,6 +27,7 @@ import type { ControllerContact, PartitionDeps } from './partition.ts'
 import { activeProducers } from './produce/active-producers.ts'
 import { ProduceService } from './produce/produce.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
+import { EpochRaises } from './recovery/epoch-raises.ts'
 import { type LogConflictDeps, LogConflicts } from './recovery/log-conflicts.ts'
 import { LogReporter } from './recovery/log-reporter.ts'
 import { provenRemoved } from './recovery/quarantine.ts'
@@ -47,6 +51,12 @@ export interface BrokerOptions {
   readonly nodeId: NodeId
   /** Broker epoch of this process. */
   readonly brokerEpoch: BrokerEpoch
+  /** The id of the leader epochs that this process leads. */
+  readonly epochId: EpochId
+  /** True if the logs were written under metadata that a restore has discarded. */
+  readonly isOtherHistory?: boolean
+  /** The metadata offset at which the node last rejoined the cluster after such a restore. */
+  readonly rejoinedAt?: Offset
   /** The maximum size of a Fetch response: the smaller of `fetch.max.bytes` and `samsa.fetch.response.bytes`. */
   readonly fetchMaxBytes: number
   /** `replica.lag.time.max.ms` */
@@ -92,11 +102,10 @@ export interface BrokerDeps {
   readonly share: ShareNodeDeps
   /** Creates the service that replicates with other brokers. It is undefined for a single broker. */
   readonly createReplicator?: ((findReplica: FindReplica) => Replicator) | undefined
-  /**
-   * Whether the broker's session has expired according to the clock. It is checked on demand, because
-   * `controllerContactChanged` may be called late. By default, the session never expires.
-   */
-  readonly session?: { readonly isSessionExpired: boolean } | undefined
+  /** Polls the followers on other brokers; undefined for a single broker. */
+  readonly askFollowers?: AskNode | undefined
+  /** The session with the controller. By default, it never expires. */
+  readonly session?: BrokerSession | undefined
   /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
   readonly participation?: Participation | undefined
 }
@@ -118,8 +127,9 @@ const noReplicator: Replicator = {
 
 /** A broker, extended with the methods that its node calls. */
 export interface NodeBroker extends Broker {
-  /** See `ControllerContact`. */
-  controllerContactChanged(isLost: boolean): void
+  readonly leadership: Pick<LeadershipChecks, 'contactChanged' | 'heartbeatOverdue' | 'isFollowed'>
+  /** Responds to a leader that asks whether the local replicas still follow it. Throws if the request is invalid. */
+  respondToPoll(payload: Payload): Payload
   /**
    * Stops coordinating groups and transactions, and serving share sessions. Waiting clients are redirected to the new
    * coordinator.
@@ -134,7 +144,12 @@ export interface NodeBroker extends Broker {
 export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Promise<NodeBroker> {
   const { quorum, logs, clock, logger } = deps
   const agingClock = deps.agingClock ?? agingBy(clock)
-  const contact = new Contact(deps.session)
+  const contact = leadershipChecks(
+    options,
+    deps,
+    () => replicas,
+    () => coordinators,
+  )
   const shared = replicaDeps(options, deps, contact, (topicPartition) => replicas.get(topicPartition)?.replica)
   const replicas: LocalReplicas = localReplicas(options, deps, shared)
   const reporter = new LogReporter({ ...recoveryDeps(options, deps), partitions: () => replicas.all() })
@@ -147,7 +162,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   const participation: Participation = deps.participation ?? { join: (...request) => transactions.join(...request) }
   const { verifiesTransactions: verifies = () => true } = options
   const joins = new TransactionJoins({ replicas, clock, participation, verifies })
-  const groups = groupCoordinator(options, deps, replicas, joins)
+  const groups = groupCoordinator(options, deps, replicas, joins, contact)
   const requests = clientRequests(options, deps, replicas, joins)
   const write: WriteMarkers = (markers) => writeMarkers({ replicas, logs, groups }, markers)
   const transactions = transactionCoordinator(options, deps, replicas, requests.nextProducerId, write)
@@ -172,38 +187,31 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     transactions,
     share,
     inspection: inspectLogs(replicas, logs),
-    controllerContactChanged: (isLost) => {
-      contact.isReportedLost = isLost
-      if (isLost) for (const partition of replicas.all()) partition.contactLost()
-      for (const coordinator of coordinators) coordinator.leadershipMayHaveChanged()
-    },
+    leadership: contact,
+    respondToPoll: (payload) => respondToPoll(payload, (topicPartition) => replicas.get(topicPartition)?.replica?.role),
     stopCoordinating,
     handlePeerRequest: (payload) => transactions.handlePeerRequest(payload),
     close: async () => {
       closed = true
       unsubscribe()
       stopCoordinating()
-      expiry.stop()
-      reporter.close()
-      shared.isrChanges.close()
-      shared.ticks.close()
+      for (const part of [contact, expiry, reporter, shared.isrChanges, shared.ticks]) part.close()
       await cleanup?.close()
       await replicas.close()
-      shared.resignations.close()
-      shared.flushes.close()
+      for (const part of [shared.resignations, shared.epochRaises, shared.flushes]) part.close()
       await shared.highWatermarks.close()
     },
   }
 }
 
 function localReplicas(
-  { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware }: BrokerOptions,
+  { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware, rejoinedAt = 0 }: BrokerOptions,
   { quorum, recovery, logs, logger }: BrokerDeps,
   deps: PartitionDeps,
 ): LocalReplicas {
   const options = { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, deps }
   return new LocalReplicas(
-    { ...options, provenRemoved: (strays) => provenRemoved(recovery, nodeId, strays) },
+    { ...options, provenRemoved: (strays) => provenRemoved(recovery, nodeId, strays, rejoinedAt) },
     quorum.image,
   )
 }
@@ -217,17 +225,17 @@ function agingBy(clock: Clock): AgingClock {
   }
 }
 
-class Contact implements ControllerContact {
-  readonly #session: BrokerDeps['session']
-  isReportedLost = false
-
-  constructor(session: BrokerDeps['session']) {
-    this.#session = session
+function leadershipChecks(
+  { nodeId }: BrokerOptions,
+  { clock, session, askFollowers: askNode }: BrokerDeps,
+  replicas: () => LocalReplicas,
+  coordinators: () => readonly { leadershipMayHaveChanged(): void }[],
+): LeadershipChecks {
+  const onChange = (): void => {
+    for (const partition of replicas().all()) partition.contactLost()
+    for (const coordinator of coordinators()) coordinator.leadershipMayHaveChanged()
   }
-
-  get isLost(): boolean {
-    return this.isReportedLost || this.#session?.isSessionExpired === true
-  }
+  return new LeadershipChecks({ nodeId, clock, session, askNode, partitions: () => replicas().all(), onChange })
 }
 
 /** Creates the dependencies that all replicas of the broker share. */
@@ -236,7 +244,11 @@ function replicaDeps(
   deps: BrokerDeps,
   controllerContact: ControllerContact,
   findReplica: FindReplica,
-): PartitionDeps & { readonly isrChanges: IsrChanges; readonly resignations: Resignations } {
+): PartitionDeps & {
+  readonly isrChanges: IsrChanges
+  readonly resignations: Resignations
+  readonly epochRaises: EpochRaises
+} {
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
   const { quorum, logs, clock, logger, onFailure, createReplicator } = deps
   return {
@@ -245,6 +257,8 @@ function replicaDeps(
     clock,
     logger,
     onFailure,
+    epochId: options.epochId,
+    isOtherHistory: options.isOtherHistory ?? false,
     controllerContact,
     flushes: new FlushScheduler(logs, clock),
     ticks: new ReplicaTicks(clock, Math.max(1, Math.min(lagMs / ticksPerLag, isrRetryMs))),
@@ -253,6 +267,7 @@ function replicaDeps(
     replicator: createReplicator?.(findReplica) ?? noReplicator,
     replication: { lagMs, isrRetryMs },
     resignations: new Resignations(recoveryDeps(options, deps)),
+    epochRaises: new EpochRaises(recoveryDeps(options, deps)),
     resolveConflict: new LogConflicts(recoveryDeps(options, deps)).resolve,
   }
 }
@@ -298,12 +313,13 @@ function groupCoordinator(
   { quorum, logs, clock, logger }: BrokerDeps,
   replicas: LocalReplicas,
   joins: TransactionJoins,
+  leadership: LeadershipChecks,
 ): GroupCoordinatorService {
   const core = { protocol: consumerProtocol, matchTopics: createMatchTopics(() => clock.monotonic()) }
   const find: FindPartition = (topicPartition) => replicas.get(topicPartition)
   return new GroupCoordinatorService(
     groups,
-    { logs, clock, logger, find, joins, makeShard: () => createShard(core) },
+    { logs, clock, logger, find, joins, leadership, makeShard: () => createShard(core) },
     quorum.image,
   )
 }
@@ -345,7 +361,7 @@ class ProducerExpiry {
     })
   }
 
-  stop(): void {
+  close(): void {
     this.#timer.cancel()
   }
 }

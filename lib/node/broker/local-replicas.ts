@@ -24,6 +24,7 @@ import type { ClusterView } from '../replication/state.ts'
 import { type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LogConfig } from './log-config.ts'
 import { Partition, type PartitionDeps, type ReplicaChoice } from './partition.ts'
+import { type QuarantinedLog, quarantinedLogs } from './recovery/quarantined-logs.ts'
 
 /** The options and dependencies of `LocalReplicas`. */
 export interface LocalReplicasOptions {
@@ -92,6 +93,13 @@ export class LocalReplicas {
       fields,
       'keeping quarantined logs that the metadata does not assign to this node: see "samsa storage quarantine list"',
     )
+  }
+
+  /** See `LogInspection.quarantined`. */
+  async quarantined(): Promise<readonly QuarantinedLog[]> {
+    const disposing = new Set(this.#deletions.keys())
+    const logs = await quarantinedLogs(this.#options.logs, this.#options.nodeId, this.#image)
+    return logs.filter((log) => log.endOffset > log.startOffset && !disposing.has(partitionKey(log.topicPartition)))
   }
 
   /** Resolves when no log is being opened or deleted. */

@@ -3,6 +3,7 @@ import type { ErrorName } from '../../common/errors.ts'
 import type { Offset, TopicPartition } from '../../common/ids.ts'
 import { type LogFault, type LogSegment, type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LocalReplicas } from './local-replicas.ts'
+import type { QuarantinedLog } from './recovery/quarantined-logs.ts'
 
 /** A range of batches from a log, together with the state of the log. */
 export interface LogView {
@@ -36,11 +37,14 @@ export interface LogInspection {
   verify(
     topicPartition: TopicPartition,
   ): Promise<{ readonly bytes: number; readonly faults: readonly LogFault[] } | InspectionFailure>
+  /** Lists the quarantined logs that have records. Throws StorageError. */
+  quarantined(): Promise<readonly QuarantinedLog[]>
 }
 
 /** Inspects the logs of this node. */
 export function inspectLogs(replicas: LocalReplicas, logs: LogStore): LogInspection {
   return {
+    quarantined: () => replicas.quarantined(),
     async read(topicPartition, from, maxBytes) {
       const partition = replicas.find(topicPartition, 'anyReplica')
       if (typeof partition === 'string') return { error: partition, message: null }

@@ -29,6 +29,7 @@ export interface PartitionDeps extends ReplicaDeps {
   readonly logger: Logger
   readonly highWatermarks: HighWatermarkCheckpoint
   readonly resignations: Pick<Resignations, 'add'>
+  readonly epochRaises: { add(partition: Partition): void }
   readonly controllerContact: ControllerContact
   readonly replication: Omit<ReplicationOptions, 'minInSyncReplicas' | 'flushMessages' | 'isCompacted'>
 }
@@ -40,6 +41,8 @@ export interface ControllerContact {
    * partitions that this node leads may then have new leaders elsewhere.
    */
   readonly isLost: boolean
+  /** Whether contact is lost, and another replica of the partition may have been elected since. */
+  mayBeReplaced(partition: Partition): boolean
 }
 
 /** The replicas that may serve a client: the leader only, or followers too (KIP-392). */
@@ -107,7 +110,8 @@ export class Partition implements ReplicaOwner {
     if ((!isLeader && !this.#isChosen(choice)) || this.#state === 'opening') return 'NOT_LEADER_OR_FOLLOWER'
     if (this.#state === 'offline') return 'KAFKA_STORAGE_ERROR'
     if (need === 'now') return 'NONE'
-    if (this.#deps.controllerContact.isLost && this.#hasOtherCandidates) return 'NOT_LEADER_OR_FOLLOWER'
+    const { controllerContact } = this.#deps
+    if (controllerContact.isLost && controllerContact.mayBeReplaced(this)) return 'NOT_LEADER_OR_FOLLOWER'
     return need === 'acksAll' && isLeader && isUnderMinIsr(replica.state, replica.state.role)
       ? 'NOT_ENOUGH_REPLICAS'
       : 'NONE'
@@ -121,19 +125,12 @@ export class Partition implements ReplicaOwner {
     return role === undefined && this.#image?.leader === this.#deps.nodeId
   }
 
-  /** Whether another replica could be elected, which this node would not learn while it has lost contact. */
-  get #hasOtherCandidates(): boolean {
-    if (this.#image === undefined) return false
-    const { isr, elr } = this.#image
-    return [...isr, ...elr].some((replica) => replica !== this.#deps.nodeId)
-  }
-
   /**
    * Redirects waiting clients after losing contact with the active controller, if another replica may now be the
    * leader.
    */
   contactLost(): void {
-    if (!this.#deps.controllerContact.isLost || !this.#hasOtherCandidates) return
+    if (!this.#deps.controllerContact.mayBeReplaced(this)) return
     const writeWaits = [...(this.#writeWaits ?? [])]
     this.#writeWaits?.clear()
     for (const done of writeWaits) done('NOT_LEADER_OR_FOLLOWER')
@@ -243,6 +240,7 @@ export class Partition implements ReplicaOwner {
     this.#state = 'online'
     if (this.#image !== undefined && this.#cluster !== undefined)
       this.#replica.applyAssignment(this.#image, this.#cluster)
+    if (this.#replica.state.isAhead) this.#deps.epochRaises.add(this)
     this.#callWhenOpened()
   }
 

@@ -1,26 +1,32 @@
 /** AllocateProducerIds: allocates blocks of producer ids to brokers. */
 import type { MetadataImage } from '../metadata/image.ts'
 import { registeredBroker } from './brokers.ts'
-import type { Decision } from './decision.ts'
+import type { Decision, DecisionInputs } from './decision.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
 
 /** Size of a block, as in Kafka. */
 const producerIdBlock = 1000
 
 /**
- * In each epoch of the metadata quorum, producer ids start at a multiple of this number. A voter that was rolled back
- * to a disk snapshot can make the quorum lose its latest allocations, and the batches of a producer with a reused id
- * could be discarded as duplicates.
+ * A restore makes the quorum forget its latest allocations and epochs, and the batches of a producer with a reused id
+ * could be discarded as duplicates. Every restore is followed by an election, so after the first epoch, a block starts
+ * at the number of microseconds since 2026. The epoch is a second lower bound, in case the clock is wrong.
  */
+const firstTimestamp = 1_767_225_600_000
 const producerIdsPerEpoch = 1_000_000
+/** A later time is an error of the clock, and would use up the ids that a number can represent. */
+const maxMillis = 2 ** 42
 
 /** Allocates a block of producer ids. Throws ApiError BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH. */
 export function allocateProducerIds(
   image: MetadataImage,
   { brokerId, brokerEpoch }: Extract<DecidedRequest, { kind: 'allocateProducerIds' }>,
+  { now = 0 }: DecisionInputs,
 ): Decision<ControllerResponses['allocateProducerIds']> {
   registeredBroker(image, brokerId, brokerEpoch)
-  const first = Math.max(image.nextProducerId, (image.epoch - 1) * producerIdsPerEpoch)
+  const millis = Math.floor(now - firstTimestamp)
+  const byTime = image.epoch > 1 && millis < maxMillis ? millis * producerIdBlock : 0
+  const first = Math.max(image.nextProducerId, (image.epoch - 1) * producerIdsPerEpoch, byTime)
   return {
     records: [{ type: 'producerIds', brokerId, nextProducerId: first + producerIdBlock }],
     atomic: true,

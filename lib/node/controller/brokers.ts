@@ -10,7 +10,7 @@ import type { BrokerImage, MetadataImage } from '../metadata/image.ts'
 import type { FencingReason, MetadataRecord } from '../metadata/records.ts'
 import { cordonConfig, isCordoned } from './broker-state.ts'
 import { type Decision, type DecisionInputs, maxAtomicRecords } from './decision.ts'
-import { leaderAndIsrUpdates } from './leader-isr-updates.ts'
+import { leaderAndIsrUpdates, returnedReplicas } from './leader-isr-updates.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
 
 type Registration = Extract<DecidedRequest, { kind: 'registerBroker' }>
@@ -37,7 +37,7 @@ export function registeredBroker(image: MetadataImage, brokerId: NodeId, brokerE
  */
 export function registerBroker(
   image: MetadataImage,
-  { kind: _, keptLogs, isOutdated, ...registration }: Registration,
+  { kind: _, keptLogs, isOutdated, returned = [], ...registration }: Registration,
   { session, config }: DecisionInputs,
 ): Decision<ControllerResponses['registerBroker']> {
   const { brokerId, incarnationId, directoryId } = registration
@@ -62,6 +62,7 @@ export function registerBroker(
   const cause = { reason, because: brokerId } as const
   const records: MetadataRecord[] = [
     ...leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause, isLost }),
+    ...returnedReplicas(image, config, brokerId, returned),
     {
       type: 'registerBroker',
       ...registration,

@@ -1,5 +1,6 @@
 /** The inputs and results of decisions. A decision takes effect only when its records are committed and replayed. */
 import { ApiError, type ErrorName } from '../../common/errors.ts'
+import type { Timestamp } from '../../common/ids.ts'
 import type { Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage } from '../metadata/image.ts'
@@ -18,6 +19,8 @@ export interface DecisionInputs {
   readonly session: (broker: BrokerImage) => SessionState
   /** The log reports that replicas have sent. */
   readonly reportsOf: ReportsOf
+  /** The wall-clock time. The default is 0. */
+  readonly now?: Timestamp
 }
 
 /** The records to commit, and the response to send once they are committed. */

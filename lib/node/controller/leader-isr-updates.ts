@@ -1,5 +1,5 @@
 /** Updates leaders and ISRs when the state of a broker changes, like Kafka's generateLeaderAndIsrUpdates. */
-import type { NodeId } from '../../common/ids.ts'
+import { type NodeId, partitionKey, type TopicPartition } from '../../common/ids.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { PartitionChangeRecord } from '../metadata/records.ts'
@@ -32,6 +32,27 @@ export function* leaderAndIsrUpdates({
   const { id } = changed
   const target: PartitionTarget = isLost === undefined ? {} : { lost: { id, ...isLost } }
   yield* changes(image, leaderRules(image, config, changed), ({ replicas }) => replicas.includes(id), target, cause)
+}
+
+/**
+ * Yields the changes that make a broker electable again for the partitions of which it has the only replica, after
+ * their data directory has returned. Partitions that another directory has led meanwhile are left alone.
+ */
+export function* returnedReplicas(
+  image: MetadataImage,
+  config: BrokerConfig,
+  id: NodeId,
+  returned: readonly TopicPartition[],
+): Generator<PartitionChangeRecord> {
+  const rules = leaderRules(image, config, { id, state: 'fenced' })
+  for (const { topicId, partition: index } of new Map(returned.map((one) => [partitionKey(one), one])).values()) {
+    const topic = image.topicsById.get(topicId)
+    const partition = topic?.partitions[index]
+    if (topic === undefined || partition?.replicas.join() !== String(id)) continue
+    if (partition.isr.length + partition.elr.length + partition.lastKnownElr.length > 0) continue
+    const unchanged = partitionChange(rules, topic, partition, {}, { reason: 'brokerRegistered', because: id })
+    yield rules.hasElr ? { ...unchanged, lastKnownElr: [id] } : { ...unchanged, isr: [id] }
+  }
 }
 
 /** Yields the leader and ISR updates that the previous controller did not finish. */

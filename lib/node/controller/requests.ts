@@ -220,6 +220,8 @@ const decidedApis = {
        * True if the broker last registered from another copy of the directory, so any number of records may be missing.
        */
       isOutdated: [7, optional(bool)],
+      /** The partitions with a single replica that have had no leader since this directory was last registered. */
+      returned: [8, optional(boxedList(message({ topicId: [1, text], partition: [2, sint32] })))],
     },
     { brokerEpoch: [1, brokerEpoch] },
   ),

@@ -181,7 +181,7 @@ const recordTypes = {
   /**
    * A partition has changed. Undefined fields keep their value. Each record increments the partition epoch. It also
    * increments the leader epoch if `leader` is set, even to the same broker. An entry has at most one such record per
-   * partition.
+   * partition, except for records that only raise the leader epoch.
    */
   partitionChange: [
     7,

@@ -177,6 +177,7 @@ export class ActiveController {
       random,
       session: (broker) => this.#sessions.state(broker),
       reportsOf: this.#comparisons.reportsOf,
+      now: this.#deps.clock.now(),
     })
     if (entries.length > 0) {
       this.#versions.require(records, state.image)

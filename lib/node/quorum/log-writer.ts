@@ -5,6 +5,7 @@ import type { Logger } from '../../common/deps.ts'
 import type { Raft, Ready, Write } from '../../../raft/raft.ts'
 import type { MetadataSnapshot, MetadataStore, MetadataWrite, QuorumState } from '../../../storage/types.ts'
 import type { EntryCache } from './entry-cache.ts'
+import type { LogLineage } from './lineage.ts'
 import { epochOfEntry } from './raft-sender.ts'
 import { tickMs } from './replica-options.ts'
 
@@ -16,6 +17,7 @@ export interface LogWriterDeps {
   readonly raft: Raft
   readonly store: MetadataStore
   readonly cache: EntryCache
+  readonly lineage: LogLineage
   readonly logger: Logger
   readonly isDiskFull: () => boolean
   /** The time after which a write is considered stalled. */
@@ -138,7 +140,8 @@ export class LogWriter {
     } else if (isChanged) {
       this.#quorumState = { ...this.#quorumState, recovering }
     }
-    return { quorumState: isChanged ? this.#quorumState : undefined, truncateTo, append: entries }
+    const quorumState = isChanged ? this.#quorumState : undefined
+    return { quorumState, truncateTo, append: entries, lineage: this.#deps.lineage.stored }
   }
 
   /**

@@ -14,7 +14,10 @@ import { voterAddressProblem } from './voter-address.ts'
 import { VoterJoin, type VotingHistory } from './voter-join.ts'
 
 /** The identity and settings of the node. */
-export interface OpenOptions extends Pick<ReplicaOptions, 'self' | 'clusterId' | 'initialVoters' | 'bootstrap'> {
+export interface OpenOptions extends Pick<
+  ReplicaOptions,
+  'self' | 'clusterId' | 'epochId' | 'initialVoters' | 'bootstrap'
+> {
   /** Whether the node may vote, which requires "controller" in process.roles. */
   readonly isController: boolean
   readonly config: BrokerConfig
@@ -36,6 +39,7 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
     {
       self,
       clusterId,
+      epochId: options.epochId,
       initialVoters,
       bootstrap,
       times: {
@@ -66,12 +70,11 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
 
 /**
  * Whether the controller joins the voter set automatically. Unless this is configured explicitly, it joins if it is one
- * of several listed voters but was not an initial voter. An initial voter that is no longer in the set was removed by
- * an operator.
+ * of several listed voters.
  */
-function joinsVoters({ self, config, initialVoters }: OpenOptions): boolean {
+function joinsVoters({ self, config }: OpenOptions): boolean {
   const key = 'controller.quorum.auto.join.enable'
   const listed = parseVoters(config['controller.quorum.voters'])
   if (config[explicit].has(key) || listed.problem !== undefined || listed.voters.length < 2) return config[key]
-  return initialVoters.length === 0 && listed.voters.some(({ id }) => id === self.id)
+  return listed.voters.some(({ id }) => id === self.id)
 }

@@ -481,6 +481,7 @@ function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest): boolea
     case 'reportLogs':
     case 'challengeLeader':
     case 'resignReplicas':
+    case 'raiseLeaderEpochs':
       return request.brokerId === nodeId
     case 'fenceBroker':
     case 'balanceLeaders':

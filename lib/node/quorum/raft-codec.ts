@@ -3,6 +3,7 @@
  * offsets and epochs increase, and attachments have the declared length.
  */
 import { unreachable } from '../../common/assert.ts'
+import { type EpochId, unknownEpochId } from '../../common/epoch-ids.ts'
 import type { DirectoryId, Epoch, NodeId, Offset } from '../../common/ids.ts'
 import {
   bool,
@@ -25,6 +26,7 @@ import type { Payload } from '../rpc/types.ts'
 import type { EpochStart, Position } from '../../../raft/epochs.ts'
 import type { Destination, FetchResult, FetchSnapshotResult, Message, SnapshotId } from '../../../raft/messages.ts'
 import type { ReplicaKey, Voter, VoterSetEntry } from '../../../raft/replica.ts'
+import type { LineageEpoch } from '../../../storage/types.ts'
 
 /** The bytes attached to a message: entries, or one chunk of a snapshot whose full size is `totalBytes`. */
 export type Attachment =
@@ -32,8 +34,18 @@ export type Attachment =
   | { readonly kind: 'entries'; readonly bytes: readonly Uint8Array[] }
   | { readonly kind: 'chunk'; readonly bytes: Uint8Array; readonly totalBytes: number }
 
+/** The epoch ids that accompany a message. Earlier releases neither send nor read them. */
+export interface EpochIds {
+  /** In a fetch request, the id of the epoch of its position. */
+  readonly positionId: EpochId
+  /** In a response, the leader's lineage, or the part of it that has the attached entries. */
+  readonly lineage: readonly LineageEpoch[]
+}
+
+const noEpochIds: EpochIds = { positionId: unknownEpochId, lineage: [] }
+
 /** A decoded message. */
-export interface ReceivedMessage {
+export interface ReceivedMessage extends EpochIds {
   readonly to: Destination
   readonly message: Message
   readonly attached: Attachment
@@ -139,6 +151,8 @@ const raftMessage = message({
   toDirectoryId: [2, name],
   /** The sender's epoch. */
   epoch: [3, epoch],
+  positionId: [4, uint64],
+  lineage: [5, list(message({ epoch: [1, epoch], startOffset: [2, offset], id: [3, uint64] }))],
   body,
 })
 
@@ -150,8 +164,9 @@ type FetchResultFields = Extract<Body, { type: 'fetchResponse' }>['result']
 type SnapshotResultFields = Extract<Body, { type: 'fetchSnapshotResponse' }>['result']
 
 /** Encodes a message. Entries are small and numerous, so they are copied into a single attachment. */
-export function encodeMessage(to: Destination, sent: Message, attached: Attachment): Payload {
+export function encodeMessage(to: Destination, sent: Message, attached: Attachment, ids = noEpochIds): Payload {
   const header = raftCodec.encode({
+    ...ids,
     toId: to.id,
     toDirectoryId: to.directoryId ?? '',
     epoch: sent.epoch,
@@ -197,7 +212,7 @@ function snapshotResultFields(result: FetchSnapshotResult, attached: Attachment)
 
 /** Decodes a message. Throws MalformedMessageError. */
 export function decodeMessage({ header, attachments }: Payload): ReceivedMessage {
-  const { toId, toDirectoryId, epoch: current, body: received } = raftCodec.decode(header)
+  const { toId, toDirectoryId, epoch: current, body: received, ...ids } = raftCodec.decode(header)
   check(attachments.length <= 1, 'more than one attachment')
   const bytes = attachments[0] ?? new Uint8Array()
   const to = { id: toId, directoryId: toDirectoryId === '' ? undefined : toDirectoryId }
@@ -205,6 +220,7 @@ export function decodeMessage({ header, attachments }: Payload): ReceivedMessage
     const { result } = received
     const pieces = splitEntries(bytes, result.lengths)
     return {
+      ...ids,
       to,
       message: { ...received, epoch: current, result: entriesOf(current, received.position, result) },
       attached: { kind: 'entries', bytes: pieces },
@@ -215,11 +231,16 @@ export function decodeMessage({ header, attachments }: Payload): ReceivedMessage
     const end = received.bytePosition + bytes.length
     check(bytes.length > 0 && end <= totalBytes, `bytes up to ${end} of a snapshot of ${totalBytes}`)
     const result = { kind: 'chunk', voterSet: voters, sizeBytes: bytes.length, last: end === totalBytes } as const
-    return { to, message: { ...received, epoch: current, result }, attached: { kind: 'chunk', bytes, totalBytes } }
+    return {
+      ...ids,
+      to,
+      message: { ...received, epoch: current, result },
+      attached: { kind: 'chunk', bytes, totalBytes },
+    }
   }
   check(bytes.length === 0, 'unexpected attachment')
   // The two results that need attachments are handled above.
-  return { to, message: { ...received, epoch: current } as Message, attached: noAttachment }
+  return { ...ids, to, message: { ...received, epoch: current } as Message, attached: noAttachment }
 }
 
 function entriesOf(

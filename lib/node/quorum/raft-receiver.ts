@@ -2,6 +2,7 @@
  * Receives Raft messages: decodes and validates them before the core handles them, caches fetched entries, and
  * downloads snapshots.
  */
+import { isOtherHistory } from '../../common/epoch-ids.ts'
 import type { Uuid } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -11,16 +12,18 @@ import type { Payload, PeerIdentity } from '../rpc/types.ts'
 import {
   deliveryError,
   type Entries,
+  type Envelope,
   type FetchResponse,
   type FetchSnapshotResponse,
   type Message,
 } from '../../../raft/messages.ts'
 import type { Raft } from '../../../raft/raft.ts'
 import type { ReplicaKey, Voter } from '../../../raft/replica.ts'
-import type { MetadataSnapshot } from '../../../storage/types.ts'
+import type { LineageEpoch, MetadataSnapshot } from '../../../storage/types.ts'
 import type { EntryCache } from './entry-cache.ts'
 import { epochOfEntry } from './raft-sender.ts'
-import { type Attachment, decodeMessage } from './raft-codec.ts'
+import type { LogLineage } from './lineage.ts'
+import { decodeMessage, type ReceivedMessage } from './raft-codec.ts'
 import { decodeSnapshot, type Pause } from './snapshot-codec.ts'
 import { SnapshotDownload } from './snapshot-download.ts'
 
@@ -35,16 +38,31 @@ export interface DownloadedSnapshot {
   readonly image: MetadataImage
 }
 
+/** A message for the core, with the data that only the driver needs. */
+export interface Delivery {
+  readonly from: ReplicaKey
+  readonly message: Message
+  /** See `EpochIds.lineage`. */
+  readonly lineage: readonly LineageEpoch[]
+  readonly downloaded?: DownloadedSnapshot
+}
+
+type ChunkDelivery = Delivery & { readonly message: FetchSnapshotResponse }
+
 /** Dependencies of the Raft receiver. */
 export interface RaftReceiverDeps {
   readonly raft: Raft
   readonly self: Voter
   readonly clusterId: Uuid
   readonly cache: EntryCache
+  readonly lineage: LogLineage
   readonly logger: Logger
   readonly pause: Pause
   /** Passes a message to the core, which may install the downloaded snapshot. */
-  readonly step: (from: ReplicaKey, message: Message, downloaded?: DownloadedSnapshot) => void
+  readonly step: (delivery: Delivery) => void
+  readonly send: (envelope: Envelope) => void
+  /** Called when the log of `leader` belongs to another history. */
+  readonly onFork: (leader: Voter) => void
   readonly onFailure: (error: unknown) => void
 }
 
@@ -66,16 +84,39 @@ export class RaftReceiver {
   receive(peer: PeerIdentity, payload: Payload): void {
     const from = { id: peer.nodeId, directoryId: peer.directoryId }
     try {
-      const { to, message, attached } = decodeMessage(payload)
+      const received = decodeMessage(payload)
+      const { to, message } = received
       const { clusterId, self } = this.#deps
       if (deliveryError(clusterId, self, { clusterId, to }) !== undefined)
         return this.#logDropped(from, `the message is addressed to replica ${to.id}@${to.directoryId ?? '?'}`)
+      if (this.#handleOtherHistory(from, received)) return
       const contradiction = this.#contradiction(message)
       if (contradiction !== undefined) return this.#logDropped(from, contradiction)
-      this.#receive(from, message, attached)
+      this.#receive(from, received)
     } catch (error) {
       this.#logDropped(from, error instanceof MalformedMessageError ? error.message : `unexpected ${String(error)}`)
     }
+  }
+
+  /**
+   * Keeps messages between two histories from the core, which compares logs only by epoch and offset. Returns true if
+   * the message was such a message.
+   */
+  #handleOtherHistory(from: ReplicaKey, { message, positionId, lineage: ofLeader }: ReceivedMessage): boolean {
+    const { raft, self, lineage, send, onFork } = this.#deps
+    if (message.type === 'fetchRequest' && raft.role.kind === 'leader' && message.epoch === raft.epoch) {
+      const { epoch, position } = message
+      if (!isOtherHistory(lineage.epochs, position.epoch, positionId)) return false
+      const result = { kind: 'diverging', epoch: 0, endOffset: 0 } as const
+      send({ to: from, message: { type: 'fetchResponse', epoch, leader: self, position, result } })
+      return true
+    }
+    if (message.type !== 'fetchResponse' || message.epoch < raft.epoch || message.leader?.id !== from.id) return false
+    const { offset, epoch } = raft.log.position
+    const isCurrent = message.position.offset === offset && message.position.epoch === epoch
+    if (!isCurrent || !lineage.isForked(ofLeader, message.result)) return false
+    onFork(message.leader)
+    return true
   }
 
   #logDropped({ id, directoryId }: ReplicaKey, reason: string): void {
@@ -112,13 +153,13 @@ export class RaftReceiver {
     return undefined
   }
 
-  #receive(from: ReplicaKey, message: Message, attached: Attachment): void {
+  #receive(from: ReplicaKey, { message, attached, lineage }: ReceivedMessage): void {
     if (message.type === 'fetchResponse' && message.result.kind === 'entries' && attached.kind === 'entries') {
       this.#cacheEntries(message, message.result.entries, attached.bytes)
     }
     if (message.type === 'fetchSnapshotResponse' && attached.kind === 'chunk')
-      this.#addChunk(from, message, attached.bytes, attached.totalBytes)
-    else this.#deps.step(from, message)
+      this.#addChunk({ from, message, lineage }, attached.bytes, attached.totalBytes)
+    else this.#deps.step({ from, message, lineage })
   }
 
   /** Caches fetched entries that extend this log. The core ignores all other entries. */
@@ -131,7 +172,8 @@ export class RaftReceiver {
     })
   }
 
-  #addChunk(from: ReplicaKey, message: FetchSnapshotResponse, chunk: Uint8Array, totalBytes: number): void {
+  #addChunk(delivery: ChunkDelivery, chunk: Uint8Array, totalBytes: number): void {
+    const { from, message } = delivery
     const { raft, step, onFailure } = this.#deps
     const { snapshot: id, bytePosition, result } = message
     const expected = raft.role.kind === 'follower' ? raft.role.download : undefined
@@ -148,17 +190,18 @@ export class RaftReceiver {
         from,
         `its snapshot chunk at ${bytePosition} of ${totalBytes} bytes is out of order or too large`,
       )
-      return step(from, { ...message, result: { kind: 'notFound' } })
+      return step({ ...delivery, message: { ...message, result: { kind: 'notFound' } } })
     }
-    if (!result.last) return step(from, message)
+    if (!result.last) return step(delivery)
     this.#isDecoding = true
     const bytes = this.#download.whole()
     this.#download = undefined
-    this.#decode(from, message, bytes).then(() => void (this.#isDecoding = false), onFailure)
+    this.#decode(delivery, bytes).then(() => void (this.#isDecoding = false), onFailure)
   }
 
   /** Decodes the whole snapshot before the core may install it. */
-  async #decode(from: ReplicaKey, message: FetchSnapshotResponse, bytes: Uint8Array): Promise<void> {
+  async #decode(delivery: ChunkDelivery, bytes: Uint8Array): Promise<void> {
+    const { from, message } = delivery
     const { pause, step } = this.#deps
     const { endOffset, epoch } = message.snapshot
     let image: MetadataImage
@@ -167,8 +210,8 @@ export class RaftReceiver {
     } catch (error) {
       if (!(error instanceof UnknownFormatError)) throw error
       this.#logDropped(from, error.message)
-      return step(from, { ...message, result: { kind: 'notFound' } })
+      return step({ ...delivery, message: { ...message, result: { kind: 'notFound' } } })
     }
-    step(from, message, { snapshot: { endOffset, epoch, bytes }, image })
+    step({ ...delivery, downloaded: { snapshot: { endOffset, epoch, bytes }, image } })
   }
 }

@@ -1,4 +1,5 @@
 /** Sends Raft messages: finds the receiver's address, and attaches entries and snapshots from memory or the store. */
+import { idOfEpoch, unknownEpochId } from '../../common/epoch-ids.ts'
 import type { Epoch, Offset } from '../../common/ids.ts'
 import type { Peers } from '../rpc/types.ts'
 import type { EpochStart } from '../../../raft/epochs.ts'
@@ -14,7 +15,8 @@ import {
 import type { Raft } from '../../../raft/raft.ts'
 import type { MetadataStore } from '../../../storage/types.ts'
 import type { EntryCache } from './entry-cache.ts'
-import { type Attachment, encodeMessage, noAttachment } from './raft-codec.ts'
+import type { LogLineage } from './lineage.ts'
+import { type Attachment, encodeMessage, type EpochIds, noAttachment } from './raft-codec.ts'
 import { bootstrapIndex } from './replica-options.ts'
 import type { Snapshots } from './snapshots.ts'
 
@@ -24,6 +26,7 @@ export interface RaftSenderDeps {
   readonly peers: Peers
   readonly store: MetadataStore
   readonly cache: EntryCache
+  readonly lineage: LogLineage
   readonly snapshots: Snapshots
   readonly bootstrap: readonly string[]
   readonly maxFetchBytes: number
@@ -54,7 +57,18 @@ export class RaftSender {
   }
 
   #post(to: Destination, message: Message, attached: Attachment): void {
-    this.#deps.peers.send({ nodeId: to.id, address: this.#address(to) }, 'raft', encodeMessage(to, message, attached))
+    const payload = encodeMessage(to, message, attached, this.#epochIds(message))
+    this.#deps.peers.send({ nodeId: to.id, address: this.#address(to) }, 'raft', payload)
+  }
+
+  #epochIds(message: Message): EpochIds | undefined {
+    const { epochs } = this.#deps.lineage
+    if (message.type === 'fetchRequest') return { positionId: idOfEpoch(epochs, message.position.epoch), lineage: [] }
+    if (message.type !== 'fetchResponse' && message.type !== 'fetchSnapshotResponse') return undefined
+    const { result } = message
+    if (result.kind === 'notLeader' || result.kind === 'notFound') return undefined
+    const first = result.kind === 'entries' ? (result.entries.epochs[0]?.epoch ?? Infinity) : 0
+    return { positionId: unknownEpochId, lineage: epochs.filter(({ epoch }) => epoch >= first) }
   }
 
   /** Returns the address to connect to. An observer has none, because it connects to this node instead. */

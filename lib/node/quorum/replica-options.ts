@@ -1,4 +1,5 @@
 /** Options of a replica of the metadata log, and their conversion from milliseconds to the ticks of raft/options.ts. */
+import type { EpochId } from '../../common/epoch-ids.ts'
 import type { Millis, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { Peers } from '../rpc/types.ts'
@@ -43,6 +44,8 @@ export interface ReplicaOptions {
   /** This replica. `address` is its peer listener address, or empty if it has none. */
   readonly self: Voter
   readonly clusterId: Uuid
+  /** The id of the epochs that this process leads. */
+  readonly epochId: EpochId
   /**
    * The voters that the directory was formatted with, which apply until the log has a voter set. Empty if the node
    * joins an existing cluster.
@@ -74,6 +77,8 @@ export interface ReplicaDeps {
   readonly logger: Logger
   /** Whether the disk is full, in which case writes are considered stalled sooner. */
   readonly isDiskFull?: () => boolean
+  /** Called once when the replica has stopped, because the log of `leader` belongs to another history. */
+  readonly onFork: (leader: Voter) => void
   /** Called once when the replica has failed and stopped. */
   readonly onFailure: (error: Error) => void
 }

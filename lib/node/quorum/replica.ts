@@ -5,20 +5,21 @@
  */
 import { pause } from './pause.ts'
 import { assert } from '../../common/assert.ts'
+import type { EpochId } from '../../common/epoch-ids.ts'
 import type { Epoch, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload, PeerIdentity } from '../rpc/types.ts'
 import type { VoterChangeResult } from '../../../raft/membership.ts'
-import type { Message } from '../../../raft/messages.ts'
 import { Raft, type RaftStatus } from '../../../raft/raft.ts'
 import type { ReplicaKey, Voter } from '../../../raft/replica.ts'
 import { EntryCache } from './entry-cache.ts'
 import { readHistory } from './history.ts'
+import { LogLineage } from './lineage.ts'
 import { LogWriter } from './log-writer.ts'
 import { MetadataLoader } from './metadata-loader.ts'
 import { type LogView, PendingCommits } from './pending-commits.ts'
-import { type DownloadedSnapshot, RaftReceiver } from './raft-receiver.ts'
+import { type Delivery, RaftReceiver } from './raft-receiver.ts'
 import { RaftSender } from './raft-sender.ts'
 import { encodeRecords } from './record-codec.ts'
 import { defaultReplicaTimes, raftOptions, type ReplicaOptions, type ReplicaDeps, tickMs } from './replica-options.ts'
@@ -54,10 +55,12 @@ export async function openReplica(options: ReplicaOptions, deps: ReplicaDeps): P
 class Replica implements MetadataReplica {
   readonly tickMs = tickMs
   readonly #self: Voter
+  readonly #epochId: EpochId
   readonly #deps: ReplicaDeps
   readonly #checksInvariants: boolean
   readonly #raft: Raft
   readonly #cache: EntryCache
+  readonly #lineage: LogLineage
   readonly #loader: MetadataLoader
   readonly #snapshots: Snapshots
   readonly #sender: RaftSender
@@ -81,8 +84,11 @@ class Replica implements MetadataReplica {
     const bootstrap = options.bootstrap.filter((address) => address !== self.address)
     const raft = new Raft(self, raftOptions(times, bootstrap.length), restored, random)
     const cache = new EntryCache(options.cacheBytes ?? defaultCacheBytes)
+    const lineage = new LogLineage(raft.log, store)
     const onFailure = (error: unknown): void => this.#fail(error)
     this.#self = self
+    this.#epochId = options.epochId
+    this.#lineage = lineage
     this.#deps = deps
     this.#checksInvariants = options.checksInvariants ?? false
     this.#raft = raft
@@ -93,6 +99,7 @@ class Replica implements MetadataReplica {
         raft,
         store,
         cache,
+        lineage,
         logger,
         isDiskFull,
         stallMs: times.stallMs,
@@ -106,10 +113,18 @@ class Replica implements MetadataReplica {
     this.#loader = new MetadataLoader({ store, cache, clock, epochAt, onFailure, onReplayed }, image)
     const snapshots = this.#createSnapshots(options, onFailure)
     this.#snapshots = snapshots
-    this.#sender = new RaftSender({ raft, peers, store, cache, snapshots, bootstrap, maxFetchBytes, onFailure })
-    const step = (from: ReplicaKey, message: Message, snapshot?: DownloadedSnapshot): void =>
-      this.#step(from, message, snapshot)
-    this.#receiver = new RaftReceiver({ raft, self, clusterId, cache, logger, pause: this.#pause, step, onFailure })
+    const shared = { raft, cache, lineage, onFailure }
+    this.#sender = new RaftSender({ ...shared, peers, store, snapshots, bootstrap, maxFetchBytes })
+    this.#receiver = new RaftReceiver({
+      ...shared,
+      self,
+      clusterId,
+      logger,
+      pause: this.#pause,
+      step: (delivery) => this.#step(delivery),
+      send: (envelope) => this.#sender.send(envelope),
+      onFork: (leader) => this.#forked(leader),
+    })
     this.#tickedMs = clock.monotonic()
     // A single voter elects itself immediately.
     if (raft.log.voters.length === 1) this.#do(() => raft.tick())
@@ -263,11 +278,21 @@ class Replica implements MetadataReplica {
     this.#deps.onFailure(error instanceof Error ? error : new Error(String(error)))
   }
 
-  #step(from: ReplicaKey, message: Message, downloaded: DownloadedSnapshot | undefined): void {
+  #forked(leader: Voter): void {
+    this.#state = 'failed'
+    this.#stop('the metadata log belongs to another history')
+    this.#deps.onFork(leader)
+  }
+
+  #step({ from, message, lineage, downloaded }: Delivery): void {
     this.#do(() => {
       const before = this.#raft.log.snapshot
       this.#raft.step(from, message)
-      if (downloaded === undefined || this.#raft.log.snapshot === before) return
+      if (downloaded === undefined || this.#raft.log.snapshot === before) {
+        if (this.#raft.role.kind !== 'leader') this.#lineage.logChanged(lineage)
+        return
+      }
+      this.#lineage.snapshotInstalled(lineage)
       const { snapshot, image } = downloaded
       this.#writer.installed(snapshot)
       this.#loader.install(image)
@@ -370,6 +395,7 @@ class Replica implements MetadataReplica {
     const now = this.#deps.clock.now()
     if (this.#encoded.epoch !== epoch) {
       this.#encoded = { epoch, voterSet: epochStartOffset }
+      this.#lineage.logChanged([{ epoch, id: this.#epochId }])
       const bytes = offset === epochStartOffset ? encodeVoters(voters, now) : encodeRecords([{ type: 'noOp' }], now)
       this.#cache.put(epochStartOffset, { epoch, bytes, replayed: undefined })
     }

@@ -36,6 +36,13 @@ export interface FollowerLog {
   readonly log: GuardedLog
   readonly highWatermark: Offset
   readonly isCompacted: boolean
+  /**
+   * True if the log comes from a history that a restore has ended. Any of its records may have been acknowledged, since
+   * a high watermark is saved only periodically.
+   */
+  readonly isOtherHistory?: boolean
+  /** True unless the follower has seen every leader since the first removed record hand over to a running replica. */
+  readonly mayBeInterrupted?: (from: Offset) => boolean
 }
 
 /** Returns the offset of the first record in an epoch above `epoch`, or the end of the log. */
@@ -47,6 +54,7 @@ export function nextEpochStart({ epochs, logEndOffset }: GuardedLog, epoch: Lead
 export function conflictOf(follower: FollowerLog, result: TruncatingResult): Conflict | undefined {
   const { log, highWatermark, isCompacted } = follower
   const { leader } = result
+  if (follower.isOtherHistory === true) return conflictOfHistories(log, result)
   // The leader has all these records, or has compacted them.
   if (result.kind === 'outOfRange' && result.missedTombstones === true) return undefined
   // A leader that runs an earlier release does not report its gaps, so a conflict cannot be distinguished from
@@ -55,11 +63,22 @@ export function conflictOf(follower: FollowerLog, result: TruncatingResult): Con
   const to = result.kind === 'diverging' ? truncationFor(log, result).to : result.logStartOffset
   const from = Math.max(to, log.logStartOffset)
   if (from >= log.logEndOffset) return undefined
-  const isCommitted = firstMissingOffset(log, result, from) < highWatermark
+  const firstMissing = firstMissingOffset(log, result, from)
+  const isCommitted = firstMissing < highWatermark
   const replaceableIn = leader !== undefined && leader.highWatermark <= from ? leader.partitionEpoch : undefined
   if (isCommitted) return { from, isCommitted, replaceableIn }
   const isSuspect = leader !== undefined && replaceableIn !== undefined && continuesLeader(log, result, leader)
-  return isSuspect ? { from, isCommitted, replaceableIn } : undefined
+  if (isSuspect) return { from, isCommitted, replaceableIn }
+  const isDoubtful = firstMissing < log.logEndOffset && follower.mayBeInterrupted?.(from) === true
+  return isDoubtful ? { from, isCommitted, replaceableIn: undefined } : undefined
+}
+
+function conflictOfHistories(log: GuardedLog, result: TruncatingResult): Conflict | undefined {
+  const from = Math.max(result.kind === 'diverging' ? truncationFor(log, result).to : 0, log.logStartOffset)
+  if (from >= log.logEndOffset) return undefined
+  const { leader } = result
+  const isReplaceable = leader !== undefined && leader.highWatermark <= from
+  return { from, isCommitted: true, replaceableIn: isReplaceable ? leader.partitionEpoch : undefined }
 }
 
 /**

@@ -3,7 +3,9 @@
  * compaction left a gap between two epochs, the earlier epoch ends at its last record, because records that another log
  * has in the gap may never have been committed.
  */
+import { isOtherHistory } from '../../common/epoch-ids.ts'
 import type { LeaderEpoch, Offset } from '../../common/ids.ts'
+import type { FetchPosition } from './fetch-messages.ts'
 import type { EpochEnd, ReplicaLog } from './replica-log.ts'
 
 /** A truncation of a follower's log. `reset` deletes all records; the empty log starts at `to`. */
@@ -21,13 +23,26 @@ export type Comparison =
   /** The end of the leader's largest epoch that is not above the follower's last epoch. */
   | EpochEnd
 
+/** The end of a follower's log. */
+type LogEnd = Pick<FetchPosition, 'fetchOffset' | 'lastFetchedEpoch' | 'lastFetchedEpochId'>
+
+/**
+ * Returns the highest epoch that the leader's log may share with the follower's. An epoch with the same number but
+ * another id is not shared: it was issued both before and after a restore.
+ */
+export function comparableEpoch(log: ReplicaLog, { lastFetchedEpoch, lastFetchedEpochId }: LogEnd): LeaderEpoch {
+  const isOther = isOtherHistory(log.epochs.ids ?? [], lastFetchedEpoch, lastFetchedEpochId)
+  return isOther ? lastFetchedEpoch - 1 : lastFetchedEpoch
+}
+
 /**
  * Compares the leader's log with the log of a follower. The follower's log ends at `fetchOffset`, which is at or above
  * the log start, with a record of `lastFetchedEpoch`, which is -1 if it has no records.
  */
-export function compare(log: ReplicaLog, fetchOffset: Offset, lastFetchedEpoch: LeaderEpoch): Comparison {
+export function compare(log: ReplicaLog, position: LogEnd): Comparison {
+  const { fetchOffset, lastFetchedEpoch } = position
   if (lastFetchedEpoch < 0) return 'agrees'
-  const end = log.epochs.recordsEndFor(lastFetchedEpoch, log.logEndOffset)
+  const end = log.epochs.recordsEndFor(comparableEpoch(log, position), log.logEndOffset)
   if (end === undefined) return 'incomparable'
   return end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset ? 'agrees' : end
 }

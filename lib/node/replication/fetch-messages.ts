@@ -2,6 +2,7 @@
  * The fetch requests and responses between two brokers. They exclude the records, which lib/node/broker reads and
  * writes.
  */
+import type { EpochId, IdentifiedEpoch } from '../../common/epoch-ids.ts'
 import type { BrokerEpoch, LeaderEpoch, Offset, PartitionEpoch } from '../../common/ids.ts'
 
 /** A follower's position in one partition, and the leader's offsets as far as the follower knows them. */
@@ -17,6 +18,8 @@ export interface FetchPosition {
    * (KIP-595).
    */
   readonly lastFetchedEpoch: LeaderEpoch
+  /** The id of `lastFetchedEpoch`, if the follower knows it. */
+  readonly lastFetchedEpochId?: EpochId
   /**
    * The end (exclusive) of the records that the follower acknowledges. They are stored, and also flushed if the configs
    * require it. This is at most `fetchOffset`.
@@ -41,6 +44,8 @@ export interface LeaderLog {
    * been in an ISR with another replica since its process started. Otherwise -1.
    */
   readonly unverifiedEnd: Offset
+  /** True if the follower's last epoch has another id than the leader's epoch with the same number. */
+  readonly isOtherHistory?: boolean | undefined
 }
 
 /** The leader's response for one partition. */
@@ -55,6 +60,8 @@ export type FetchResult =
       readonly endOffset: Offset
       readonly highWatermark: Offset
       readonly logStartOffset: Offset
+      /** The leader's ids from the follower's last epoch on, unless the follower is known to have them. */
+      readonly epochIds?: readonly IdentifiedEpoch[]
     }
   /**
    * The logs diverge. The leader's largest epoch that is not above the follower's last epoch ends here (KIP-320). There
@@ -119,6 +126,7 @@ export interface SessionResponse<Key> {
 export function samePosition(a: FetchPosition, b: FetchPosition): boolean {
   return (
     sameLogEnd(a, b) &&
+    a.lastFetchedEpochId === b.lastFetchedEpochId &&
     a.partitionEpoch === b.partitionEpoch &&
     a.heldEndOffset === b.heldEndOffset &&
     a.heldStartOffset === b.heldStartOffset &&

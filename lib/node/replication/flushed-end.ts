@@ -3,6 +3,7 @@
  * the log as it was when the flush began. If records were truncated and replaced in the meantime, a successful flush
  * does not cover the replacement records (the ABA problem in etcd's asynchronous writes).
  */
+import { assert } from '../../common/assert.ts'
 import type { Offset } from '../../common/ids.ts'
 
 /** The state of a log when a flush begins. */
@@ -39,6 +40,7 @@ export class FlushedEnd {
 
   /** Records that the flush that started at `mark` has finished. */
   flushed(mark: FlushMark): void {
+    assert(mark.truncations <= this.#truncations, 'a flush mark must come from this log')
     const lowest = this.#lowest.find((truncation) => truncation.number > mark.truncations)?.offset ?? Infinity
     this.endOffset = Math.max(this.endOffset, Math.min(mark.endOffset, lowest))
     this.startOffset = Math.max(this.startOffset, Math.min(mark.startOffset, lowest))

@@ -1,4 +1,5 @@
 /** A leader's view of one follower: its offset, the broker epoch that reported it, and when it was last caught up. */
+import { assert } from '../../common/assert.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset, PartitionEpoch } from '../../common/ids.ts'
 import type { FetchPosition } from './fetch-messages.ts'
 
@@ -56,6 +57,7 @@ export function recordFetch(
   endOffset: Offset,
   now: Millis,
 ): void {
+  assert(position.fetchOffset >= 0, 'a follower must fetch at a valid offset')
   const held = Math.min(position.heldEndOffset, position.fetchOffset)
   const { partitionEpoch } = position
   const start = position.heldStartOffset ?? position.logStartOffset

@@ -1,5 +1,6 @@
 /** The follower role: computes the fetch position and applies the leader's responses. */
 import { assert, unreachable } from '../../common/assert.ts'
+import { idOfEpoch, unknownEpochId } from '../../common/epoch-ids.ts'
 import type { Offset } from '../../common/ids.ts'
 import { truncationFor } from './divergence.ts'
 import { sameLogEnd, type FetchResponse, type FetchPosition } from './fetch-messages.ts'
@@ -9,6 +10,7 @@ import { heldEndOffset, raiseHighWatermark, type Assignment, type Effect, type F
  * Starts following a leader. The log is not truncated until the leader has reported where the logs diverge (KIP-101).
  */
 export function becomeFollower(state: State, { leader, leaderEpoch }: Assignment, effects: Effect[]): void {
+  assert(leader >= 0 && leader !== state.self, 'a follower needs another replica as its leader')
   state.role = {
     kind: 'follower',
     leader,
@@ -24,11 +26,14 @@ export function becomeFollower(state: State, { leader, leaderEpoch }: Assignment
 export function fetchPosition(state: State, role: Follower): FetchPosition | undefined {
   if (state.truncating !== undefined || role.refused) return undefined
   const { log, partitionEpoch } = state
+  const lastFetchedEpoch = log.epochs.latest ?? -1
+  const lastFetchedEpochId = idOfEpoch(log.epochs.ids ?? [], lastFetchedEpoch)
   return {
     leaderEpoch: role.leaderEpoch,
     partitionEpoch,
     fetchOffset: log.logEndOffset,
-    lastFetchedEpoch: log.epochs.latest ?? -1,
+    lastFetchedEpoch,
+    ...(lastFetchedEpochId === unknownEpochId ? {} : { lastFetchedEpochId }),
     heldEndOffset: heldEndOffset(state),
     heldStartOffset: state.flushed.startOffset,
     highWatermark: role.leaderHighWatermark,
@@ -105,6 +110,7 @@ function copyAgain(state: State, from: Offset, effects: Effect[]): void {
 export function logTruncated(state: State, effects: Effect[]): void {
   const { log, flushed } = state
   // After a reset, the new log start must also be flushed before the follower acknowledges anything.
+  assert(state.role.kind !== 'leader', 'a leader must never truncate its log')
   const wasReset = state.truncating === 'reset'
   state.truncating = undefined
   flushed.truncatedTo(wasReset ? 0 : log.logEndOffset)

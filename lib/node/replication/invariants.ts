@@ -15,7 +15,7 @@ export function checked(state: State, effects: readonly Effect[]): readonly Effe
   if (highWatermark > held) fail(`high watermark ${highWatermark} is above the end offset of the held records, ${held}`)
   if (log.storedEndOffset > log.logEndOffset)
     fail(`stored end ${log.storedEndOffset} above the log end ${log.logEndOffset}`)
-  if (role.leaderEpoch !== -1 && (log.epochs.latest ?? -1) > role.leaderEpoch)
+  if (role.kind !== 'idle' && (log.epochs.latest ?? -1) > role.leaderEpoch)
     fail(`record of epoch ${log.epochs.latest} in leader epoch ${role.leaderEpoch}`)
   if (role.kind === 'leader') checkLeader(state, role)
   return effects

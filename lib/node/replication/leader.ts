@@ -20,6 +20,7 @@ import { heldEndOffset, raiseHighWatermark, type Assignment, type Effect, type L
  */
 export function becomeLeader(state: State, assignment: Assignment, now: Millis, effects: Effect[]): void {
   const { isr, partitionEpoch, leaderEpoch } = assignment
+  assert((state.log.epochs.latest ?? -1) <= leaderEpoch, 'a leader must not have records of a later epoch')
   const role: Leader = {
     kind: 'leader',
     leaderEpoch,
@@ -44,6 +45,7 @@ export function updateAssignment(
   effects: Effect[],
 ): void {
   const { isr, partitionEpoch } = assignment
+  assert(assignment.leaderEpoch === role.leaderEpoch, 'a new leader epoch needs a new role')
   if (partitionEpoch > role.isr.partitionEpoch) {
     // Back off before retrying a rejected request.
     role.isrChangedAt = role.isr.kind === 'withdrawing' ? now : -Infinity
@@ -211,7 +213,7 @@ function checkPosition(
   const { logStartOffset, logEndOffset, purgedTo } = state.log
   if (fetchOffset < logStartOffset || (lastFetchedEpoch < 0 && fetchOffset > logEndOffset))
     return { kind: 'outOfRange', logStartOffset }
-  const comparison = compare(state.log, fetchOffset, lastFetchedEpoch)
+  const comparison = compare(state.log, position)
   if (comparison === 'agrees') {
     const isCopying = lastFetchedEpoch < 0 || role.followers.get(from)?.emptyInEpoch === brokerEpoch
     // If the follower's log ends before tombstones or markers that compaction has removed here, the follower would keep
@@ -275,6 +277,7 @@ function maybeRaiseLowWatermark({ self, flushed }: State, role: Leader, effects:
 
 function maybeChangeIsr(state: State, role: Leader, now: Millis, effects: Effect[]): void {
   const { isr, partitionEpoch } = role.isr
+  assert(role.isr.kind === 'committed', 'only one ISR change may be pending')
   const { lagMs } = state.options
   const added: IsrMember[] = []
   const removed: NodeId[] = []
@@ -340,6 +343,7 @@ function maybeAdvanceHighWatermark(state: State, role: Leader, now: Millis, effe
     if (counts) offset = Math.min(offset, progress.heldEndOffset)
   }
   for (const id of isr) if (id !== state.self && !role.followers.has(id)) return
+  assert(offset <= state.log.storedEndOffset, 'only records that the leader has stored may be committed')
   raiseHighWatermark(state, offset, effects)
 }
 

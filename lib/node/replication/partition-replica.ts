@@ -96,6 +96,8 @@ export class PartitionReplica {
     state.partitionEpoch = assignment.partitionEpoch
     state.replicas = assignment.replicas
     state.establishedReplicas = assignment.replicas.length - (assignment.addingReplicas?.length ?? 0)
+    const lastEpoch = state.log.epochs.latest ?? -1
+    state.isAhead = state.isAhead ? lastEpoch >= assignment.leaderEpoch : lastEpoch > assignment.leaderEpoch
     const effects: Effect[] = []
     const { role } = state
     const kind = roleIn(state, assignment)
@@ -283,9 +285,9 @@ export class PartitionReplica {
   }
 }
 
-function roleIn({ self, cluster }: State, { leader, replicas }: Assignment): Role['kind'] {
+function roleIn({ self, cluster, isAhead }: State, { leader, replicas }: Assignment): Role['kind'] {
   const { ownBrokerEpoch, brokers } = cluster
-  if (ownBrokerEpoch < 0 || brokers.get(self)?.brokerEpoch !== ownBrokerEpoch) return 'idle'
+  if (isAhead || ownBrokerEpoch < 0 || brokers.get(self)?.brokerEpoch !== ownBrokerEpoch) return 'idle'
   if (leader === self) return 'leader'
   return leader < 0 || !replicas.includes(self) ? 'idle' : 'follower'
 }

@@ -2,6 +2,7 @@
  * The log as the replication core sees it. The core reads it on every call and keeps no copy. Its caller applies each
  * effect to the log before calling the core again, although the change may reach the disk later.
  */
+import type { IdentifiedEpoch } from '../../common/epoch-ids.ts'
 import type { LeaderEpoch, Offset } from '../../common/ids.ts'
 
 /** A leader epoch and the exclusive end of its records. */
@@ -14,6 +15,8 @@ export interface EpochEnd {
 export interface EpochHistory {
   /** Epoch of the last record; undefined in a log without records. */
   readonly latest: LeaderEpoch | undefined
+  /** The ids of the latest epochs, as far as they are known. */
+  readonly ids?: readonly IdentifiedEpoch[]
   /** The largest epoch that is not above `epoch`, with the end of its records; undefined if there is no such epoch. */
   recordsEndFor(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined
 }

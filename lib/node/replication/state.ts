@@ -41,7 +41,7 @@ export interface ClusterView {
   readonly brokers: ReadonlyMap<NodeId, { readonly brokerEpoch: BrokerEpoch; readonly fenced: boolean }>
 }
 
-/** The role of a replica whose partition has no leader, or whose process is not registered in the metadata yet. */
+/** The role of a replica whose partition has no leader, whose process is not registered yet, or that `isAhead`. */
 export interface Idle {
   readonly kind: 'idle'
   readonly leaderEpoch: LeaderEpoch
@@ -108,6 +108,11 @@ export interface State {
    */
   establishedReplicas: number
   cluster: ClusterView
+  /**
+   * True from the discovery that the log has a later leader epoch than the metadata, which was therefore restored from
+   * a backup, until the metadata has passed that epoch. To lead that same epoch would mix two histories under one id.
+   */
+  isAhead: boolean
   /** The truncation effect that the caller has not confirmed yet, if any. */
   truncating: 'truncate' | 'reset' | undefined
   /** The number of resets that are not stored yet. Until they are, a crash may restore the old log. */
@@ -164,6 +169,7 @@ export function initialState(
     replicas: [],
     establishedReplicas: 0,
     cluster: { ownBrokerEpoch: -1, brokers: new Map() },
+    isAhead: false,
     truncating: undefined,
     pendingResets: 0,
   }

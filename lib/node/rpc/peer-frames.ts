@@ -34,6 +34,7 @@ const serviceNumbers: Readonly<Record<PeerService, number>> = {
   replica: 3,
   transaction: 4,
   share: 5,
+  leadership: 6,
 }
 const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),

@@ -1,5 +1,5 @@
 /** The view of this node that its HTTP listener serves. Each startup phase adds the components that it has started. */
-import type { Broker } from '../broker/types.ts'
+import type { NodeBroker } from '../broker/broker.ts'
 import { ClientError } from '../../client/errors.ts'
 import { type Address, formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
@@ -26,8 +26,9 @@ export interface NodeParts {
   readonly replica?: LocalReplica
   readonly certificates?: CertificateExpiry
   readonly store?: Store
+  readonly directoryCheck?: { readonly advice: string | undefined }
   readonly registration?: BrokerRegistration
-  readonly broker?: Broker
+  readonly broker?: NodeBroker
   /** The endpoints at which this node serves clients. */
   readonly endpoints?: readonly Endpoint[]
   /** Whether the node is currently serving clients. */
@@ -92,13 +93,16 @@ export class LocalNodeView implements LocalNode {
   }
 
   unreadyReason(): string | undefined {
-    const { quorum, store, registration, isServing } = this.#parts
-    if (quorum === undefined || store === undefined) return 'The node is starting.'
+    const { quorum, store, registration, broker, isServing } = this.#parts
+    if (quorum === undefined || store === undefined)
+      return ['The node is starting.', this.#parts.directoryCheck?.advice].filter(Boolean).join(' ')
     if (store.logs.state !== 'open') return 'The disk is full.'
     if (!this.#config['process.roles'].includes('broker'))
       return quorum.leader === undefined ? 'There is no active controller.' : undefined
     if (isServing !== true || registration === undefined) return 'The broker is starting or stopping.'
-    if (registration.isSessionExpired || quorum.image.brokers.get(this.nodeId)?.fenced !== false)
+    // A load balancer must keep sending clients to a broker that serves them while the controller is down.
+    const isCutOff = registration.isSessionExpired && broker?.leadership.isFollowed !== true
+    if (isCutOff || quorum.image.brokers.get(this.nodeId)?.fenced !== false)
       return 'The broker has no contact with the active controller.'
     return undefined
   }

@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs'
 import { poisonReleasedBuffers } from '../../common/buffer-pool.ts'
+import { epochIdOf } from '../../common/epoch-ids.ts'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -25,6 +26,7 @@ import {
 } from './config-warnings.ts'
 import type { BrokerContext, NodeContext, NodeStorage } from './context.ts'
 import { beginRun } from './disk/directory-check.ts'
+import { quarantineForkedMetadata } from './disk/metadata-quarantine.ts'
 import { contactVoters } from './disk/voter-contact.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
 import { originOf } from './membership/cluster-bootstrap.ts'
@@ -38,6 +40,7 @@ import { PeerRouter } from './listeners/peer-router.ts'
 import { systemClock, systemRandom } from '../../common/system-deps.ts'
 import { quorumSettings } from './settings.ts'
 import { awaitQuorum } from './membership/quorum-wait.ts'
+import { RestartNeeded, withRestarts } from './restart.ts'
 import { ShutdownStack } from './shutdown-stack.ts'
 import { openPartitions, registerBroker, serveClients } from './start-broker.ts'
 import { systemRefusal } from './process/system-refusal.ts'
@@ -50,21 +53,30 @@ const resignMs: Millis = 1000
  * Starts a node. Resolves once it has joined its cluster and, if it is a broker, is serving clients. On failure it
  * leaves nothing running and rejects, with a StartError if an operator can fix the problem.
  */
-export async function startNode(options: NodeOptions): Promise<RunningNode> {
+export function startNode(options: NodeOptions): Promise<RunningNode> {
   // Samsa's own test runner sets this variable.
   if (process.env['SAMSA_POISON_BUFFERS'] === '1') poisonReleasedBuffers()
+  return withRestarts(options, startRun)
+}
+
+async function startRun(options: NodeOptions, restart: () => void): Promise<RunningNode> {
   const { dataDir } = quorumSettings(options.config)
+  let onFork = (): void => undefined
+  const forked = new Promise<void>((given) => (onFork = given))
   const shutdown = new ShutdownStack(options.clock ?? systemClock, options.logger)
   try {
     const context = await bindPorts(options, shutdown)
-    return await Promise.race([runPhases(context), rejectOnAbort(options.stop)])
+    const node = await Promise.race([runPhases(context, onFork), rejectOnAbort(options.stop), forked])
+    if (node === undefined) throw new RestartNeeded()
+    void forked.then(() => (shutdown.hasBegun ? undefined : restart()))
+    return node
   } catch (error) {
-    await shutdown.run()
+    await (error instanceof RestartNeeded ? shutdown.kill() : shutdown.run())
     throw startError(error, dataDir)
   }
 }
 
-async function runPhases(context: NodeContext): Promise<RunningNode> {
+async function runPhases(context: NodeContext, onFork: () => void): Promise<RunningNode> {
   const { clock, logger, listeners, shutdown } = context
   const timed = async <T>(phase: string, result: Promise<T>): Promise<T> => {
     const startedAt = clock.monotonic()
@@ -74,7 +86,7 @@ async function runPhases(context: NodeContext): Promise<RunningNode> {
     return result
   }
   const storage = await timed('openStorage', openStorage(context))
-  const membership = await timed('joinQuorum', joinQuorum(context, storage))
+  const membership = await timed('joinQuorum', joinQuorum(context, storage, onFork))
   context.view.add({ store: storage.store, quorum: membership.quorum })
   if (listeners !== undefined) {
     const broker = { ...context, ...storage, ...membership, listeners }
@@ -155,6 +167,7 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
   // Check before opening the store, so that a rejected startup does not leave a directory behind.
   if (!existsSync(settings.dataDir)) checkNewNode(config)
   const store = await shutdown.opening(openNodeStore(context), (opened) => opened.close())
+  await quarantineForkedMetadata(store, logger)
   const isNew = !isFormatted(store)
   if (isNew) checkNewNode(config)
   reportConfig(config, logger)
@@ -211,16 +224,18 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
 async function joinQuorum(
   context: NodeContext,
   { store, identity, directoryCheck }: NodeStorage,
+  onFork: () => void,
 ): Promise<Pick<BrokerContext, 'quorum' | 'peerRouter'>> {
   const { config, settings, peers, clock, random, logger, fail, shutdown, incarnationId } = context
   const { nodeId, isController, bootstrap } = settings
-  const { clusterId, directoryId, initialVoters } = identity
+  const { clusterId, directoryId } = identity
   const opening = openQuorum(
     {
       self: { id: nodeId, directoryId, address: addressOf(peers) },
       isController,
       clusterId,
-      initialVoters,
+      epochId: epochIdOf(incarnationId),
+      initialVoters: directoryCheck.initialVoters,
       bootstrap,
       config,
     },
@@ -232,6 +247,7 @@ async function joinQuorum(
       logger,
       isDiskFull: () => store.logs.state === 'full',
       onFailure: fail,
+      onFork: (leader) => void directoryCheck.forked(leader).then(onFork),
       askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
       votingHistory: directoryCheck,
     },
@@ -240,14 +256,15 @@ async function joinQuorum(
   context.view.add({ replica: { clusterId, listener: peerListenerName(config), quorum } })
   const peerRouter = new PeerRouter(quorum.handlers)
   directoryCheck.watch(quorum)
+  context.view.add({ directoryCheck })
   const local = { nodeId, directoryId, incarnationId, clusterId, release: 'samsa', historyCheck: directoryCheck }
   const rejected = new Promise<never>((_, reject) =>
     peers.serve({ ...local, onDuplicate: (reason) => reject(duplicateNode(nodeId, reason)) }, peerRouter),
   )
   if (isController) contactVoters(nodeId, quorum, peers)
   // A node that has joined the cluster keeps running, even if another process later connects with its id.
-  await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger), rejected])
-  directoryCheck.joined()
+  await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger, () => directoryCheck.advice), rejected])
+  directoryCheck.joined(quorum.image)
   shutdown.pushHandover(() => quorum.resign(resignMs))
   return { quorum, peerRouter }
 }

@@ -117,6 +117,7 @@ export class World implements MemoryNetwork {
       {
         nodeId: id,
         brokerEpoch,
+        epochId: 1000 * id + brokerEpoch,
         fetchMaxBytes: 57_671_680,
         replicaLagMs: this.#options.lagMs ?? 10_000,
         highWatermarkSaveMs: 5000,
@@ -139,6 +140,10 @@ export class World implements MemoryNetwork {
         logger: this.#options.logger ?? silent,
         onFailure: raise,
         participation: this.#options.participation,
+        askFollowers: async (to, payload) => {
+          if (this.#cuts.has(`${id}>${to}`)) throw new Error('cut')
+          return this.brokers.get(to).respondToPoll(payload)
+        },
         session: sessionOf(this.sessionsOver, id),
         createReplicator: (findReplica) => {
           const replicator = new MemoryReplicator(id, brokerEpoch, findReplica, this)

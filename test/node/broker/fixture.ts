@@ -383,6 +383,7 @@ export async function brokerOver<Logs extends LogStore>(
       replicaLagMs: 30_000,
       highWatermarkSaveMs: 5000,
       rackAware: options.rackAware ?? false,
+      epochId: 1,
       fetchMaxBytes: 57_671_680,
       producerExpirationMs: 86_400_000,
       producerExpirationCheckMs: 600_000,

@@ -270,6 +270,10 @@ export class HeldLog implements PartitionLog {
     this.#segments.roll(this.logEndOffset)
   }
 
+  setEpochIds(ids: LeaderEpochs['ids']): void {
+    this.epochs.ids = ids
+  }
+
   setCleanedTo(offset: Offset): void {
     this.cleanedTo = Math.max(this.cleanedTo, offset)
   }

@@ -3,6 +3,7 @@
  * bootstrap records.
  */
 import t from 'tap'
+import { allocateProducerIds } from '../../../lib/node/controller/allocate-producer-ids.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { activationRecords, bootstrapRecords } from '../../../lib/node/controller/activation.ts'
 import { maxAtomicRecords } from '../../../lib/node/controller/decision.ts'
@@ -305,6 +306,20 @@ t.test('a new controller does not reissue producer ids whose allocation record w
   t.equal(allocate(), 0)
   cluster.image = { ...rolledBack, epoch: 2 }
   t.equal(allocate(), 1_000_000)
+})
+
+t.test('a restored controller does not reissue the producer ids of a repeated epoch', async (t) => {
+  const cluster = new Cluster([{ id: 1 }])
+  const restored = { ...cluster.image, epoch: 2 }
+  const firstAt = (now: number) =>
+    allocateProducerIds(
+      restored,
+      { kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 0 },
+      { ...cluster.inputs, now },
+    ).response.first
+  const start = Date.UTC(2026, 0)
+  t.strictSame([start + 5000, start + 5001].map(firstAt), [5_000_000, 5_001_000])
+  t.strictSame([0, Date.UTC(3000, 0)].map(firstAt), [1_000_000, 1_000_000], 'a wrong clock is ignored')
 })
 
 t.test('producer id blocks never overlap', (t) => {

@@ -93,6 +93,7 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     endpoints: list(() => ({ listener: text(), host: text(), port: random.below(65536) })),
     keptLogs: flag(),
     isOutdated: maybe(flag),
+    returned: maybe(() => list(() => ({ topicId: text(), partition: int() }))),
   }),
   unregisterBroker: () => ({ brokerId: int() }),
   brokerHeartbeat: () => ({
@@ -137,6 +138,11 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     })),
   }),
   compareLogs: () => ({}),
+  raiseLeaderEpochs: () => ({
+    brokerId: 2,
+    brokerEpoch: 17,
+    partitions: [{ topicId: 'topic', partition: 3, leaderEpoch: 9 }],
+  }),
   resignReplicas: () => ({
     brokerId: 2,
     brokerEpoch: 17,
@@ -201,6 +207,7 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
   compareLogs: () => ({}),
   challengeLeader: () => ({ failed: failed() }),
   resignReplicas: () => ({}),
+  raiseLeaderEpochs: () => ({}),
   updateFeatures: () => ({ features: list(() => ({ name: text(), failed: failed() })) }),
   describeQuorum: () => ({
     leaderId: int(),

@@ -141,6 +141,7 @@ export class QuorumWorld {
       {
         self: node.self,
         isController: node.isController,
+        epochId: 1 + this.#count++,
         clusterId: 'cluster',
         initialVoters: node.initialVoters,
         bootstrap: ['n1:1', 'n2:1', 'n3:1'],

@@ -122,7 +122,7 @@ t.test('every message is decoded as it was encoded', async (t) => {
             : { ...one, bytes: Uint8Array.from(one.bytes) }
       t.strictSame(
         plain({ ...back, attached: bare(back.attached) }),
-        plain({ to, message, attached: bare(attached) }),
+        plain({ to, message, attached: bare(attached), positionId: 0, lineage: [] }),
         message.type,
       )
     }
@@ -132,7 +132,7 @@ t.test('every message is decoded as it was encoded', async (t) => {
 t.test('invalid messages are rejected', async (t) => {
   type Fields = Parameters<typeof raftCodec.encode>[0]
   const header = (body: Fields['body'], toDirectoryId = ''): Uint8Array =>
-    raftCodec.encode({ toId: 1, toDirectoryId, epoch: 4, body })
+    raftCodec.encode({ toId: 1, toDirectoryId, epoch: 4, positionId: 0, lineage: [], body })
   const refused = (body: Fields['body'], attachments: readonly Uint8Array[], message: RegExp): void => {
     assertThrows(t, () => decodeMessage({ header: header(body), attachments }), {
       name: 'MalformedMessageError',

@@ -59,7 +59,15 @@ async function start(self: Voter): Promise<void> {
     onFailure: fatal,
   }
   const replica = await openReplica(
-    { self, clusterId: 'c', initialVoters: voters, bootstrap: [], snapshotBytes: 2 << 20, checksInvariants: true },
+    {
+      self,
+      epochId: 1,
+      clusterId: 'c',
+      initialVoters: voters,
+      bootstrap: [],
+      snapshotBytes: 2 << 20,
+      checksInvariants: true,
+    },
     deps,
   )
   nodes.set(self.id, { replica, store })

@@ -123,6 +123,7 @@ export class ReplicaWorld {
       {
         self: node.self,
         clusterId: 'cluster',
+        epochId: 1000 * id + incarnation,
         initialVoters: node.initialVoters,
         bootstrap: ['n1:1', 'n2:1', 'n3:1'],
         checksInvariants: true,

@@ -1,6 +1,7 @@
 /** A metadata store in memory with simulated latency and failures. Unfinished writes are lost when the node dies. */
 import type { Clock } from '../../../lib/common/deps.ts'
 import type {
+  Lineage,
   MetadataEntry,
   MetadataSnapshot,
   MetadataStore,
@@ -14,6 +15,7 @@ export interface SimulatedDisk {
   startOffset: number
   snapshot: MetadataSnapshot | undefined
   quorumState: QuorumState | undefined
+  lineage?: Lineage
   /** Offset of the first lost entry; all later ones are lost too. */
   holeAt: number | undefined
 }
@@ -60,6 +62,10 @@ export class SimulatedStore implements MetadataStore {
     return this.disk.quorumState
   }
 
+  get lineage(): Lineage | undefined {
+    return this.disk.lineage
+  }
+
   async #durably(change: () => void): Promise<void> {
     if (this.writing) throw new Error('concurrent writes')
     this.writing = true
@@ -73,10 +79,11 @@ export class SimulatedStore implements MetadataStore {
     change()
   }
 
-  write({ quorumState, install, truncateTo, append }: MetadataWrite): Promise<void> {
+  write({ quorumState, install, truncateTo, append, lineage }: MetadataWrite): Promise<void> {
     return this.#durably(() => {
       const { disk } = this
       if (quorumState !== undefined) disk.quorumState = quorumState
+      if (lineage !== undefined) disk.lineage = lineage
       if (install !== undefined) {
         disk.snapshot = install
         disk.startOffset = install.endOffset

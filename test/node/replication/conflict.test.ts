@@ -20,7 +20,7 @@ function logOf(text, logStartOffset = 0) {
 /** Returns the conflict that a follower detects in the response of a leader with this log. */
 function conflict(followerLog, highWatermark, leaderLog, facts = {}) {
   const lastEpoch = followerLog.epochs.latest
-  const comparison = compare(leaderLog, followerLog.logEndOffset, lastEpoch)
+  const comparison = compare(leaderLog, { fetchOffset: followerLog.logEndOffset, lastFetchedEpoch: lastEpoch })
   const { logStartOffset } = leaderLog
   const result =
     comparison === 'incomparable' ? { kind: 'outOfRange', logStartOffset } : { kind: 'diverging', ...comparison }

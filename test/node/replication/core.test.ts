@@ -62,7 +62,10 @@ void test('a follower truncates to the longest common prefix, in any number of r
     while (shared < a.length && a[shared] === b[shared]) shared++
     const [leader, follower] = [logOf(a), logOf(b)]
     for (let left = 20; ; left--) {
-      const found = compare(leader, follower.logEndOffset, follower.epochs.latest ?? -1)
+      const found = compare(leader, {
+        fetchOffset: follower.logEndOffset,
+        lastFetchedEpoch: follower.epochs.latest ?? -1,
+      })
       if (found === 'agrees') break
       if (left === 0) throw new Error(`truncation does not end: ${JSON.stringify([a, b])}; ${repeat}`)
       const cut = found === 'incomparable' ? { kind: 'reset' as const, to: 0 } : truncationFor(follower, found)

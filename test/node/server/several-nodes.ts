@@ -238,6 +238,7 @@ const elsewhere = (
     partitions.map((topicPartition) => ({ topicPartition, error: replicas.error })),
   replicaSizes: () => [],
   inspection: {
+    quarantined: async () => [],
     read: async () => ({ error: replicas.error, message: null }),
     verify: async () => ({ error: replicas.error, message: null }),
   },

@@ -20,6 +20,7 @@ import type {
 } from '../../coordinator/groups/shard-types.ts'
 import type { MetadataDelta, MetadataImage } from '../../metadata/image.ts'
 import type { LogStore } from '../../../../storage/types.ts'
+import type { LeadershipChecks } from '../leadership/leadership-checks.ts'
 import { CoordinatorService, type FindPartition } from '../shards/coordinator-service.ts'
 import { type LocalGroupCoordinator, offsetsTopic } from './group-coordinator.ts'
 import { groupFormat } from './group-format.ts'
@@ -44,6 +45,7 @@ export interface GroupCoordinatorDeps {
   readonly logger: Logger
   readonly makeShard: () => Shard
   readonly find: FindPartition
+  readonly leadership: Pick<LeadershipChecks, 'confirm'>
   /** Adds partitions to transactions. It is undefined if transactions are not available. */
   readonly joins: TransactionJoins | undefined
 }
@@ -89,7 +91,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
         ...deps,
         format: groupFormat,
         commitTimeoutMs,
-        context: (hasRoomFor, hasFollowers) => this.#context(hasRoomFor, hasFollowers),
+        context: (hasRoomFor) => this.#context(hasRoomFor),
         onEvent: (rebalance) => this.#logRebalance(rebalance),
       },
       image,
@@ -120,7 +122,7 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     this.#service.leadershipMayHaveChanged()
   }
 
-  #context(hasRoomFor: ShardContext['hasRoomFor'], hasFollowers: boolean): ShardContext {
+  #context(hasRoomFor: ShardContext['hasRoomFor']): ShardContext {
     const { clock } = this.#deps
     const image = this.#image
     return {
@@ -128,7 +130,6 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
       topics: this.#topics,
       settingsOf: (groupId) => this.#options.settingsOf(groupId, image),
       hasRoomFor,
-      hasFollowers,
     }
   }
 
@@ -145,7 +146,23 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     if (!hasStorableTexts(request))
       throw new ApiError('UNKNOWN_SERVER_ERROR', 'a string in the request is longer than 32767 bytes')
     const handle = () => this.#service.handle(request.groupId, request, caller, signal)
+    if (request.kind === 'offsetFetch' && request.requireStable) return await this.#confirmed(request.groupId, handle)
     return await (request.kind === 'txnOffsetCommit' ? this.#inTransaction(request, handle) : handle())
+  }
+
+  /**
+   * Returns the result of a read only if this broker was still the coordinator. One that has been replaced without
+   * knowing it would return outdated offsets, from which a transactional application would process records twice.
+   */
+  async #confirmed<R>(groupId: string, read: () => Promise<R>): Promise<R> {
+    const { find, leadership } = this.#deps
+    const topicId = this.#image.topicsByName.get(offsetsTopic)?.topicId ?? ''
+    const partition = find({ topicId, partition: this.partitionOf(groupId) ?? -1 })
+    const leaderEpoch = partition?.leaderEpoch ?? -1
+    const result = await read()
+    const error = partition && (await leadership.confirm(partition, leaderEpoch, this.#options.commitTimeoutMs))
+    if (error === 'NONE') return result
+    throw new ApiError(error === 'REQUEST_TIMED_OUT' ? 'COORDINATOR_NOT_AVAILABLE' : 'NOT_COORDINATOR')
   }
 
   /** Runs a transactional offset commit once the transaction includes the group's partition of the offsets topic. */

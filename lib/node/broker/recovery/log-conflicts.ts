@@ -2,15 +2,16 @@
  * Resolves conflicts between the logs of this node's followers and their leaders. Committed records are discarded only
  * after an election that the metadata log records as unclean. Otherwise the leader is replaced. If the leader has
  * already committed other records at the same offsets, it stays the leader, and the follower's records are quarantined.
+ * So are records above the follower's high watermark, if a restore may be the reason why the leader lacks them.
  */
 import { ApiError } from '../../../common/errors.ts'
-import { type BrokerEpoch, type NodeId, partitionKey } from '../../../common/ids.ts'
+import type { BrokerEpoch, NodeId } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
-import type { LogStore } from '../../../../storage/types.ts'
+import { isCorruption, type LogStore } from '../../../../storage/types.ts'
+import { ElectionHistory } from './election-history.ts'
 import { quarantineRecords } from './quarantine.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'
-import type { GuardedReplica, LeaderConflict, Resolution } from './truncation-guard.ts'
-import { UncleanElections } from './unclean-elections.ts'
+import { epochBefore, type GuardedReplica, type LeaderConflict, type Resolution } from './truncation-guard.ts'
 
 /** Dependencies of conflict resolution. */
 export interface LogConflictDeps {
@@ -24,7 +25,7 @@ export interface LogConflictDeps {
 /** Resolves the conflicts of one node. A replica has at most one conflict at a time. */
 export class LogConflicts {
   readonly #deps: LogConflictDeps
-  readonly #uncleanElections: UncleanElections
+  readonly #elections: ElectionHistory
   /**
    * The leader that each replica has deposed. If that leader is elected again, the controller has determined that it
    * has the better log.
@@ -33,7 +34,7 @@ export class LogConflicts {
 
   constructor(deps: LogConflictDeps) {
     this.#deps = deps
-    this.#uncleanElections = new UncleanElections(deps.quorum)
+    this.#elections = new ElectionHistory(deps.quorum)
   }
 
   readonly resolve = async (replica: GuardedReplica, conflict: LeaderConflict): Promise<Resolution> => {
@@ -52,10 +53,13 @@ export class LogConflicts {
   }
 
   async #resolve(replica: GuardedReplica, conflict: LeaderConflict): Promise<Resolution> {
-    const { logs, logger } = this.#deps
+    const { logger } = this.#deps
     const { topicPartition, log } = replica
     const fields = fieldsOf(replica, conflict)
-    if (await this.#uncleanElections.since(partitionKey(topicPartition), log.epochs.latest ?? -1)) {
+    const { lastUnclean, lastInterruption } = await this.#elections.of(topicPartition)
+    const wasUnclean = lastUnclean > (log.epochs.latest ?? -1)
+    // An unclean election gives up only the records of the history in which it was held.
+    if (wasUnclean && !conflict.isOtherHistory) {
       if (conflict.isCommitted) logger.error(fields, 'committed records lost in an unclean leader election')
       return 'truncate'
     }
@@ -64,15 +68,32 @@ export class LogConflicts {
     const deposed = this.#deposed.get(replica)
     const hasLost = deposed?.leader === conflict.leader && deposed.from === conflict.from
     if (hasLost && deposed.leaderEpoch === conflict.leaderEpoch) return 'refetch'
-    if (conflict.replaceableIn !== undefined && !hasLost)
-      return this.#challenge(replica, conflict, conflict.replaceableIn)
-    if (!conflict.isCommitted) return 'truncate'
-    const quarantined = await quarantineRecords(logs, log, conflict.from)
-    logger.error(
-      { ...fields, quarantined: `${quarantined.topicId}/${quarantined.partition}` },
-      'the leader is missing committed records and cannot be replaced: they were quarantined, see "samsa storage quarantine list"',
-    )
+    if (conflict.replaceableIn !== undefined && !hasLost && !wasUnclean)
+      if ((await this.#challenge(replica, conflict, conflict.replaceableIn)) === 'refetch') return 'refetch'
+    // A saved high watermark lags, so records above it may have been acknowledged as well.
+    if (conflict.isCommitted || lastInterruption > epochBefore(log, conflict.from))
+      await this.#quarantine(replica, conflict)
     return 'truncate'
+  }
+
+  async #quarantine(replica: GuardedReplica, conflict: LeaderConflict): Promise<void> {
+    const { logs, logger } = this.#deps
+    const fields = fieldsOf(replica, conflict)
+    const copy = await quarantineRecords(logs, replica.log, conflict.from).catch((error: unknown) => {
+      // A corrupt batch would otherwise keep the replica out of the ISR forever.
+      if (!isCorruption(error)) throw error
+      logger.error({ ...fields, err: error }, 'could quarantine only the records before a corrupt batch')
+    })
+    if (copy === undefined) return
+    const quarantined = { ...fields, quarantined: `${copy.topicId}/${copy.partition}` }
+    const advice = 'they were quarantined, see "samsa storage quarantine list"'
+    if (conflict.isCommitted)
+      logger.error(quarantined, `the leader is missing committed records and cannot be replaced: ${advice}`)
+    else
+      logger.warn(
+        quarantined,
+        `the leader is missing records that were acknowledged only if its disk was restored from a backup: ${advice}`,
+      )
   }
 
   async #challenge(replica: GuardedReplica, conflict: LeaderConflict, partitionEpoch: number): Promise<Resolution> {

@@ -2,6 +2,7 @@
  * A quarantined log is a log in the store that the metadata does not assign to this node. It is neither served nor
  * changed, and only an operator removes it. A node deletes a log only after it has read the record that deletes it.
  */
+import { idOfEpoch } from '../../../common/epoch-ids.ts'
 import { type NodeId, type Offset, partitionKey, type TopicId, type TopicPartition } from '../../../common/ids.ts'
 import type { LogStore, PartitionLog } from '../../../../storage/types.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'
@@ -9,6 +10,14 @@ import type { RecoveryQuorum } from './recovery-quorum.ts'
 const pageBytes = 1 << 20
 /** Separates a topic id from the description of the quarantined records. Topic ids do not contain it. */
 const separator = '~'
+
+/** The name that takes the place of the topic id in a quarantined metadata log. */
+export const metadataLogName = 'metadata'
+
+/** Returns the id under which the metadata log of a node's run is quarantined. */
+export function quarantinedMetadataId(endOffset: Offset, runNumber: number): TopicId {
+  return `${metadataLogName}${separator}0-${endOffset}-r${runNumber}`
+}
 
 /**
  * Returns the topic whose conflicting records a quarantined log holds, or undefined if it is the whole log of a
@@ -24,7 +33,10 @@ export function conflictTopicOf(logId: TopicId): TopicId | undefined {
  */
 export async function quarantineRecords(logs: LogStore, source: PartitionLog, from: Offset): Promise<TopicPartition> {
   const { topicPartition, storedEndOffset: endOffset, epochs } = source
-  const topicId = `${topicPartition.topicId}${separator}${from}-${endOffset}-e${epochs.latest ?? 0}`
+  const epoch = epochs.latest ?? 0
+  // The epoch's id keeps the records of a second restore from being taken for a finished copy.
+  const history = idOfEpoch(epochs.ids, epoch).toString(36).slice(-4)
+  const topicId = `${topicPartition.topicId}${separator}${from}-${endOffset}-e${epoch}-${history}`
   const copy = await logs.open({ topicId, partition: topicPartition.partition })
   if (copy.logEndOffset < from) await copy.resetTo(from)
   while (copy.logEndOffset < endOffset) {
@@ -36,21 +48,35 @@ export async function quarantineRecords(logs: LogStore, source: PartitionLog, fr
   return copy.topicPartition
 }
 
-/** Returns the logs whose topic was deleted, or whose replica was moved away, according to the metadata log. */
+/**
+ * Returns the logs whose topic was deleted, or whose replica was moved away, according to the metadata log. A move
+ * counts only if it took the replica from this node, and only if the new replicas have copied a leader that had all its
+ * records. After a restore, the log may have records that the restored cluster has never seen, so only removals at or
+ * after the offset `since` count.
+ */
 export async function provenRemoved(
   quorum: Pick<RecoveryQuorum, 'history'>,
   nodeId: NodeId,
   strays: readonly TopicPartition[],
+  since: Offset,
 ): Promise<readonly TopicPartition[]> {
   const topicIds = new Set(strays.flatMap(({ topicId }) => (conflictTopicOf(topicId) === undefined ? topicId : [])))
   if (topicIds.size === 0) return []
-  const removed = new Set<string>()
-  for await (const { records } of quorum.history(0)) {
+  const removedAt = new Map<string, Offset>()
+  const assigned = new Set<string>()
+  const doubtful = new Set<string>()
+  for await (const { offset, records } of quorum.history(0)) {
     for (const record of records) {
-      if (record.type === 'removeTopic' && topicIds.has(record.topicId)) removed.add(record.topicId)
-      else if (record.type === 'partitionChange' && topicIds.has(record.topicId))
-        if (record.replicas?.includes(nodeId) === false) removed.add(partitionKey(record))
+      if (record.type === 'removeTopic' && topicIds.has(record.topicId)) removedAt.set(record.topicId, offset)
+      if ((record.type !== 'partition' && record.type !== 'partitionChange') || !topicIds.has(record.topicId)) continue
+      const key = partitionKey(record)
+      const election = record.type === 'partitionChange' ? record.election : undefined
+      if (election === 'lastKnown' || election === 'unclean') doubtful.add(key)
+      if (record.isr?.includes(nodeId) === true) doubtful.delete(key)
+      if (record.replicas?.includes(nodeId) === true || record.isr?.includes(nodeId) === true) assigned.add(key)
+      if (record.replicas?.includes(nodeId) === false && assigned.delete(key) && !doubtful.has(key))
+        removedAt.set(key, offset)
     }
   }
-  return strays.filter((stray) => removed.has(stray.topicId) || removed.has(partitionKey(stray)))
+  return strays.filter((stray) => (removedAt.get(stray.topicId) ?? removedAt.get(partitionKey(stray)) ?? -1) >= since)
 }

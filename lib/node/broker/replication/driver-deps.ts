@@ -1,4 +1,5 @@
 /** The dependencies of a ReplicaDriver: its partition, and the services that all replicas of a node share. */
+import type { EpochId } from '../../../common/epoch-ids.ts'
 import type { NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { LogStore } from '../../../../storage/types.ts'
@@ -35,6 +36,10 @@ export interface ReplicaOwner {
 /** The dependencies that all replicas of a node share. */
 export interface ReplicaDeps {
   readonly nodeId: NodeId
+  /** The id of the epochs that this process leads. */
+  readonly epochId: EpochId
+  /** True if the logs were written under metadata that a restore has discarded. */
+  readonly isOtherHistory: boolean
   readonly logs: LogStore
   readonly clock: Clock
   readonly flushes: FlushScheduler

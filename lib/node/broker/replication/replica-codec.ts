@@ -4,6 +4,7 @@
  * to a partition; callers rely on it.
  */
 import { unreachable } from '../../../common/assert.ts'
+import { type EpochId, type IdentifiedEpoch, unknownEpochId } from '../../../common/epoch-ids.ts'
 import type { Millis, Offset, TopicId, TopicPartition } from '../../../common/ids.ts'
 import {
   bool,
@@ -106,6 +107,8 @@ const requestCodec = messageCodec(
     heldStartOffsets: [8, list(sint64)],
     /** One stream handle for each row of `changed`. Earlier releases omit and ignore it, and so never get a stream. */
     handles: [9, list(uint32)],
+    /** The id of the last fetched epoch for each row of `changed`. Earlier releases omit and ignore it. */
+    epochIds: [10, list(uint64)],
   }),
 )
 
@@ -115,7 +118,10 @@ const leaderLog: Type<LeaderLog> = message({
   highWatermark: [3, uint64],
   nextEpochStart: [4, uint64],
   unverifiedEnd: [5, sint64],
+  isOtherHistory: [6, optional(bool)],
 })
+
+const identifiedEpoch: Type<IdentifiedEpoch> = message({ epoch: [1, uint32], id: [2, uint64] })
 
 const responseCodec = messageCodec(
   message({
@@ -131,6 +137,8 @@ const responseCodec = messageCodec(
     leaderLogs: [6, list(message({ row: [1, uint32], leader: [2, leaderLog] }))],
     /** The streams that the leader has ended. It sends nothing for their partitions until a request lists them. */
     endedStreams: [7, list(uint32)],
+    /** The epoch ids that accompany the records of a row. */
+    epochIds: [8, list(message({ row: [1, uint32], ids: [2, list(identifiedEpoch)] }))],
   }),
 )
 
@@ -144,6 +152,7 @@ export function encodeRequest(
   const positions = new Rows()
   const removed = new Rows()
   const heldStartOffsets: Offset[] = []
+  const epochIds: EpochId[] = changed.map(({ position }) => position.lastFetchedEpochId ?? unknownEpochId)
   for (const { key, position } of changed) {
     const { leaderEpoch, partitionEpoch, fetchOffset, lastFetchedEpoch, heldEndOffset, highWatermark, logStartOffset } =
       position
@@ -171,6 +180,7 @@ export function encodeRequest(
     forgotten: removed.all,
     heldStartOffsets,
     handles,
+    epochIds,
   })
   return { header, attachments: [] }
 }
@@ -185,6 +195,8 @@ export function decodeRequest({ header, attachments }: Payload): ReceivedRequest
   eachRow(fields.changed, rowLengths.position, (key, numbers, start) => {
     const position = positionAt(numbers, start + 1)
     if (starts.length > 0) position.heldStartOffset = integer(starts[changed.length], 0)
+    const epochId = fields.epochIds[changed.length] ?? unknownEpochId
+    if (epochId !== unknownEpochId) position.lastFetchedEpochId = epochId
     changed.push({ key, position })
   })
   const forgotten: TopicPartition[] = []
@@ -217,11 +229,13 @@ export function encodeResponse<Key extends OfPartition>(
   const partitionRows = new Rows()
   const attachments: Buffer[] = []
   const leaderLogs: { row: number; leader: LeaderLog }[] = []
+  const epochIds: { row: number; ids: readonly IdentifiedEpoch[] }[] = []
   let row = 0
   for (const { key, response: fetchResponse } of response.partitions) {
     const { leaderEpoch, fetchOffset, lastFetchedEpoch, result } = fetchResponse
     if ((result.kind === 'diverging' || result.kind === 'outOfRange') && result.leader !== undefined)
       leaderLogs.push({ row, leader: result.leader })
+    if (result.kind === 'records' && result.epochIds !== undefined) epochIds.push({ row, ids: result.epochIds })
     row++
     const hasRecords = result.kind === 'records' && result.endOffset > fetchOffset
     const batches = hasRecords ? batchesOf(key) : []
@@ -246,6 +260,7 @@ export function encodeResponse<Key extends OfPartition>(
       partitions: partitionRows.all,
       leaderLogs,
       endedStreams,
+      epochIds,
     }),
     attachments,
   }
@@ -292,6 +307,12 @@ export function decodeResponse({ header, attachments }: Payload): ReceivedRespon
     if (partition === undefined || (result?.kind !== 'diverging' && result?.kind !== 'outOfRange'))
       fail(`row ${row} has information about the leader's log, but its result is neither diverging nor out of range`)
     partition.response = { ...partition.response, result: { ...result, leader } }
+  }
+  for (const { row, ids } of fields.epochIds) {
+    const partition = partitions[row]
+    const result = partition?.response.result
+    if (partition === undefined || result?.kind !== 'records') fail(`row ${row} has epoch ids, but no records`)
+    partition.response = { ...partition.response, result: { ...result, epochIds: ids } }
   }
   const { brokerEpoch, sessionId, sequence, unknown, endedStreams } = fields
   return { response: { brokerEpoch, sessionId, sequence, unknown, partitions }, batches, endedStreams }

@@ -57,8 +57,6 @@ export interface ShardContext {
    * records fit.
    */
   readonly hasRoomFor?: ((records: readonly CoordinatorRecord[]) => boolean) | undefined
-  /** Whether the log accepts records, and commits them only after another broker has stored them. */
-  readonly hasFollowers?: boolean | undefined
 }
 
 /** Coordinator configs, named as in Kafka but without the `group.` prefix where that is unambiguous. */

@@ -111,7 +111,6 @@ class RunningOperation implements Operation, CoordinatorResult {
   readonly topics: TopicsView
   readonly settingsOf: ShardContext['settingsOf']
   readonly hasRoomFor: (records: readonly CoordinatorRecord[]) => boolean
-  readonly hasFollowers: boolean | undefined
   readonly timers: Timers<Operation>
   readonly records: CoordinatorRecord[] = []
   transaction: TransactionalProducer | undefined
@@ -132,7 +131,6 @@ class RunningOperation implements Operation, CoordinatorResult {
     this.topics = context.topics
     this.settingsOf = context.settingsOf
     this.hasRoomFor = context.hasRoomFor ?? (() => true)
-    this.hasFollowers = context.hasFollowers
     this.timers = timers
     this.#pending = pending
   }

@@ -77,6 +77,7 @@ import { dumpLogApi } from './10003-dump-log.ts'
 import { verifyLogApi } from './10004-verify-log.ts'
 import { describeGroupActivityApi } from './10005-describe-group-activity.ts'
 import { describeThrottledClientsApi } from './10006-describe-throttled-clients.ts'
+import { describeQuarantineApi } from './10007-describe-quarantine.ts'
 import { describeTrafficApi } from './10010-describe-traffic.ts'
 import { schemaRegistryApi } from './10020-schema-registry.ts'
 import { interceptRequestsApi } from './10030-intercept-requests.ts'
@@ -162,6 +163,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   verifyLogApi,
   describeGroupActivityApi,
   describeThrottledClientsApi,
+  describeQuarantineApi,
   describeTrafficApi,
   schemaRegistryApi,
   interceptRequestsApi,

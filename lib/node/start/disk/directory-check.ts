@@ -3,15 +3,16 @@
  * without an error, so only the rest of the cluster can detect it. Peers report the runs of voters that they have seen,
  * and the metadata has the last registration of each broker. docs/recovery.md describes the effects.
  */
-import type { BrokerEpoch, NodeId, Uuid } from '../../../common/ids.ts'
+import type { BrokerEpoch, NodeId, Offset, Uuid } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
+import { isWrittenByEarlierRelease } from '../../quorum/lineage.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
 import { storedImage } from '../../quorum/stored-image.ts'
 import type { VotingHistory } from '../../quorum/voter-join.ts'
 import type { HistoryCheck, PeerHistory } from '../../rpc/peer-history.ts'
 import type { PeerIdentity } from '../../rpc/types.ts'
-import { isVoter } from '../../../../raft/replica.ts'
+import { isVoter, type Voter } from '../../../../raft/replica.ts'
 import type { DirectoryHistory, VoterRun } from '../../../../storage/directory-history.ts'
 import type { Identity, Store } from '../../../../storage/types.ts'
 import { StartError } from '../types.ts'
@@ -42,18 +43,22 @@ const maxControllerRuns = 64
 
 /** Records this run in the directory history, and returns the check. */
 export async function beginRun(node: CheckedNode, deps: DirectoryCheckDeps): Promise<DirectoryCheck> {
-  const history = withRun(deps.store.history ?? (await initialHistory(node, deps)), node.incarnationId)
+  const history = withRun(await storedHistory(node, deps), node.incarnationId)
   await deps.store.saveHistory(history)
   return new DirectoryCheck(node, deps, history)
 }
 
-/** A directory written by an earlier release has no history, but its metadata log includes its last registration. */
-async function initialHistory(node: CheckedNode, { store }: DirectoryCheckDeps): Promise<DirectoryHistory> {
-  const { brokers } = await storedImage(store.metadata)
+/**
+ * Version 0.1.0 does not record its runs in the history, neither before an upgrade nor after a rollback. The metadata
+ * log that it has written includes its last registration.
+ */
+async function storedHistory(node: CheckedNode, { store }: DirectoryCheckDeps): Promise<DirectoryHistory> {
+  const history = store.history ?? { ...emptyHistory, origin: node.origin ?? null }
+  if (store.history !== undefined && !isWrittenByEarlierRelease(store.metadata)) return history
   const { nodeId, directoryId } = node.identity
-  const registered = brokers.get(nodeId)
-  const brokerEpoch = registered?.directoryId === directoryId ? registered.brokerEpoch : -1
-  return { ...emptyHistory, brokerEpoch, origin: node.origin ?? null }
+  const registered = (await storedImage(store.metadata)).brokers.get(nodeId)
+  if (registered?.directoryId !== directoryId) return history
+  return { ...history, brokerEpoch: Math.max(history.brokerEpoch, registered.brokerEpoch) }
 }
 
 /** The directory check of one node process. */
@@ -65,11 +70,46 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   #quorum: CheckedQuorum | undefined
   #hasJoined = false
   #wasDistrusted = false
+  /** True if this run began with the metadata log in the quarantine. The partition logs are from the same history. */
+  readonly isRejoining: boolean
 
   constructor(node: CheckedNode, deps: DirectoryCheckDeps, history: DirectoryHistory) {
     this.#node = node
     this.#deps = deps
     this.#history = history
+    this.isRejoining = history.fork?.state === 'quarantined'
+  }
+
+  /**
+   * The voters that apply until the log has a voter set. After a fork, these are not the initial voters, because a
+   * node that has bootstrapped the cluster alone would elect itself with its empty log.
+   */
+  get initialVoters(): readonly Voter[] {
+    const { fork } = this.#history
+    return fork === undefined ? this.#node.identity.initialVoters : [fork.leader]
+  }
+
+  /** See `Fork.rejoinedAt`. It is 0 if there was no fork. */
+  get rejoinedAt(): Offset {
+    return this.#history.fork?.rejoinedAt ?? 0
+  }
+
+  /** Explains why this node's vote does not count, and what an operator can do. Undefined if the vote counts. */
+  get advice(): string | undefined {
+    const { suspicion } = this.#history
+    if (suspicion === null || this.#quorum?.raftStatus().isVoter !== true) return undefined
+    const waiting = 'The data directory may lack acknowledged changes, so an election needs all voters.'
+    if (suspicion === 'outdated') return `${waiting} Start the other voters.`
+    return `${waiting} Start the other voters. If the directory was moved or copied after its node had exited, stop this node and run "samsa storage trust --data ${this.#node.dataDir}".`
+  }
+
+  /** Records that the log of `leader` belongs to another history. The node must then restart. */
+  async forked(leader: Voter): Promise<void> {
+    this.#deps.logger.warn(
+      { dataDir: this.#node.dataDir, leaderId: leader.id },
+      'the cluster was restored to a state that lacks metadata which this node has: quarantining the metadata log of this node, and rejoining. See "samsa storage quarantine list"',
+    )
+    await this.#save({ ...this.#history, fork: { leader, state: 'detected' } })
   }
 
   /**
@@ -89,13 +129,21 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
    * Records that the node has caught up with the active controller. If a peer reports an unknown run of this node after
    * that, the run must belong to a clone.
    */
-  joined(): void {
+  joined({ endOffset }: MetadataImage): void {
     this.#hasJoined = true
+    const { fork } = this.#history
+    if (fork?.state === 'quarantined')
+      void this.#save({ ...this.#history, fork: { ...fork, state: 'rejoined', rejoinedAt: endOffset } })
   }
 
   /** Whether the broker's last registration came from another directory, which may have had more records. */
   isOutdated({ brokers }: MetadataImage): boolean {
     return missedRegistration(this.#history, brokers.get(this.#node.identity.nodeId))
+  }
+
+  /** Whether `incarnationId` is one of the latest runs on this directory. */
+  isOwnRun(incarnationId: Uuid): boolean {
+    return this.#history.recentRuns.includes(incarnationId)
   }
 
   /** Records a registration. */
@@ -104,7 +152,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   }
 
   get wasVoter(): boolean {
-    return this.#history.wasVoter === true
+    return this.#history.wasVoter ?? isVoter(this.#node.identity.initialVoters, this.#key)
   }
 
   setWasVoter(wasVoter: boolean): void {
@@ -144,6 +192,10 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     this.#statusChanged()
   }
 
+  get #key(): { readonly id: NodeId; readonly directoryId: Uuid } {
+    return { id: this.#node.identity.nodeId, directoryId: this.#node.identity.directoryId }
+  }
+
   get #isOnlyVoter(): boolean {
     const status = this.#quorum?.raftStatus()
     return status?.isVoter === true && status.voters.length === 1
@@ -152,9 +204,10 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   #distrust(suspicion: 'copied' | 'outdated'): void {
     this.#wasDistrusted = true
     this.#quorum?.markUnverified()
-    const cause =
-      suspicion === 'copied'
-        ? 'the data directory was copied while a node was running on it'
+    const cause = this.isRejoining
+      ? 'the metadata log has been quarantined'
+      : suspicion === 'copied'
+        ? 'the data directory was copied while a node was running on it, or after a crash'
         : 'the data directory is an older copy or a replacement: another node has been in contact with this node since the directory was last used'
     this.#deps.logger.warn(
       { dataDir: this.#node.dataDir },

@@ -117,9 +117,13 @@ async function writeQuorum(store: Store, source: Store, image: MetadataImage, vo
     install: { endOffset: recovered.endOffset, epoch: recovered.epoch, bytes },
     truncateTo: undefined,
     append: [],
+    lineage: { epochs: [], committedEnd: recovered.endOffset, endOffset: recovered.endOffset },
   })
   // Other nodes may have seen later runs of this node. The operator has declared this directory to be the current one.
-  const history = store.history ?? { ...emptyHistory, brokerEpoch: image.brokers.get(voter.id)?.brokerEpoch ?? -1 }
+  const { fork: _, ...history } = store.history ?? {
+    ...emptyHistory,
+    brokerEpoch: image.brokers.get(voter.id)?.brokerEpoch ?? -1,
+  }
   const seen = source.history?.voterRuns.find(({ nodeId }) => nodeId === voter.id)
   await store.saveHistory({
     ...supersede(history, seen?.runNumber ?? 0),

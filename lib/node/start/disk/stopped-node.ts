@@ -5,10 +5,11 @@ import type { NodeId, Offset, TopicId, TopicPartition } from '../../../common/id
 import type { LogPage, StoredFault } from '../../../client/admin/stored-log.ts'
 import { decodeRecords, UnknownFormatError } from '../../quorum/record-codec.ts'
 import { storedImage } from '../../quorum/stored-image.ts'
+import type { DirectoryHistory } from '../../../../storage/directory-history.ts'
 import { openStore } from '../../../../storage/open.ts'
 import { StorageError, type Store } from '../../../../storage/types.ts'
 import type { AbortedTransaction } from '../../../../storage/log/transaction-index.ts'
-import { type QuarantinedLog, quarantinedLogs } from './quarantined-logs.ts'
+import { type QuarantinedLog, quarantinedLogs } from '../../broker/recovery/quarantined-logs.ts'
 import { planRecovery, type QuorumRecovery } from './quorum-recovery.ts'
 import { StartError } from '../types.ts'
 import { silentLogger } from '../process/logger.ts'
@@ -36,6 +37,11 @@ export interface StoppedNode {
   quarantined(): Promise<readonly QuarantinedLog[]>
   /** Deletes logs permanently. */
   remove(logs: readonly QuarantinedLog[]): Promise<void>
+  /**
+   * Vouches that the directory was copied only after its node had exited. Returns the suspicion that the directory was
+   * under. `outdated` is kept, because another node has proven it.
+   */
+  trust(): Promise<DirectoryHistory['suspicion']>
   /** Plans to make this node the only voter, with the metadata of `source`. Throws StartError. */
   planRecovery(source: StoppedNode): Promise<QuorumRecovery>
   /** The open store, for `planRecovery` of another node. */
@@ -116,10 +122,15 @@ function repairs(store: Store): Omit<StoppedNode, 'nodeId' | 'logs' | 'read' | '
         throw new StartError(
           'the metadata log of this directory is corrupt.\n  Start the node, so that it fetches the log again.',
         )
-      return quarantinedLogs(store, await storedImage(store.metadata))
+      return quarantinedLogs(store.logs, store.identity?.nodeId ?? -1, await storedImage(store.metadata))
     },
     async remove(logs) {
       for (const { topicPartition } of logs) await store.logs.delete(topicPartition)
+    },
+    async trust() {
+      const { history } = store
+      if (history?.suspicion === 'copied') await store.saveHistory({ ...history, suspicion: null })
+      return history?.suspicion ?? null
     },
     planRecovery: (source) => planRecovery(store, source.store),
   }

@@ -15,8 +15,10 @@ export interface ReplicaHandlers extends ConnectionListener {
   streamFrame(from: PeerIdentity, frame: Buffer, link: StreamLink): void
 }
 
-/** Handles the requests about transactions and share groups from other brokers. */
-export type CoordinatorHandlers = Readonly<Record<'transaction' | 'share', (payload: Payload) => Promise<Payload>>>
+/** Handles the requests about transactions, share groups and leadership from other brokers. */
+export type CoordinatorHandlers = Readonly<
+  Record<'transaction' | 'share' | 'leadership', (payload: Payload) => Promise<Payload>>
+>
 
 /** Passes requests from other nodes to the quorum, or to the broker once it has started. */
 export class PeerRouter implements PeerHandlers {
@@ -37,7 +39,7 @@ export class PeerRouter implements PeerHandlers {
     this.streamFrame = replicas?.streamFrame.bind(replicas)
   }
 
-  /** Sets the handlers for transactions and share groups. While they are undefined, such requests are rejected. */
+  /** Sets the handlers for other brokers' requests. While they are undefined, such requests are rejected. */
   serveCoordinators(coordinators: CoordinatorHandlers | undefined): void {
     this.#coordinators = coordinators
   }
@@ -64,6 +66,7 @@ export class PeerRouter implements PeerHandlers {
         )
       case 'transaction':
       case 'share':
+      case 'leadership':
         return this.#coordinators?.[service](payload) ?? Promise.reject(new Error('no broker is running on this node'))
       default:
         return unreachable(service)

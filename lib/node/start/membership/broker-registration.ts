@@ -12,6 +12,7 @@ import { noMajority } from '../../quorum/no-majority.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import { type LogStore, StorageError, type Store } from '../../../../storage/types.ts'
 import type { DirectoryCheck } from '../disk/directory-check.ts'
+import { returnedPartitions } from '../disk/returned-partitions.ts'
 import { duplicateNode, StartError, stoppedEarly } from '../types.ts'
 
 /** The broker's registration data and timeouts. */
@@ -29,12 +30,21 @@ export interface RegistrationOptions {
 /** Dependencies of a broker registration. */
 export interface RegistrationDeps {
   readonly quorum: Quorum
-  readonly store: Pick<Store, 'keptLogs' | 'lossReported'> & { readonly logs: Pick<LogStore, 'state' | 'onFull'> }
+  readonly store: Pick<Store, 'keptLogs' | 'lossReported'> & {
+    readonly logs: Pick<LogStore, 'state' | 'onFull' | 'partitions'>
+  }
   /** Whether a write to the partition logs or to the metadata log is stalled. */
   readonly isDiskStalled: () => boolean
-  readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered'>
+  readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered' | 'isOwnRun'>
   readonly clock: Clock
   readonly logger: Logger
+}
+
+/** A listener for the state of the session. */
+export interface ContactListener {
+  contactChanged(isLost: boolean): void
+  /** Called when `isHeartbeatOverdue` becomes true. */
+  heartbeatOverdue(): void
 }
 
 type Heartbeat = ControllerResponses['brokerHeartbeat']
@@ -56,10 +66,11 @@ export class BrokerRegistration {
   /** The disk state in the last heartbeat that got a response. */
   #reportedFull = false
   #stopping = false
-  #onControllerContact: (isLost: boolean) => void = () => undefined
+  #listener: ContactListener | undefined
   #isContactLost = false
   #sessionEndMs: Millis = Infinity
   #sessionTimer: Timer | undefined
+  #overdueTimer: Timer | undefined
   /** The error of the last heartbeat, so that a repeated error is logged only once. */
   #lastError: string | undefined
 
@@ -78,8 +89,8 @@ export class BrokerRegistration {
    * timeout has passed since the last successful heartbeat was sent, because other leaders may have been elected by
    * then. It is also lost while the disk is full or stalled, because the metadata log cannot be written.
    */
-  onControllerContact(listener: (isLost: boolean) => void): void {
-    this.#onControllerContact = listener
+  onControllerContact(listener: ContactListener): void {
+    this.#listener = listener
   }
 
   /**
@@ -91,11 +102,21 @@ export class BrokerRegistration {
     return this.#deps.clock.monotonic() >= this.#sessionEndMs
   }
 
+  /** Whether half of the session has passed without a successful heartbeat. */
+  get isHeartbeatOverdue(): boolean {
+    return !this.#stopping && this.#deps.clock.monotonic() >= this.#sessionEndMs - this.#options.sessionTimeoutMs / 2
+  }
+
   /** Registers the broker, which starts out fenced. Throws StartError if the registration is rejected or times out. */
   async register(): Promise<void> {
     const { nodeId: brokerId, directoryId, incarnationId, endpoints, rack, registrationTimeoutMs } = this.#options
     const { quorum, store, directoryCheck, clock, logger } = this.#deps
     const deadline = clock.monotonic() + registrationTimeoutMs
+    const returned = await returnedPartitions(quorum, {
+      ...this.#options,
+      isOwnRun: (run) => directoryCheck.isOwnRun(run),
+      logs: () => store.logs.partitions(),
+    })
     let lastReason = ''
     while (!this.#stopping) {
       const leftMs = deadline - clock.monotonic()
@@ -112,6 +133,7 @@ export class BrokerRegistration {
             // Include `isOutdated` here, because a controller that runs an earlier release reads only `keptLogs`.
             keptLogs: store.keptLogs && !isOutdated,
             isOutdated,
+            returned,
           },
           Math.max(1, leftMs),
         )
@@ -161,6 +183,7 @@ export class BrokerRegistration {
     this.#stopping = true
     this.#heartbeatTimer?.cancel()
     this.#sessionTimer?.cancel()
+    this.#overdueTimer?.cancel()
   }
 
   /** Ends the heartbeats and asks the controller to move this broker's leaderships; waits for at most `limitMs`. */
@@ -265,8 +288,12 @@ export class BrokerRegistration {
     // Do not restore contact after a slow response, because the session would expire before the next heartbeat.
     if (this.#stopping || leftMs < heartbeatMs) return
     this.#sessionTimer?.cancel()
-    this.#setContactLost(isDiskFull)
+    this.#overdueTimer?.cancel()
     this.#sessionEndMs = sentAt + sessionTimeoutMs
+    this.#setContactLost(isDiskFull)
+    this.#overdueTimer = clock.after(Math.max(0, leftMs - sessionTimeoutMs / 2), () =>
+      this.#listener?.heartbeatOverdue(),
+    )
     this.#sessionTimer = clock.after(leftMs, () => this.#setContactLost(true))
   }
 
@@ -276,9 +303,12 @@ export class BrokerRegistration {
     const { logger } = this.#deps
     const brokerId = this.#options.nodeId
     if (isLost)
-      logger.warn({ brokerId }, 'lost contact with the controller: redirecting waiting clients to other brokers')
+      logger.warn(
+        { brokerId },
+        'lost contact with the controller: serving only the partitions that cannot have another leader',
+      )
     else logger.info({ brokerId }, 'regained contact with the controller')
-    this.#onControllerContact(isLost)
+    this.#listener?.contactChanged(isLost)
   }
 }
 

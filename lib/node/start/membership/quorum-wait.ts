@@ -16,6 +16,7 @@ export async function awaitQuorum(
   bootstrap: readonly string[],
   clock: Clock,
   logger: Logger,
+  adviceOf: () => string | undefined,
 ): Promise<void> {
   for (;;) {
     try {
@@ -29,7 +30,7 @@ export async function awaitQuorum(
       const { voters } = quorum.status()
       const reason =
         voters.length === 0 ? `no answer from ${bootstrap.join(', ')}` : (noMajority(voters) ?? error.message)
-      logger.warn({ reason }, 'waiting for the metadata quorum')
+      logger.warn({ reason, advice: adviceOf() }, 'waiting for the metadata quorum')
     }
   }
 }

@@ -8,6 +8,7 @@ import {
   type TopicHistory,
 } from '../../../client/admin/history.ts'
 import { describeEvents } from '../../../client/admin/history-text.ts'
+import { listQuarantine } from '../../../client/admin/quarantine.ts'
 import { describeQuorum } from '../../../client/admin/quorum.ts'
 import { bootstrapOf, withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
@@ -15,6 +16,7 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { print, printJson, say, type Style, styled } from '../shared/output.ts'
 import { clockTime, localDay, plural, ranges } from '../../../common/quantities.ts'
+import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import type { TopicOrPartition } from '../shared/parsers.ts'
 import { diagnose, type Health, healthOf, type TextContext } from './diagnosis.ts'
 import { describeLongTransaction, longTransactions } from './open-transactions.ts'
@@ -58,10 +60,14 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
       () => false,
     )
     const transactions = isCurrent ? await longTransactions(cluster, { topic, partition }) : []
-    if (flags.json === true) printJson({ ...toJson(topic, history, context), isCurrent, transactions })
+    const quarantine = (await listQuarantine(cluster).catch(() => [])).filter(
+      (log) => log.topic === topic && log.partition === (partition ?? log.partition),
+    )
+    if (flags.json === true) printJson({ ...toJson(topic, history, context), isCurrent, transactions, quarantine })
     else {
       show(topic, history, since, context, isCurrent)
       for (const line of transactions.flatMap(describeLongTransaction)) print(line)
+      for (const line of quarantineWarnings(quarantine)) print(styled(line, 'yellow'))
     }
     if (!isCurrent && flags.json !== true) await warnOutdated(history, flags)
   })

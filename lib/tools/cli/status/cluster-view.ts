@@ -1,5 +1,6 @@
 /** Collects the current state of a local cluster from its processes and by querying its nodes. */
 import { describeCluster } from '../../../client/admin/topics.ts'
+import { listQuarantine, type QuarantineEntry } from '../../../client/admin/quarantine.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
 import type { Fault } from '../../../common/faults.ts'
@@ -12,7 +13,7 @@ import { type LackingTopic, lackingTopics } from '../../local-cluster/internal-t
 import { type PartitionSummary, summarizePartitions } from '../shared/partition-summary.ts'
 import { certificateDays } from '../../local-cluster/security-files.ts'
 import { findProcesses, type ProcessInfo } from '../../local-cluster/processes.ts'
-import { clientOf } from '../../local-cluster/node-client.ts'
+import { clientOf, queryNodes } from '../../local-cluster/node-client.ts'
 import { acceptsConnections, downState, metadataOf } from '../../local-cluster/readiness.ts'
 
 /**
@@ -62,6 +63,8 @@ export interface ClusterView {
   readonly lackingTopics: readonly LackingTopic[] | null
   /** Nodes that do not enforce the cluster's ACLs. */
   readonly ignoringAcls: readonly number[]
+  /** The quarantined logs of the brokers that have responded. */
+  readonly quarantine: readonly QuarantineEntry[]
   readonly nodes: readonly NodeView[]
 }
 
@@ -78,10 +81,11 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     .filter(({ node, condition }) => condition === 'running' && node.port !== null)
     .map(({ node }) => node)
   const faults = await activeFaults({ ...state, nodes: responsive }, timeoutMs)
-  const [results, disks, ignoringAcls] = await Promise.all([
+  const [results, disks, ignoringAcls, quarantine] = await Promise.all([
     queryCluster(upToDateFirst(responsive, faults), timeoutMs),
     queryFullDisks(state.nodes, Math.min(timeoutMs, 2000)),
     nodesIgnoringAcls(responsive, timeoutMs),
+    responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, listQuarantine).catch(() => []),
   ])
   const { quorum } = results
   return {
@@ -93,6 +97,7 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     durability: results.durability ?? null,
     lackingTopics: results.lacking ?? null,
     ignoringAcls,
+    quarantine,
     nodes: probes.map(({ node, process, condition }) => ({
       ...toNodeEntry(node),
       state: condition,

@@ -1,10 +1,12 @@
 /** `samsa status --bootstrap`: the health of any cluster, as far as the Kafka protocol shows it. */
 import { fullDisks } from '../../../client/admin/log-dirs.ts'
+import { listQuarantine, type QuarantineEntry } from '../../../client/admin/quarantine.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { formatAddress } from '../../../common/address.ts'
 import { plural } from '../../../common/quantities.ts'
+import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import { exit } from '../../common/failure.ts'
 import { noControllerText, type QuorumHealth, quorumHealth } from '../shared/cluster-health.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
@@ -35,6 +37,8 @@ interface RemoteView {
   readonly quorum: QuorumSummary | null
   /** Null without an active controller, because the counts would come from stale metadata. */
   readonly partitions: PartitionSummary | null
+  /** The quarantined logs of the brokers that have responded. They do not make the cluster unhealthy. */
+  readonly quarantine: readonly QuarantineEntry[]
   readonly nodes: readonly RemoteNode[]
 }
 
@@ -92,6 +96,7 @@ async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<R
     problems,
     quorum: health.kind === 'active' ? summaryOf(health.quorum) : null,
     partitions,
+    quarantine: await listQuarantine(cluster).catch(() => []),
     nodes,
   }
 }
@@ -118,9 +123,10 @@ function partitionProblems({ offline, underMinIsr, underReplicated }: PartitionS
   )
 }
 
-function show({ clusterId, bootstrap, healthy, problems, quorum, partitions, nodes }: RemoteView): void {
+function show({ clusterId, bootstrap, healthy, problems, quorum, partitions, quarantine, nodes }: RemoteView): void {
   print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : styled('not healthy', 'red')}.`)
   for (const problem of problems) print(`  ${problem}`)
+  for (const line of quarantineWarnings(quarantine)) print(`  ${styled(line, 'yellow')}`)
   print(`Bootstrap: ${bootstrap}`)
   if (quorum !== null)
     print(

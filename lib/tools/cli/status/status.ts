@@ -2,6 +2,7 @@
 import type { StatusFlags } from './flags.ts'
 import { formatAddress } from '../../../common/address.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
+import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import { readState, requireState, webUiUrl } from '../../local-cluster/cluster-state.ts'
 import { exit } from '../../common/failure.ts'
 import { type ClusterView, type Condition, type NodeView, viewCluster } from './cluster-view.ts'
@@ -66,7 +67,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
   if (down.length > 1) print(`Start all of them with "samsa up${dirFlag(dir)}".`)
 }
 
-function warningsOf({ dir, nodes, lackingTopics, ignoringAcls }: ClusterView): readonly string[] {
+function warningsOf({ dir, nodes, lackingTopics, ignoringAcls, quarantine }: ClusterView): readonly string[] {
   const days = Math.min(...nodes.map(({ certificateDays }) => certificateDays ?? Infinity))
   const renewal = `Certificates expire in ${days} days. Run "samsa cert renew${dirFlag(dir)}".`
   const ignored = `ACLs have no effect on ${nodeNames(ignoringAcls)}: set authorizer.class.name, and restart.`
@@ -74,6 +75,7 @@ function warningsOf({ dir, nodes, lackingTopics, ignoringAcls }: ClusterView): r
     ...(lackingTopics ?? []).map((topic) => styled(describeLackingTopic(topic, dir), 'yellow')),
     ...(days < renewalDays ? [styled(renewal, 'yellow')] : []),
     ...(ignoringAcls.length > 0 ? [styled(ignored, 'red')] : []),
+    ...quarantineWarnings(quarantine).map((line) => styled(line, 'yellow')),
   ]
 }
 

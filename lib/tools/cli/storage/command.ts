@@ -6,11 +6,13 @@ import {
   declareQuarantineList,
   declareQuarantineExport,
   declareQuarantineRemove,
+  declareTrust,
 } from './flags.ts'
 
 export function addStorage(program: CliCommand): void {
   const storage = program.command('storage').description('inspect the partition logs that nodes store')
   addCommands(storage, 'storage')
+  declareTrust(storage).handler(async () => (await import('./trust.ts')).storageTrust)
   addQuarantine(
     storage.command('quarantine').description('list, export and remove logs that a node keeps but does not serve'),
   )

@@ -48,6 +48,15 @@ const declareStoppedNodeOptions = <Args extends readonly unknown[]>(command: Cli
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
 
+export const declareTrust = (storage: CliCommand) =>
+  declareStoppedNodeOptions(
+    storage.command('trust').description('confirm that a data directory was moved only after its node had exited'),
+  )
+    .note('Never use this for an older copy or a backup: its vote could then make the cluster lose changes.')
+    .examples('samsa storage trust --data /var/lib/samsa')
+
+export type TrustFlags = FlagsOf<typeof declareTrust>
+
 const idHelp = 'id of a log, as "list" prints it; without "/PARTITION", all partitions with that id'
 
 export const declareQuarantineList = (quarantine: CliCommand) =>

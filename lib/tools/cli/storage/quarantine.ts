@@ -1,7 +1,8 @@
 /** `samsa storage quarantine list|export|remove`: the logs that a node keeps, but does not serve. */
 import { decodedBatch, fetchedBatches } from '../../../client/consumer/fetched-batches.ts'
 import { bytes, plural } from '../../../common/quantities.ts'
-import type { QuarantinedLog } from '../../../node/start/disk/quarantined-logs.ts'
+import { quarantineReason } from '../../../common/quarantine-text.ts'
+import type { QuarantinedLog } from '../../../node/broker/recovery/quarantined-logs.ts'
 import type { StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } from './flags.ts'
@@ -12,12 +13,6 @@ import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
 import { jsonLines } from '../shared/record-format.ts'
 import { isoTime } from '../shared/time.ts'
 import { withStoppedNode } from '../shared/stopped-directory.ts'
-
-const reasons = {
-  unknownTopic: 'the metadata has no such topic',
-  notAssigned: 'not assigned to this node',
-  conflict: 'conflicts with the leader',
-} as const
 
 const idOf = ({ topicPartition }: QuarantinedLog): string => `${topicPartition.topicId}/${topicPartition.partition}`
 
@@ -36,7 +31,7 @@ function logTable(logs: readonly QuarantinedLog[]): string {
       `${log.startOffset} to ${log.endOffset}`,
       bytes(log.sizeBytes),
       log.maxTimestamp < 0 ? '-' : isoTime(log.maxTimestamp),
-      reasons[log.reason],
+      quarantineReason(log.reason),
     ]),
   )
 }

@@ -1,6 +1,7 @@
 /** `/api/cluster`: the cluster's nodes and its controller quorum. */
 import { Hono } from 'hono'
 import { describeFaults } from '../../../client/admin/faults.ts'
+import { listQuarantine } from '../../../client/admin/quarantine.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -96,9 +97,10 @@ async function fetchFaults(cluster: Cluster, id: NodeId): Promise<readonly Fault
   return Promise.race([describeFaults(cluster, id).catch(() => []), cluster.delay(faultsMs).then(() => [])])
 }
 
-/** Creates the `/cluster` route. */
+/** Creates the `/cluster` and `/quarantine` routes. */
 export function clusterRoutes(options: HttpOptions, kafka: Kafka): Hono {
   const routes = new Hono()
   routes.get('/cluster', async (context) => context.json(await clusterView(options, kafka)))
+  routes.get('/quarantine', async (context) => context.json({ logs: await listQuarantine(kafka.cluster) }))
   return routes
 }

@@ -11,6 +11,7 @@ import { Icon } from '../parts/icon.tsx'
 import { Card, Empty, Loading, Stat, View } from '../parts/layout.tsx'
 import { bytes, count, plural } from '../parts/text.ts'
 import { TopicState } from '../parts/topic-state.tsx'
+import { QuarantineBanner } from '../parts/quarantine-banner.tsx'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
 import { useStore, useWatch } from '../store.ts'
@@ -28,6 +29,7 @@ export function OverviewView() {
   return (
     <View title="Overview" summary={picture.cluster?.clusterId && `Cluster ${picture.cluster.clusterId}`}>
       {picture.cluster === undefined ? <Waiting /> : <Verdict groups={groups.data} />}
+      <QuarantineBanner />
       <Stats picture={picture} traffic={traffic} groups={groups.data} />
       <Charts traffic={traffic} />
       <div class="panels">

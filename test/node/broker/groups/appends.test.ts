@@ -157,7 +157,7 @@ t.test('an offset commit that exceeds the batch size limit fails without affecti
   t.equal(await commit(w, 1, 'x'.repeat(40_000), 1), 'UNKNOWN_SERVER_ERROR', 'a group id too long for a key')
   await settled()
   t.equal(await commit(w, 1, 'g', 4), 'NONE')
-  t.equal(w.log(1, log).batches.length, 5, 'three commits, and two reads of stable offsets')
+  t.equal(w.log(1, log).batches.length, 3, 'only the three commits were written')
   w.logs.get(2)!.held = true
   const onItsWay = watched(commit(w, 1, 'g', 5))
   await settled()

@@ -154,9 +154,12 @@ t.test('stable offsets are returned only after the followers have confirmed the 
   const { w } = await groupsWorld()
   t.equal(await commit(w, 1, 'g', 1), 'NONE')
   w.logs.get(2).held = true
-  const stable = watched(committed(w, 1, 'g'))
+  t.equal(await committed(w, 1, 'g'), 1, "the confirmation does not wait for the follower's disk")
+  t.strictSame(w.logs.get(2).writes, [], 'nothing is written')
+  w.cut(1, 2)
+  const cutOff = watched(committed(w, 1, 'g'))
   await advance(w, 6000)
-  t.equal(stable.result(), 'COORDINATOR_NOT_AVAILABLE')
+  t.equal(cutOff.result(), 'COORDINATOR_NOT_AVAILABLE')
 })
 
 t.test("a fenced producer's error is not returned to other clients whose requests are pending", async (t) => {

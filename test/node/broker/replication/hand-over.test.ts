@@ -70,7 +70,7 @@ t.test('a leader with a stalled disk redirects producers, unless it is the only 
   const waitingAlone = watched(w.produce(1, alone, batchOf(1)))
   await settled()
   disk.isStalled = true
-  w.brokers.get(1)?.controllerContactChanged(true)
+  w.brokers.get(1)?.leadership.contactChanged(true)
   waiting.push(watched(w.produce(1, shared, batchOf(1), 1)))
   await settled()
   t.strictSame(

@@ -212,7 +212,7 @@ t.test(
     const waits = { maxWaitMs: 1_000_000 }
     const reader = fetch(a, 0, waits)
     await turns(5)
-    broker.controllerContactChanged(true)
+    broker.leadership.contactChanged(true)
     assertMatch(t, await acknowledgement, { error: 'NOT_LEADER_OR_FOLLOWER' })
     assertMatch(t, await reader, { error: 'NOT_LEADER_OR_FOLLOWER' })
     assertMatch(
@@ -226,7 +226,7 @@ t.test(
     assertMatch(t, await produce(alone, batchOf(1)), { error: 'NONE' }, 'no other replica can lead this partition')
     assertMatch(t, await fetch(alone, 0), { error: 'NONE', highWatermark: 2 })
     assertMatch(t, await fetch(alone, 2), { error: 'NONE', records: { length: 0 } })
-    broker.controllerContactChanged(false)
+    broker.leadership.contactChanged(false)
     const after = fetch(a, 0, waits)
     await advance(clock, 31_000)
     assertMatch(
@@ -246,7 +246,7 @@ t.test('committed records can be read without contact with the controller', asyn
   assertMatch(t, await written, { error: 'NONE' })
   const b = await topic('b', 1, {}, { replicas: [1, 2], isr: [1], elr: [2], partitionEpoch: 7 })
   assertMatch(t, await produce(b, batchOf(3)), { error: 'NONE' })
-  broker.controllerContactChanged(true)
+  broker.leadership.contactChanged(true)
   assertMatch(t, await fetch(b, 0), { error: 'NONE', highWatermark: 3 })
   assertMatch(t, await fetch(b, 3), { error: 'NOT_LEADER_OR_FOLLOWER' }, 'a member of the ELR may lead')
 })
@@ -264,7 +264,7 @@ t.test(
       broker.endOffsetForEpoch(a, laterEpoch, -1).error,
     ]
     t.strictSame(await errors(), ['OFFSET_OUT_OF_RANGE', 'OFFSET_OUT_OF_RANGE', 'NONE'])
-    broker.controllerContactChanged(true)
+    broker.leadership.contactChanged(true)
     t.strictSame(await errors(), Array(3).fill('NOT_LEADER_OR_FOLLOWER'))
   },
 )

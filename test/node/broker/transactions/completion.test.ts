@@ -32,8 +32,8 @@ t.test(
     const ended = watched(transaction.commit().catch(String))
     await turns()
     // A process that was suspended sees both the loss and the reconnect in one event loop turn.
-    broker.controllerContactChanged(true)
-    broker.controllerContactChanged(false)
+    broker.leadership.contactChanged(true)
+    broker.leadership.contactChanged(false)
     await turns()
     assertMatch(t, ended.result(), /NOT_COORDINATOR/)
     logs.held = false

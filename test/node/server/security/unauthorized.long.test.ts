@@ -102,6 +102,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   verifyLog: [topic],
   describeGroupActivity: [ofGroup],
   describeThrottledClients: [cluster],
+  describeQuarantine: [cluster],
   describeTraffic: [cluster],
   schemaRegistry: [topic],
 }
@@ -148,6 +149,7 @@ const more: readonly Sample[] = [
   sample(schemas.verifyLog, ({ name }) => ({ topic: name, partition: 0 })),
   sample(schemas.describeGroupActivity, () => ({ groupId: 'g', clients: [] })),
   sample(schemas.describeThrottledClients, () => ({})),
+  sample(schemas.describeQuarantine, () => ({})),
   sample(schemas.describeTraffic, () => ({ topic: null })),
   sample(schemas.schemaRegistry, ({ name }) => ({
     method: 'GET',

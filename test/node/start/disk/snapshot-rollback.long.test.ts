@@ -6,7 +6,7 @@ import t from 'tap'
 import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts'
 import { configOf } from '../../../../lib/config/resolve.ts'
 import { storedImage } from '../../../../lib/node/quorum/stored-image.ts'
-import { quarantinedLogs } from '../../../../lib/node/start/disk/quarantined-logs.ts'
+import { quarantinedLogs } from '../../../../lib/node/broker/recovery/quarantined-logs.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import { startNode } from '../../../../lib/node/start/start.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
@@ -103,7 +103,7 @@ t.test('a follower quarantines its records if a leader with a rolled-back disk h
   const options = { directory: undefined, clock: systemClock, logger: silentLogger, onFailure: () => undefined }
   const store = await openStore({ ...options, ...disks.get(2) })
   t.teardown(() => store.close())
-  const logs = await quarantinedLogs(store, await storedImage(store.metadata))
+  const logs = await quarantinedLogs(store.logs, 2, await storedImage(store.metadata))
   assertMatch(t, logs, [{ topic: 'orders', reason: 'conflict', startOffset: 1, endOffset: 3 }])
   const log = await store.logs.open(logs[0].topicPartition)
   const { batches } = await log.read(1, { maxBytes: 1000, endOffset: 3, atLeastOne: true })

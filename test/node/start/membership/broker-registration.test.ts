@@ -70,7 +70,10 @@ function testBroker() {
     clock,
     logger: silentLogger,
   })
-  broker.onControllerContact((isLost) => contactLost.push(isLost))
+  broker.onControllerContact({
+    contactChanged: (isLost) => contactLost.push(isLost),
+    heartbeatOverdue: () => undefined,
+  })
   const advance = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i += 50) {
       clock.advance(50)

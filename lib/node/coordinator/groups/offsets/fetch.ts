@@ -1,17 +1,11 @@
 /** Handles OffsetFetch for one group. An unknown group has no offsets, which is not an error. */
 import { zeroUuid } from '../../../../common/ids.ts'
-import type { CommittedOffset, OffsetCommitRecord } from '../records.ts'
+import type { CommittedOffset } from '../records.ts'
 import type { OffsetFetchResponse, OffsetFetchRequest } from '../requests.ts'
 import type { TopicsView } from '../shard-types.ts'
 import type { Operation } from '../operation.ts'
 
 type FetchedPartition = OffsetFetchResponse['topics'][number]['partitions'][number]
-
-/**
- * A tombstone for a key that never exists. A coordinator that has been replaced without knowing it cannot commit this
- * record, so it cannot return outdated offsets, from which a transactional application would process records twice.
- */
-const leadershipCheck: OffsetCommitRecord = { kind: 'offsetCommit', groupId: '', topic: '', partition: -1, value: null }
 
 /** OffsetFetch. With `requireStable`, partitions with a pending offset get UNSTABLE_OFFSET_COMMIT (KIP-447). */
 export function fetchOffsets(op: Operation, request: OffsetFetchRequest): OffsetFetchResponse {
@@ -19,7 +13,6 @@ export function fetchOffsets(op: Operation, request: OffsetFetchRequest): Offset
   const error = op.groups.get(groupId)?.checkFetch(memberId, memberEpoch) ?? 'NONE'
   if (error !== 'NONE') return { error, topics: [] }
   const topics = request.topics ? fetchRequested(op, groupId, request.topics) : fetchAll(op, groupId)
-  if (request.requireStable && op.hasFollowers === true) op.append(leadershipCheck)
   if (!request.requireStable || !op.offsets.pending.hasGroup(groupId)) return { error: 'NONE', topics }
   const stable = topics.map(({ topic, partitions }) => ({
     topic,

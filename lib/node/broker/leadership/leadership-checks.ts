@@ -1,0 +1,155 @@
+/**
+ * Determines whether the leaders on this broker may have been replaced. The broker's session with the controller
+ * normally rules that out. Without a session, its followers do: the next leader comes from the ISR or the ELR, so there
+ * is none while all those replicas still follow the current one.
+ */
+import type { ErrorName } from '../../../common/errors.ts'
+import type { LeaderEpoch, Millis, NodeId } from '../../../common/ids.ts'
+import type { Clock, Timer } from '../../../common/deps.ts'
+import { maximalIsr } from '../../replication/isr.ts'
+import type { ControllerContact, Partition } from '../partition.ts'
+import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
+import { FollowerPolls } from './follower-polls.ts'
+
+/** The broker's session with the controller. Both values are read from the clock, because timers may fire late. */
+export interface BrokerSession {
+  readonly isSessionExpired: boolean
+  /** True once half of the session has passed without a successful heartbeat. */
+  readonly isHeartbeatOverdue?: boolean
+}
+
+/** Dependencies of the checks. */
+export interface LeadershipDeps {
+  readonly nodeId: NodeId
+  readonly clock: Clock
+  readonly session: BrokerSession | undefined
+  readonly askNode: AskNode | undefined
+  readonly partitions: () => Iterable<Partition>
+  /** Called when leaders may have lost or regained the ability to serve clients. */
+  readonly onChange: () => void
+}
+
+/** The times at which the polls were sent that the other replicas have last confirmed. */
+interface Confirmations {
+  readonly leaderEpoch: LeaderEpoch
+  readonly sentAt: Map<NodeId, Millis>
+}
+
+const pollIntervalMs: Millis = 250
+/** How long a leader without a session serves clients after a follower's last confirmation. */
+const confirmationMs: Millis = 1500
+/** The interval at which `confirm` repeats a poll, and notices that a follower has left the ISR. */
+const retryMs: Millis = 50
+
+/** The leadership checks of one broker. */
+export class LeadershipChecks implements ControllerContact {
+  readonly #deps: LeadershipDeps
+  readonly #polls: FollowerPolls
+  readonly #confirmations = new WeakMap<Partition, Confirmations>()
+  #isReportedLost = false
+  #timer: Timer | undefined
+  #isClosed = false
+
+  constructor(deps: LeadershipDeps) {
+    this.#deps = deps
+    this.#polls = new FollowerPolls(deps.askNode)
+  }
+
+  get isLost(): boolean {
+    return this.#isReportedLost || this.#deps.session?.isSessionExpired === true
+  }
+
+  mayBeReplaced(partition: Partition): boolean {
+    if (!this.isLost) return false
+    const confirmations = this.#confirmations.get(partition)
+    const sentAt = confirmations?.leaderEpoch === partition.leaderEpoch ? confirmations.sentAt : undefined
+    const oldest = this.#deps.clock.monotonic() - confirmationMs
+    return this.#candidates(partition).some((id) => (sentAt?.get(id) ?? -Infinity) <= oldest)
+  }
+
+  /** Whether this broker leads replicated partitions, and their followers have confirmed all of them. */
+  get isFollowed(): boolean {
+    const replicated = this.#led().filter((partition) => this.#candidates(partition).length > 0)
+    return replicated.length > 0 && !replicated.some((partition) => this.mayBeReplaced(partition))
+  }
+
+  contactChanged(isLost: boolean): void {
+    this.#isReportedLost = isLost
+    this.#deps.onChange()
+  }
+
+  /** Polls the followers until a heartbeat succeeds, so that their confirmations arrive before the session expires. */
+  heartbeatOverdue(): void {
+    if (this.#timer !== undefined || this.#isClosed) return
+    for (const partition of this.#led()) this.#poll(partition)
+    this.#timer = this.#deps.clock.after(pollIntervalMs, () => {
+      this.#timer = undefined
+      if (this.isLost) this.#deps.onChange()
+      if (this.#deps.session?.isHeartbeatOverdue === true) this.heartbeatOverdue()
+    })
+  }
+
+  /**
+   * Resolves with NONE once every in-sync follower has confirmed `leaderEpoch` after this call, as in Raft's ReadIndex.
+   * Whatever the leader knew before the call was then not outdated.
+   */
+  async confirm(partition: Partition, leaderEpoch: LeaderEpoch, timeoutMs: Millis): Promise<ErrorName> {
+    const { clock, nodeId } = this.#deps
+    const deadline = clock.monotonic() + timeoutMs
+    const confirmed = new Set([nodeId])
+    const asked = new Set<NodeId>()
+    let wake = (): void => undefined
+    const ask = async (id: NodeId): Promise<void> => {
+      asked.add(id)
+      const result = await this.#polls.ask(id, { ...partition.topicPartition, leaderEpoch })
+      // A follower of an earlier release cannot be polled, so the session with the controller must suffice.
+      if (result === 'unconfirmed' || (result === 'unsupported' && this.isLost)) return void asked.delete(id)
+      confirmed.add(id)
+      wake()
+    }
+    for (;;) {
+      const role = partition.replica?.role
+      if (role?.kind !== 'leader' || partition.servingError('leader', 'wait', leaderEpoch) !== 'NONE')
+        return 'NOT_LEADER_OR_FOLLOWER'
+      const missing = maximalIsr(role.isr).filter((id) => !confirmed.has(id))
+      if (missing.length === 0) return 'NONE'
+      if (clock.monotonic() >= deadline) return 'REQUEST_TIMED_OUT'
+      for (const id of missing) if (!asked.has(id)) void ask(id)
+      await new Promise<void>((resolve) => {
+        const timer = clock.after(retryMs, resolve)
+        wake = () => {
+          timer.cancel()
+          resolve()
+        }
+      })
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#timer?.cancel()
+  }
+
+  #led(): readonly Partition[] {
+    return [...this.#deps.partitions()].filter(({ role }) => role === 'leader')
+  }
+
+  /** The other replicas that the controller could elect. */
+  #candidates({ image, replica }: Partition): readonly NodeId[] {
+    const isr = replica?.role.kind === 'leader' ? maximalIsr(replica.role.isr) : (image?.isr ?? [])
+    return [...isr, ...(image?.elr ?? [])].filter((id) => id !== this.#deps.nodeId)
+  }
+
+  #poll(partition: Partition): void {
+    const { leaderEpoch, topicPartition } = partition
+    const previous = this.#confirmations.get(partition)
+    const sentAt = previous?.leaderEpoch === leaderEpoch ? previous.sentAt : new Map<NodeId, Millis>()
+    this.#confirmations.set(partition, { leaderEpoch, sentAt })
+    const now = this.#deps.clock.monotonic()
+    for (const id of this.#candidates(partition))
+      void this.#polls.ask(id, { ...topicPartition, leaderEpoch }).then((result) => {
+        if (result === 'follows') sentAt.set(id, now)
+        else sentAt.delete(id)
+      })
+  }
+}
