@@ -52,6 +52,8 @@ export class SimulatedCluster {
   readonly nodes: readonly SimulatedNode[]
   /** Additional machines that use the same node id as one of `nodes`. */
   readonly clones = new Set<SimulatedNode>()
+  /** The distinct messages that the nodes have logged. */
+  readonly messages = new Set<string>()
   /** Nodes that start before this time run the earlier release. */
   upgradeAt: Millis = -Infinity
   /** Called after each start of a process. */
@@ -239,8 +241,10 @@ export class SimulatedCluster {
     const who = node.machine.name
     const line =
       (level: string) =>
-      (fields: object, message: string): void =>
+      (fields: object, message: string): void => {
+        this.messages.add(message)
         this.#trace(who, () => `${level} ${message} ${fieldsText(fields)}`)
+      }
     const logger: Logger = {
       debug: () => undefined,
       info: line('info'),

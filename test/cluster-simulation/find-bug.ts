@@ -57,6 +57,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'lost-leader-acknowledges': [replicated],
   'lost-partition-committed': [job('exactly once')],
   'marker-not-replicated': [transactions],
+  'markers-before-decision': [transactions, replicated],
   'new-disk-refused': [faults(1, 'replaced-disk')],
   'new-replica-in-sync': [faults(1, 'reassignment')],
   'newest-value-removed': [job('keys')],
@@ -77,6 +78,9 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'used-file-deleted': [smallFiles],
 }
 
+/** The bugs that only the restore scenario can detect. */
+export const restoreBugs: readonly string[] = ['leader-epochs-compared-by-number', 'raft-epochs-compared-by-number']
+
 /** The long tier runs the seeds from 1 to this number. */
 export const ordinarySeeds = 150
 
@@ -94,7 +98,7 @@ export async function findBug(simulate: Simulate, bug: string, lastSeed: number)
     const plan = drawPlan(seeded(seed))
     if (needs[bug]?.every((has) => has(plan)) === false) continue
     tried++
-    const { failure } = await simulate(seed, { bug })
+    const { failure } = await simulate(seed, { bug, restores: restoreBugs.includes(bug) })
     if (failure !== undefined) return { seed, failure, tried }
   }
   return undefined

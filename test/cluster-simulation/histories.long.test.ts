@@ -4,6 +4,7 @@ import { startCpuTime } from '../support/cpu-time.ts'
 import { chooseSeed, rounds } from '../support/seed.ts'
 import { loadSimulator } from './bundle.ts'
 import { ordinarySeeds } from './find-bug.ts'
+import { countStates, faultStates } from './rare-states.ts'
 
 const first = chooseSeed(1)
 const count = rounds(ordinarySeeds)
@@ -12,8 +13,13 @@ t.setTimeout(600_000 + 10_000 * count)
 
 const simulate = await loadSimulator()
 const cpuMs = startCpuTime()
+const runs = []
 for (let seed = first; seed < first + count; seed++) {
-  const { failure } = await simulate(seed)
+  const { failure, messages } = await simulate(seed)
+  runs.push(messages)
   t.equal(failure, undefined, `seed ${seed}; repeat with: npm run simulate:cluster -- --seed ${seed} --trace`)
 }
 t.comment(`${Math.round(cpuMs() / 1000)} s of CPU`)
+// A soak test or the repetition of one seed runs other seeds, which need not reach every state.
+if (first === 1 && count > 1)
+  for (const { state, runs: reached } of countStates(faultStates, runs)) t.not(reached, 0, `${state}: ${reached} runs`)

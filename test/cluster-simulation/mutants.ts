@@ -42,6 +42,39 @@ const between: readonly Mutant[] = [
     edits: [['if (registered === undefined) return false', 'if (registered === undefined || history) return false']],
   },
   {
+    name: 'leader-epochs-compared-by-number',
+    about: 'a log from before a restore passes as a prefix of a log with the same leader epochs',
+    file: 'lib/node/replication/divergence.ts',
+    edits: [
+      [
+        'return isOther ? lastFetchedEpoch - 1 : lastFetchedEpoch',
+        'return isOther ? lastFetchedEpoch : lastFetchedEpoch',
+      ],
+    ],
+  },
+  {
+    name: 'raft-epochs-compared-by-number',
+    about: 'a metadata log from before a restore passes as a prefix of a log with the same epochs',
+    file: 'lib/node/quorum/raft-receiver.ts',
+    edits: [
+      [
+        'if (!isOtherHistory(lineage.epochs, position.epoch, positionId)) return false',
+        'if (positionId >= 0) return false',
+      ],
+    ],
+  },
+  {
+    name: 'markers-before-decision',
+    about: 'markers are sent before the decision of the coordinator is replicated',
+    file: 'lib/node/broker/shards/serving-shard.ts',
+    edits: [
+      [
+        'this.#sendWhenCommitted(appended.endOffset, pending.replies, pending.events)',
+        'this.#sendWhenCommitted(appended.endOffset, pending.replies, [])\n    this.#sendAll([], pending.events)',
+      ],
+    ],
+  },
+  {
     name: 'commit-answered-early',
     about: 'offsets are acknowledged before they are replicated',
     file: 'lib/node/broker/shards/serving-shard.ts',

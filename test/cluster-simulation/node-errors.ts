@@ -2,7 +2,11 @@
 import type { StorageErrorKind } from '../../storage/types.ts'
 import type { NodeTrouble, SimulatedNode } from './cluster.ts'
 
-export function judgeNodes(restart: (node: SimulatedNode) => void, fail: (why: string) => void): NodeTrouble {
+export function judgeNodes(
+  restart: (node: SimulatedNode) => void,
+  fail: (why: string) => void,
+  { restores }: { readonly restores: boolean },
+): NodeTrouble {
   return {
     // A node exits when its disk fails, and cannot start while the disk is full or corrupt.
     ended(node, error) {
@@ -11,6 +15,7 @@ export function judgeNodes(restart: (node: SimulatedNode) => void, fail: (why: s
     },
     // A node survives a bug in a request handler, so the bug is visible only in its log.
     loggedError(node, line, error) {
+      if (restores && line.includes('they were quarantined')) return
       if (node.process?.hasWaitedForDisk === true && error === undefined && line.includes('stalled')) return
       const isAboutDisk = error === undefined ? explainedKinds(node).length > 0 : isExplained(node, error)
       if (!isAboutDisk) fail(`node ${node.id} logged an error: ${line}`)

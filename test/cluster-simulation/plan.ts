@@ -116,6 +116,8 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     reading: choice.pick(['follow', 'random'] as const),
     jobs: jobNames.filter((name) => isOneIn(name === 'ledger' ? 3 : 4)),
     load,
+    /** Whether the run restores backups, instead of injecting faults. */
+    restores: false,
     upgradeAtMs: upgrade[0]?.atMs ?? 0,
     faults,
     /** Whether half of all node startups crash, regardless of why the node was started. */
@@ -127,12 +129,19 @@ export function drawPlan(choice: Seeded, upgrades = false) {
   }
   const jobs: readonly JobName[] = isOneIn(4) ? [...plan.jobs, 'exactly once'] : plan.jobs
   // An upgraded cluster has no share groups until an operator enables them.
-  return { ...plan, jobs: isOneIn(5) && !upgrades ? [...jobs, 'share group' as const] : jobs }
+  const allJobs = isOneIn(5) && !upgrades ? [...jobs, 'share group' as const] : jobs
+  return { ...plan, jobs: allJobs, transactionVersion: isOneIn(4) ? 1 : 2 }
 }
 
-/** Returns a plan for three nodes without faults or jobs. The seed still draws the delays, sizes and configs. */
-export function quietPlan(plan: Plan, flushes: boolean): Plan {
-  const shape = 'three nodes'
+/** Returns the plan of a seed of the restore scenario. */
+export function restorePlan(plan: Plan, choice: Seeded): Plan {
+  const shape = choice.pick(['three nodes', 'three nodes', 'five nodes', 'dedicated controllers'] as const)
+  const quiet = quietPlan(plan, plan.flushes, shape)
+  return { ...quiet, restores: true, configs: { ...quiet.configs, 'auto.create.topics.enable': 'false' } }
+}
+
+/** Returns a plan without faults or jobs. The seed still draws the delays, sizes and configs. */
+export function quietPlan(plan: Plan, flushes: boolean, shape: ShapeName = 'three nodes'): Plan {
   const configs = { ...plan.configs, ...replicationConfigs(shapes[shape]), 'log.flush.before.ack': String(flushes) }
   return {
     ...plan,

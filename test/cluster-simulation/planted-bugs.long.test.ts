@@ -1,7 +1,7 @@
 /** Checks that the simulator detects every planted bug, with a seed that passes without the bug. */
 import t from 'tap'
 import { loadSimulator } from './bundle.ts'
-import { findBug, ordinarySeeds } from './find-bug.ts'
+import { findBug, ordinarySeeds, restoreBugs } from './find-bug.ts'
 import { mutants } from './mutants.ts'
 import { switchable } from './switches.ts'
 
@@ -17,6 +17,7 @@ for (const { name, about } of mutants) {
   const found = await findBug(simulate, name, lastSeed)
   t.not(found, undefined, `${name}: ${about}; found by seed ${found?.seed}`)
   // histories.long.test.ts runs the ordinary seeds without a bug.
-  if (found !== undefined && found.seed > ordinarySeeds)
-    t.equal((await simulate(found.seed, {})).failure, undefined, `seed ${found.seed} passes without ${name}`)
+  const restores = restoreBugs.includes(name)
+  if (found !== undefined && (restores || found.seed > ordinarySeeds))
+    t.equal((await simulate(found.seed, { restores })).failure, undefined, `seed ${found.seed} passes without ${name}`)
 }

@@ -4,6 +4,7 @@ import type { Cluster } from '../../lib/client/cluster.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import { formatAddress } from '../../lib/common/address.ts'
 import type { Millis } from '../../lib/common/ids.ts'
+import { updateFeatures } from '../../lib/client/admin/brokers.ts'
 import { chaosClient } from '../../lib/tools/chaos/clients.ts'
 import type { ChaosDeps } from '../../lib/tools/chaos/deps.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
@@ -17,9 +18,10 @@ import { outlastFault } from './lasting-fault.ts'
 import { untilNext } from './moments.ts'
 import { judgeNodes } from './node-errors.ts'
 import { Operator } from './operator.ts'
-import { drawPlan, durationMs, type JobName, mainTopic, type Plan, quietPlan } from './plan.ts'
+import { drawPlan, durationMs, type JobName, mainTopic, type Plan, quietPlan, restorePlan } from './plan.ts'
 import { mayLosePower, type PlannedFault } from './planned-fault.ts'
 import { current, earlier } from './releases.ts'
+import { playRestores } from './restores/scenario.ts'
 import { shapes } from './shape.ts'
 import { exactlyOnce } from './jobs/exactly-once.ts'
 import { consumerGroup } from './jobs/group.ts'
@@ -44,6 +46,8 @@ export interface Outcome {
   readonly hash: string
   readonly events: number
   readonly simulatedMs: Millis
+  /** The distinct messages that the nodes have logged, for rare-states.ts. */
+  readonly messages: ReadonlySet<string>
   /** All faults in the seed's plan. */
   readonly faults: readonly PlannedFault[]
   /** Event counts by the code that caused them, if `wantsCauses` is set. */
@@ -61,6 +65,8 @@ export interface SimulationOptions {
   readonly bug?: string
   /** Runs this case of the wrong-disk matrix instead of the seed's workload and faults. */
   readonly wrongDisk?: WrongDiskCase
+  /** Runs the restore scenario instead of the seed's workload and faults. */
+  readonly restores?: boolean
   /** Whether to count events by cause, which slows down the run. */
   readonly wantsCauses?: boolean
 }
@@ -113,10 +119,10 @@ function setHooks(plan: Plan, bug: string | undefined): void {
   hooks.setPageEntries?.(plan.pageEntries)
 }
 
-export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wantsCauses, wrongDisk } = {}) => {
+export const simulate: Simulate = async (seed, options = {}) => {
+  const { print, only, luck = 0, bug, wantsCauses } = options
   const choice = seeded(seed)
-  const drawn = drawPlan(choice, earlier !== undefined)
-  const plan = wrongDisk === undefined ? drawn : quietPlan(drawn, wrongDisk.flushes)
+  const plan = planOf(choice, options)
   setHooks(plan, bug)
   await Promise.all([current.loadCodecs(), earlier?.loadCodecs()])
   let failure: string | undefined
@@ -153,9 +159,7 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
   const deps = jobDeps(scene, plan, choice, fail)
   let isOver = false
   world.start('client', scene.clients, () => {
-    const clients =
-      wrongDisk === undefined ? runClients(seed, plan, scene, deps) : playWrongDisk(wrongDisk, scene, deps)
-    clients.then(
+    play(seed, options, plan, scene, deps).then(
       () => (isOver = true),
       (error: unknown) => fail(`the run: ${(error as Error).stack}`),
     )
@@ -170,9 +174,21 @@ export const simulate: Simulate = async (seed, { print, only, luck = 0, bug, wan
     hash: world.events.hash.toString(16),
     events: world.events.count,
     simulatedMs: world.events.now,
+    messages: cluster.messages,
     faults: plan.faults,
     causes: world.events.causes?.counts,
   }
+}
+
+function planOf(choice: Seeded, { wrongDisk, restores }: SimulationOptions): Plan {
+  const drawn = drawPlan(choice, earlier !== undefined)
+  if (restores === true) return restorePlan(drawn, choice)
+  return wrongDisk === undefined ? drawn : quietPlan(drawn, wrongDisk.flushes)
+}
+
+function play(seed: number, { wrongDisk }: SimulationOptions, plan: Plan, scene: Scene, deps: JobDeps): Promise<void> {
+  if (plan.restores) return playRestores(scene, deps)
+  return wrongDisk === undefined ? runClients(seed, plan, scene, deps) : playWrongDisk(wrongDisk, scene, deps)
 }
 
 /** Clients bootstrap from different brokers, so that they do not all depend on the first one. */
@@ -209,7 +225,7 @@ function createScene(world: World, plan: Plan, trace: Trace, fail: (why: string)
   world.network.bufferBytes = plan.socketBytes
   const desk = world.machine('operator')
   const later = (delayMs: Millis, run: () => void): void => void world.events.after(delayMs, run, desk.kernel)
-  const trouble = judgeNodes((node) => later(restartMs, () => cluster.start(node)), fail)
+  const trouble = judgeNodes((node) => later(restartMs, () => cluster.start(node)), fail, plan)
   const cluster: SimulatedCluster = new SimulatedCluster(world, shape, plan.configs, trace, trouble)
   cluster.upgradeAt = plan.upgradeAtMs
   for (const { machine } of cluster.nodes) machine.disk.delayMs = plan.diskMs
@@ -230,6 +246,7 @@ function createScene(world: World, plan: Plan, trace: Trace, fail: (why: string)
 async function runClients(seed: number, plan: Plan, scene: Scene, deps: JobDeps): Promise<void> {
   const { cluster, replicas } = scene
   const { brokers } = cluster
+  if (plan.transactionVersion < 2) lowerTransactionVersion(plan, deps)
   let recovery: string | undefined
   const append = (line: string): void => {
     if (line.includes('"recovery"')) recovery = line
@@ -255,6 +272,15 @@ async function runClients(seed: number, plan: Plan, scene: Scene, deps: JobDeps)
   if (plan.lastingFault === undefined) return
   await outlastFault(plan.lastingFault, scene, deps)
   await compareReplicas(deps, recoveryMs)
+}
+
+/** Lowers the feature level in the background, so that transactions of both versions run. A fault may prevent it. */
+function lowerTransactionVersion({ transactionVersion }: Plan, { newClient, trace }: JobDeps): void {
+  const update = { name: 'transaction.version', level: transactionVersion, upgradeType: 'safeDowngrade' } as const
+  updateFeatures(newClient(), [update], 10_000, false).then(
+    (results) => trace(`lowering transaction.version: ${JSON.stringify(results)}`),
+    (error: unknown) => trace(`transaction.version was not lowered: ${String(error)}`),
+  )
 }
 
 /** Starts the jobs once the topic of the chaos run exists, because they use it. */

@@ -12,6 +12,8 @@ const usage = `Usage: npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--
 
 With --upgrade, nodes start on the release whose sources are in the folder.
 
+With --restores, the seeds restore nodes from backups of independent times, instead of injecting faults.
+
 With --wrong-disk TEXT, runs the cases in wrong-disks/cases.ts whose names contain TEXT, instead of seeds.
 
 With --seed:
@@ -34,6 +36,7 @@ const { values } = parseArgs({
     bug: { type: 'string' },
     upgrade: { type: 'string' },
     'wrong-disk': { type: 'string' },
+    restores: { type: 'boolean', default: false },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
@@ -43,7 +46,7 @@ if (values.help) {
   console.log(usage)
   process.exit()
 }
-const { bug, upgrade } = values
+const { bug, upgrade, restores } = values
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
   throw new Error(`no planted bug is called ${bug}; there are ${mutants.map(({ name }) => name).join(', ')}`)
 
@@ -51,8 +54,11 @@ const simulate = await loadSimulator(bug, [
   ...(bug === undefined ? [] : switchable(mutants)),
   ...(upgrade === undefined ? [] : earlierRelease(upgrade)),
 ])
-const given = (bug === undefined ? '' : ` --bug ${bug}`) + (upgrade === undefined ? '' : ` --upgrade ${upgrade}`)
-const common: SimulationOptions = bug === undefined ? {} : { bug }
+const given =
+  (restores ? ' --restores' : '') +
+  (bug === undefined ? '' : ` --bug ${bug}`) +
+  (upgrade === undefined ? '' : ` --upgrade ${upgrade}`)
+const common: SimulationOptions = bug === undefined ? { restores } : { restores, bug }
 /** Number of delay variations that --shrink tries before it keeps a fault. */
 const mostLuck = 3
 /** A long run prints a progress line after this many seeds. */

@@ -9,7 +9,6 @@ export class Metadata implements Invariants {
   readonly #fail: Fail
   /** The first image that any node had at each offset. Images are immutable. */
   readonly #images = new Map<Offset, { readonly id: NodeId; readonly image: MetadataImage }>()
-  readonly #producerIds = new Set<ProducerId>()
 
   constructor(internals: Internals, fail: Fail) {
     this.#internals = internals
@@ -31,10 +30,16 @@ export class Metadata implements Invariants {
     if (path !== undefined)
       this.#fail(`the metadata at offset ${image.endOffset} differs on nodes ${first.id} and ${id}: image${path}`)
   }
+}
 
-  producerIdIssued(id: ProducerId): void {
-    if (this.#producerIds.has(id)) this.#fail(`producer id ${id} was issued twice`)
-    this.#producerIds.add(id)
+/** Checks that no producer id is issued twice, even after a restore. */
+export function uniqueProducerIds(fail: Fail): Invariants {
+  const issued = new Set<ProducerId>()
+  return {
+    producerIdIssued(id) {
+      if (issued.has(id)) fail(`producer id ${id} was issued twice`)
+      issued.add(id)
+    },
   }
 }
 
@@ -45,7 +50,7 @@ const fieldsOf = (value: object): Readonly<Record<string, unknown>> =>
   (isMap(value) ? Object.fromEntries(value) : value) as Readonly<Record<string, unknown>>
 
 /** Returns the path and values of the first difference, or undefined if there is none. Map order is ignored. */
-function firstDifference(one: unknown, other: unknown): string | undefined {
+export function firstDifference(one: unknown, other: unknown): string | undefined {
   if (one === other) return undefined
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null)
     return ` is ${JSON.stringify(one)} and ${JSON.stringify(other)}`

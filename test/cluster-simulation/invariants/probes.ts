@@ -10,14 +10,18 @@ import { Partition } from '../../../lib/node/broker/partition.ts'
 import { ProduceService } from '../../../lib/node/broker/produce/produce.ts'
 import { ProducerIds } from '../../../lib/node/broker/produce/producer-ids.ts'
 import { writeMarkers as realWriteMarkers } from '../../../lib/node/broker/transactions/write-markers.ts'
+import type { Markers } from '../../../lib/node/broker/transactions/types.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
+import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
 import { DirectoryCheck } from '../../../lib/node/start/disk/directory-check.ts'
+import type { Envelope } from '../../../raft/messages.ts'
 import type { Position } from '../../../storage/journal/entry.ts'
 import { Journal } from '../../../storage/journal/journal.ts'
 import { LogState } from '../../../storage/log/log-state.ts'
 import { NodeLogStore } from '../../../storage/log/log-store.ts'
 import { StoredLog } from '../../../storage/log/stored-log.ts'
+import { StoredMetadata } from '../../../storage/metadata-store.ts'
 
 /** Events inside a node. Each is reported while that node's process is the current one. */
 export interface Probes {
@@ -36,6 +40,11 @@ export interface Probes {
   highWatermarkRaised(partition: Partition, to: Offset): void
   /** A producer or a transaction coordinator is told that everything below `end` is replicated. */
   acknowledged(what: 'batch' | 'marker', topicPartition: TopicPartition, end: Offset): void
+  /** A leader has appended a batch that ends at `end`. */
+  leaderAppended(partition: Partition, batch: Buffer, end: Offset): void
+  markersRequested(markers: Markers): void
+  metadataOpened(store: StoredMetadata): void
+  raftMessageSent(envelope: Envelope): void
   metadataReplayed(image: MetadataImage): void
   producerIdIssued(id: ProducerId): void
   /** The node has recorded the current run of another node. */
@@ -92,6 +101,11 @@ after(StoredLog.prototype, 'deleteTo', (log, _, storing) => {
 after(Partition.prototype, 'applyMetadata', (partition) => report('partitionAssigned', partition))
 after(Partition.prototype, 'roleChanged', (partition) => report('roleChanged', partition))
 after(Partition.prototype, 'highWatermarkRaised', (partition, [to]) => report('highWatermarkRaised', partition, to))
+after(Partition.prototype, 'append', (partition, [batch], appended) =>
+  appended.error === 'NONE' ? report('leaderAppended', partition, batch, appended.endOffset) : undefined,
+)
+after(StoredMetadata, 'open', (_, __, opening) => onSuccess(opening, (store) => report('metadataOpened', store)))
+after(RaftSender.prototype, 'send', (_, [envelope]) => report('raftMessageSent', envelope))
 after(DirectoryCheck.prototype, 'connected', (_, [peer]) => report('peerConnected', peer.nodeId))
 after(ProducerIds.prototype, 'next', (_, __, issuing) => onSuccess(issuing, (id) => report('producerIdIssued', id)))
 
@@ -117,6 +131,7 @@ after(ProduceService.prototype, 'produce', (_, [request], producing) =>
 )
 
 export const writeMarkers: typeof realWriteMarkers = (deps, markers) => {
+  report('markersRequested', markers)
   const writing = realWriteMarkers(deps, markers)
   // The call appends the markers synchronously, so the log end offsets already include them.
   const ends = markers.partitions.map((partition) => deps.replicas.get(partition)?.replica?.log.logEndOffset ?? 0)

@@ -6,7 +6,8 @@ import { caches } from './caches.ts'
 import { Durability } from './durability.ts'
 import type { Fail, Invariants } from './internals.ts'
 import { logStates } from './log-state.ts'
-import { Metadata } from './metadata.ts'
+import { Metadata, uniqueProducerIds } from './metadata.ts'
+import { isrOrdering, markerOrdering, raftOrdering } from './ordering.ts'
 import { listen } from './probes.ts'
 import { Recovery } from './recovery.ts'
 
@@ -16,9 +17,18 @@ const sweepMs: Millis = 1000
 export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: Fail): void {
   const all: readonly Invariants[] = [
     internals,
-    new Durability(internals, plan, fail),
-    new Recovery(internals, fail),
-    new Metadata(internals, fail),
+    // These rules assume that the cluster has a single history.
+    ...(plan.restores
+      ? []
+      : [
+          new Durability(internals, plan, fail),
+          new Recovery(internals, fail),
+          new Metadata(internals, fail),
+          markerOrdering(fail),
+          isrOrdering(internals, fail),
+        ]),
+    raftOrdering(internals, fail),
+    uniqueProducerIds(fail),
     logStates(internals, fail),
     caches(internals, plan, fail),
   ]

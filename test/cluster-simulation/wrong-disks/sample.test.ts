@@ -3,3 +3,5 @@ import t from 'tap'
 import { assertRecovers } from './matrix.ts'
 
 await assertRecovers(t, ({ name }) => name.endsWith('/node-1/stopped/123/default'))
+// After a kill, the followers' saved high watermarks lag, so they must rely on the leader's word that it is unverified.
+await assertRecovers(t, ({ name }) => name === 'snapshot/node-1/killed/123/default')

@@ -1,0 +1,90 @@
+/**
+ * Checks that nothing leaves a node before the write that it depends on is durable or committed. Such a bug does harm
+ * only if a crash or a failover hits a window of milliseconds, but these rules fail every time.
+ */
+import { type Offset, partitionKey } from '../../../lib/common/ids.ts'
+import { transactionFormat } from '../../../lib/node/broker/transactions/transaction-format.ts'
+import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
+import type { Message } from '../../../raft/messages.ts'
+import type { StoredMetadata } from '../../../storage/metadata-store.ts'
+import { earlier } from '../releases.ts'
+import type { Process } from '../world/process.ts'
+import { currentWorld } from '../world/world.ts'
+import type { Fail, Internals, Invariants } from './internals.ts'
+
+/** A vote, and a fetch that acknowledges entries, must be on the disk before they are sent. */
+export function raftOrdering(internals: Internals, fail: Fail): Invariants {
+  const stores = new Map<Process, StoredMetadata>()
+  return {
+    metadataOpened: (store) => void stores.set(currentWorld().events.current, store),
+    raftMessageSent({ to, message }) {
+      const store = stores.get(currentWorld().events.current)
+      const { id } = internals.node
+      const problem = store && whyTooEarly(message, message.type === 'voteRequest' ? id : to.id, store)
+      if (problem !== undefined) fail(`node ${id} sent a ${message.type} of epoch ${message.epoch}, but ${problem}`)
+    },
+  }
+}
+
+function whyTooEarly(
+  message: Message,
+  candidate: number,
+  { quorumState, endOffset }: StoredMetadata,
+): string | undefined {
+  const { epoch = 0, votedFor } = quorumState ?? {}
+  if (epoch < message.epoch) return `has stored only epoch ${epoch}`
+  if (epoch > message.epoch) return undefined
+  const isGranted = message.type === 'voteResponse' && (message.granted || message.grantedUnverified === true)
+  if ((isGranted || message.type === 'voteRequest') && !message.preVote && votedFor !== candidate)
+    return `has not stored its vote for node ${candidate}`
+  if (message.type === 'fetchRequest' && message.position.offset > endOffset)
+    return `has stored only ${endOffset} of the ${message.position.offset} entries that it acknowledges`
+  return undefined
+}
+
+/** A marker must not be requested before the coordinator's decision is committed. */
+export function markerOrdering(fail: Fail): Invariants {
+  const decisions = new Map<string, { readonly partition: string; readonly end: Offset }[]>()
+  const committed = new Map<string, Offset>()
+  return {
+    leaderAppended({ topicName, topicPartition }, batch, end) {
+      if (topicName !== '__transaction_state') return
+      for (const { key, value } of readRecords(batch)) {
+        const read = transactionFormat.decode(key, value)
+        const transaction = read.kind === 'record' ? read.record.value : null
+        if (transaction?.state !== 'PrepareCommit' && transaction?.state !== 'PrepareAbort') continue
+        const name = `${transaction.producerId}/${transaction.producerEpoch}/${transaction.state === 'PrepareCommit'}`
+        decisions.set(name, [...(decisions.get(name) ?? []), { partition: partitionKey(topicPartition), end }])
+      }
+    },
+    highWatermarkRaised({ topicPartition }, to) {
+      const key = partitionKey(topicPartition)
+      committed.set(key, Math.max(to, committed.get(key) ?? 0))
+    },
+    markersRequested({ producerId, producerEpoch, outcome }) {
+      const made = decisions.get(`${producerId}/${producerEpoch}/${outcome === 'commit'}`) ?? []
+      // Coordinators of an earlier release do not report their decisions.
+      if (earlier === undefined && !made.some(({ partition, end }) => (committed.get(partition) ?? 0) >= end))
+        fail(
+          `markers to ${outcome} a transaction of producer ${producerId} were sent before the decision was committed`,
+        )
+    },
+  }
+}
+
+/** A replica must have all committed records when it enters the ISR, from where it can be elected at once. */
+export function isrOrdering(internals: Internals, fail: Fail): Invariants {
+  return {
+    partitionAssigned(leader) {
+      if (leader.role !== 'leader') return
+      for (const id of leader.image?.isr ?? []) {
+        const member = internals.replica(id, leader.topicPartition)
+        if (member?.partition.role !== 'follower' || member.partition.leaderEpoch !== leader.leaderEpoch) continue
+        // A member with newer metadata may have left the ISR again.
+        if ((member.partition.image?.partitionEpoch ?? 0) > (leader.image?.partitionEpoch ?? 0)) continue
+        if (member.log.storedEndOffset < leader.highWatermark && !internals.hasSnapshotDisk)
+          fail(`node ${id} is in the ISR of ${leader.name}, but lacks committed records below ${leader.highWatermark}`)
+      }
+    },
+  }
+}
