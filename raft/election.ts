@@ -68,7 +68,10 @@ export function becomeCandidate(state: State): void {
   requestVotes(state, role)
 }
 
-/** Counts a candidate's vote for itself, which is valid once it is durable. */
+/**
+ * Counts a candidate's vote for itself, which is valid once it is durable. Otherwise, it could win with that vote,
+ * crash, forget the vote, and help to elect a second leader of the same epoch.
+ */
 export function countOwnVote(state: State): void {
   if (state.role.kind !== 'candidate' || !isVoter(state.log.voters, state.self)) return
   state.role.granted.add(state.self.id)
@@ -131,7 +134,12 @@ function recordVote(role: Prospective | Candidate, from: ReplicaKey, response: V
   }
 }
 
-/** Whether a majority of verified voters, or all voters, have granted their votes. */
+/**
+ * Whether a majority of verified voters, or all voters, have granted their votes. An unverified voter may have
+ * forgotten entries that it acknowledged, so it does not count toward a majority. For example, A and B commit an entry
+ * that C lacks, and B is then restored from an older backup. B and C could elect C, which would overwrite the entry. A
+ * unanimous election includes A, which rejects C. It lets a cluster elect a leader after all its disks were restored.
+ */
 function hasWon(state: State, { granted, unverified }: Prospective | Candidate): boolean {
   const voters = state.log.voters.length
   const verified = [...granted].filter((id) => !unverified.has(id)).length

@@ -77,6 +77,12 @@ export function leaderOrRejection(state: State): Leader | ProposalResult {
   return state.role
 }
 
+/**
+ * Whether a voter change must wait. A new leader must first commit an entry of its own epoch, because another replica
+ * may hold an uncommitted change that the leader has never seen. For example, with the voters A to D, leader A adds E
+ * and replicates that only to E. Leader B, elected by B, C and D, removes A and commits that with C. A could then be
+ * elected by A, D and E, and overwrite the committed entry.
+ */
 function isChangePending(state: State, role: Leader): boolean {
   return !hasCommittedInEpoch(state, role) || state.log.voterSet.offset >= state.log.highWatermark
 }

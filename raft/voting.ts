@@ -31,6 +31,8 @@ function acceptsEpochFrom(state: State, from: ReplicaKey): boolean {
 }
 
 function canGrantVote(state: State, from: ReplicaKey, request: VoteRequest): boolean {
+  // A corrupt log is not just a shorter one. If A and B commit an entry that C lacks, and B loses the entry, B's vote
+  // would elect C.
   if (isDamaged(state)) return false
   if (!isUpToDate(request.position, state.log.position)) return false
   const role = state.role

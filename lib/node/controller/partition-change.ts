@@ -8,7 +8,8 @@
  *   min.insync.replicas, and the high watermark has not advanced since. The ELR is therefore empty when the ISR is
  *   large enough.
  * - Replicas that may have lost records are in neither list until they have caught up. Such a replica leads only after
- *   a log comparison (best-replica.ts), or if it is the only replica.
+ *   a log comparison (best-replica.ts), or if it is the only replica. For example, if the last member of the ISR loses
+ *   its page cache and is elected again, the other replicas truncate the acknowledged records that it has lost.
  */
 import type { NodeId, TopicId } from '../../common/ids.ts'
 import type { PartitionImage } from '../metadata/image.ts'
