@@ -6,9 +6,11 @@ import { partitionKey } from '../../client/topic-partition.ts'
 import { failureOf } from '../common/failure.ts'
 import { reassignmentsIfSupported } from '../../client/admin/reassignments.ts'
 import type { TopicState } from './plan.ts'
-import { isHiddenTopic } from '../../common/topic-names.ts'
 
-/** Returns the named topics that exist, or all non-internal topics if `names` is null. Throws Failure. */
+/**
+ * Returns the named topics that exist, or all non-internal topics if `names` is null. These include `_schemas`, because
+ * a dump or a mirror could not be decoded without it. Throws Failure.
+ */
 export async function readTopicStates(
   cluster: Cluster,
   names: readonly string[] | null,
@@ -16,7 +18,7 @@ export async function readTopicStates(
 ): Promise<ReadonlyMap<string, TopicState>> {
   const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
   const existing = topics.filter(
-    (topic) => topic.error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !isHiddenTopic(topic)),
+    ({ error, internal }) => error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !internal),
   )
   const failed = existing.find(({ error }) => error !== 'NONE')
   if (failed !== undefined) throw failureOf(new ResponseError(failed.error, answeredBy), failed.name)

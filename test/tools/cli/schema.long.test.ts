@@ -152,6 +152,24 @@ t.test('uses another registry with --registry, and moves a registry with mirror'
   t.equal((await samsa('schema show remote-value')).code, 5)
 })
 
+t.test('a dump or a mirror of all topics includes the registry, and its copy assigns no id again', async (t) => {
+  const [source, restored, mirrored] = await Promise.all([createCluster(), createCluster(), createCluster()])
+  t.teardown(() => Promise.all([source.stop(), restored.stop(), mirrored.stop()]))
+  const mirror = () => runCommand(['mirror', '--from', source.bootstrap, '--to', mirrored.bootstrap, '--exit-at-end'])
+  assertMatch(t, await mirror(), { code: 0 }, 'a mirror ends even if there is no topic yet')
+  await samsa('schema register old key.avsc', '', source.bootstrap)
+  t.strictSame(JSON.parse((await samsa('topic export --json', '', source.bootstrap)).stdout).topics, {})
+  await samsa('dump --all --to all.dump', '', source.bootstrap)
+  await samsa('restore all.dump', '', restored.bootstrap)
+  await mirror()
+  for (const { bootstrap } of [restored, mirrored]) {
+    const register = () => samsa('schema register new order.avsc', '', bootstrap)
+    assertMatch(t, await register(), { code: 1, stderr: containing('samsa schema takeover') })
+    await samsa('schema takeover', '', bootstrap)
+    assertMatch(t, await register(), { stdout: containing('with id 1002.') })
+  }
+})
+
 t.test('exec provides the URL of a registry that has the schemas of the topics file', async (t) => {
   const script =
     'fetch(`${process.env.SCHEMA_REGISTRY_URL}/subjects`).then((response) => response.text()).then(console.log)'

@@ -87,6 +87,7 @@ class MirrorCommand {
     try {
       while (!this.#isStopped) {
         const topics = await this.#topics()
+        if (exitAtEnd === true && Object.keys(topics).length === 0) break
         const failures = await this.#applyTopics(topics)
         if (failures !== exit.ok) return failures
         await this.#round(topics, change, isTransactional)

@@ -1,5 +1,6 @@
 /** `samsa topic export` */
 import type { ClientFlags } from '../shared/base-command.ts'
+import { schemasTopic } from '../../../common/topic-names.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { printJson } from '../shared/output.ts'
 import { readTopicStates } from '../../topics-file/topic-states.ts'
@@ -8,7 +9,8 @@ import { topicsFile, topicsYaml } from '../../topics-file/write.ts'
 /** Prints all non-internal topics as a topics file. */
 export async function topicExport(flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
-    const file = topicsFile((await readTopicStates(cluster, null, timeoutMs)).values())
+    const states = await readTopicStates(cluster, null, timeoutMs)
+    const file = topicsFile([...states.values()].filter(({ name }) => name !== schemasTopic))
     if (flags.json === true) printJson(file)
     else process.stdout.write(topicsYaml(file))
   })
