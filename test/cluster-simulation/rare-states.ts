@@ -7,7 +7,7 @@
 export const faultStates = {
   'a snapshot replaces a metadata log': 'metadata snapshot installed',
   'a leader of the quorum resigns because of its disk': 'disk write stalled: resigning as leader',
-  'a damaged log is fetched again': 'log is damaged: deleting it',
+  'a corrupt log is fetched again': 'log is damaged: deleting it',
   'a broker reports lost records': 'stored logs may be incomplete',
   'a directory is found to be outdated': 'the data directory is not the one that this node last used',
   'a broker loses contact with the controller': 'lost contact with the controller',

@@ -4,9 +4,11 @@ import { join } from 'node:path'
 import kafkajs from 'kafkajs'
 import t from 'tap'
 import { Admin } from '../../lib/client/index.ts'
+import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch } from '../support/assertions.ts'
 import { runCommand } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
+import { findChromium, startChromium } from '../web/page/browser.ts'
 import {
   createNodes,
   listedVoters,
@@ -29,8 +31,12 @@ async function createOn(node, name, ids) {
 
 t.test('a running broker rejoins voters that were restored, and keeps or quarantines all its records', async (t) => {
   const roles = [...Array(3).fill('broker,controller'), 'broker']
-  const { folder, nodes, samsa, produce, consume } = await createNodes(t, roles, (all) => listedVoters(all.slice(0, 3)))
+  const { folder, nodes, samsa, configure, produce, consume } = await createNodes(t, roles, (all) =>
+    listedVoters(all.slice(0, 3)),
+  )
   const [voters, broker] = [nodes.slice(0, 3), nodes[3]]
+  const url = `http://127.0.0.1:${await freePort()}`
+  await configure(broker, { 'samsa.http.listener': url })
   await startAll(nodes)
   await createOn(broker, 'orders', [4])
   await produce(1, 10)
@@ -58,6 +64,22 @@ t.test('a running broker rejoins voters that were restored, and keeps or quarant
   const { quarantine } = JSON.parse((await status('--json')).stdout)
   t.strictSame(quarantine.map(({ broker, reason }) => `${broker} ${reason}`).sort(), ['4 metadata', '4 unknownTopic'])
   assertMatch(t, (await status()).stdout, /Node 4 has 2 quarantined logs[^]*samsa storage quarantine list/)
+  const chromium = findChromium()
+  await t.test(
+    'the web UI shows the quarantine',
+    { skip: chromium === undefined && 'there is no Chromium' },
+    async (t) => {
+      const browser = await startChromium(chromium)
+      t.teardown(() => browser.close())
+      const page = await browser.newPage()
+      await page.goto(url)
+      assertMatch(
+        t,
+        await page.getByRole('region', { name: 'Quarantine' }).innerText(),
+        /Node 4 has 2 quarantined logs/,
+      )
+    },
+  )
   await broker.stop()
   const exported = async (reason) => {
     const { logs } = await offline('storage', 'quarantine', 'list', '--data', broker.dataDir)

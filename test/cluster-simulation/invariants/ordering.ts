@@ -72,7 +72,7 @@ export function markerOrdering(fail: Fail): Invariants {
   }
 }
 
-/** A replica must have all committed records when it enters the ISR, from where it can be elected at once. */
+/** A replica must have all committed records when it enters the ISR, from where it can be elected immediately. */
 export function isrOrdering(internals: Internals, fail: Fail): Invariants {
   return {
     partitionAssigned(leader) {

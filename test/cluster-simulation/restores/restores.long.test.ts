@@ -5,7 +5,7 @@ import { loadSimulator } from '../bundle.ts'
 import { countStates, restoreStates } from '../rare-states.ts'
 
 const first = chooseSeed(1)
-const count = rounds(40)
+const count = rounds(60)
 
 t.setTimeout(600_000 + 10_000 * count)
 

@@ -38,7 +38,7 @@ export async function quarantinedLogs(
       ({ topicId, partition }) =>
         image.topicsById.get(topicId)?.partitions[partition]?.replicas.includes(nodeId) !== true,
     )
-  // Open all logs at once, because opening a log that a running node has deleted meanwhile would create it again.
+  // Open all logs concurrently, because opening a log that a running node has deleted meanwhile would create it again.
   for (const log of await Promise.all(strays.map((stray) => logs.open(stray)))) {
     const { topicPartition, logStartOffset, storedEndOffset, sizeBytes, segments } = log
     const conflictTopic = conflictTopicOf(topicPartition.topicId)

@@ -18,6 +18,7 @@ import { freePort } from '../../../../lib/tools/local-cluster/port-search.ts'
 import { MemoryDisk } from '../../../../storage/memory-disk.ts'
 import { openStore } from '../../../../storage/open.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import { runCommand } from '../../../support/commands.ts'
 import { until } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
 import { batchOf } from '../../server/node.ts'
@@ -80,7 +81,7 @@ async function rolledBackLeader(t, minInSync) {
   disks.set(1, snapshot)
   await start(1)
   await until('the rolled-back broker leads', () => partition().leader === 1)
-  return { disks, start, stop, write, inSync, values }
+  return { disks, start, stop, write, inSync, values, nodes }
 }
 
 t.setTimeout(300_000)
@@ -94,11 +95,17 @@ for (const minInSync of [1, 2]) {
 }
 
 t.test('a follower quarantines its records if a leader with a rolled-back disk has committed others', async (t) => {
-  const { disks, start, stop, write, inSync, values } = await rolledBackLeader(t, 1)
+  const { disks, start, stop, write, inSync, values, nodes } = await rolledBackLeader(t, 1)
   await write('new')
   await start(2)
   await inSync()
   for (const id of [1, 2]) t.strictSame(await values(id), ['old', 'new'])
+  const explained = await runCommand(['explain', 'orders/0', '--bootstrap', `127.0.0.1:${nodes.get(1).client.port}`])
+  assertMatch(
+    t,
+    explained.stdout,
+    /Node 2 has 1 quarantined log with records that the cluster does not serve \(orders\)/,
+  )
   await stop(2)
   const options = { directory: undefined, clock: systemClock, logger: silentLogger, onFailure: () => undefined }
   const store = await openStore({ ...options, ...disks.get(2) })
