@@ -84,3 +84,8 @@ t.test('a repeat waits for a record until its offset is committed, even if later
   t.equal(arePendingFinal(history.seen), false)
   t.equal(arePendingFinal(history.commit(2).seen), true)
 })
+
+t.test('a record that is skipped during a shutdown names the stop, not a fault during its backlog', async (t) => {
+  const history = new History().send(0).fetch(0).killNode().process('stopping').commit(1).process('stopped')
+  t.equal(faultToRepeat(history.at('app-stop').end()), 'app-stop')
+})

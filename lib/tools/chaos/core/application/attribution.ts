@@ -17,12 +17,18 @@ function endsProcess({ kind }: SeenFault): boolean {
   return /(^app-|:)(kill|stop)$/.test(kind)
 }
 
+function isStopping({ processes }: Observation, t: Millis): boolean {
+  return processes.findLast((event) => event.t <= t)?.what === 'stopping'
+}
+
 /** Returns the fault that interrupted the processing of a record, or after which the application skipped it. */
 export function faultInFlight(seen: Observation, input: InputEvent): SeenFault | undefined {
   const [deliveredAt] = seen.deliveriesOf(input)
   if (deliveredAt !== undefined) {
     const next = firstFrom(seen, deliveredAt)
     const commit = seen.commits.get(placeName(input))?.find(({ offset }) => offset > input.offset)
+    // A record may wait in a backlog through several faults, and then be skipped by the shutdown.
+    if (commit !== undefined && isStopping(seen, commit.t)) return firstFrom(seen, commit.t)
     // Only the end of its process explains the loss of a record that was committed before the fault began. Otherwise,
     // the application was still handling the previous fault.
     if (next === undefined || commit === undefined || commit.t >= next.t || endsProcess(next)) return next
