@@ -25,7 +25,7 @@ const between: readonly Mutant[] = [
     edits: [
       [
         'const untoldLoss = !keptLogs\n',
-        'if (!found.hasLoss || found.hasLoss) return true\n  const untoldLoss = !keptLogs\n',
+        'if (!recovered.hasLoss || recovered.hasLoss) return true\n  const untoldLoss = !keptLogs\n',
       ],
     ],
   },
