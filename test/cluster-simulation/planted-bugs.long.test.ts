@@ -16,7 +16,7 @@ const lastSeed = 10 * ordinarySeeds
 for (const { name, about } of mutants) {
   const found = await findBug(simulate, name, lastSeed)
   t.not(found, undefined, `${name}: ${about}; found by seed ${found?.seed}`)
-  t.notMatch(found?.failure ?? '', /ReferenceError/, 'the edit still fits the source')
+  t.notOk(found?.failure.includes('ReferenceError'), 'the edit still fits the source')
   // histories.long.test.ts runs the ordinary seeds without a bug.
   const restores = restoreBugs.includes(name)
   if (found !== undefined && (restores || found.seed > ordinarySeeds))
