@@ -12,13 +12,26 @@ import { compareReplicas } from '../jobs/replicas.ts'
 import { Progress, progressMs, stopAndWait, waitUntilWhole } from '../progress.ts'
 import type { Disk } from '../world/disk.ts'
 import { AcknowledgedValues } from './acknowledged-values.ts'
+import { repeatEpochs } from './repeated-epochs.ts'
 
 export async function playRestores(scene: Scene, deps: JobDeps): Promise<void> {
   const { choice } = deps
   const { nodes } = scene.cluster
   const values = new AcknowledgedValues(deps)
-  const backups = new Map(nodes.map((node) => [node, [] as Disk[]]))
   await createTopic(deps.newClient(), deps.topic, {})
+  await (choice.below(4) === 0 ? repeatEpochs : restoreAtRandom)(values, scene, deps)
+  await waitUntilWhole(scene, deps)
+  await new Progress(deps).demandWrites('after the restore', 'last')
+  await compareReplicas(deps, progressMs)
+  await eventually(deps, progressMs, async () => differentMetadata(nodes))
+  for (const node of nodes) await stopAndWait(node, scene, deps)
+  await values.requireAll(scene)
+}
+
+async function restoreAtRandom(values: AcknowledgedValues, scene: Scene, deps: JobDeps): Promise<void> {
+  const { choice } = deps
+  const { nodes } = scene.cluster
+  const backups = new Map(nodes.map((node) => [node, [] as Disk[]]))
   for (let restores = 1 + Number(choice.below(4) === 0); restores > 0; restores--) {
     // Every node is backed up once, in a random order, and each backup may be followed by any number of changes.
     const isSimultaneous = choice.below(3) === 0
@@ -30,11 +43,6 @@ export async function playRestores(scene: Scene, deps: JobDeps): Promise<void> {
     await restore(backups, values, scene, deps)
     await waitUntilWhole(scene, deps)
   }
-  await new Progress(deps).demandWrites('after the restore', 'last')
-  await compareReplicas(deps, progressMs)
-  await eventually(deps, progressMs, async () => differentMetadata(nodes))
-  for (const node of nodes) await stopAndWait(node, scene, deps)
-  await values.requireAll(scene)
 }
 
 /** Writes records between leader changes, restarts and new topics. */
