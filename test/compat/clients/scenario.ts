@@ -1,5 +1,6 @@
 /** The steps that every client runs against three nodes. What a client reports is compared with the stored logs. */
 import assert from 'node:assert/strict'
+import { Admin } from '../../../lib/client/index.ts'
 import { isControl } from '../../../lib/common/record-batch.ts'
 import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
 import { metadata } from '../../../lib/protocol/schemas/03-metadata.ts'
@@ -111,6 +112,19 @@ export class Scenario {
       consumer.records.filter((record) => !positions.has(JSON.stringify(record))),
       [],
     )
+    await this.#committed(stored)
+  }
+
+  /** Waits until the group has committed these records. The killed node may also have been the group's coordinator. */
+  async #committed(records: readonly PlacedRecord[]): Promise<void> {
+    const admin = new Admin({ bootstrapServers: this.#cluster.addresses.join() })
+    const isCommitted = async (): Promise<boolean> => {
+      const positions = await admin.listGroupOffsets(this.#client.name)
+      return records.every(({ partition, offset }) =>
+        positions.some((position) => position.partition === partition && position.nextOffset > offset),
+      )
+    }
+    await until('the group has committed all records', isCommitted, 120_000).finally(() => admin.close())
   }
 
   /** Returns a new record for each key. */
