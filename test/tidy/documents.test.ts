@@ -24,12 +24,17 @@ function anchorsOf(text: string): ReadonlySet<string> {
   )
 }
 
+/** The documentation in the npm package. Its links must work there too, where the source is missing. */
+const packed = /^(docs($|[\\/])|(README|CHANGELOG|CONTRIBUTING)\.md$|LICENSE$|NOTICE$|llms\.txt$)/
+
 function brokenLinks(path: string, line: string): string[] {
   return [...line.matchAll(/\]\(([^)\s]+)\)/g)].flatMap(([, link = '']) => {
     if (/^[a-z]+:/.test(link)) return []
     const [file = '', anchor] = link.split('#')
     const target = file === '' ? path : normalize(join(dirname(path), file))
     if (!existsSync(target)) return [`link to ${link}, which does not exist`]
+    if (packed.test(path) && !packed.test(target))
+      return [`link to ${link}, which is not in the npm package; write its path as code instead`]
     return anchor === undefined || anchorsOf(readFileSync(target, 'utf8')).has(anchor)
       ? []
       : [`link to ${link}: ${target} has no such heading`]
@@ -133,6 +138,7 @@ t.test('each documentation check detects a sample violation', (t) => {
   for (const line of [
     'See [this](nothing.md).',
     'See [this](LICENSE#nothing).',
+    'See [this](raft/raft.ts).',
     '`lib/nothing.ts`',
     'npm run nothing',
     'x'.repeat(longestLine + 1),
