@@ -20,6 +20,10 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
+      # Debian's Go is too old for the Go client that the compatibility test runs.
+      - uses: actions/setup-go@v5
+        with:
+          go-version: '1.26'
       - run: .ci/run
       - if: github.event_name == 'schedule'
         run: npm run test:soak -- --minutes 60
