@@ -93,7 +93,7 @@ export interface PartitionLog {
   readonly segments: readonly LogSegment[]
   /** Start offset of every leader epoch in the log. */
   readonly epochs: LeaderEpochs
-  /** Replaces `epochs.ids`, and starts to save them. */
+  /** Replaces `epochs.ids`. They are stored before any batch that is appended later. */
   setEpochIds(ids: readonly IdentifiedEpoch[]): void
   /** State of idempotent and transactional producers at the end of the log. */
   readonly producers: ProducerStates

@@ -28,6 +28,10 @@ export const entryKind = {
   batch: 0,
   create: 1,
   truncate: 2,
+  /**
+   * Raises the log start. With offset 0 and a value, it sets the log's epoch ids instead, which are JSON. Earlier
+   * releases replay that without an effect, whereas a new kind would prevent a rollback.
+   */
   raiseStart: 3,
   drop: 4,
   /** The last entry that a process writes when it closes the store. `offset` is the number of the last index commit. */

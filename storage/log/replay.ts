@@ -147,6 +147,7 @@ class Replay {
         break
       case entryKind.raiseStart:
         state.raiseStart(entry.offset, this.#load(state))
+        if (entry.value.length > 0) state.epochs.ids = JSON.parse(entry.value.toString()) as LogState['epochs']['ids']
         break
       case entryKind.drop:
         state.dropped = true

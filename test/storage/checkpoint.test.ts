@@ -132,6 +132,18 @@ t.test('batches that are removed during a checkpoint keep their file until a lat
   await store.close()
 })
 
+t.test('epoch ids survive a kill before the next checkpoint, and after it', async (t) => {
+  const disk = new SlowDisk(await Disk.make())
+  const ids = [{ epoch: 0, id: 2 ** 47 }]
+  const log = await (await disk.open()).logs.open(partition(0))
+  log.setEpochIds(ids)
+  await appendOne(log)
+  t.strictSame((await (await disk.open()).logs.open(partition(0))).epochs.ids, ids, 'from the journal')
+  const last = await disk.open()
+  t.strictSame((await last.logs.open(partition(0))).epochs.ids, ids, 'from the index')
+  await last.close()
+})
+
 t.test('acknowledged batches survive a kill after the disk fills up during a checkpoint', async (t) => {
   const disk = new SlowDisk(await Disk.make())
   const first = await disk.open()

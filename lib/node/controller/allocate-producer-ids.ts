@@ -10,9 +10,9 @@ const producerIdBlock = 1000
 /**
  * A restore makes the quorum forget its latest allocations and epochs, and the batches of a producer with a reused id
  * could be discarded as duplicates. Every restore is followed by an election, so after the first epoch, a block starts
- * at the number of microseconds since 2026. The epoch is a second lower bound, in case the clock is wrong.
+ * at the number of microseconds since 2020. The epoch is a second lower bound, in case the clock is wrong.
  */
-const firstTimestamp = 1_767_225_600_000
+const firstTimestamp = 1_577_836_800_000
 const producerIdsPerEpoch = 1_000_000
 /** A later time is an error of the clock, and would use up the ids that a number can represent. */
 const maxMillis = 2 ** 42

@@ -317,7 +317,7 @@ t.test('a restored controller does not reissue the producer ids of a repeated ep
       { kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 0 },
       { ...cluster.inputs, now },
     ).response.first
-  const start = Date.UTC(2026, 0)
+  const start = Date.UTC(2020, 0)
   t.strictSame([start + 5000, start + 5001].map(firstAt), [5_000_000, 5_001_000])
   t.strictSame([0, Date.UTC(3000, 0)].map(firstAt), [1_000_000, 1_000_000], 'a wrong clock is ignored')
 })
