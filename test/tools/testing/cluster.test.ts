@@ -174,7 +174,9 @@ t.test('invalid options and arguments are rejected with an explanation', async (
     message: /"leader:none\/0" does not match any node/,
   })
   assertThrows(t, () => cluster.fail({ api: 'produce', error: 'NOT_CONTROLLER' }), { message: /Produce, Fetch/ })
-  assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NO_LEADER' }), { message: /no error "NO_LEADER"/ })
+  assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NO_LEADER' }), {
+    message: /^"NO_LEADER" is not the name of an error/,
+  })
   assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NOT_CONTROLLER', times: 0 }), { message: /at least 1/ })
   await assertRejects(t, cluster.chaos('reboot' as 'kill'), {
     message: /"reboot" is not a chaos action\. The actions are kill, pause/,

@@ -107,7 +107,7 @@ const requestCodec = messageCodec(
     heldStartOffsets: [8, list(sint64)],
     /** One stream handle for each row of `changed`. Earlier releases omit and ignore it, and so never get a stream. */
     handles: [9, list(uint32)],
-    /** The id of the last fetched epoch for each row of `changed`. Earlier releases omit and ignore it. */
+    /** The id of the last fetched epoch for each row of `changed`, if any is known. Earlier releases ignore it. */
     epochIds: [10, list(uint64)],
   }),
 )
@@ -180,7 +180,7 @@ export function encodeRequest(
     forgotten: removed.all,
     heldStartOffsets,
     handles,
-    epochIds,
+    epochIds: epochIds.some((id) => id !== unknownEpochId) ? epochIds : [],
   })
   return { header, attachments: [] }
 }
