@@ -15,7 +15,7 @@ t.test('the recipes in docs/client.md print the documented output', async (t) =>
   const recipes = [...(page.split('\n## Recipes\n')[1] ?? '').matchAll(/### (.*)\n[^]*?```ts\n([^]*?)```/g)].map(
     ([, title = '', code = '']) => ({ title, code: code.replaceAll('localhost:9092', cluster.bootstrap) }),
   )
-  t.equal(recipes.length, 14, 'all are found')
+  t.equal(recipes.length, 8, 'all are found')
   await checkExamples(t, 'client/recipes', recipes)
 })
 

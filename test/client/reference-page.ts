@@ -8,6 +8,7 @@ const entry = 'lib/client/index.ts'
 const introduction = `# Client reference
 
 This page describes every export of the \`samsa\` package, and is generated from the doc comments in the source.
+Types are shown without \`readonly\`.
 See [Node.js client](client.md) for examples.
 `
 
@@ -25,56 +26,70 @@ function docOf(node: ts.Node): string {
 
 const printer = ts.createPrinter({ removeComments: true })
 
-/** Prints a node on one line, without comments. The printer adds the separators that the source omits. */
+/** Prints a node on one line, without comments and `readonly`. The printer adds the separators that the source omits. */
 function oneLine(node: ts.Node | undefined): string {
   if (node === undefined) return ''
   const printed = printer.printNode(ts.EmitHint.Unspecified, node, node.getSourceFile())
-  return printed.replaceAll(/\s+/g, ' ').replaceAll(/;(?= }|$)/g, '')
+  return printed.replaceAll(/\s+/g, ' ').replaceAll(/;(?= }|$)|\breadonly |(?<=\[) | (?=\])/g, '')
 }
 
-const code = (text: string): string => `\`${text.replaceAll('|', '\\|')}\``
-const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
-  rows.length === 0
-    ? ''
-    : `${[head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')}\n`
+/** A field, method or constructor. */
+interface Member {
+  readonly signature: string
+  readonly doc: string
+}
 
-function signature(member: ts.MethodDeclaration | ts.ConstructorDeclaration, name: string): string {
-  const parameters = member.parameters.map(
+const code = (text: string): string => `\`${text}\``
+
+/** Formats the members without a comment as a list, and the others as a table. */
+function formatMembers(members: readonly Member[]): readonly string[] {
+  const plain = members.filter(({ doc }) => doc === '').map(({ signature }) => `- ${code(signature)}\n`)
+  const rows = members
+    .filter(({ doc }) => doc !== '')
+    .map(({ signature, doc }) => `| ${code(signature).replaceAll('|', '\\|')} | ${doc} |\n`)
+  return [plain.join(''), rows.length === 0 ? '' : `| Member | Description |\n|---|---|\n${rows.join('')}`]
+}
+
+function parametersOf(member: ts.MethodDeclaration | ts.ConstructorDeclaration): string {
+  const names = member.parameters.map(
     (parameter) =>
       `${oneLine(parameter.name)}${parameter.questionToken === undefined && parameter.initializer === undefined ? '' : '?'}`,
   )
-  return code(`${name}(${parameters.join(', ')})`)
+  return `(${names.join(', ')})`
 }
 
-function classRows(declaration: ts.ClassDeclaration): readonly (readonly string[])[] {
+function classMembers(declaration: ts.ClassDeclaration): readonly Member[] {
   return declaration.members.flatMap((member) => {
-    if (docOf(member) === '') return []
+    const doc = docOf(member)
+    if (doc === '') return []
     if (ts.isConstructorDeclaration(member))
-      return [[signature(member, `new ${oneLine(declaration.name)}`), '', docOf(member)]]
+      return [{ signature: `new ${oneLine(declaration.name)}${parametersOf(member)}`, doc }]
     if (member.name === undefined || !ts.isIdentifier(member.name)) return []
     if (ts.isMethodDeclaration(member))
-      return [[signature(member, member.name.text), code(oneLine(member.type)), docOf(member)]]
+      return [{ signature: `${member.name.text}${parametersOf(member)}: ${oneLine(member.type)}`, doc }]
     return ts.isGetAccessor(member) || ts.isPropertyDeclaration(member)
-      ? [[code(member.name.text), code(oneLine(member.type)), docOf(member)]]
+      ? [{ signature: `${member.name.text}: ${oneLine(member.type)}`, doc }]
       : []
   })
 }
 
+/** Returns the members of an interface. The `?` of an optional field already implies `| undefined`. */
+function interfaceMembers(declaration: ts.InterfaceDeclaration): readonly Member[] {
+  return declaration.members.map((member) => ({
+    signature: oneLine(member).replace(/^(\w+\?: .*) \| undefined$/, '$1'),
+    doc: docOf(member),
+  }))
+}
+
 function section(name: string, declaration: Named | ts.VariableStatement): string {
   const parts = [`## ${name}\n`, `${docOf(declaration).replaceAll(/\. (?=[A-Z])/g, '.\n')}\n`]
-  if (ts.isClassDeclaration(declaration)) parts.push(table(['Member', 'Type', 'Description'], classRows(declaration)))
+  if (ts.isClassDeclaration(declaration)) parts.push(...formatMembers(classMembers(declaration)))
   else if (ts.isInterfaceDeclaration(declaration)) {
     const base = declaration.heritageClauses?.flatMap(({ types }) =>
       types.map((type) => oneLine(type.expression.getText() === 'Partial' ? type : type.expression)),
     )
-    if (base !== undefined) parts.push(`Includes all fields of ${base.map((type) => `\`${type}\``).join(' and ')}.\n`)
-    const rows = declaration.members.flatMap((member) => {
-      if (ts.isMethodSignature(member)) return [[code(oneLine(member)), '', docOf(member)]]
-      return ts.isPropertySignature(member)
-        ? [[code(oneLine(member.name)), code(oneLine(member.type)), docOf(member)]]
-        : []
-    })
-    parts.push(table(['Name', 'Type', 'Description'], rows))
+    if (base !== undefined) parts.push(`Extends ${base.map((type) => `\`${type}\``).join(' and ')}.\n`)
+    parts.push(...formatMembers(interfaceMembers(declaration)))
   } else if (ts.isTypeAliasDeclaration(declaration))
     parts.push(`\`\`\`ts\n${declaration.getText().replace(/^export /, '')}\n\`\`\`\n`)
   return parts.filter((part) => part.trim() !== '').join('\n')

@@ -1,14 +1,16 @@
 /** Generates docs/configuration.md from the config tables. */
+import { brokerConfigs, isBrokerConfig } from '../../lib/config/broker-configs.ts'
 import { controllerOnlyConfigs } from '../../lib/config/controller-configs.ts'
 import { groupConfigs } from '../../lib/config/group-configs.ts'
 import { groupOverrides } from '../../lib/config/group-overrides.ts'
-import type { ConfigDefinition } from '../../lib/config/define.ts'
+import type { ConfigDefinition, ConfigEffect } from '../../lib/config/define.ts'
 import { logConfigs } from '../../lib/config/log-configs.ts'
 import { networkConfigs } from '../../lib/config/network-configs.ts'
 import { replicationConfigs } from '../../lib/config/replication-configs.ts'
 import { samsaConfigs } from '../../lib/config/samsa-configs.ts'
 import { saslConfigs } from '../../lib/config/sasl-configs.ts'
 import { securityConfigs } from '../../lib/config/security-configs.ts'
+import { shareConfigs } from '../../lib/config/share-configs.ts'
 import { tlsConfigs } from '../../lib/config/tls-configs.ts'
 import { topicConfigs, topicSynonyms } from '../../lib/config/topic-configs.ts'
 import { transactionConfigs } from '../../lib/config/transaction-configs.ts'
@@ -33,11 +35,8 @@ A node reports all config errors together.
 The order of precedence is: topic or group config, dynamic config of one broker, dynamic config of the cluster, file or command line, default.
 \`samsa config describe\` shows the source of each value.
 
-The **takes effect** column shows when a change applies:
-
-- *After a restart*: the key can be set only in the file or on the command line.
-- *Immediately*: the key can also be changed dynamically, for the whole cluster or for one broker.
-- *Immediately, per broker*: the key can also be changed dynamically, but only for one broker at a time.
+Broker keys are read at startup.
+A key that is marked *dynamic* can also be changed in a running cluster, for all brokers or for one.
 
 ## Keys that take effect on controllers
 
@@ -65,11 +64,10 @@ A node whose file has another value logs a warning with the command that changes
 type Table = Readonly<Record<string, ConfigDefinition>>
 
 const scopes = {
-  'read-only': 'after a restart',
-  'per-broker': 'immediately, per broker',
-  'cluster-wide': 'immediately',
+  'read-only': '',
+  'per-broker': '*Dynamic, but only per broker.*',
+  'cluster-wide': '*Dynamic.*',
 } as const
-const idle = { none: 'never', planned: 'not yet', refused: 'rejected' } as const
 
 const brokerTables: readonly (readonly [string, Table])[] = [
   ['Nodes, quorum and network', networkConfigs],
@@ -77,6 +75,7 @@ const brokerTables: readonly (readonly [string, Table])[] = [
   ['Samsa-specific settings', samsaConfigs],
   ['Replication and quotas', replicationConfigs],
   ['Group coordinator', groupConfigs],
+  ['Share groups', shareConfigs],
   ['Transactions', transactionConfigs],
   ['TLS', tlsConfigs],
   ['SASL authentication', saslConfigs],
@@ -99,12 +98,12 @@ function topicSection(): string {
     const synonyms = ((topicSynonyms as Record<string, readonly { readonly name: string }[]>)[name] ?? [])
       .map((synonym) => code(synonym.name))
       .join(', ')
-    return [code(name), definition.type, formatDefault(definition), synonyms, meaning(definition)]
+    return [code(name), formatValues(definition), formatDefault(definition), synonyms, definition.doc]
   })
   return section(
     'Topics',
-    'These keys are set per topic, and changes take effect immediately.\nA topic that does not set a key uses the corresponding broker key.',
-    ['key', 'type', 'default', 'broker key', 'description'],
+    'These keys are set per topic, and changes take effect immediately.\nA topic that does not set a key uses the corresponding broker key.\nA broker key that is not listed separately below is dynamic, and has the same values and default.',
+    ['key', 'values', 'default', 'broker key', 'description'],
     rows,
   )
 }
@@ -112,38 +111,50 @@ function topicSection(): string {
 function groupSection(): string {
   const rows = effective(groupOverrides).map(([name, definition]) => [
     code(name),
-    definition.type,
-    code(`group.${name}`),
-    meaning(definition),
+    formatValues(definition),
+    isBrokerConfig(`group.${name}`) ? code(`group.${name}`) : formatDefault(definition),
+    definition.doc,
   ])
   const text =
-    'These keys are set per group, and changes take effect immediately.\nA group that does not set a key uses the corresponding broker key.\nThe broker keys `group.consumer.min.…` and `group.consumer.max.…` define the allowed range.'
-  return section('Groups', text, ['key', 'type', 'broker key', 'description'], rows)
+    'These keys are set per group, and changes take effect immediately.\nIf the default is a broker key, the matching broker keys with `min` and `max` define the allowed range.'
+  return section('Groups', text, ['key', 'values', 'default', 'description'], rows)
 }
 
+/** Whether the row of a topic config fully describes this broker config. */
+const isOnlyTopicDefault = ({ doc, scope }: ConfigDefinition): boolean =>
+  scope === 'cluster-wide' && /^Default for the topic config [\w.]+\.$/.test(doc)
+
 function brokerSection(title: string, table: Table): string {
-  const rows = effective(table).map(([name, definition]) => [
-    code(name),
-    definition.type,
-    formatDefault(definition),
-    scopes[definition.scope],
-    meaning(definition),
-  ])
-  return section(`Brokers: ${title}`, undefined, ['key', 'type', 'default', 'takes effect', 'description'], rows)
+  const rows = effective(table)
+    .filter(([, definition]) => !isOnlyTopicDefault(definition))
+    .map(([name, definition]) => [
+      code(name),
+      formatValues(definition),
+      formatDefault(definition),
+      `${definition.doc} ${scopes[definition.scope]}`.trim(),
+    ])
+  return section(`Brokers: ${title}`, undefined, ['key', 'values', 'default', 'description'], rows)
 }
 
 function withoutEffect(): string {
-  const text =
-    "Samsa recognizes these keys so that Kafka's config files and tools work.\n*Never*: the key has no meaning in Samsa.\n*Not yet*: the feature is not implemented.\n*Rejected*: only the default value is accepted.\n\nA description that starts with `Kafka:` or `Tiered storage:` first explains what the key does in Apache Kafka."
-  const tables = [['topic', topicConfigs] as const, ...brokerTables.map(([, table]) => ['broker', table] as const)]
-  const rows = tables.flatMap(([of, table]) =>
-    sorted(table).flatMap(([name, definition]) =>
-      definition.effect === 'full'
-        ? []
-        : [[code(name), of, definition.type, formatDefault(definition), idle[definition.effect], meaning(definition)]],
-    ),
-  )
-  return section('Keys without effect', text, ['key', 'level', 'type', 'default', 'takes effect', 'description'], rows)
+  const text = `Samsa recognizes these keys so that Kafka's config files and tools work.
+A node has one thread and no segment files, stores the metadata log in \`log.dir\`, and uses the operating system's socket buffer sizes.
+The listener in \`controller.listener.names\` determines the security protocol between brokers.`
+  const reasons: readonly (readonly [ConfigEffect, string])[] = [
+    ['refused', 'Only the default value is accepted.'],
+    ['planned', 'The feature is not implemented.'],
+    ['none', 'The key has no meaning in Samsa.'],
+  ]
+  const namesIn = (table: Table, wanted: ConfigEffect): string =>
+    sorted(table)
+      .flatMap(([name, { effect }]) => (effect === wanted ? [code(name)] : []))
+      .join(', ')
+  const rows = reasons.map(([effect, reason]) => [
+    reason,
+    namesIn(topicConfigs, effect),
+    namesIn(brokerConfigs, effect),
+  ])
+  return section('Keys without effect', text, ['status', 'topic keys', 'broker keys'], rows)
 }
 
 function section(
@@ -152,7 +163,8 @@ function section(
   columns: readonly string[],
   rows: readonly (readonly string[])[],
 ): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
+  const line = (cells: readonly string[]): string =>
+    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
   const table = [line(columns), `|${'---|'.repeat(columns.length)}`, ...rows.map(line)].join('\n')
   return `${[`## ${title}`, ...(text === undefined ? [] : [text]), table].join('\n\n')}\n`
 }
@@ -168,13 +180,12 @@ const code = (text: string): string => `\`${text}\``
 const formatDefault = (definition: ConfigDefinition): string =>
   definition.default === null ? 'not set' : definition.default === '' ? 'empty' : code(definition.default)
 
-function meaning({ doc, oneOf, min, max }: ConfigDefinition): string {
-  const limits = [
-    oneOf === undefined ? '' : `One of ${oneOf.map(code).join(', ')}.`,
-    min === undefined ? '' : `At least ${min}${max === undefined ? '.' : `, at most ${max}.`}`,
-  ]
-  return [doc, ...limits]
-    .filter((part) => part !== '')
-    .join(' ')
-    .replaceAll('|', '\\|')
+/** Formats the type of a config together with its range or its allowed values. */
+function formatValues({ type, oneOf, min, max }: ConfigDefinition): string {
+  if (oneOf !== undefined) {
+    const choices = oneOf.map((choice) => (choice === '' ? 'empty' : code(choice))).join(', ')
+    return type === 'list' ? `list of ${choices}` : choices
+  }
+  if (min === undefined) return type
+  return max === undefined ? `${type} ≥ ${min}` : `${type}, ${min} to ${max}`
 }

@@ -4,8 +4,8 @@ import type { ApiSchema, VersionRange } from '../../lib/protocol/schema.ts'
 
 /** Limitations of supported APIs, by API key. APIs without an entry behave as in Kafka. */
 const limits: Readonly<Record<number, string>> = {
-  0: 'Batches with magic 0 or 1 are rejected with INVALID_RECORD, as in Kafka 4. A compressed batch is rejected with MESSAGE_TOO_LARGE if its decompressed size exceeds both 8 MiB and `max.message.bytes`, or exceeds 100 MiB. Kafka limits only the size of each record, with `max.decompressed.message.bytes`, which Samsa also enforces.',
-  1: 'Follower fetches are rejected with NOT_LEADER_OR_FOLLOWER, because nodes replicate over a separate listener. Tiered storage is not supported.',
+  0: 'Versions 0–2 are advertised because older versions of librdkafka disable compression otherwise, but as in Kafka they are not supported. Batches with magic 0 or 1 are rejected with INVALID_RECORD. A batch that exceeds the [limit on its decompressed size](kafka-differences.md#limits) is rejected with MESSAGE_TOO_LARGE.',
+  1: 'Follower fetches are rejected with NOT_LEADER_OR_FOLLOWER, because nodes replicate over a separate listener.',
   2: 'Tiered storage is not supported: the earliest local offset is the log start offset, and the latest tiered offset is -1.',
   22: 'Version 6 (two-phase commit) is not advertised, as in Kafka.',
   35: 'A node has only one log directory.',
@@ -79,32 +79,27 @@ function servedRow(api: ApiSchema): string {
   const range = advertised(api)
   const advertisedNote =
     range.min === api.versions.min && range.max === api.versions.max ? '' : `; advertised as ${rangeText(range)}`
-  const { flexible } = api.request
-  const firstFlexible = Math.max(flexible.min, api.versions.min)
-  // An API without flexible versions has an empty range, whose maximum is below its minimum.
-  const compact = firstFlexible > Math.min(flexible.max, api.versions.max) ? 'none' : `${firstFlexible}+`
-  return `| ${api.key} | ${api.name} | ${rangeText(api.versions)}${advertisedNote} | ${compact} | ${limits[api.key] ?? ''} |`
+  return `| ${api.key} | ${api.name} | ${rangeText(api.versions)}${advertisedNote} |`
+}
+
+function limitRows(api: ApiSchema): readonly string[] {
+  const limit = limits[api.key]
+  return limit === undefined ? [] : [`| ${api.name} | ${limit} |`]
 }
 
 /** Descriptions of Samsa's extension APIs, by API key. */
 const purposes: Readonly<Record<number, string>> = {
-  10000:
-    'Transfers leadership of the metadata quorum to the given voter (`samsa quorum transfer`). Responds once a new leader is known.',
-  10001:
-    'Adds, removes and lists injected faults on the receiving node (`samsa chaos isolate` and others). Rejected unless `chaos.enabled=true`.',
-  10002:
-    "Returns the history of a topic's partitions: their leaders and in-sync replicas, and the reason for each change (`samsa explain`).",
-  10003:
-    "Returns the batches in the receiving node's replica of a partition, including uncommitted ones, whether it is the leader or a follower (`samsa storage dump`).",
-  10004: "Verifies the receiving node's replica of a partition on disk (`samsa storage verify`).",
-  10005:
-    "Returns the recent activity of a group's members and clients, as seen by the receiving node (`samsa explain group`).",
-  10006: 'Lists the clients that the receiving node is throttling because of a quota (`samsa quota list`).',
-  10007: 'Lists the logs that the receiving node has quarantined (`samsa status`, `samsa explain`).',
-  10010: 'Returns the recent traffic of the receiving node, and recent cluster events (the charts of the web UI).',
+  10000: 'Transfers leadership of the metadata quorum (`samsa quorum transfer`).',
+  10001: 'Adds, removes and lists injected faults (`samsa chaos`). Needs `chaos.enabled=true`.',
+  10002: 'Returns the changes of leaders and in-sync replicas, with their reasons (`samsa explain`).',
+  10003: 'Returns the batches of a replica, including uncommitted ones (`samsa storage dump`).',
+  10004: 'Verifies a replica on disk (`samsa storage verify`).',
+  10005: "Returns the recent activity of a group's members and clients (`samsa explain group`).",
+  10006: 'Lists the clients that a quota is throttling (`samsa quota list`).',
+  10007: 'Lists quarantined logs (`samsa status`).',
+  10010: 'Returns recent traffic and cluster events, for the charts of the web UI.',
   10020: 'Carries a request of the [schema registry](schema-registry.md) to the broker that serves it.',
-  10030:
-    'Observes and holds the requests of other clients (`samsa chaos app`, `samsa chaos at`). Rejected unless `chaos.enabled=true`.',
+  10030: 'Observes and holds the requests of other clients (`samsa chaos app`). Needs `chaos.enabled=true`.',
 }
 
 function ownRow(api: ApiSchema): string {
@@ -125,23 +120,22 @@ This page is generated from the schemas in lib/protocol/schemas.
 
 ## Supported APIs
 
-Samsa supports exactly the versions in this table.
-"Flexible versions" are the versions that use compact encodings and tagged fields.
-
-| Key | API | Versions | Flexible versions | Limitations |
-|---:|---|---|---|---|
+| Key | API | Versions |
+|---:|---|---|
 ${apis.map(servedRow).join('\n')}
 
-Produce is advertised from version 0, because older versions of librdkafka disable compression otherwise.
-As in Kafka, versions 0–2 are not actually supported; no client uses them when the broker offers newer versions.
+## Limitations
+
+| API | Limitation |
+|---|---|
+${apis.flatMap(limitRows).join('\n')}
 
 Records use message format v2, either uncompressed or compressed with gzip, snappy (raw, or with the framing of the Java client), lz4 or zstd.
-64-bit integers are exact up to 2⁵³ (9,007,199,254,740,992); larger offsets, timestamps and producer ids are rounded.
+[Differences from Apache Kafka](kafka-differences.md) lists further limits and differences in behaviour.
 
 ## Samsa extensions
 
-These APIs have no equivalent in the Kafka protocol.
-Only Samsa's client sends them, and ApiVersions does not advertise them.
+Only Samsa's tools send these requests, and ApiVersions does not advertise them.
 
 | Key | API | Versions | Description |
 |---:|---|---|---|
@@ -149,18 +143,12 @@ ${ownApis.map(ownRow).join('\n')}
 
 ## Unsupported APIs
 
-Clients discover the supported APIs with ApiVersions, and either work without the others or report that the broker is too old.
 Like Kafka, a node closes the connection if a client sends an unknown API key or version.
 The exception is ApiVersions: a request with an unsupported version receives error 35 and the list of supported versions.
 
 | Area | APIs (key) | Effect |
 |---|---|---|
 ${missing.map(missingRows).join('\n')}
-
-API keys 4–7 were also removed in Kafka 4.
-
-With \`--bootstrap-controller\`, Kafka's tools can only describe the quorum and the features.
-For everything else, use \`--bootstrap-server\`; every broker forwards requests to the active controller.
 
 ## Request limits
 

@@ -82,6 +82,7 @@ function validate(schema: StandardSchema, value: unknown): unknown {
 
 /** Version 1 of the Standard Schema validator interface (https://standardschema.dev). */
 export interface StandardSchema<Input = unknown, Output = Input> {
+  /** The property that every compatible validator provides. */
   readonly '~standard': {
     readonly version: 1
     readonly vendor: string

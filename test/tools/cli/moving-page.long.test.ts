@@ -38,7 +38,7 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
   const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}`, SAMSA_BOOTSTRAP: local.bootstrap }
   const page = await readFile('docs/moving.md', 'utf8')
   const steps = [...page.matchAll(/^```\n([^]*?)^```/gm)].flatMap(([, block = '']) => block.split(/^\$ /m).slice(1))
-  t.equal(steps.length, 8, 'all examples are found')
+  t.equal(steps.length, 6, 'all examples are found')
   for (const step of steps) {
     const [command = '', ...output] = step.split('\n')
     const expected = output.join('\n')

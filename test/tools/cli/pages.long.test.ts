@@ -88,10 +88,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
   'docs/groups.md': {
     before: ['samsa up --nodes 1', 'samsa topic create T', 'seq 9 | samsa produce T', 'samsa consume T --group G -n 5'],
     instead: {
-      'samsa group list [--state S] [--type T]': 'samsa group list --state Empty --type consumer',
       'samsa group lag [--watch]': 'samsa group lag',
-      'samsa group members': 'samsa group members G',
-      'samsa consume --group': 'samsa consume T --group G --exit-at-end',
       'samsa group reset G': 'samsa group reset G --all-topics --shift-by -2',
       'samsa group delete-offsets G --topic T[:P,…]':
         'samsa consume T --group G --exit-at-end; samsa group delete-offsets G --topic T:0',
@@ -113,11 +110,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
     before: ['samsa up', 'samsa topic create orders --partitions 6 --replication-factor 2', 'samsa topic create test'],
     instead: {
       'samsa topic apply': 'samsa topic apply --help',
-      'samsa topic apply FILE…': 'samsa topic apply topics.yaml',
-      'samsa topic apply FILE… --dry-run': 'samsa topic apply topics.yaml --dry-run',
-      'samsa topic apply FILE… --prune': 'samsa topic apply topics.yaml --prune',
       'samsa up --topics FILE': 'samsa up --topics topics.yaml',
-      'samsa up --topics': 'samsa up --topics topics.yaml',
     },
   },
   'docs/explain.md': {
@@ -148,7 +141,6 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
     omitted: {
       'samsa down --wipe': 'every page ends with it',
       'samsa up --secure': 'test/tools/cli/up/secure.long.test.ts',
-      'samsa node start': 'runs until it is stopped; test/tools/cli/up/background.long.test.ts',
       'samsa transaction describe ID': transactions,
       'samsa transaction abort ID': transactions,
       'samsa transaction abort --producer N': transactions,

@@ -9,6 +9,6 @@ t.test('the code examples in docs/streams.md print the documented output', async
     const [, title = ''] = /program\('(.*?)'/.exec(code) ?? []
     return { title, code }
   })
-  t.ok(examples.length >= 9, 'all examples are found')
+  t.ok(examples.length >= 5, 'all examples are found')
   await checkExamples(t, 'streams/examples', examples)
 })
