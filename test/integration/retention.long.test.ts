@@ -174,9 +174,10 @@ async function held(client: Cluster, { port }: NodeProcess, partition: number): 
         records++
       }
     }
+    // A response is also empty if retention has deleted its records during the read. The next one has the error.
     const end = batches.at(-1)
-    if (end === undefined) break
-    at = nextOffset(end)
+    if (end !== undefined) at = nextOffset(end)
+    else if (at >= part.highWatermark) break
   }
   wire.close()
   return { start, end: at, records, bytes, last }

@@ -223,11 +223,15 @@ const outdatedDiskTrusted: ProgramMutant = {
     ['return registered.brokerEpoch > history.brokerEpoch &&', 'return false &&'],
   ],
   otherEdits: [
-    { file: 'storage/live-copy.ts', find: 'previous !== undefined && !closedCleanly', replace: 'false' },
+    {
+      file: 'storage/live-copy.ts',
+      find: '!closedCleanly && (isMoved || isReplaced || isJournalRestored)',
+      replace: 'false',
+    },
     {
       file: 'lib/node/replication/conflict.ts',
-      find: 'if (from >= log.logEndOffset) return undefined',
-      replace: 'return undefined',
+      find: 'const { log, highWatermark, isCompacted } = follower',
+      replace: 'return undefined\nconst { log, highWatermark, isCompacted } = follower',
     },
   ],
 }
