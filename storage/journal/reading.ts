@@ -1,5 +1,5 @@
 /** Reads batches by their location in the journal, and combines adjacent batches into one read. */
-import { release, retain, takeBuffer } from '../../lib/common/buffer-pool.ts'
+import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import { storageError } from '../database.ts'
 import type { LogNumber } from '../keys.ts'
@@ -39,13 +39,24 @@ const readBatches = 500
 /** A scratch buffer that receives the gaps between batches. Its contents are never used, so all reads can share it. */
 const unused = Buffer.allocUnsafeSlow(gapBytes)
 
+/** One call of `read`. */
+interface PendingRead {
+  /** The buffer that all its batches are views of. */
+  readonly memory: Buffer
+  readonly batches: (Buffer | undefined)[]
+  /** The number of batches whose reads have not ended. */
+  unfinished: number
+  readonly resolve: (batches: readonly (Buffer | undefined)[]) => void
+  readonly reject: (error: unknown) => void
+}
+
 interface ReadRequest {
   readonly location: BatchLocation
   /** The buffer that receives the batch. */
   readonly target: Buffer
-  isComplete: boolean
-  /** The read that includes this batch. */
-  run: Promise<void>
+  readonly read: PendingRead
+  /** The position of the batch in `read.batches`. */
+  readonly index: number
 }
 
 interface Run {
@@ -56,9 +67,6 @@ interface Run {
   readonly requests: ReadRequest[]
 }
 
-/** The placeholder read of a batch whose file is missing. */
-const noRun = Promise.resolve()
-
 const startOf = ({ position }: BatchLocation): Position => position + headerBytes
 
 /**
@@ -68,7 +76,6 @@ const startOf = ({ position }: BatchLocation): Position => position + headerByte
 export class BatchReads {
   readonly #fileOf: (position: Position) => JournalFile | undefined
   #requests: ReadRequest[] = []
-  #begun: Promise<void> | undefined
 
   constructor(fileOf: (position: Position) => JournalFile | undefined) {
     this.#fileOf = fileOf
@@ -78,37 +85,34 @@ export class BatchReads {
    * See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer.
    * The caller gets a reference to each batch.
    */
-  async read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
-    const memory = takeBuffer(locations.reduce((sum, { size }) => sum + size, 0))
-    let offset = 0
-    const requests = locations.map((location): ReadRequest => {
-      const target = memory.subarray(offset, (offset += location.size))
-      return { location: location, target, isComplete: false, run: noRun }
+  read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
+    return new Promise((resolve, reject) => {
+      if (locations.length === 0) return resolve([])
+      let bytes = 0
+      for (const { size } of locations) bytes += size
+      const read: PendingRead = {
+        memory: takeBuffer(bytes),
+        batches: [],
+        unfinished: locations.length,
+        resolve,
+        reject,
+      }
+      if (this.#requests.length === 0) setImmediate(this.#begin)
+      let offset = 0
+      for (const location of locations) {
+        const target = viewOf(read.memory, offset, (offset += location.size))
+        this.#requests.push({ location, target, read, index: read.batches.length })
+        read.batches.push(undefined)
+      }
     })
-    for (const request of requests) this.#requests.push(request)
-    this.#begun ??= new Promise((resolve) => {
-      setImmediate(() => {
-        this.#begin()
-        resolve()
-      })
-    })
-    await this.#begun
-    await Promise.all(new Set(requests.map(({ run }) => run)))
-    for (const { target, isComplete } of requests) if (isComplete) retain(target)
-    release(memory)
-    return requests.map(({ target, isComplete }) => (isComplete ? target : undefined))
   }
 
-  #begin(): void {
+  readonly #begin = (): void => {
     let left = this.#requests.sort((a, b) => a.location.position - b.location.position)
     this.#requests = []
-    this.#begun = undefined
     while (left.length > 0) {
       const { runs, repeated } = this.#plan(left)
-      for (const run of runs) {
-        const reading = readRun(run)
-        for (const request of run.requests) request.run = reading
-      }
+      for (const run of runs) void readRun(run)
       left = repeated
     }
   }
@@ -135,11 +139,14 @@ export class BatchReads {
         run.requests.length < readBatches
       if (run === undefined || !continues) {
         const info = this.#fileOf(request.location.position)
-        if (info === undefined) continue
+        if (info === undefined) {
+          finish(request.read)
+          continue
+        }
         run = { info, from: start, to: start, parts: [], requests: [] }
         runs.push(run)
       }
-      if (start > run.to) run.parts.push(unused.subarray(0, start - run.to))
+      if (start > run.to) run.parts.push(viewOf(unused, 0, start - run.to))
       run.parts.push(request.target)
       run.requests.push(request)
       run.to = end
@@ -153,8 +160,22 @@ async function readRun({ info, from, parts, requests }: Run): Promise<void> {
   try {
     count = await info.file.read(parts, fileHeaderBytes + from - info.first)
   } catch (error) {
-    throw storageError(error, `reading ${info.name}`)
+    for (const { read } of requests) read.reject(storageError(error, `reading ${info.name}`))
+    return
   }
   const end = Math.min(from + count, info.end)
-  for (const request of requests) request.isComplete = startOf(request.location) + request.location.size <= end
+  for (const { location, target, read, index } of requests) {
+    if (startOf(location) + location.size <= end) {
+      retain(target)
+      read.batches[index] = target
+    }
+    finish(read)
+  }
+}
+
+/** Counts a batch as read or missing, and returns the result after the last one. */
+function finish(read: PendingRead): void {
+  if (--read.unfinished > 0) return
+  release(read.memory)
+  read.resolve(read.batches)
 }

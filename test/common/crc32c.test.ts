@@ -2,8 +2,9 @@
 import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
-import { crc32c, crc32cPortable } from '../../lib/common/crc32c.ts'
-import { chooseSeed } from '../support/seed.ts'
+import { crc32c, crc32cOfRange, crc32cPortable } from '../../lib/common/crc32c.ts'
+import { loadFolding, smallestFoldedBytes } from '../../lib/common/crc32c-folding.ts'
+import { chooseSeed, seeded } from '../support/seed.ts'
 
 const seed = chooseSeed()
 const repeat = `SEED=${seed}`
@@ -51,4 +52,32 @@ t.test('the checksum of a view does not depend on its position in the buffer', a
   const bytes = Buffer.from(Array.from({ length: 400 }, (_, i) => (i * 37) & 0xff))
   for (let from = 0; from < 20; from++)
     t.equal(crc32c(bytes.subarray(from, from + 300)), crc32cPortable(Buffer.from(bytes.subarray(from, from + 300))))
+})
+
+t.test('folding keeps the checksum for any size, position and seed', async (t) => {
+  const fold = loadFolding()
+  if (fold === undefined) return void t.fail('WebAssembly is available')
+  const random = seeded(seed)
+  const bytes = random.bytes(300_000)
+  // The first two ranges have every alignment, and end just before and after a chunk.
+  const sizes = [
+    ...Array.from({ length: 40 }, (_, i) => smallestFoldedBytes + i),
+    ...Array.from({ length: 80 }, (_, i) => 2 * 32_768 + 5275 - 40 + i),
+    ...Array.from({ length: 200 }, () => smallestFoldedBytes + random.below(260_000)),
+  ]
+  const wrong = sizes.filter((size) => {
+    const [start, before] = [random.below(100), random.below(2 ** 32)]
+    const data = bytes.subarray(start, start + size)
+    const expected = crc32cPortable(data, before)
+    return crc32cPortable(fold(data, before), 0xffffffff) !== expected || crc32c(data, before) !== expected
+  })
+  t.strictSame(wrong, [], repeat)
+  t.equal(crc32cOfRange(bytes, 21, 250_000), bitwise(bytes.subarray(21, 250_000)), repeat)
+})
+
+t.test('folding is not used without WebAssembly', async (t) => {
+  const saved = Object.getOwnPropertyDescriptor(globalThis, 'WebAssembly') as PropertyDescriptor
+  Reflect.deleteProperty(globalThis, 'WebAssembly')
+  t.teardown(() => void Object.defineProperty(globalThis, 'WebAssembly', saved))
+  t.equal(loadFolding(), undefined)
 })
