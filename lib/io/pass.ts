@@ -63,6 +63,7 @@ function runTasks(): void {
       void Promise.reject(error instanceof Error ? error : new Error(String(error)))
     }
   }
-  tasks.length = 0
+  // Setting the length would call into V8's runtime.
+  while (tasks.length > 0) tasks.pop()
   isInPass = false
 }

@@ -360,7 +360,9 @@ export class Partition implements ReplicaOwner {
 
   #replicationOptions(): ReplicationOptions {
     const { minInSyncReplicas, flushMessages, compacted: isCompacted } = this.config
-    return { ...this.#deps.replication, minInSyncReplicas, flushMessages, isCompacted }
+    const { lagMs, isrRetryMs } = this.#deps.replication
+    // With a spread, V8 gives each partition's options their own hidden class, and discards the compiled write path.
+    return { lagMs, isrRetryMs, minInSyncReplicas, flushMessages, isCompacted }
   }
 
   // Produce

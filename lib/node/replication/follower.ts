@@ -28,17 +28,19 @@ export function fetchPosition(state: State, role: Follower): FetchPosition | und
   const { log, partitionEpoch } = state
   const lastFetchedEpoch = log.epochs.latest ?? -1
   const lastFetchedEpochId = idOfEpoch(log.epochs.ids ?? [], lastFetchedEpoch)
-  return {
+  const position: { -readonly [Key in keyof FetchPosition]: FetchPosition[Key] } = {
     leaderEpoch: role.leaderEpoch,
     partitionEpoch,
     fetchOffset: log.logEndOffset,
     lastFetchedEpoch,
-    ...(lastFetchedEpochId === unknownEpochId ? {} : { lastFetchedEpochId }),
     heldEndOffset: heldEndOffset(state),
     heldStartOffset: state.flushed.startOffset,
     highWatermark: role.leaderHighWatermark,
     logStartOffset: role.leaderLogStartOffset,
   }
+  // This runs twice for each pushed batch, and a spread would make V8 build the object in its runtime.
+  if (lastFetchedEpochId !== unknownEpochId) position.lastFetchedEpochId = lastFetchedEpochId
+  return position
 }
 
 /** Applies a response. The leader is not trusted: an inconsistent response changes nothing. */

@@ -97,9 +97,8 @@ function planProduce(request: Request, topics: WritableTopics, context: RequestC
       } else {
         const part: ProducePartition = { topicPartition: { topicId: topic.image.topicId, partition: index }, records }
         // If a partition is listed twice, only the last entry is used, as in Kafka.
-        const duplicate =
-          partitionData.length > 1 ? slots.findIndex((slot) => slot.index === index && slot.at >= 0) : -1
-        const slot = slots[duplicate]
+        const slot =
+          partitionData.length > 1 ? slots.find((other) => other.index === index && other.at >= 0) : undefined
         if (slot !== undefined) plan.partitions[slot.at] = part
         else slots.push({ index, error: 'NONE', at: plan.partitions.push(part) - 1 })
       }

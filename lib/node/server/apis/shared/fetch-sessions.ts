@@ -92,7 +92,10 @@ export class FetchSession {
 
   /** The partitions in session order. The same array is returned until the session changes. */
   get partitions(): readonly RequestedPartition[] {
-    return (this.#list ??= Array.from(this.#tracked.values(), ({ requested }) => requested))
+    if (this.#list !== undefined) return this.#list
+    const list: RequestedPartition[] = []
+    for (const { requested } of this.#tracked.values()) list.push(requested)
+    return (this.#list = list)
   }
 
   /** Adds partitions, or updates their fetch parameters. */
