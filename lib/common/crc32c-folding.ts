@@ -58,15 +58,15 @@ export function loadFolding(): Fold | undefined {
   }
 }
 
-interface WebAssemblyApi {
+/** Node.js's type declarations lack this global. */
+declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object
   readonly Instance: new (module: object) => { readonly exports: Exports }
 }
 
 function instantiate(): Exports | undefined {
   try {
-    const { Module, Instance } = (globalThis as unknown as { WebAssembly: WebAssemblyApi }).WebAssembly
-    return new Instance(new Module(moduleBytes())).exports
+    return new WebAssembly.Instance(new WebAssembly.Module(moduleBytes())).exports
   } catch {
     return undefined
   }

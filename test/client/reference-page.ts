@@ -26,7 +26,9 @@ function docOf(node: ts.Node): string {
 
 const printer = ts.createPrinter({ removeComments: true })
 
-/** Prints a node on one line, without comments and `readonly`. The printer adds the separators that the source omits. */
+/**
+ * Prints a node on one line, without comments and `readonly`. The printer adds the separators that the source omits.
+ */
 function oneLine(node: ts.Node | undefined): string {
   if (node === undefined) return ''
   const printed = printer.printNode(ts.EmitHint.Unspecified, node, node.getSourceFile())
