@@ -32,6 +32,12 @@ t.test('a test file fails if its process fails, its output is truncated, or it h
   t.end()
 })
 
+t.test('the summary names the first failure', (t) => {
+  const output = '    not ok 1 - timed out\nnot ok 1 - outer # time=1ms\n1..1\n# { total: 1, pass: 0, fail: 1 }\n'
+  t.equal(summarize(output, 1).firstFailure, 'timed out')
+  t.end()
+})
+
 t.test('failures are extracted with their diagnostics', (t) => {
   const failure = 'not ok 2 - b\n  ---\n  diff: x\n  ...\n'
   t.equal(extractFailures(`ok 1 - a\n${failure}ok 3 - c\n`), failure)

@@ -12,6 +12,8 @@ export interface TapSummary {
   /** At least 1 if the process failed or its output is incomplete. */
   readonly failed: number
   readonly skips: readonly Skip[]
+  /** The first line of the title of the first failure, which is the message if an error was thrown. */
+  readonly firstFailure?: string
 }
 
 /** Counts the assertions of a test file and lists its skips. A file that reports nothing at all has failed. */
@@ -23,7 +25,8 @@ export function summarize(output: string, exitCode: number | null): TapSummary {
     ([, title = '', reason = '']) => ({ title, reason: reason || 'no reason given' }),
   )
   const isComplete = exitCode === 0 && /^1\.\.\d+/m.test(output) && passed + skips.length > 0
-  return { passed, failed: isComplete ? failed : Math.max(1, failed), skips }
+  const firstFailure = /^ *not ok \d+ (?:- )?(.{1,400})/m.exec(output)?.[1]
+  return { passed, failed: isComplete ? failed : Math.max(1, failed), skips, ...(firstFailure && { firstFailure }) }
 }
 
 /** Returns the failed assertions with their diagnostics, or the end of the output if the process crashed. */

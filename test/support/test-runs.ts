@@ -92,7 +92,10 @@ function printSummary(results: readonly TestResult[]): void {
   )
   const failures = results
     .filter(({ failed }) => failed > 0)
-    .map((run) => `Failed: ${run.name}\n  Repeat it with: ${repeatCommand(run)}\n`)
+    .map(
+      (run) =>
+        `Failed: ${run.name}\n  ${run.firstFailure ?? 'no assertion failed'}\n  Repeat it with: ${repeatCommand(run)}\n`,
+    )
   const sum = (key: 'passed' | 'failed'): number => results.reduce((total, result) => total + result[key], 0)
   const counts = `${results.length} files: ${sum('passed')} passed, ${sum('failed')} failed, ${skips.length} skipped\n`
   process.stdout.write(`\n${[...new Set(skips), ...failures, counts].join('')}`)
