@@ -105,6 +105,8 @@ t.test('a node whose volume was missing for one start gets its vote and its part
     await samsa(['explain', 'single/0']),
     /If that directory still exists, restore it and restart the node/,
   )
+  const create = ['topic', 'create', 'single', '--if-not-exists', '--bootstrap', `127.0.0.1:${one.port}`]
+  assertMatch(t, await runCommand([...create, '--timeout', '3']), { stderr: /of topic "single" has no leader/ })
   await three.stop()
   await three.wipe()
   await rename(join(folder, 'volume'), three.dataDir)
@@ -112,6 +114,7 @@ t.test('a node whose volume was missing for one start gets its vote and its part
   t.strictSame(await consume('single'), ['only on node 3'])
   await until('the original directory is a voter', () => additions() === 1)
   await one.kill()
+  await until('the remaining voters fence node 1', async () => (await three.metadata()).brokers.length === 2)
   await samsa(['topic', 'create', 'after', '--replication-factor', '1'])
 })
 

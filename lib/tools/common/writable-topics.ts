@@ -19,10 +19,11 @@ export async function untilWritable(
       async () => {
         const { topics, answeredBy } = await cluster.metadata(names)
         for (const topic of topics) {
-          if (topic.error !== 'NONE') throw new ResponseError(topic.error, answeredBy)
+          const about = { topic: topic.name }
+          if (topic.error !== 'NONE') throw new ResponseError(topic.error, answeredBy, null, about)
           const isShort = topic.partitions.length < (partitionCounts.get(topic.name) ?? 1)
           if (isShort || topic.partitions.some(({ leader }) => leader < 0))
-            throw new ResponseError('LEADER_NOT_AVAILABLE', answeredBy)
+            throw new ResponseError('LEADER_NOT_AVAILABLE', answeredBy, null, about)
         }
         return names.flatMap((name) => topics.filter((topic) => topic.name === name))
       },

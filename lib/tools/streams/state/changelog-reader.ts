@@ -172,7 +172,7 @@ export class ChangelogReader {
     return this.#cluster.retry(timeoutMs, async () => {
       const [bounds] = await partitionBounds(this.#cluster, [changelog], timeoutMs)
       if (bounds === undefined || bounds.start === null || bounds.end === null)
-        throw new ResponseError('LEADER_NOT_AVAILABLE', '')
+        throw new ResponseError('LEADER_NOT_AVAILABLE', '', null, changelog)
       return [bounds.start, bounds.end]
     })
   }
