@@ -86,7 +86,8 @@ async function commands(t: Test, { user }: Context): Promise<void> {
     'for codec in gzip snappy lz4 zstd; do yes to be | head -50 | samsa produce lines --codec $codec; done',
   )
 
-  user.write('words.mjs', example('streams', '# Stream processing'))
+  const page = pageSection('docs/streams.md', '## Run a program')
+  user.write('words.mjs', /(?<=^\$ cat word-count\.js\n)[^$]*/m.exec(page)?.[0] ?? '')
   const stream = await user.start('exec samsa stream run words.mjs --processes 2')
   const hasCounted = async () => /^200$/m.test(await user.run('samsa consume word-counts --exit-at-end'))
   await until('the word counts', async () => stream.ending() !== undefined || (await hasCounted()), limitMs)

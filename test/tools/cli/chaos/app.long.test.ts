@@ -11,14 +11,19 @@ const folder = await temporaryFolder()
 t.teardown(() => removeFolder(folder))
 const env = { SAMSA_DIR: join(folder, 'samsa'), TMPDIR: folder, NO_COLOR: '1' }
 
-/** A faulty application that commits an order's offset before it processes the order and sends the invoice. */
+/**
+ * A faulty application that commits an order's offset before it processes the order and sends the invoice. It sends one
+ * invoice at a time, because concurrent requests could also reorder them.
+ */
 const billing = `
 const { Kafka, logLevel } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))})
 const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: logLevel.NOTHING })
 const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 })]
-const bill = async ({ key, value }) => {
-  await new Promise((resolve) => setTimeout(resolve, 200))
-  await producer.send({ topic: 'invoices', messages: [{ key, value: JSON.stringify({ number: JSON.parse(value).id }) }] })
+let sent = Promise.resolve()
+const bill = ({ key, value }) => {
+  const messages = [{ key, value: JSON.stringify({ number: JSON.parse(value).id }) }]
+  const work = new Promise((resolve) => setTimeout(resolve, 200))
+  sent = Promise.all([sent, work]).then(() => producer.send({ topic: 'invoices', messages }))
 }
 const main = async () => {
   await Promise.all([producer.connect(), consumer.connect()])
