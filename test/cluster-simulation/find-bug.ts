@@ -69,6 +69,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'reboot-not-noticed': [notFlushing, replicated, powerLoss],
   'rollback-keeps-producers': [faults(1, 'full-disk', 'briefly-full-disk')],
   'share-progress-not-stored': [job('share group')],
+  'share-state-confirmed-early': [job('share group')],
   'snapshot-without-configs': [snapshots],
   'snapshot-without-producer-ids': [snapshots],
   'successor-with-same-epoch': [chain],

@@ -101,6 +101,12 @@ export const latentMutants: readonly Mutant[] = [
     edits: [['    this.#loaded.writer.changed()\n', '']],
   },
   {
+    name: 'share-state-confirmed-early',
+    about: 'the share coordinator confirms a write before it is replicated',
+    file: 'lib/node/coordinator/share/state/shard.ts',
+    edits: [["when: 'committed' }", "when: request.kind === 'write' ? 'now' : 'committed' }"]],
+  },
+  {
     name: 'tail-cache-leak',
     about: 'a read during a write pins all later batches of a log in memory (a bug of Samsa)',
     file: 'storage/log/tail-cache.ts',

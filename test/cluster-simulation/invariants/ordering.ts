@@ -3,7 +3,10 @@
  * only if a crash or a failover hits a window of milliseconds, but these rules fail every time.
  */
 import { type Offset, partitionKey } from '../../../lib/common/ids.ts'
+import { addTo } from '../../../lib/common/lists.ts'
+import { stateFormat } from '../../../lib/node/broker/share/state-format.ts'
 import { transactionFormat } from '../../../lib/node/broker/transactions/transaction-format.ts'
+import { shareKeyText } from '../../../lib/node/coordinator/share/state/share-state.ts'
 import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
 import type { Message } from '../../../raft/messages.ts'
 import type { StoredMetadata } from '../../../storage/metadata-store.ts'
@@ -68,6 +71,33 @@ export function markerOrdering(fail: Fail): Invariants {
         fail(
           `markers to ${outcome} a transaction of producer ${producerId} were sent before the decision was committed`,
         )
+    },
+  }
+}
+
+/** A write of a share partition's state must not be confirmed before its start offset is committed. */
+export function shareStateOrdering(fail: Fail): Invariants {
+  const appended = new Map<string, { readonly name: string; readonly start: Offset; readonly end: Offset }[]>()
+  const committedStarts = new Map<string, Offset>()
+  return {
+    leaderAppended({ topicName, topicPartition }, batch, end) {
+      if (topicName !== '__share_group_state') return
+      for (const { key, value } of readRecords(batch)) {
+        const read = stateFormat.decode(key, value)
+        if (read.kind !== 'record' || read.record.value === null) continue
+        const { stateEpoch, startOffset: start } = read.record.value
+        const name = `${shareKeyText(read.record.key)}/${stateEpoch}`
+        addTo(appended, partitionKey(topicPartition), { name, start, end })
+      }
+    },
+    highWatermarkRaised({ topicPartition }, to) {
+      for (const { name, start, end } of appended.get(partitionKey(topicPartition)) ?? [])
+        if (end <= to) committedStarts.set(name, Math.max(start, committedStarts.get(name) ?? -1))
+    },
+    shareStateWritten({ key, state: { stateEpoch, startOffset } }) {
+      const committed = committedStarts.get(`${shareKeyText(key)}/${stateEpoch}`) ?? -1
+      if (earlier === undefined && committed < startOffset)
+        fail(`start offset ${startOffset} of group ${key.groupId} was confirmed, but only ${committed} is committed`)
     },
   }
 }

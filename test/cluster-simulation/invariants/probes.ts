@@ -9,8 +9,10 @@ import { lastOffsetDelta } from '../../../lib/common/record-batch.ts'
 import { Partition } from '../../../lib/node/broker/partition.ts'
 import { ProduceService } from '../../../lib/node/broker/produce/produce.ts'
 import { ProducerIds } from '../../../lib/node/broker/produce/producer-ids.ts'
+import { ServingShard } from '../../../lib/node/broker/shards/serving-shard.ts'
 import { writeMarkers as realWriteMarkers } from '../../../lib/node/broker/transactions/write-markers.ts'
 import type { Markers } from '../../../lib/node/broker/transactions/types.ts'
+import type { StateRequest, StateResponse } from '../../../lib/node/coordinator/share/state/requests.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
 import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
@@ -43,6 +45,8 @@ export interface Probes {
   /** A leader has appended a batch that ends at `end`. */
   leaderAppended(partition: Partition, batch: Buffer, end: Offset): void
   markersRequested(markers: Markers): void
+  /** The share coordinator confirms a write. */
+  shareStateWritten(request: StateRequest): void
   metadataOpened(store: StoredMetadata): void
   raftMessageSent(envelope: Envelope): void
   metadataReplayed(image: MetadataImage): void
@@ -104,6 +108,14 @@ after(Partition.prototype, 'highWatermarkRaised', (partition, [to]) => report('h
 after(Partition.prototype, 'append', (partition, [batch], appended) =>
   appended.error === 'NONE' ? report('leaderAppended', partition, batch, appended.endOffset) : undefined,
 )
+after(ServingShard.prototype, 'handle', (_, [handled], handling) => {
+  // Only the share coordinator has requests of this kind.
+  const request = handled as StateRequest
+  if (request.kind !== 'write') return
+  onSuccess(handling as Promise<StateResponse>, ({ error }) =>
+    error === 'NONE' ? report('shareStateWritten', request) : undefined,
+  )
+})
 after(StoredMetadata, 'open', (_, __, opening) => onSuccess(opening, (store) => report('metadataOpened', store)))
 after(RaftSender.prototype, 'send', (_, [envelope]) => report('raftMessageSent', envelope))
 after(DirectoryCheck.prototype, 'connected', (_, [peer]) => report('peerConnected', peer.nodeId))

@@ -7,7 +7,7 @@ import { Durability } from './durability.ts'
 import type { Fail, Invariants } from './internals.ts'
 import { logStates } from './log-state.ts'
 import { Metadata, uniqueProducerIds } from './metadata.ts'
-import { isrOrdering, markerOrdering, raftOrdering } from './ordering.ts'
+import { isrOrdering, markerOrdering, raftOrdering, shareStateOrdering } from './ordering.ts'
 import { listen } from './probes.ts'
 import { Recovery } from './recovery.ts'
 
@@ -25,6 +25,7 @@ export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: F
           new Recovery(internals, fail),
           new Metadata(internals, fail),
           markerOrdering(fail),
+          shareStateOrdering(fail),
           isrOrdering(internals, fail),
         ]),
     raftOrdering(internals, fail),
