@@ -179,7 +179,7 @@ async function acls(t, { page, inspect, preview, open, confirm, get }) {
   await open('Delete ACL')
   assertMatch(t, await preview(), containing('This deletes the ACL that allows User:app'))
   await confirm('Delete ACL')
-  await page.getByText('No ACLs').waitFor()
+  await page.getByText('No ACLs', { exact: true }).waitFor()
 }
 
 async function quotas(t, { page, inspect, preview, open, confirm, get }) {
