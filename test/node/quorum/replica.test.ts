@@ -255,6 +255,23 @@ t.test('a replica with lost entries does not vote until it has fetched them agai
   await finish(world, 'more', set(await world.leader(), 'more'))
 })
 
+t.test('a replica with lost entries is still marked as recovering when it stores a new epoch', async (t) => {
+  const world = new ReplicaWorld(10)
+  await world.form(3)
+  const leader = await world.leader()
+  for (let i = 0; i < 30; i++) await finish(world, 'a commit', set(leader, `k${i}`))
+  await world.settled(leader)
+  const hurt = world.leaderId()
+  world.crash(hurt)
+  const { disk } = world.node(hurt)
+  const { epoch } = disk.quorumState
+  disk.holeAt = 10
+  await finish(world, 'a commit in a new epoch', set(await world.leader(), 'later'))
+  await world.start(hurt)
+  await world.clock.until('it stores the new epoch', () => disk.quorumState.epoch > epoch)
+  t.strictSame([disk.entries.length, disk.quorumState.recovering], [10, true])
+})
+
 t.test('a single voter with lost entries does not start', async (t) => {
   const world = new ReplicaWorld(11)
   await world.form(1)
