@@ -203,7 +203,9 @@ function clientFailure(error: ClientError): Failure {
 interface Explanation {
   readonly exitCode: number
   /** Formats the message, replacing the client's. `detail` is the broker's error message, or the error name. */
-  readonly message?: (detail: string, topic: string) => string
+  readonly message?: (detail: string) => string
+  /** Like `message`, but used only if the topic is known. */
+  readonly topicMessage?: (detail: string, topic: string) => string
   readonly advice?: string
 }
 
@@ -215,13 +217,13 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   INVALID_TOPIC_EXCEPTION: {
     exitCode: exit.failed,
-    message: (detail, topic) =>
+    topicMessage: (detail, topic) =>
       `"${topic}" is not a valid topic name: ${invalidInTopic(topic) ?? detail.replace('Topic name is invalid: ', '')}`,
   },
   INVALID_CONFIG: { exitCode: exit.failed, message: (detail) => `invalid config: ${detail}` },
   OFFSET_OUT_OF_RANGE: {
     exitCode: exit.failed,
-    message: (detail, topic) => `topic "${topic}" does not contain the requested offset: ${detail}`,
+    topicMessage: (detail, topic) => `topic "${topic}" does not contain the requested offset: ${detail}`,
     advice: '"samsa topic describe" shows the first and last offset of each partition.',
   },
   MESSAGE_TOO_LARGE: {
@@ -245,7 +247,7 @@ const explanations: Partial<Record<ErrorName, Explanation>> = {
   },
   KAFKA_STORAGE_ERROR: {
     exitCode: exit.failed,
-    message: (detail, topic) =>
+    topicMessage: (detail, topic) =>
       detail.includes(' ') ? detail : `a broker cannot read or write its log of topic "${topic}".`,
   },
   NOT_CONTROLLER: {
@@ -291,8 +293,13 @@ function answerFailure(error: ResponseError, topic = error.about.topic): Failure
   const explanation = explanations[error.error]
   if (explanation !== undefined) {
     const message =
-      explanation.message?.(text, topic ?? '?') ?? errorText(error.error, { ...error.about, topic: topic ?? '?' })
-    return new Failure(explanation.exitCode, message ?? text, { ...notes, advice: explanation.advice })
+      explanation.message?.(text) ??
+      (topic === undefined
+        ? undefined
+        : (explanation.topicMessage?.(text, topic) ?? errorText(error.error, { ...error.about, topic }))) ??
+      error.detail ??
+      `the cluster rejected the request: ${error.error}`
+    return new Failure(explanation.exitCode, message, { ...notes, advice: explanation.advice })
   }
   const denied = describeAclError(error, topic)
   if (denied !== undefined)
