@@ -1,7 +1,6 @@
 /** Starts nodes as detached processes, and stops them. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync, statSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { nodeAllocatorSettings, nodeFlags } from '../../node/start/process/garbage-collection.ts'
 import { configPath, dirFlag, logPath, maxLogBytes, olderLogPath } from './cluster-files.ts'
 import { type ClusterState, type NodeState, withNodes, writeState, writeAtomically } from './cluster-state.ts'
@@ -21,6 +20,7 @@ import {
   waitUntil,
 } from './processes.ts'
 import { wasEverReady } from './ready-mark.ts'
+import { hasExited, recordStart } from './start-failure.ts'
 
 /** Starts the nodes concurrently, and records their pids in the cluster state. The caller holds the directory lock. */
 export async function startNodes(state: ClusterState, ids: readonly number[]): Promise<ClusterState> {
@@ -63,8 +63,8 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
   const voters = node.directoryId !== null && !node.wasReady ? ['--initial-voters', initialVotersText(state)] : []
   const folderKey = (await folderKeyAt(state.dir)) ?? ''
   const log = await openLog(state.dir, node.id)
-  logStarts.set(`${state.dir} ${node.id}`, fstatSync(log).size)
   try {
+    const logStart = fstatSync(log).size
     const words = [
       ...nodeFlags,
       program,
@@ -89,7 +89,9 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
       child.once('error', failed)
       child.once('spawn', () => spawned(child.pid ?? -1))
     })
-    if (!hasProcessTable()) await waitForChannel({ dir: state.dir, id: node.id, pid }, child)
+    const started = { dir: state.dir, id: node.id, pid }
+    recordStart(started, { child, logStart })
+    if (!hasProcessTable()) await waitForChannel(started, child)
     child.unref()
     return pid
   } finally {
@@ -99,8 +101,7 @@ async function spawnNode(state: ClusterState, node: NodeState): Promise<number> 
 
 /** Waits until a new node has opened its control channel or has exited. Before that, it could not be found. */
 async function waitForChannel(node: NodeRef, child: ChildProcess): Promise<void> {
-  const hasExited = (): boolean => child.exitCode !== null || child.signalCode !== null
-  if (await waitUntil(120_000, async () => hasExited() || (await findProcess(node)) !== undefined)) return
+  if (await waitUntil(120_000, async () => hasExited(child) || (await findProcess(node)) !== undefined)) return
   child.kill('SIGKILL')
 }
 
@@ -110,31 +111,6 @@ async function openLog(dir: string, nodeId: number): Promise<number> {
   if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) >= maxLogBytes)
     await renamePath(path, olderLogPath(dir, nodeId))
   return openSync(path, 'a')
-}
-
-/** The log file position at which the output starts, for each node that this process started. */
-const logStarts = new Map<string, number>()
-
-/** Reads the reason for a failed start from the node's log file. */
-export async function startFailure(dir: string, node: Pick<NodeState, 'id' | 'pid'>): Promise<Failure> {
-  await waitForExit({ dir, ...node }, 1000)
-  const path = logPath(dir, node.id)
-  const bytes = await readFile(path)
-  const start = logStarts.get(`${dir} ${node.id}`) ?? 0
-  // The file is shorter than `start` if the node has rotated it since.
-  const text = bytes.subarray(start <= bytes.length ? start : 0).toString('utf8')
-  const lines = text.trimEnd().split('\n')
-  const index = lines.findLastIndex((line) => line.startsWith('samsa: '))
-  if (index < 0) {
-    const thrown = lines.findLast((line) => /^\w*Error\b/.test(line))
-    const last = thrown === undefined ? lines.slice(-5) : [thrown]
-    return new Failure(exit.failed, `node ${node.id} crashed during startup.`, {
-      advice: [...last, `Its log is ${path}.`].join('\n'),
-    })
-  }
-  const message = lines.slice(index)
-  const advice = [...message.slice(1).map((line) => line.trim()), `(from ${path})`].join('\n')
-  return new Failure(exit.failed, `node ${node.id}: ${(message[0] ?? '').replace(/^samsa: /, '')}`, { advice })
 }
 
 /** How a node was stopped. */
