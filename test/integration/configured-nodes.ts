@@ -69,8 +69,14 @@ export async function createNodes(t, roles, settingsOf) {
 }
 
 export const startAll = (nodes) => Promise.all(nodes.map((node) => node.start()))
-export const logged = (node, text) => until(`node ${node.id} logs "${text}"`, () => node.log.includes(text))
 export const offline = async (...args) => JSON.parse((await runCommand([...args, '--json'])).stdout)
+
+/** Waits until the node has logged `text`. The timeout error includes the log, because teardown deletes the node. */
+export async function logged(node, text) {
+  await until(`node ${node.id} logs "${text}"`, () => node.log.includes(text)).catch((error) => {
+    throw new Error(`${error.message}\n${node.log}`, { cause: error })
+  })
+}
 
 export async function restore(node, backup) {
   await node.wipe()

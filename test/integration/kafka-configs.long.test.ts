@@ -41,9 +41,6 @@ const server = ({ port, peerPort }: ClusterNode): Lines => ({
   'share.coordinator.state.topic.min.isr': '1',
 })
 
-/** Matches the last log message about the metadata quorum leader. */
-const leadership = /.*"msg":"(won|following|resigned|lost)[^"]* leader /s
-
 const brokersOf = async (node: ClusterNode): Promise<readonly number[]> =>
   (await node.metadata()).brokers.map(({ nodeId }) => nodeId).sort()
 
@@ -68,7 +65,7 @@ t.test(
     await second.kill()
     await second.wipe()
     await third.kill()
-    await until('the first one has no leader', () => /resigned|lost/.test(leadership.exec(first.log)?.[1] ?? ''))
+    await until('the first one has no leader', () => first.hasLostQuorumLeader)
     await second.begin()
     await until('the wiped voter has found the cluster', () => second.log.includes('waiting for the metadata quorum'))
     assertExcludes(t, second.log, /node is ready/, 'one voter of three is no quorum: the wiped one does not count')

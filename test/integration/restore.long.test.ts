@@ -119,11 +119,13 @@ t.test('a node whose volume was missing for one start gets its vote and its part
 })
 
 t.test('an operator vouches for a directory that was moved after a crash', async (t) => {
-  const { folder, nodes, configure, consume, inSync } = await threeNodes(t)
-  const [one, , three] = nodes
+  const { folder, leader, followers, configure, consume, inSync } = await threeNodes(t)
+  const [one, three] = followers
   await three.stop()
   await inSync(2)
   await one.kill()
+  // A node that returns before the leader has resigned catches up with it, and needs no operator.
+  await until('the quorum has no leader', () => leader.hasLostQuorumLeader)
   const moved = join(folder, 'larger-disk')
   await cp(one.dataDir, moved, { recursive: true })
   await configure(one, { 'log.dirs': moved })

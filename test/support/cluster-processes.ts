@@ -80,6 +80,12 @@ export class ClusterNode {
     return this.#child === undefined ? '' : this.#child.stdout() + this.#child.stderr()
   }
 
+  /** Whether the node's latest logged role change has left it without a leader of the metadata quorum. */
+  get hasLostQuorumLeader(): boolean {
+    const roleChanges = this.log.split('\n').filter((line) => line.includes('leader of the metadata quorum'))
+    return /"msg":"(resigned|lost|no longer) /.test(roleChanges.at(-1) ?? '')
+  }
+
   async configure(lines: Readonly<Record<string, string>>, voters: string | undefined): Promise<void> {
     this.#voters = voters
     await writeFile(
