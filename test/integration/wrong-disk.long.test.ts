@@ -2,7 +2,11 @@
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { systemRandom } from '../../lib/common/system-deps.ts'
+import { systemClock, systemRandom } from '../../lib/common/system-deps.ts'
+import { Connector } from '../../lib/node/rpc/connector.ts'
+import { defaultPeerLimits } from '../../lib/node/rpc/deps.ts'
+import { askIntroduction } from '../../lib/node/rpc/introduction.ts'
+import { plainTransport } from '../../lib/node/rpc/transport.ts'
 import { assertMatch } from '../support/assertions.ts'
 import { runCommand } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
@@ -191,6 +195,28 @@ for (const brokerState of ['stopped', 'running']) {
     t.strictSame(await consume(), numbers(1, 10))
   })
 }
+
+const introductionOf = (node) =>
+  askIntroduction(address(node), new Connector(defaultPeerLimits, plainTransport, systemClock))
+
+t.test('three wiped controllers do not bootstrap a new cluster while a broker is running', async (t) => {
+  const roles = ['broker', 'controller', 'controller', 'controller']
+  const { nodes } = await createNodes(t, roles, ([, ...controllers]) => listedVoters(controllers))
+  const [broker, ...controllers] = nodes
+  await startAll(nodes)
+  const { clusterId } = await broker.metadata()
+  await Promise.all(controllers.map((node) => node.kill()))
+  await logged(broker, 'lost the leader of the metadata quorum')
+  for (const node of controllers) await node.wipe()
+  await Promise.all(controllers.map((node) => node.begin()))
+  for (const node of controllers) {
+    const introduction = await until(`node ${node.id} has a cluster`, async () => {
+      const response = await introductionOf(node)
+      return response.isFormatted === true && response
+    })
+    t.strictSame([introduction.clusterId, introduction.voters], [clusterId, []], `node ${node.id} has joined`)
+  }
+})
 
 t.test('a sole controller that was restored from a backup stops before any broker follows it', async (t) => {
   const { folder, nodes, samsa, consume } = await dedicatedController(t)

@@ -33,6 +33,7 @@ import { originOf } from './membership/cluster-bootstrap.ts'
 import { respondToKafkaClient } from './listeners/controller-clients.ts'
 import { bindHttp } from './listeners/http-listener.ts'
 import { establishIdentity, isFormatted } from './membership/identity.ts'
+import { callVotersWhileLeaderless } from './membership/voter-calls.ts'
 import { peerTransport, tlsListeners } from './security/listener-security.ts'
 import { LocalNodeView } from './local-node.ts'
 import { bindPeers } from './listeners/peer-listener.ts'
@@ -262,6 +263,7 @@ async function joinQuorum(
     peers.serve({ ...local, onDuplicate: (reason) => reject(duplicateNode(nodeId, reason)) }, peerRouter),
   )
   if (isController) contactVoters(nodeId, quorum, peers)
+  shutdown.push(callVotersWhileLeaderless(quorum, peers, clock))
   // A node that has joined the cluster keeps running, even if another process later connects with its id.
   await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger, () => directoryCheck.advice), rejected])
   directoryCheck.joined(quorum.image)

@@ -8,17 +8,19 @@
  * continues with its stored directory id.
  *
  * A cluster is bootstrapped only once. Before a node creates a cluster, it listens for connections from the nodes of an
- * existing cluster, which keep trying to reach a voter that has lost its disk. If there are any, it joins that cluster
- * instead.
+ * existing cluster, which keep trying to reach a voter that has lost its disk (voter-calls.ts). If there are any, it
+ * joins that cluster instead.
  */
 import { pause } from '../../quorum/pause.ts'
 import { createHash } from 'node:crypto'
 import type { DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../../common/deps.ts'
 import type { ListedVoter } from '../../../config/quorum-addresses.ts'
+import { defaultPeerLimits } from '../../rpc/deps.ts'
 import type { Introduction } from '../../rpc/introduction.ts'
 import type { Identity, InitialVoter } from '../../../../storage/types.ts'
 import { StartError } from '../types.ts'
+import { callIntervalMs } from './voter-calls.ts'
 
 /** Dependencies of the cluster bootstrap. */
 export interface BootstrapDeps {
@@ -46,11 +48,8 @@ export interface NewNode {
 const intervalMs: Millis = 200
 const firstLogMs: Millis = 1000
 const logIntervalMs: Millis = 5000
-/**
- * How long to listen for an existing cluster. It exceeds the longest backoff and retry interval of a node that cannot
- * reach a voter.
- */
-const listenMs: Millis = 1500
+/** How long to listen for an existing cluster: a node's longest pause between connection attempts, and a margin. */
+const listenMs: Millis = defaultPeerLimits.maxBackoffMs + 2 * callIntervalMs
 
 /** Bootstraps a cluster with the other listed voters, or joins the cluster that they already belong to. */
 export async function bootstrapWithVoters(
@@ -61,7 +60,9 @@ export async function bootstrapWithVoters(
   let agreed: readonly InitialVoter[] = []
   deps.introduce(() => ({ ...self, isFormatted: false, voters: agreed }))
   const others = voters.filter(({ id }) => id !== self.nodeId)
-  return repeat(deps, async () => {
+  const listening = listenForCluster(deps)
+  let hasListened = false
+  const attempt = async (): Promise<Identity | object> => {
     const introductions = await Promise.all(others.map(({ address }) => deps.ask(address)))
     const existing = clusterOf(self, introductions)
     if (existing !== undefined) return existing
@@ -70,8 +71,15 @@ export async function bootstrapWithVoters(
     const peers = introductions.flatMap((introduction) => introduction ?? [])
     const clusterIds = new Set([self, ...peers].flatMap(({ clusterId }) => clusterId ?? []))
     if (clusterIds.size > 1) return { clusterIds: [...clusterIds] }
-    // All voters have empty directories. Look for an existing cluster only until they have exchanged their voter lists,
-    // because after that a connecting node may just be a voter that finished the bootstrap first.
+    // All voters have empty directories, so only other nodes can reveal an existing cluster.
+    if (!hasListened) {
+      await listening
+      hasListened = true
+      // The introductions are outdated by now.
+      return attempt()
+    }
+    // Look for an existing cluster only until the voters have exchanged their voter lists, because after that a
+    // connecting node may just be a voter that finished the bootstrap first.
     const calling = agreed.length === 0 ? callingCluster(self, deps) : undefined
     if (calling !== undefined) return calling
     agreed = voters.map(({ id, address }) => ({
@@ -84,7 +92,8 @@ export async function bootstrapWithVoters(
     if (differing.length > 0) return { differing }
     const [clusterId = hashOf(text)] = clusterIds
     return { clusterId, nodeId: self.nodeId, directoryId: self.directoryId, initialVoters: agreed }
-  })
+  }
+  return repeat(deps, attempt)
 }
 
 /**
@@ -117,9 +126,14 @@ export async function joinServers(
 /** Bootstraps a single-node cluster, unless the nodes of an existing cluster connect to this node's address. */
 export async function bootstrapAlone(self: NewNode, own: InitialVoter, deps: BootstrapDeps): Promise<Identity> {
   deps.introduce(() => ({ ...self, isFormatted: false, voters: [] }))
-  for (let waitedMs = 0; waitedMs < listenMs && deps.callingClusters().length === 0; waitedMs += intervalMs / 2)
-    await pause(deps.clock, intervalMs / 2)
+  await listenForCluster(deps)
   return callingCluster(self, deps) ?? aloneIdentity(self, own, deps.random)
+}
+
+/** Resolves when a node of an existing cluster has connected, or after `listenMs`. */
+async function listenForCluster({ clock, callingClusters }: BootstrapDeps): Promise<void> {
+  for (let waitedMs = 0; waitedMs < listenMs && callingClusters().length === 0; waitedMs += intervalMs / 2)
+    await pause(clock, intervalMs / 2)
 }
 
 /**

@@ -16,9 +16,11 @@ import { systemClock, systemRandom } from '../../../../lib/common/system-deps.ts
 import { quorumSettings } from '../../../../lib/node/start/settings.ts'
 import { startNode } from '../../../../lib/node/start/start.ts'
 import { StartError } from '../../../../lib/node/start/types.ts'
+import { defaultPeerLimits } from '../../../../lib/node/rpc/deps.ts'
 import type { Introduction } from '../../../../lib/node/rpc/introduction.ts'
 import { openStore } from '../../../../storage/open.ts'
 import type { Identity, Store } from '../../../../storage/types.ts'
+import { VirtualClock } from '../../../client/virtual-time.ts'
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 
 const clusterId = systemRandom.uuid()
@@ -167,6 +169,31 @@ t.test('the listed voters bootstrap a cluster together', async (t) => {
   t.not(wiped.directoryId, b?.directoryId)
   const other = start(1, await freshStore(), { clusterId })
   await assertRejects(t, other, { name: 'StartError', message: /belong to cluster .* but this node is configured for/ })
+})
+
+t.test('the listed voters listen for an existing cluster before they bootstrap a new one', async (t) => {
+  const network: Network = new Map()
+  const listed = voters.map(({ id, address }) => ({ id, address }))
+  const bootstrap = listed.map(({ address }) => address)
+  const stores = await Promise.all(listed.map(freshStore))
+  const clock = new VirtualClock()
+  const identities = await Promise.all(
+    listed.map(async ({ id, address }, index) => {
+      const identity = await establishIdentity(
+        stores[index],
+        { ...wanted, nodeId: id, clusterId: undefined, voters: listed, bootstrap, address },
+        {
+          ...portsOf(network, address),
+          clock,
+          // A broker of the existing cluster reaches only the last voter, and only after its longest backoff.
+          callingClusters: () => (id === 3 && clock.monotonic() >= defaultPeerLimits.maxBackoffMs ? [clusterId] : []),
+        },
+      )
+      network.set(address, () => ({ ...identity, isFormatted: true, voters: identity.initialVoters }))
+      return [identity.clusterId, identity.initialVoters]
+    }),
+  )
+  t.strictSame(identities, Array(3).fill([clusterId, []]))
 })
 
 t.test('a voter that stopped before its directory was formatted is still one of the initial voters', async (t) => {
