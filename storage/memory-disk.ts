@@ -1,6 +1,6 @@
 /** An in-memory disk for a node. It outlives the node, so the node can be restarted with its data. */
-import { type Database, MemoryDatabase } from './database.ts'
-import { type FileFolder, MemoryFolder } from './journal/folder.ts'
+import { type Database, MemoryDatabase } from './leveldb/database.ts'
+import { type FileFolder, MemoryFolder } from './disk/folder.ts'
 
 /** An in-memory index and journal. Pass `openIndex` and `openJournal` to `openStore` to keep a store's data here. */
 export class MemoryDisk {

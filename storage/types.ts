@@ -4,7 +4,7 @@
  */
 import type { IdentifiedEpoch } from '../lib/common/epoch-ids.ts'
 import type { DirectoryId, Epoch, Millis, NodeId, Offset, Timestamp, TopicPartition, Uuid } from '../lib/common/ids.ts'
-import type { DirectoryHistory } from './directory-history.ts'
+import type { DirectoryHistory } from './metadata/directory-history.ts'
 import type { LeaderEpochs } from './log/leader-epochs.ts'
 import type { ProducerStates } from './log/producer-states.ts'
 import type { TransactionIndex } from './log/transaction-index.ts'

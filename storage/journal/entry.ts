@@ -10,9 +10,9 @@
 import { putInt32, putInt64 } from '../../lib/common/big-endian.ts'
 import { crc32c, crc32cOfRange } from '../../lib/common/crc32c.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
-import type { LogNumber } from '../keys.ts'
-import { readLong } from '../longs.ts'
-import { checkBatch } from './batch-check.ts'
+import type { LogNumber } from '../leveldb/keys.ts'
+import { readLong } from '../leveldb/longs.ts'
+import { checkBatch } from '../log/batch-check.ts'
 
 /**
  * The position of an entry: the number of bytes written to the journal before it, counted from `firstPosition`. The

@@ -10,9 +10,9 @@
  * next startup. The mark is an empty file, so it needs no data write, and its name contains the position at which the
  * journal ended.
  */
-import { storageError } from '../database.ts'
+import { storageError } from '../leveldb/database.ts'
 import type { Position } from './entry.ts'
-import type { FileFolder } from './folder.ts'
+import type { FileFolder } from '../disk/folder.ts'
 import { fileHeaderBytes, fileName, type JournalFile, writeFileHeader } from './journal-file.ts'
 
 const markName = /^(\d{16})\.failed$/

@@ -4,9 +4,9 @@
  * "samsajn1" 8 | position of the first entry 8 | boot id 36 | CRC-32C of these fields 4 | 0 8
  */
 import { crc32c } from '../../lib/common/crc32c.ts'
-import { readLong, writeLong } from '../longs.ts'
+import { readLong, writeLong } from '../leveldb/longs.ts'
 import type { Position } from './entry.ts'
-import type { GrowingFile } from './folder.ts'
+import type { GrowingFile } from '../disk/folder.ts'
 
 /** The size of the file header, which precedes the first entry. */
 export const fileHeaderBytes = 64

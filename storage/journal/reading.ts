@@ -1,8 +1,8 @@
 /** Reads batches by their location in the journal, and combines adjacent batches into one read. */
 import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
-import { storageError } from '../database.ts'
-import type { LogNumber } from '../keys.ts'
+import { storageError } from '../leveldb/database.ts'
+import type { LogNumber } from '../leveldb/keys.ts'
 import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 

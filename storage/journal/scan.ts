@@ -6,7 +6,7 @@
  * ignored. However, each entry records the position up to which the journal had been synced, so a hole below that
  * position is corruption.
  */
-import { storageError } from '../database.ts'
+import { storageError } from '../leveldb/database.ts'
 import { entryAt, hasIntactValue, headerBytes, type Position, type StoredEntry, valueBytesAt } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 

@@ -4,11 +4,11 @@
  * with an outdated sequence number would be rejected, whereas an unknown producer may continue.
  */
 import type { Offset } from '../../lib/common/ids.ts'
-import { checkBatch } from '../journal/batch-check.ts'
+import { checkBatch } from './batch-check.ts'
 import type { BatchReader } from '../journal/reading.ts'
 import { StorageError } from '../types.ts'
 import { addLostRange, type LogState } from './log-state.ts'
-import type { PageStore } from './page-store.ts'
+import type { PageStore } from '../index/page-store.ts'
 import type { CachedTail } from './tail-cache.ts'
 
 /**

@@ -6,11 +6,11 @@
 import { assert } from '../../lib/common/assert.ts'
 import type { Offset } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
-import type { LogNumber } from '../keys.ts'
-import { IndexPage } from './index-page.ts'
+import type { LogNumber } from '../leveldb/keys.ts'
+import { IndexPage } from '../index/index-page.ts'
 import type { LogState } from './log-state.ts'
-import type { PageStore } from './page-store.ts'
-import type { WriteQueue } from './write-queue.ts'
+import type { PageStore } from '../index/page-store.ts'
+import type { WriteQueue } from '../journal/write-queue.ts'
 
 /** The range [from, to) of a replacement. */
 export interface ReplacedRange {

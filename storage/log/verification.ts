@@ -3,13 +3,13 @@
  * other, and the recorded sizes. It reads one page at a time, so that appends and reads are not blocked.
  */
 import type { Offset } from '../../lib/common/ids.ts'
-import { checkBatch } from '../journal/batch-check.ts'
+import { checkBatch } from './batch-check.ts'
 import type { Journal } from '../journal/journal.ts'
 import { StorageError, type LogFault } from '../types.ts'
-import { type IndexPage, pageEntries } from './index-page.ts'
+import { type IndexPage, pageEntries } from '../index/index-page.ts'
 import { type LogState, unknownEnd } from './log-state.ts'
-import type { PageStore } from './page-store.ts'
-import type { WriteQueue } from './write-queue.ts'
+import type { PageStore } from '../index/page-store.ts'
+import type { WriteQueue } from '../journal/write-queue.ts'
 
 /** The log to verify. A change of `generation` means that batches were removed, so a detected fault may be spurious. */
 export interface VerifiedLog {

@@ -71,11 +71,11 @@ const ofPublicClients: readonly Change[] = [
 /** Reduces size limits that the few records of a history would never reach. Not applied to an earlier release. */
 const sizes: readonly Change[] = [
   [
-    'storage/log/index-page.ts',
+    'storage/index/index-page.ts',
     'export const pageEntries = 128\n',
     'export let pageEntries = 128\nglobalThis.setPageEntries = (count) => (pageEntries = count)\n',
   ],
-  ['storage/log/page-store.ts', 'const cachedPages = 256\n', `const cachedPages = ${cachedPages}\n`],
+  ['storage/index/page-store.ts', 'const cachedPages = 256\n', `const cachedPages = ${cachedPages}\n`],
   ['lib/common/buffer-pool.ts', 'const smallestBytes = 16 << 10\n', 'const smallestBytes = 64\n'],
   ['lib/common/frame-splitter.ts', 'const readBufferBytes = 64 << 10\n', 'const readBufferBytes = 256\n'],
   ['lib/io/socket-writes.ts', 'const joinedBytes = 4000\n', 'const joinedBytes = 100\n'],

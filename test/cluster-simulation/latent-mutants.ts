@@ -91,7 +91,7 @@ export const latentMutants: readonly Mutant[] = [
   {
     name: 'loss-forgotten-at-second-start',
     about: 'a second start forgets a loss that the controller has not heard of (KAFKA-10471)',
-    file: 'storage/data-loss.ts',
+    file: 'storage/recovery/data-loss.ts',
     edits: [['manifest.untoldLoss !== true && ', '']],
   },
   {

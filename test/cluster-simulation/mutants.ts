@@ -15,13 +15,13 @@ const between: readonly Mutant[] = [
   {
     name: 'index-not-flushed',
     about: 'votes and metadata are not flushed',
-    file: 'storage/index-writer.ts',
+    file: 'storage/leveldb/index-writer.ts',
     edits: [['this.#database.write(operations, true)', 'this.#database.write(operations, false)']],
   },
   {
     name: 'loss-not-told',
     about: 'a broker that lost unflushed records counts as complete (KIP-966)',
-    file: 'storage/data-loss.ts',
+    file: 'storage/recovery/data-loss.ts',
     edits: [
       [
         'const untoldLoss = !keptLogs\n',
@@ -161,7 +161,7 @@ const between: readonly Mutant[] = [
   {
     name: 'old-producers-restored',
     about: 'a node starts with producers as they were some time before it stopped',
-    file: 'storage/log/saved-logs.ts',
+    file: 'storage/recovery/saved-logs.ts',
     edits: [['const snapshotOffset = state.producersAt.at(-1)', 'const snapshotOffset = state.producersAt.at(0)']],
   },
   {
@@ -173,7 +173,7 @@ const between: readonly Mutant[] = [
   {
     name: 'used-file-deleted',
     about: 'a journal file is deleted although logs have batches in it',
-    file: 'storage/log/reclaimer.ts',
+    file: 'storage/old-formats/format-3/reclaimer.ts',
     edits: [['file.end <= writer.manifest.applied && !live.uses(file))', 'file.end <= writer.manifest.applied)']],
   },
   {

@@ -67,7 +67,7 @@ export const streamMutants: readonly Mutant[] = [
   {
     name: 'batch-released-before-write',
     about: 'the buffer of a received batch is reused before the journal has the batch',
-    file: 'storage/log/write-queue.ts',
+    file: 'storage/journal/write-queue.ts',
     edits: [
       ['    retain(entry.value)\n', ''],
       ['if (kind === entryKind.batch) release(value)', 'void [kind, value]'],

@@ -13,7 +13,7 @@ import { findMutants, instrument, type Mutant } from './mutants.ts'
 
 /** The code for replication, flushes, recovery and transactions. */
 const mutatedCode =
-  /^(lib\/node\/(replication|broker\/(replication|recovery|transactions)|coordinator\/transactions)|storage\/(journal|log))\/.*\.ts$/
+  /^(lib\/node\/(replication|broker\/(replication|recovery|transactions)|coordinator\/transactions)|storage\/(journal|log|index|recovery|segments))\/.*\.ts$/
 /** The tests of the fast tier that run this code in their own process. */
 const usedTests = /^test\/(storage|cluster-simulation|node\/(replication|broker|coordinator))\/.*(?<!\.long)\.test\.ts$/
 

@@ -10,7 +10,7 @@ import { FlushedEnd } from '../../lib/node/replication/flushed-end.ts'
 import type { PeerIdentity } from '../../lib/node/rpc/types.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
-import { pageEntries } from '../../storage/log/index-page.ts'
+import { pageEntries } from '../../storage/index/index-page.ts'
 import { openTestStore, partition } from '../storage/stores.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 

@@ -5,7 +5,7 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import t, { type Test } from 'tap'
-import { openLevel } from '../../storage/database.ts'
+import { openLevel } from '../../storage/leveldb/database.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { runChild, startChild } from '../support/children.ts'
 import { chooseSeed, rounds } from '../support/seed.ts'

@@ -2,7 +2,7 @@
 import { strictEqual, throws } from 'node:assert'
 import { closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'
-import { DiskReserve } from '../../storage/disk-reserve.ts'
+import { DiskReserve } from '../../storage/disk/disk-reserve.ts'
 
 const [, , disk = ''] = process.argv
 throws(

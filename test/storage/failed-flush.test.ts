@@ -5,7 +5,7 @@
  */
 import t from 'tap'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
-import { type Database, openMemory } from '../../storage/database.ts'
+import { type Database, openMemory } from '../../storage/leveldb/database.ts'
 import { type PartitionLog, StorageError, type Store } from '../../storage/types.ts'
 import { fileHeaderBytes } from '../../storage/journal/journal-file.ts'
 import { Journal } from '../../storage/journal/journal.ts'

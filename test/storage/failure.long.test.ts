@@ -10,8 +10,8 @@ import {
   producerId,
 } from '../../lib/common/record-batch.ts'
 import { buildMarker } from '../../lib/common/transaction-marker.ts'
-import { type Database, openMemory } from '../../storage/database.ts'
-import { changedFile, wrapFolder } from '../../storage/journal/folder.ts'
+import { type Database, openMemory } from '../../storage/leveldb/database.ts'
+import { changedFile, wrapFolder } from '../../storage/disk/folder.ts'
 import { type PartitionLog, type Store, StorageError } from '../../storage/types.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { startChild } from '../support/children.ts'

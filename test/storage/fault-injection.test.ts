@@ -1,9 +1,9 @@
 /** Injected disk faults, and databases that are reopened after a failed write. */
 import t from 'tap'
 import { systemClock } from '../../lib/common/system-deps.ts'
-import { type Database, openMemory } from '../../storage/database.ts'
-import { FaultyDatabase } from '../../storage/fault-injection.ts'
-import { ReopenableDatabase } from '../../storage/reopenable-database.ts'
+import { type Database, openMemory } from '../../storage/leveldb/database.ts'
+import { FaultyDatabase } from '../../storage/disk/fault-injection.ts'
+import { ReopenableDatabase } from '../../storage/leveldb/reopenable-database.ts'
 import type { DiskFault } from '../../storage/types.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { until, within } from '../support/waiting.ts'

@@ -16,12 +16,12 @@ import {
   openMemory,
   type Operation,
   type Pairs,
-} from '../../storage/database.ts'
+} from '../../storage/leveldb/database.ts'
 import { type Deferred, deferred } from '../../storage/deferred.ts'
-import { emptyManifest, IndexWriter, readManifest } from '../../storage/index-writer.ts'
-import { table, tableKey, tableRange } from '../../storage/keys.ts'
-import { SnapshotOrder } from '../../storage/snapshot-order.ts'
-import { decodeValue, encodeValue } from '../../storage/value-codec.ts'
+import { emptyManifest, IndexWriter, readManifest } from '../../storage/leveldb/index-writer.ts'
+import { table, tableKey, tableRange } from '../../storage/leveldb/keys.ts'
+import { SnapshotOrder } from '../../storage/leveldb/snapshot-order.ts'
+import { decodeValue, encodeValue } from '../../storage/leveldb/value-codec.ts'
 import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
 import { temporaryDirectory } from './stores.ts'

@@ -2,7 +2,7 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import t from 'tap'
-import { DiskFolder } from '../../storage/journal/disk-folder.ts'
+import { DiskFolder } from '../../storage/disk/disk-folder.ts'
 import { temporaryDirectory } from './stores.ts'
 
 t.test('a folder keeps at most 64 files open, and reopens a closed file without losing its content', (t) => {

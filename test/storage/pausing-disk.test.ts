@@ -4,7 +4,7 @@
  */
 import t from 'tap'
 import type { Clock } from '../../lib/common/deps.ts'
-import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../storage/journal/folder.ts'
+import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../storage/disk/folder.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
 import { SimulatedClock } from '../node/quorum/simulated-time.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'

@@ -1,7 +1,7 @@
 /** Journal reads for several logs are coalesced, and return the same batches as separate reads. */
 import t from 'tap'
 import { headerBytes } from '../../storage/journal/entry.ts'
-import { changedFile, MemoryFolder } from '../../storage/journal/folder.ts'
+import { changedFile, MemoryFolder } from '../../storage/disk/folder.ts'
 import { fileHeaderBytes, type JournalFile } from '../../storage/journal/journal-file.ts'
 import { type BatchLocation, BatchReads } from '../../storage/journal/reading.ts'
 import { chooseSeed, type Seeded, seeded } from '../support/seed.ts'

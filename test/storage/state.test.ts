@@ -3,8 +3,8 @@
  */
 import { join } from 'node:path'
 import t from 'tap'
-import { type Database, openLevel } from '../../storage/database.ts'
-import { table, tableKey } from '../../storage/keys.ts'
+import { type Database, openLevel } from '../../storage/leveldb/database.ts'
+import { table, tableKey } from '../../storage/leveldb/keys.ts'
 import { LeaderEpochs } from '../../storage/log/leader-epochs.ts'
 import { addLostRange, LogState } from '../../storage/log/log-state.ts'
 import { ProducerStates } from '../../storage/log/producer-states.ts'

@@ -5,7 +5,7 @@
  * clean, so later syncs succeed without writing them. Reads return the cached pages until they are evicted. As on ext4,
  * these pages never reach the disk, even if they are written again.
  */
-import { type FileFolder, type GrowingFile, readParts } from '../../storage/journal/folder.ts'
+import { type FileFolder, type GrowingFile, readParts } from '../../storage/disk/folder.ts'
 import type { Seeded } from './seed.ts'
 
 const pageBytes = 4096

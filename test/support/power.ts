@@ -8,8 +8,8 @@ import { closeSync, openSync, statSync, writeSync } from 'node:fs'
 import { open, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { unreachable } from '../../lib/common/assert.ts'
-import type { Database, KeyRange, Operation } from '../../storage/database.ts'
-import { changedFile, type FileFolder, wrapFolder } from '../../storage/journal/folder.ts'
+import type { Database, KeyRange, Operation } from '../../storage/leveldb/database.ts'
+import { changedFile, type FileFolder, wrapFolder } from '../../storage/disk/folder.ts'
 import type { Seeded } from './seed.ts'
 
 /** Returns the path of the file that records how much of each file in the data directory is synced. */

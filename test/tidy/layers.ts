@@ -139,7 +139,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/common',
     'lib/client',
     'lib/protocol/murmur2.ts',
-    'storage/database.ts', // state on disk
+    'storage/leveldb/database.ts', // state on disk
     'storage/types.ts',
   ],
   'lib/node/start': [

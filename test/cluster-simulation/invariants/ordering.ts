@@ -9,7 +9,7 @@ import { transactionFormat } from '../../../lib/node/broker/transactions/transac
 import { shareKeyText } from '../../../lib/node/coordinator/share/state/share-state.ts'
 import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
 import type { Message } from '../../../raft/messages.ts'
-import type { StoredMetadata } from '../../../storage/metadata-store.ts'
+import type { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
 import { earlier } from '../releases.ts'
 import type { Process } from '../world/process.ts'
 import { currentWorld } from '../world/world.ts'

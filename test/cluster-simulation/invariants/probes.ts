@@ -23,7 +23,7 @@ import { Journal } from '../../../storage/journal/journal.ts'
 import { LogState } from '../../../storage/log/log-state.ts'
 import { NodeLogStore } from '../../../storage/log/log-store.ts'
 import { StoredLog } from '../../../storage/log/stored-log.ts'
-import { StoredMetadata } from '../../../storage/metadata-store.ts'
+import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
 
 /** Events inside a node. Each is reported while that node's process is the current one. */
 export interface Probes {

@@ -1,6 +1,6 @@
 /** Replaces node:fs with the disk of the simulated machine. Implements only the calls that Samsa makes. */
 import type { Stats } from 'node:fs'
-import { type GrowingFile, readParts } from '../../../storage/journal/folder.ts'
+import { type GrowingFile, readParts } from '../../../storage/disk/folder.ts'
 import { fileError } from '../world/disk.ts'
 import { currentWorld } from '../world/world.ts'
 import { currentDisk, later, syncFile, takeSpace } from './later.ts'

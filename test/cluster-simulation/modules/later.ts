@@ -1,6 +1,6 @@
 /** Simulates the disk calls that Node.js runs in its thread pool. */
 import type { Millis } from '../../../lib/common/ids.ts'
-import type { GrowingFile } from '../../../storage/journal/folder.ts'
+import type { GrowingFile } from '../../../storage/disk/folder.ts'
 import { type Disk, fileError } from '../world/disk.ts'
 import { currentWorld } from '../world/world.ts'
 

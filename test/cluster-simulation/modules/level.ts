@@ -12,7 +12,7 @@ interface RangeOptions {
 
 const levelError = (code: string, message: string): Error => Object.assign(new Error(message), { code })
 
-/** Implements the methods that storage/database.ts calls, with buffers as keys and values. */
+/** Implements the methods that storage/leveldb/database.ts calls, with buffers as keys and values. */
 export class Level {
   readonly #directory: string
   readonly #createIfMissing: boolean

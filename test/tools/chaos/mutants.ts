@@ -224,7 +224,7 @@ const outdatedDiskTrusted: ProgramMutant = {
   ],
   otherEdits: [
     {
-      file: 'storage/live-copy.ts',
+      file: 'storage/recovery/live-copy.ts',
       find: '!closedCleanly && (isMoved || isReplaced || isJournalRestored)',
       replace: 'false',
     },

@@ -5,7 +5,7 @@ import type { NodeId, Offset, TopicId, TopicPartition } from '../../../common/id
 import type { LogPage, StoredFault } from '../../../client/admin/stored-log.ts'
 import { decodeRecords, UnknownFormatError } from '../../quorum/record-codec.ts'
 import { storedImage } from '../../quorum/stored-image.ts'
-import type { DirectoryHistory } from '../../../../storage/directory-history.ts'
+import type { DirectoryHistory } from '../../../../storage/metadata/directory-history.ts'
 import { openStore } from '../../../../storage/open.ts'
 import { StorageError, type Store } from '../../../../storage/types.ts'
 import type { AbortedTransaction } from '../../../../storage/log/transaction-index.ts'

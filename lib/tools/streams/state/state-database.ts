@@ -12,7 +12,7 @@ import {
   type KeyRange,
   openLevel,
   type Operation,
-} from '../../../../storage/database.ts'
+} from '../../../../storage/leveldb/database.ts'
 import { StorageError } from '../../../../storage/types.ts'
 import { keySize, keyText, writeKey } from '../core/keys.ts'
 import { lastBucket, type Store } from '../core/types.ts'

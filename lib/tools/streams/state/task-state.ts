@@ -2,7 +2,7 @@
  * The state of one task: the database with an in-memory layer of uncommitted changes on top. Changes are written to the
  * database only after their transaction has committed, so a crash or an abort leaves nothing to roll back.
  */
-import type { Operation } from '../../../../storage/database.ts'
+import type { Operation } from '../../../../storage/leveldb/database.ts'
 import { bufferOf } from '../core/state-format.ts'
 import type { StateEntry, StateStore, StateValue, Store } from '../core/types.ts'
 import { bucketRange, entryKey, entryPrefix, parseEntryKey, type StateDatabase } from './state-database.ts'

@@ -4,8 +4,8 @@ import t from 'tap'
 import type { MetadataRecord } from '../../../../lib/node/metadata/records.ts'
 import { openStoppedNode } from '../../../../lib/node/start/disk/stopped-node.ts'
 import { encodeRecords } from '../../../../lib/node/quorum/record-codec.ts'
-import { openLevel } from '../../../../storage/database.ts'
-import { table, tableKey } from '../../../../storage/keys.ts'
+import { openLevel } from '../../../../storage/leveldb/database.ts'
+import { table, tableKey } from '../../../../storage/leveldb/keys.ts'
 import { identity } from '../../../storage/content.ts'
 import {
   appendMetadata,

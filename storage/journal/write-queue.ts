@@ -1,0 +1,225 @@
+/**
+ * The only writer of the journal. The entries of all partitions that are queued in one pass (lib/io/pass.ts), or
+ * during a write, are stored with a single write.
+ */
+import { release, retain } from '../../lib/common/buffer-pool.ts'
+import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
+import { Task } from '../../lib/io/pass.ts'
+import { storageError } from '../leveldb/database.ts'
+import { type Deferred, deferred, rejected } from '../deferred.ts'
+import { type Entry, entryKind, headerBytes, type Position } from './entry.ts'
+import type { Journal } from './journal.ts'
+import type { LogNumber } from '../leveldb/keys.ts'
+import type { StorageError, WriteDone } from '../types.ts'
+import type { StallDetector } from '../disk/stall-detector.ts'
+
+/** A log that the queue notifies, in append order, when its batches are stored. */
+export interface StoredListener {
+  stored(endOffset: Offset): void
+}
+
+/** A batch to write. */
+export interface NewBatch {
+  readonly base: Offset
+  readonly epoch: LeaderEpoch
+  readonly bytes: Buffer
+}
+
+/** The approximate maximum size of the entries in one write. */
+const groupBytes = 1 << 20
+
+interface Group {
+  readonly position: Position
+  readonly entries: Entry[]
+  bytes: number
+  readonly ends: { readonly log: StoredListener; endOffset: Offset }[]
+  readonly callbacks: WriteDone[]
+  /** The result of `stored`. It is created on demand. */
+  written: Deferred | undefined
+}
+
+/** Called after a failed write; the queue stops until `resume`. */
+export type WriteFailure = (error: StorageError) => void
+
+const noValue = Buffer.alloc(0)
+
+/** Queues the journal entries of a store and writes them in groups. */
+export class WriteQueue {
+  readonly #journal: Journal
+  readonly #stalls: StallDetector
+  readonly #onFailure: WriteFailure
+  #groups: Group[] = []
+  #writing = false
+  readonly #write = new Task(this.#writeGroups.bind(this))
+  /** True if the write in flight was rolled back, so it must be undone when it completes. */
+  #undoesWrite = false
+  /** The error that has stopped the queue, or undefined while it is running. */
+  stopped: StorageError | undefined
+  /** End of all queued entries. */
+  end: Position
+  #afterWrite: (entries: readonly Entry[]) => void = () => undefined
+
+  constructor(journal: Journal, stalls: StallDetector, onFailure: WriteFailure) {
+    this.#journal = journal
+    this.#stalls = stalls
+    this.end = journal.end
+    this.#onFailure = onFailure
+  }
+
+  /** End of all stored entries. */
+  get storedEnd(): Position {
+    return this.#journal.end
+  }
+
+  /** Calls `listener` after every write, once the logs have been notified. */
+  afterWrite(listener: (entries: readonly Entry[]) => void): void {
+    this.#afterWrite = listener
+  }
+
+  /**
+   * Queues a batch that ends at `end`, and returns its position. When the batch is stored, `log` is notified, and then
+   * `done` is called.
+   */
+  addBatch(log: StoredListener, entry: Entry, end: Offset, done: WriteDone | undefined): Position {
+    const position = this.#add(entry)
+    const group = this.#groups.at(-1) as Group
+    const last = group.ends.at(-1)
+    if (last?.log === log) last.endOffset = end
+    else group.ends.push({ log, endOffset: end })
+    if (done !== undefined) group.callbacks.push(done)
+    retain(entry.value)
+    return position
+  }
+
+  /** Queues a batch that is part of the log only once a replace marker lists it. */
+  stageBatch(number: LogNumber, { base, epoch, bytes }: NewBatch): Position {
+    return this.#add({ kind: entryKind.staged, log: number, offset: base, epoch, value: bytes })
+  }
+
+  /** Queues a marker. If the disk is full, it stays queued until there is space. */
+  addMarker(number: LogNumber, kind: number, offset: Offset, value: Buffer = noValue): Position {
+    return this.#add({ kind, log: number, offset, epoch: 0, value })
+  }
+
+  #add(entry: Entry): Position {
+    const position = this.end
+    const bytes = headerBytes + entry.value.length
+    let group = this.#groups.at(-1)
+    const isWriting = this.#writing && this.#groups.length === 1
+    if (group === undefined || isWriting || group.bytes >= groupBytes) {
+      group = { position, entries: [], bytes: 0, ends: [], callbacks: [], written: undefined }
+      this.#groups.push(group)
+      this.#write.schedule()
+    }
+    group.entries.push(entry)
+    group.bytes += bytes
+    this.end += bytes
+    return position
+  }
+
+  /** Caps the end offsets that pending appends will report to `log` at `offset`, after a truncation. */
+  truncate(log: StoredListener, offset: Offset): void {
+    for (const group of this.#groups)
+      for (const end of group.ends) if (end.log === log && end.endOffset > offset) end.endOffset = offset
+  }
+
+  /** Resolves when everything queued so far is stored. Callers may ignore the promise. */
+  stored(): Promise<void> {
+    if (this.stopped !== undefined) return rejected(this.stopped)
+    const last = this.#groups.at(-1)
+    return last === undefined ? Promise.resolve() : (last.written ??= deferred()).promise
+  }
+
+  /** Resumes writing after a failed write. */
+  resume(): void {
+    this.stopped = undefined
+    this.#write.schedule()
+  }
+
+  /**
+   * Stops writing after a failure until `resume` is called, and rolls back the unstored entries. Batches are dropped
+   * and their promises reject. Markers stay queued, positioned after the last stored entry. The caller removes the
+   * batches from the logs.
+   */
+  rollBack(error: StorageError): void {
+    this.stopped = error
+    const groups = this.#groups
+    this.#groups = []
+    this.#undoesWrite = this.#writing
+    this.end = this.#journal.end
+    for (const { entries } of groups)
+      for (const entry of entries)
+        if (entry.kind !== entryKind.batch && entry.kind !== entryKind.staged) this.#add(entry)
+    for (const group of groups) reject(group, error)
+  }
+
+  /** Rejects all queued and later entries. */
+  stop(error: StorageError): void {
+    this.stopped = error
+    const groups = this.#groups
+    this.#groups = []
+    for (const group of groups) reject(group, error)
+  }
+
+  /** Writes the queued groups. Small writes to a healthy disk complete synchronously. */
+  #writeGroups(): void {
+    while (!this.#writing && this.stopped === undefined) {
+      const group = this.#groups[0]
+      if (group === undefined) return
+      this.#writing = true
+      let writing: Promise<void> | undefined
+      try {
+        writing = this.#journal.append(group.entries)
+      } catch (error) {
+        return this.#failed(error)
+      }
+      if (writing === undefined) this.#written(group)
+      else this.#awaitWrite(writing, group)
+    }
+  }
+
+  #awaitWrite(writing: Promise<void>, group: Group): void {
+    void this.#stalls.watch(writing).then(
+      () => {
+        this.#written(group)
+        this.#write.schedule()
+      },
+      (error: unknown) => this.#failed(error),
+    )
+  }
+
+  #written(group: Group): void {
+    this.#writing = false
+    if (this.#undoesWrite) {
+      this.#undoesWrite = false
+      return this.#journal.undo(group.position)
+    }
+    // The queue was stopped during the write, and stopping it has already rejected the group.
+    if (this.#groups[0] !== group) return
+    this.#groups.shift()
+    for (const end of group.ends) end.log.stored(end.endOffset)
+    group.written?.resolve()
+    this.#afterWrite(group.entries)
+    for (const done of group.callbacks) done(undefined)
+    for (const { kind, value } of group.entries) if (kind === entryKind.batch) release(value)
+  }
+
+  #failed(error: unknown): void {
+    // The rollback will truncate the logs, so first let the replicas process the notifications of earlier writes.
+    setImmediate(() => {
+      this.#writing = false
+      this.#undoesWrite = false
+      this.stopped = storageError(error, 'writing the journal')
+      this.#onFailure(this.stopped)
+    })
+  }
+}
+
+/**
+ * Reports a failure asynchronously, when the logs have been rolled back. The batches are never released, because a
+ * write may still be reading them.
+ */
+function reject({ written, callbacks }: Group, error: StorageError): void {
+  written?.reject(error)
+  for (const done of callbacks) void rejected(error).catch(done)
+}

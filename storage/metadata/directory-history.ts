@@ -1,0 +1,48 @@
+/**
+ * The run history of a data directory, which a node uses to verify that it is starting from the same directory as last
+ * time.
+ */
+import type { BrokerEpoch, DirectoryId, NodeId, Offset, Uuid } from '../../lib/common/ids.ts'
+
+/** One run of a voter on its data directory. */
+export interface VoterRun {
+  readonly nodeId: NodeId
+  readonly directoryId: DirectoryId
+  readonly runNumber: number
+  readonly incarnationId: Uuid
+}
+
+/** The discovery that the cluster's metadata log does not continue this directory's. */
+export interface Fork {
+  /** The controller that has revealed the fork. It is the first node to ask for the new log. */
+  readonly leader: { readonly id: NodeId; readonly directoryId: DirectoryId; readonly address: string }
+  /** `detected`: the old log is still in use. `quarantined`: the node has yet to catch up with the new log. */
+  readonly state: 'detected' | 'quarantined' | 'rejoined'
+  /** The end offset of the new log when the node rejoined. */
+  readonly rejoinedAt?: Offset
+}
+
+/** The history of a data directory. It is stored as JSON, so its keys are part of the disk format. */
+export interface DirectoryHistory {
+  /** The number of the latest run. It increases with every startup. */
+  readonly runNumber: number
+  /** The incarnation ids of the latest runs, oldest first. */
+  readonly recentRuns: readonly Uuid[]
+  /** The first run that can be verified. The directory has the ids of this run and all later runs. */
+  readonly firstCheckedRun: number
+  /** The broker epoch of the latest registration, or -1 (KIP-966). */
+  readonly brokerEpoch: BrokerEpoch
+  /** Identifies the bootstrap that created the cluster, or null if unknown. */
+  readonly origin: string | null
+  /**
+   * Why the metadata log may be missing entries that this node has acknowledged, until it has caught up with a leader.
+   * `copied`: the files were copied while a node had them open. `outdated`: another node has seen a later run.
+   */
+  readonly suspicion: 'copied' | 'outdated' | null
+  /** True if this directory has been in the committed voter set. Earlier releases omit this key. */
+  readonly wasVoter?: boolean
+  /** The latest fork, if there was one. Earlier releases ignore this key. */
+  readonly fork?: Fork
+  /** The latest run of each other voter that this node has been connected to. */
+  readonly voterRuns: readonly VoterRun[]
+}
