@@ -142,6 +142,7 @@ export async function startKafka(libs: string, count: number, set: Configs = {})
   return {
     name: 'Kafka',
     addresses: nodes.map(({ address }) => address),
+    dataDirs: nodes.map(({ configFile }) => `${configFile}.data`),
     get pids() {
       return [...children.values()].map(({ pid }) => pid)
     },

@@ -8,6 +8,8 @@
  *   npm run bench -- --peer PROGRAM       compare with a cluster that the program starts and stops (see clusters.ts)
  *   npm run bench -- --peer FOLDER        compare with another build of Samsa
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
+ *   npm run bench -- --only mixed,beside-gzip,beside-zstd,beside-replay   several tenants; not run by default
+ *   npm run bench -- --stored-gigabytes 10   first write this much to a topic that is kept
  *   npm run bench -- --rounds 5 --seconds 5 --warm-up-minutes 20 --min-warm-up-seconds 120 --read-megabytes 600
  *
  * The following workloads run on a new cluster in each round, without a warm-up. They start Kafka only with
@@ -29,8 +31,10 @@ import { type Cluster, startPeer, startSamsa } from './clusters.ts'
 import { formatComparisons } from './comparison-table.ts'
 import { startJavaClient } from './java-client.ts'
 import { librdkafka, ownClient } from './load-client.ts'
+import { mixed } from './mixed.ts'
+import { besideProducer, besideReplay } from './neighbours.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
-import type { Amount, Load } from './throughput.ts'
+import { type Amount, type Load, repeat } from './throughput.ts'
 import { compare, type Comparison } from './warm-comparison.ts'
 import { workloads, type WorkloadSettings } from './workloads.ts'
 
@@ -47,6 +51,7 @@ const { values: options } = parseArgs({
     'warm-up-minutes': { type: 'string', default: '20' },
     'min-warm-up-seconds': { type: 'string', default: '120' },
     'read-megabytes': { type: 'string', default: '600' },
+    'stored-gigabytes': { type: 'string', default: '0' },
     rounds: { type: 'string', default: '5' },
     partitions: { type: 'string', default: '6' },
     seconds: { type: 'string', default: '5' },
@@ -58,6 +63,13 @@ const wanted = new Set(options.only.split(','))
 const partitions = Number(options.partitions)
 const nodes = Number(options.nodes)
 const readBytes = Number(options['read-megabytes']) * 1e6
+const allWarmWorkloads: typeof workloads = {
+  ...workloads,
+  mixed,
+  'beside-gzip': (settings) => besideProducer('gzip', settings),
+  'beside-zstd': (settings) => besideProducer('zstd', settings),
+  'beside-replay': besideReplay,
+}
 const coldWorkloads = ['produce', 'read', 'acks1', 'small', 'lz4', 'steady', 'memory', 'kill']
 const client = options.librdkafka === undefined ? ownClient : librdkafka(options.librdkafka)
 
@@ -185,12 +197,12 @@ const ours = (): Promise<Cluster> =>
   })
 
 for (const name of wanted) {
-  const known = [...Object.keys(workloads), ...coldWorkloads]
+  const known = [...Object.keys(allWarmWorkloads), ...coldWorkloads]
   if (known.includes(name)) continue
   console.error(`There is no workload "${name}". The workloads are ${known.join(', ')}.`)
   process.exit(2)
 }
-const warmWorkloads = Object.entries(workloads).flatMap(([name, create]) => (wanted.has(name) ? [create] : []))
+const warmWorkloads = Object.entries(allWarmWorkloads).flatMap(([name, create]) => (wanted.has(name) ? [create] : []))
 const { peer = warmWorkloads.length > 0 || options['kafka-libs'] !== undefined ? 'kafka' : 'none' } = options
 const kafkaLibs = options['kafka-libs'] ?? (peer === 'kafka' ? await installKafka() : undefined)
 const starts = [ours]
@@ -232,6 +244,16 @@ async function withJavaClient(libs: string, settings: WorkloadSettings): Promise
   return { ...settings, bulkClient }
 }
 
+async function storeHistory(cluster: Cluster, gigabytes: number): Promise<void> {
+  if (gigabytes === 0) return
+  console.error(`Writing ${gigabytes} GB to ${cluster.name}.`)
+  const leaders = await createTopicOn(cluster, 'history', partitions)
+  await repeat(
+    () => ownClient.write(cluster, { ...usual, topic: 'history', seconds: 1 }, leaders),
+    ({ bytes }) => bytes >= gigabytes * 1e9,
+  )
+}
+
 async function compareWarmClusters(): Promise<void> {
   const recordsPerSecond = Number(options.rate ?? 3000)
   const basic = { client, bulkClient: client, partitions, seconds: usual.seconds, recordsPerSecond, readBytes }
@@ -242,6 +264,7 @@ async function compareWarmClusters(): Promise<void> {
     const cluster = await start()
     running.add(cluster)
     clusters.push(cluster)
+    await storeHistory(cluster, Number(options['stored-gigabytes']))
   }
   let secondsLeft = 60 * Number(options['warm-up-minutes'])
   for (const [index, create] of warmWorkloads.entries()) {

@@ -37,6 +37,7 @@ export async function startSamsa({ name, nodes, program, set, nodeArgs }: Build)
   return {
     name,
     addresses: cluster.nodes.map(({ port }) => `127.0.0.1:${port}`),
+    dataDirs: cluster.nodes.map(({ dataDir }) => dataDir),
     get pids() {
       return cluster.nodes.flatMap(({ pid }) => pid ?? [])
     },

@@ -16,6 +16,8 @@ export interface Target {
   readonly addresses: readonly string[]
   /** Processes whose CPU time and memory are measured. Empty if they are unknown. */
   readonly pids: readonly number[]
+  /** The data directory of every node, if they are known. */
+  readonly dataDirs?: readonly string[]
   /** Additional settings for librdkafka, such as credentials. */
   readonly clientSettings?: Readonly<Record<string, string>>
 }

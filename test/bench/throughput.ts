@@ -17,6 +17,17 @@ export interface Amount {
   readonly seconds: number
 }
 
+/** Adds up the amounts of repeated calls of `work` until `isEnough` is true for the total. */
+export async function repeat(work: () => Promise<Amount>, isEnough: (total: Amount) => boolean): Promise<Amount> {
+  const total = { bytes: 0, seconds: 0 }
+  do {
+    const { bytes, seconds } = await work()
+    total.bytes += bytes
+    total.seconds += seconds
+  } while (!isEnough(total))
+  return total
+}
+
 export interface Load {
   readonly topic: string
   readonly acks: number
@@ -49,9 +60,19 @@ function noise(bytes: number, salt: number): Buffer {
  * Writes to an existing topic as fast as possible. As with a busy client, every request has a batch for each partition
  * that the receiving node leads.
  */
-export async function writeFast(target: Target, load: Load, leaders: readonly Leader[]): Promise<Amount> {
+export function writeFast(target: Target, load: Load, leaders: readonly Leader[]): Promise<Amount> {
   const count = Math.max(1, Math.floor(load.batchBytes / (load.recordBytes + 12)))
-  const batch = makeBatch(load.recordBytes, count, load.codec)
+  return writeBatches(target, load, leaders, makeBatch(load.recordBytes, count, load.codec), count * load.recordBytes)
+}
+
+/** Like `writeFast`, but writes copies of a given batch, whose values have a total size of `valueBytes`. */
+export async function writeBatches(
+  target: Target,
+  load: Pick<Load, 'topic' | 'acks' | 'seconds'>,
+  leaders: readonly Leader[],
+  batch: Buffer,
+  valueBytes: number,
+): Promise<Amount> {
   const lanes = leaders.flatMap((leader) => Array.from({ length: connections }, () => leader))
   const wires = await Promise.all(lanes.map((leader) => connectTo(leader.address)))
   const begun = performance.now()
@@ -74,7 +95,7 @@ export async function writeFast(target: Target, load: Load, leaders: readonly Le
   await Promise.all(wires.flatMap((wire, i) => Array.from({ length: inFlight }, () => write(wire, lanes[i] as Leader))))
   const seconds = passed()
   for (const wire of wires) wire.close()
-  return { bytes: batches * count * load.recordBytes, seconds }
+  return { bytes: batches * valueBytes, seconds }
 }
 
 /** A load that writes one record to partition 0, and waits for its acknowledgement before it writes the next one. */

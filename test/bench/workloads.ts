@@ -2,7 +2,7 @@
 import type { Latencies, SteadyLoad } from './latency.ts'
 import type { BulkClient, LoadClient } from './load-client.ts'
 import { createTopicOn, deleteTopicOn, type Leader, quantile, settledCpuSeconds, type Target } from './target.ts'
-import type { Amount, Load, RoundTrips } from './throughput.ts'
+import { type Amount, type Load, repeat, type RoundTrips } from './throughput.ts'
 
 /** The results of one run of a workload. */
 export interface Trial {
@@ -40,7 +40,7 @@ const recordBytes = 1000
 let topicCount = 0
 
 /** Runs `work` on a new topic, and deletes the topic afterwards so that a long warm-up does not fill the disk. */
-async function withTopic<T>(
+export async function withTopic<T>(
   target: Target,
   partitions: number,
   work: (topic: string, leaders: readonly Leader[]) => Promise<T>,
@@ -106,17 +106,6 @@ function batches(client: BulkClient, kilobytes: number, { partitions, seconds }:
     title: `1 KB records in ${kilobytes} KB batches (${client.name})`,
     prepare: (target) => ({ run: () => run(target) }),
   }
-}
-
-/** Adds up the amounts of repeated calls of `work` until `isEnough` is true for the total. */
-async function repeat(work: () => Promise<Amount>, isEnough: (total: Amount) => boolean): Promise<Amount> {
-  const total = { bytes: 0, seconds: 0 }
-  do {
-    const { bytes, seconds } = await work()
-    total.bytes += bytes
-    total.seconds += seconds
-  } while (!isEnough(total))
-  return total
 }
 
 function readBack({ bulkClient, partitions, seconds, readBytes }: WorkloadSettings): Workload {

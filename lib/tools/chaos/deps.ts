@@ -2,6 +2,7 @@
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Clock } from '../../common/deps.ts'
+import type { NodeUsage } from './core/mixed/statistics.ts'
 
 /** Direction in which frames between a node and its peers are lost. */
 export type CutDirection = 'both' | 'in' | 'out'
@@ -84,6 +85,8 @@ export interface ChaosDeps {
   readonly disks?: DiskActions
   /** Required for application faults. */
   readonly application?: ApplicationProcesses
+  /** Measures the resources of every node, for the report of the mixed workload. */
+  readonly usage?: () => Promise<readonly NodeUsage[]>
   /** Appends a line to the history; `line` has no line break. */
   append(line: string): void
 }

@@ -28,3 +28,10 @@ export const defaultObservationRates: ObservationRates = {
     ['random', 'random'],
   ],
 }
+
+/** The settings for the mixed workload, whose tenants have their own consumers and need most of the CPU time. */
+export const mixedObservationRates: ObservationRates = {
+  ...defaultObservationRates,
+  pollMs: 250,
+  readers: [['follow', 'follow']],
+}

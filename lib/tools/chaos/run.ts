@@ -11,15 +11,17 @@ import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/ad
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { Chain, chainTopics } from './chain.ts'
 import { chaosClient } from './clients.ts'
-import { FaultInjector } from './fault-injector.ts'
+import { FaultInjector, type FaultLog } from './fault-injector.ts'
 import { finalReader, type ReadRun, type WorkloadKind } from './core/events.ts'
 import { HistoryChecker, type RecordCounts, type Verdict } from './core/history-checker.ts'
-import { drawSchedule, type FaultKind, type PlannedFault } from './core/schedule.ts'
+import { drawSchedule, type FaultKind, type PlannedFault, runDefaults } from './core/schedule.ts'
 import { SeededRandom } from './core/seeded-random.ts'
 import { type ChaosDeps, delay } from './deps.ts'
+import { stallMs } from './core/mixed/progress.ts'
+import { mixedTopics, MixedWorkload } from './mixed/workload.ts'
 import { addRuns, Reader, readingOptions } from './reader.ts'
 import { Recorder } from './recorder.ts'
-import { defaultObservationRates, type ObservationRates } from './observation-rates.ts'
+import { defaultObservationRates, mixedObservationRates, type ObservationRates } from './observation-rates.ts'
 import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
 import { Workload } from './workload.ts'
 
@@ -30,7 +32,7 @@ export interface RunOptions {
   readonly durationMs: Millis
   readonly kinds: readonly FaultKind[]
   readonly pauseMs: Millis
-  /** Records per second. */
+  /** Records per second. The mixed workload scales its tenants by the ratio of this rate to the default. */
   readonly rate: number
   readonly partitions: number
   readonly topic: string
@@ -44,7 +46,7 @@ export interface RunOptions {
   readonly recoveryMs: Millis
   /** Whether the cluster runs another broker implementation, such as Kafka. */
   readonly isPeer?: boolean
-  /** How intensively the cluster is polled and read. Defaults to `defaultObservationRates`. */
+  /** How intensively the cluster is polled and read. The default depends on the workload. */
   readonly observation?: ObservationRates
 }
 
@@ -62,6 +64,7 @@ export function scheduleOf({
 
 /** Returns all topics that the run creates. */
 export function topicsOf({ topic, workload }: Pick<RunOptions, 'topic' | 'workload'>): readonly string[] {
+  if (workload === 'mixed') return [topic, ...mixedTopics(topic)]
   return workload === 'transactions' ? [topic, ...chainTopics(topic)] : [topic]
 }
 
@@ -94,6 +97,12 @@ export class UnhealthyClusterError extends Error {
 }
 
 const producers = 2
+/** The main topic's share of the rate in a mixed run. It is small, because the checker remembers each record. */
+const mixedRateShare = 0.05
+
+function observationOf({ observation, workload }: RunOptions): ObservationRates {
+  return observation ?? (workload === 'mixed' ? mixedObservationRates : defaultObservationRates)
+}
 
 /** A single chaos run. An instance cannot be reused. */
 export class ChaosRun {
@@ -104,6 +113,7 @@ export class ChaosRun {
   readonly #injector: FaultInjector
   readonly #signal: AbortSignal
   readonly #clients: Cluster[] = []
+  readonly #mixed: MixedWorkload | undefined
   #workload: Workload | undefined
   #chain: Chain | undefined
   #phase: Phase = 'starting'
@@ -114,15 +124,26 @@ export class ChaosRun {
     this.#deps = deps
     this.#signal = signal
     this.#recorder = new Recorder(deps.client.clock, (line) => deps.append(line), new HistoryChecker())
-    const { observation = defaultObservationRates } = options
-    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, deps.client, observation)
+    if (options.workload === 'mixed')
+      this.#mixed = new MixedWorkload({ ...options, scale: options.rate / runDefaults.rate }, deps, this.#recorder)
+    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, deps.client, observationOf(options))
     const cluster = {
       nodes: options.nodes,
       brokers: options.brokers.map(({ id }) => id),
       leaderOf: (partition: number) => this.#watcher.partitions()[partition]?.leader,
       isHealthy: (sinceMs: Millis) => this.#isHealthy(sinceMs),
+      // The next fault could end a stall before it is detected.
+      ...(this.#mixed === undefined ? {} : { patienceMs: 2 * stallMs }),
     }
-    this.#injector = new FaultInjector(deps, cluster, this.#recorder, signal)
+    const faultLog: FaultLog = {
+      now: () => this.#recorder.now(),
+      trouble: (who, error) => this.#recorder.trouble(who, error),
+      add: (event) => {
+        this.#recorder.add(event)
+        this.#mixed?.onFault(event)
+      },
+    }
+    this.#injector = new FaultInjector(deps, cluster, faultLog, signal)
   }
 
   /** Returns the current progress. */
@@ -151,6 +172,8 @@ export class ChaosRun {
     const { durationMs } = this.#options
     try {
       await this.#createTopic()
+      await this.#mixed?.createTopics()
+      await this.#mixed?.start(durationMs)
       const watching = this.#watcher.run()
       const workload = (this.#workload = await this.#startWorkload())
       if (this.#options.workload === 'transactions') this.#startChain()
@@ -168,6 +191,7 @@ export class ChaosRun {
       const ends = await this.#readAll()
       const lastEnds = ends.map((end) => end?.[1])
       const isCopied = (await this.#chain?.finish(lastEnds, this.#options.recoveryMs)) ?? true
+      const isVerified = (await this.#mixed?.verify()) ?? true
       this.#watcher.stop()
       await watching
       const { missed, crashes } = this.#injector
@@ -176,7 +200,7 @@ export class ChaosRun {
         e: 'ended',
         t: this.#recorder.now(),
         reason,
-        recovered: recovered && isCopied,
+        recovered: recovered && isCopied && isVerified,
         missedFaults: missed,
         crashes,
         ends,
@@ -186,6 +210,7 @@ export class ChaosRun {
       this.#watcher.stop()
       await this.#injector.restore().catch((error: unknown) => this.#recorder.trouble('end', error))
       await this.#chain?.stop()
+      this.#mixed?.close()
       for (const client of this.#clients) client.close()
     }
   }
@@ -213,13 +238,17 @@ export class ChaosRun {
       'retention.ms': '-1',
       'cleanup.policy': 'delete',
     }
-    const names = topicsOf(this.#options)
+    const names = this.#mixed === undefined ? topicsOf(this.#options) : [topic]
     const topics = names.map((name) => ({ name, partitions, replicationFactor: this.#options.replicas, configs }))
     throwError(await createTopics(this.#client(), topics, 15_000))
   }
 
   async #startWorkload(): Promise<Workload> {
-    const { topic, partitions, rate, recoveryMs } = this.#options
+    const { topic, partitions, recoveryMs } = this.#options
+    const rate =
+      this.#mixed === undefined
+        ? this.#options.rate
+        : Math.max(producers * partitions, this.#options.rate * mixedRateShare)
     const clusters = Array.from({ length: producers }, () => this.#client())
     // Some brokers may not know the new topic yet.
     for (const cluster of clusters)
@@ -240,8 +269,8 @@ export class ChaosRun {
   }
 
   #readers(): readonly Reader[] {
-    const { topic, partitions, seed, observation = defaultObservationRates } = this.#options
-    const { readers, rereadRate } = observation
+    const { topic, partitions, seed } = this.#options
+    const { readers, rereadRate } = observationOf(this.#options)
     const random = new SeededRandom(seed)
     const source = { below: (bound: number) => random.below(bound), uuid: () => this.#deps.client.random.uuid() }
     const endOf = (partition: number): Offset => this.#watcher.endOf(partition)
@@ -266,13 +295,14 @@ export class ChaosRun {
     workload.stop()
     const isSettled = await this.#until(() => workload.unanswered === 0, this.#options.recoveryMs, true)
     this.#recorder.flush(true)
+    const areTenantsSettled = (await this.#mixed?.stop()) ?? true
     if (!isHealthy)
       this.#recorder.trouble(
         'recovery',
         `some partitions are not in sync or not writable after ${this.#options.recoveryMs} ms`,
       )
     if (!isSettled) this.#recorder.trouble('recovery', `${workload.unanswered} records still have no outcome`)
-    return isHealthy && isSettled
+    return isHealthy && isSettled && areTenantsSettled
   }
 
   /** Reads every partition. Returns the start and end offset of each, or null for one that cannot be read. */
@@ -335,6 +365,7 @@ export class ChaosRun {
 
   /** Returns whether all replicas are in sync and every partition has acknowledged records since `sinceMs`. */
   #isHealthy(sinceMs: Millis): boolean {
+    if (this.#mixed?.hasCaughtUp === false) return false
     return this.#watcher.isHealthy(this.#options.replicas) && this.#workload?.wroteEverywhereSince(sinceMs) === true
   }
 

@@ -17,6 +17,7 @@ export const anomalyKinds = {
   torn: 'a transaction that is only partly visible',
   aborted: 'read, but its transaction was not committed',
   sequence: 'the brokers lost the sequence number of a producer',
+  stalled: 'a partition that made no progress although its replicas were healthy',
 } as const
 
 /** A kind of anomaly. */
@@ -40,6 +41,8 @@ export interface Anomaly {
 /** A problem with one record or offset. */
 export interface Finding {
   readonly kind: AnomalyKind
+  /** The topic, unless it is the main topic of the run. */
+  readonly topic?: string
   readonly partition: number
   /** The producer of the record; negative if the finding is not about a producer's record. */
   readonly producer: number
@@ -76,7 +79,7 @@ export class Findings {
 
   add(finding: Finding): void {
     if (this.ignored.has(finding.kind)) return
-    const key = `${finding.kind} ${finding.partition} ${finding.producer}`
+    const key = `${finding.kind} ${finding.topic ?? ''} ${finding.partition} ${finding.producer}`
     const row = this.#open.get(key)
     if (row !== undefined && (finding.place === row.last.place + 1 || finding.place === row.last.place)) {
       if (finding.place > row.last.place) row.count++
@@ -102,7 +105,7 @@ export class Findings {
 }
 
 function describe(first: Finding, last: Finding, count: number): string {
-  const where = `partition ${first.partition}`
+  const where = first.topic === undefined ? `partition ${first.partition}` : `${first.topic}/${first.partition}`
   const range = (one: number, other: number): string => (one === other ? String(one) : `${one} to ${other}`)
   if (first.producer < 0) {
     if (count === 1) return `${where}: ${first.text}`

@@ -22,6 +22,13 @@ export const listOf =
   (isItem: (value: unknown) => boolean) =>
   (value: unknown): boolean =>
     Array.isArray(value) && value.every(isItem)
+/** Returns a validator for objects whose fields all pass their validators. */
+export const objectOf =
+  (shape: Shape) =>
+  (value: unknown): boolean =>
+    typeof value === 'object' &&
+    value !== null &&
+    Object.entries(shape).every(([name, isValid]) => isValid((value as Readonly<Record<string, unknown>>)[name]))
 
 /** Parses a line as the event that its field `e` specifies. Returns undefined if it is not a valid event. */
 export function parseShaped<Event extends { readonly e: string }>(
@@ -36,7 +43,5 @@ export function parseShaped<Event extends { readonly e: string }>(
   }
   if (typeof value !== 'object' || value === null || !('e' in value) || typeof value.e !== 'string') return undefined
   if (!Object.hasOwn(shapes, value.e)) return undefined
-  const fields = value as Readonly<Record<string, unknown>>
-  const isEvent = Object.entries(shapes[value.e as Event['e']]).every(([name, isValid]) => isValid(fields[name]))
-  return isEvent ? (value as Event) : undefined
+  return objectOf(shapes[value.e as Event['e']])(value) ? (value as Event) : undefined
 }

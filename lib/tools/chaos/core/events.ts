@@ -4,6 +4,7 @@
  */
 import type { LeaderEpoch, Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
 import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from './event-shape.ts'
+import { type MixedEvent, mixedShapes } from './mixed/events.ts'
 
 /** The start of a run, with the parameters needed to repeat it. */
 export interface BegunEvent {
@@ -24,8 +25,8 @@ export interface BegunEvent {
   readonly isPeer?: boolean
 }
 
-/** The workloads of a run: plain records, or records that are also copied by a chain of transactions. */
-export const workloadKinds = ['records', 'transactions'] as const
+/** The workloads of a run: plain records, which may also be copied by transactions, or run beside mixed tenants. */
+export const workloadKinds = ['records', 'transactions', 'mixed'] as const
 
 /** A workload. */
 export type WorkloadKind = (typeof workloadKinds)[number]
@@ -211,6 +212,7 @@ export type ChaosEvent =
   | FaultEvent
   | HealedEvent
   | TroubleEvent
+  | MixedEvent
   | EndedEvent
 
 /** The name of the reader that reads everything at the end of a run. */
@@ -313,6 +315,7 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
   mark: { t: isNumber, asked: isNumber, broker: isNumber, partition, epoch: isNumber, highWatermark: integerFrom(-1) },
   view: { t: isNumber, broker: isNumber, partition, leader: isNumber, epoch: isNumber, isr: listOf(isNumber) },
   ...faultShapes,
+  ...mixedShapes,
   ended: {
     t: isNumber,
     reason: (value) => value === 'complete' || value === 'interrupted',

@@ -6,6 +6,7 @@ import type { Millis, Offset } from '../../../common/ids.ts'
 import { type Anomaly, Findings, samsaOnlyAnomalies } from './anomaly.ts'
 import { Downtime, type FaultReport } from './downtime.ts'
 import { type BegunEvent, type ChaosEvent, type EndedEvent, finalReader, type ReadRun } from './events.ts'
+import type { MixedReport } from './mixed/events.ts'
 import { PartitionChecker } from './partition-checker.ts'
 import { TransactionChecker, type TransactionCounts } from './transaction-checker.ts'
 
@@ -22,6 +23,8 @@ export interface Verdict {
   readonly anomalyCount: number
   readonly records: RecordCounts
   readonly transactions: TransactionCounts
+  /** The statistics of the mixed workload, which are empty for other workloads. */
+  readonly mixed: MixedReport
   readonly faults: readonly FaultReport[]
   readonly longestMs: Millis
   /** The last event; undefined if the run was killed and its history is incomplete. */
@@ -50,6 +53,7 @@ export class HistoryChecker {
   readonly #transactions = new TransactionChecker(this.#findings)
   readonly #downtime = new Downtime()
   readonly #counts = { sent: 0, acknowledged: 0, unknown: 0, refused: 0, read: 0, kept: 0 }
+  readonly #mixed: MixedReport = { total: null, windows: [], catchUps: [] }
   #begun: BegunEvent | undefined
   #ended: EndedEvent | undefined
   #lastMs = 0
@@ -110,6 +114,15 @@ export class HistoryChecker {
         for (const [partition, end] of event.ends.entries())
           if (end !== null) this.#counts.kept += this.#partition(partition).finish(end[0], end[1], line)
         return
+      case 'anomaly':
+        return this.#findings.add({ ...event.anomaly, producer: -1, place: event.anomaly.offset, lines: [line] })
+      case 'caughtUp':
+        return void this.#mixed.catchUps.push(event.catchUp)
+      case 'window':
+        return void this.#mixed.windows.push(event.period)
+      case 'total':
+        this.#mixed.total = event.period
+        return
       case 'fault':
       case 'healed':
       case 'trouble':
@@ -145,6 +158,7 @@ export class HistoryChecker {
       anomalyCount: this.#findings.count,
       records: { ...this.#counts },
       transactions: this.#transactions.counts,
+      mixed: this.#mixed,
       faults: this.#downtime.faults(),
       longestMs: this.#downtime.longestMs,
       ended,

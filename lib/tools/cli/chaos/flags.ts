@@ -127,11 +127,19 @@ export const declareChaosRun = (chaos: CliCommand) =>
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
     .addOption(
-      new Option('--workload <kind>', '"transactions" also copies the records through chains of transactions')
+      new Option(
+        '--workload <kind>',
+        '"transactions" also copies the records through chains of transactions; "mixed" adds tenants with many kinds of load',
+      )
         .choices(workloadKinds)
         .default('records'),
     )
-    .option('--rate <count>', 'records per second', integer(1, 100_000), runDefaults.rate)
+    .option(
+      '--rate <count>',
+      'records per second; scales all tenants of the mixed workload',
+      integer(1, 100_000),
+      runDefaults.rate,
+    )
     .option('--partitions <count>', 'partitions of the test topic', integer(1, 1000), runDefaults.partitions)
     .option(
       '--replication-factor <count>',
@@ -150,6 +158,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
       'samsa chaos run --seconds 300 --seed 7',
       'samsa chaos run --faults kill,pause,split',
       'samsa chaos run --workload transactions',
+      'samsa chaos run --workload mixed --seconds 120',
     )
     .note(
       'This command exits with 0 if there was no anomaly and the cluster recovered, with 1 after an anomaly or a failed recovery, and with 130 if it was interrupted without an anomaly.',

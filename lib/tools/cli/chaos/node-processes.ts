@@ -1,4 +1,6 @@
 /** Reports the state of node processes to chaos runs. */
+import { resourceUsage } from '../../../platform/resource-usage.ts'
+import type { NodeUsage } from '../../chaos/core/mixed/statistics.ts'
 import type { ProcessState } from '../../chaos/deps.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
@@ -12,4 +14,9 @@ export async function processesOf(state: ClusterState): Promise<ReadonlyMap<numb
       return [id, process === undefined ? 'gone' : process.paused ? 'paused' : 'running']
     }),
   )
+}
+
+/** Measures the data directory and the process of each node. */
+export function usageOf({ nodes }: ClusterState): Promise<readonly NodeUsage[]> {
+  return Promise.all(nodes.map(({ pid, dataDir }) => resourceUsage(pid ?? undefined, dataDir)))
 }

@@ -21,7 +21,7 @@ import { plural } from '../../../common/quantities.ts'
 import { say } from '../shared/output.ts'
 import { nodeFaults } from './fault-words.ts'
 import { diskActions, removeRunBackups, risksOfLosing, unsafeLossFailure } from './node-disks.ts'
-import { processesOf } from './node-processes.ts'
+import { processesOf, usageOf } from './node-processes.ts'
 
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
@@ -59,6 +59,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
     disks: diskActions(state.dir, options.recoveryMs),
     controller: () => activeController(state, 1500).catch(() => undefined),
     processes: async () => processesOf(await requireState(flags.dir)),
+    usage: async () => usageOf(await requireState(flags.dir)),
     append: (line) => {
       file.append(line)
       if (flags.json !== true && /^\{"e":"(?:fault|healed)"/.test(line)) showFault(line, names, screen)

@@ -4,6 +4,7 @@ import { anomalyKinds } from '../../chaos/core/anomaly.ts'
 import { byKind } from '../../chaos/core/downtime.ts'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
 import { linesAround } from './history-file.ts'
+import { printMixedReport } from './mixed-report.ts'
 import { count, duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
 
@@ -34,6 +35,7 @@ export function printVerdictJson(verdict: Verdict, { history, repeat }: VerdictP
     anomalies,
     records,
     transactions,
+    ...(begun?.workload === 'mixed' ? { mixed: verdict.mixed } : {}),
     longestMs: Math.round(longestMs),
     kinds: byKind(faults).map(({ kind, count: times, medianMs, worstMs, worstReadMs }) => ({
       kind,
@@ -75,6 +77,7 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
       'Longest time that any partition went without writes or reads, from the start of a fault until 5 s after its end. Overlapping faults are not counted.\n',
     )
   }
+  printMixedReport(verdict.mixed)
   for (const anomaly of anomalies.slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
   if (anomalyCount > maxAnomalies)
     print(`… and ${plural(anomalyCount - maxAnomalies, 'more anomaly', 'more anomalies')}; --json prints all.\n`)
