@@ -458,6 +458,7 @@ function mayHaveActed({ kind }: PeerError): boolean {
     case 'unreachable':
     case 'busy':
     case 'refused':
+    case 'unsupported':
       return false
     default:
       return unreachable(kind)

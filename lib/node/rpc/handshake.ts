@@ -3,12 +3,13 @@
  * accepting node validates it and replies with a rejection or with its own hello, which is validated in turn.
  */
 import type { NodeId } from '../../common/ids.ts'
-import { bool, codeOf, message, optional, sint32, text, uint32, type ValueOf } from '../../common/message.ts'
+import { bool, codeOf, list, message, optional, sint32, text, uint32, type ValueOf } from '../../common/message.ts'
 import { messageCodec } from './message-codec.ts'
 import { metadataEntryVersion } from './metadata-entry.ts'
+import { ownServiceNumbers, serviceOf } from './peer-frames.ts'
 import { type PeerHistory, peerHistory } from './peer-history.ts'
 import type { LocalPeer } from './deps.ts'
-import type { Channel, PeerIdentity } from './types.ts'
+import type { Channel, PeerIdentity, PeerService } from './types.ts'
 
 interface VersionRange {
   readonly oldest: number
@@ -41,6 +42,8 @@ const hello = message({
   channel: [11, optional(codeOf({ control: 1, data: 2 }))],
   /** Whether the sender supports share groups. Earlier releases omit it. */
   hasShareGroups: [12, bool],
+  /** The numbers of the sender's services. Releases up to 0.3.0 omit them. */
+  services: [13, list(uint32)],
 })
 const helloCodec = messageCodec(hello)
 
@@ -66,6 +69,8 @@ export interface Hello {
   readonly wantedNodeId: NodeId | undefined
   readonly history: PeerHistory | undefined
   readonly channel: Channel | undefined
+  /** The services that both nodes have, or undefined if the peer's release does not list them. */
+  readonly services: readonly PeerService[] | undefined
 }
 
 /**
@@ -93,15 +98,16 @@ export function sanitize(text: string): string {
 
 interface HelloOptions {
   readonly channel?: Channel | undefined
-  /** Tests pass other versions to simulate later releases. */
+  /** Tests pass other versions and services to simulate other releases. */
   readonly versions?: VersionRange | undefined
+  readonly services?: readonly number[] | undefined
 }
 
 /** Encodes this node's hello. */
 export function encodeHello(
   local: LocalPeer,
   wantedNodeId: NodeId | undefined,
-  { versions = protocolVersions, channel }: HelloOptions = {},
+  { versions = protocolVersions, services = ownServiceNumbers, channel }: HelloOptions = {},
 ): Uint8Array {
   const { clusterId, nodeId, directoryId, incarnationId, release } = local
   return helloCodec.encode({
@@ -117,6 +123,7 @@ export function encodeHello(
     history: local.historyCheck?.own(),
     channel,
     hasShareGroups: true,
+    services,
   })
 }
 
@@ -150,6 +157,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     wantedNodeId,
     history: fields.history,
     channel: fields.channel,
+    services: fields.services.length === 0 ? undefined : fields.services.flatMap((number) => serviceOf(number) ?? []),
   }
 }
 

@@ -40,6 +40,9 @@ const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),
 )
 
+/** The numbers of the services that this release has. */
+export const ownServiceNumbers: readonly number[] = [...servicesByNumber.keys()]
+
 /** Returns the service with this number, or undefined if it was added by a later release. */
 export function serviceOf(number: number): PeerService | undefined {
   return servicesByNumber.get(number)

@@ -40,6 +40,7 @@ t.test("the peer handshake's hello message carries the node's identity", (t) => 
     wantedNodeId: 1,
     history: undefined,
     channel: undefined,
+    services: ['raft', 'controller', 'replica', 'transaction', 'share', 'leadership'],
     peer: {
       nodeId: 7,
       directoryId: uuid('e'),

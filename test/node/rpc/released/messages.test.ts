@@ -76,7 +76,8 @@ const codecs: Readonly<Record<string, (bytes: Buffer, sample: Sample) => Result>
     const { local, wanted } = value as { readonly local: LocalPeer; readonly wanted?: number }
     const hello = handshake.decodeHello(bytes)
     const { metadataVersion: _, hasShareGroups, ...peer } = hello?.peer ?? {}
-    const encoded = Buffer.from(handshake.encodeHello(local, wanted))
+    const encoded = Buffer.from(handshake.encodeHello(local, wanted, { services: [] }))
+    t.equal(hello?.services, undefined, 'the release lists no services')
     t.equal(hasShareGroups, false, 'the release does not support share groups')
     t.equal(encoded.subarray(-2).toString('hex'), '6001', 'field 12 is appended, which the release ignores')
     return {
