@@ -2,7 +2,7 @@
 import type { Address } from '../../lib/common/address.ts'
 import type { Millis, NodeId, Uuid } from '../../lib/common/ids.ts'
 import type { Logger, Random } from '../../lib/common/deps.ts'
-import type { RunningNode } from '../../lib/node/start/types.ts'
+import type { NodeLimits, RunningNode } from '../../lib/node/start/types.ts'
 import { current, earlier } from './releases.ts'
 import type { Shape } from './shape.ts'
 import type { Disk } from './world/disk.ts'
@@ -56,6 +56,7 @@ export class SimulatedCluster {
   readonly messages = new Set<string>()
   /** Nodes that start before this time run the earlier release. */
   upgradeAt: Millis = -Infinity
+  limits: NodeLimits = {}
   /** Called after each start of a process. */
   onStart: ((node: SimulatedNode) => void) | undefined
   readonly #world: World
@@ -124,6 +125,7 @@ export class SimulatedCluster {
         initialVoters: node.hasInitialVoters ? this.#voters : [],
         logger: this.#logger(node),
         random,
+        limits: this.limits,
         onFailure: (error) => this.#end(node, error),
       })
       starting.then(

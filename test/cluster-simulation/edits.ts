@@ -13,9 +13,6 @@ type Change = readonly [file: string, find: string, replace: string]
 const ofNodes: readonly Change[] = [
   ['quorum/replica-options.ts', 'export const tickMs = 20\n', 'export const tickMs = 400\n'],
   ['quorum/replica-options.ts', 'fetchWaitMs: 400,', 'fetchWaitMs: 2400,'],
-  ['broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 2000\n'],
-  ['rpc/deps.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
-  ['rpc/deps.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
   // These sizes are not configurable.
   [
     'start/start.ts',
@@ -24,6 +21,13 @@ const ofNodes: readonly Change[] = [
       checkpointBytes: globalThis.simulatedPlan.journalBytes,
       tailCacheBytes: `,
   ],
+]
+
+/** Edits of an earlier release, for the intervals that the current one takes from the plan's `limits`. */
+const ofEarlierNodes: readonly Change[] = [
+  ['broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 2000\n'],
+  ['rpc/deps.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
+  ['rpc/deps.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
 ]
 
 /** Edits of files in lib/tools/chaos. */
@@ -80,12 +84,6 @@ const sizes: readonly Change[] = [
   ['lib/common/frame-splitter.ts', 'const readBufferBytes = 64 << 10\n', 'const readBufferBytes = 256\n'],
   ['lib/io/socket-writes.ts', 'const joinedBytes = 4000\n', 'const joinedBytes = 100\n'],
   ['storage/log/tail-cache.ts', 'const copyBelowBytes = 32 * 1024\n', 'const copyBelowBytes = 256\n'],
-  ['lib/node/broker/replication/outgoing-streams.ts', 'const windowBytes = 4 << 20\n', 'const windowBytes = 4 << 10\n'],
-  [
-    'lib/node/broker/replication/replica-driver.ts',
-    'const maxUnstoredBytes = 8 << 20\n',
-    'const maxUnstoredBytes = 8 << 10\n',
-  ],
   ['lib/config/topic-configs.ts', 'minSegmentBytes = 1048576\n', 'minSegmentBytes = 1024\n'],
   [
     'lib/node/broker/cleanup/cleaning-round.ts',
@@ -118,7 +116,7 @@ export function earlierRelease(folder: string): readonly Edit[] {
     import { loadCodecs as loadEarlier } from ${JSON.stringify(pathOf('protocol/records/codecs.ts'))}
     export const earlier = { resolveConfig: resolveEarlier, startNode: startEarlier, loadCodecs: loadEarlier }`
   return [
-    ...ofNodes.map(([file, find, replace]) => ({ file: pathOf(file), find, replace })),
+    ...[...ofNodes, ...ofEarlierNodes].map(([file, find, replace]) => ({ file: pathOf(file), find, replace })),
     {
       file: 'test/cluster-simulation/releases.ts',
       find: 'export const earlier: Release | undefined = undefined',

@@ -2,6 +2,7 @@
 import { programMutants } from '../tools/chaos/mutants.ts'
 import { latentMutants } from './latent-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { progressMutants } from './progress-mutants.ts'
 import { streamMutants } from './stream-mutants.ts'
 
 /** Bugs outside the Raft and replication cores: in the store, the broker, the quorum and the client. */
@@ -199,6 +200,7 @@ const ofTheCore = 'old-leader-answers'
 export const mutants: readonly Mutant[] = [
   ...latentMutants,
   ...streamMutants,
+  ...progressMutants,
   ...between,
   ...programMutants.filter(({ name }) => name !== ofTheCore),
 ]

@@ -1,5 +1,6 @@
 /** Generates the plan of a seed: its machines, configs, workloads and faults. */
 import type { Millis } from '../../lib/common/ids.ts'
+import type { NodeLimits } from '../../lib/node/start/types.ts'
 import type { Seeded } from '../support/seed.ts'
 import { drawMoments, drawSteadyMoments } from './moments.ts'
 import { drawFaults, drawLastingFault, drawUpgrade } from './planned-fault.ts'
@@ -130,7 +131,30 @@ export function drawPlan(choice: Seeded, upgrades = false) {
   const jobs: readonly JobName[] = isOneIn(4) ? [...plan.jobs, 'exactly once'] : plan.jobs
   // An upgraded cluster has no share groups until an operator enables them.
   const allJobs = isOneIn(5) && !upgrades ? [...jobs, 'share group' as const] : jobs
-  return { ...plan, jobs: allJobs, transactionVersion: isOneIn(4) ? 1 : 2 }
+  const transactionVersion = isOneIn(4) ? 1 : 2
+  // The read budget of a follower's session is twice this size.
+  const responseBytes = { 'replica.fetch.response.max.bytes': String(choice.pick([100, 1000, 2 << 20])) }
+  return {
+    ...plan,
+    configs: { ...plan.configs, ...responseBytes },
+    jobs: allJobs,
+    transactionVersion,
+    limits: drawNodeLimits(choice),
+  }
+}
+
+/** Draws limits that a few batches exhaust. The intervals are long, because frequent messages only cost CPU time. */
+function drawNodeLimits(choice: Seeded): NodeLimits {
+  return {
+    replication: {
+      pushWindowBytes: choice.pick([256, 4 << 10]),
+      maxUnstoredBytes: choice.pick([256, 8 << 10]),
+      maxResponsePartitions: choice.pick([2, 100]),
+      maxResponseBatches: choice.pick([1, 100]),
+      offsetUpdateDelayMs: 2000,
+    },
+    peers: { pingAfterMs: 4000, closeAfterMs: 9000, minBackoffMs: 250 },
+  }
 }
 
 /** Returns the plan of a seed of the restore scenario. */

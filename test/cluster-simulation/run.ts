@@ -13,6 +13,7 @@ import { random, SimulatedCluster, type Trace } from './cluster.ts'
 import type { Scene } from './faults/scene.ts'
 import { interruptStarts, schedule } from './faults/schedule.ts'
 import { Internals } from './invariants/internals.ts'
+import { findReservation } from './invariants/replication-progress.ts'
 import { watchInvariants } from './invariants/watch.ts'
 import { outlastFault } from './lasting-fault.ts'
 import { untilNext } from './moments.ts'
@@ -25,7 +26,7 @@ import { playRestores } from './restores/scenario.ts'
 import { shapes } from './shape.ts'
 import { exactlyOnce } from './jobs/exactly-once.ts'
 import { consumerGroup } from './jobs/group.ts'
-import type { Finish, Job, JobDeps } from './jobs/job.ts'
+import { eventually, type Finish, type Job, type JobDeps } from './jobs/job.ts'
 import { ledger } from './jobs/ledger.ts'
 import { compareReplicas } from './jobs/replicas.ts'
 import { sequences } from './jobs/sequences.ts'
@@ -227,6 +228,7 @@ function createScene(world: World, plan: Plan, trace: Trace, fail: (why: string)
   const later = (delayMs: Millis, run: () => void): void => void world.events.after(delayMs, run, desk.kernel)
   const trouble = judgeNodes((node) => later(restartMs, () => cluster.start(node)), fail, plan)
   const cluster: SimulatedCluster = new SimulatedCluster(world, shape, plan.configs, trace, trouble)
+  cluster.limits = plan.limits
   cluster.upgradeAt = plan.upgradeAtMs
   for (const { machine } of cluster.nodes) machine.disk.delayMs = plan.diskMs
   return {
@@ -268,10 +270,15 @@ async function runClients(seed: number, plan: Plan, scene: Scene, deps: JobDeps)
     return deps.fail(anomalies[0]?.what ?? `recovered ${ended?.recovered}, ${ended?.crashes} crashes; ${recovery}`)
   }
   await Promise.all(finishes.map((finish) => finish(recoveryMs)))
-  await compareReplicas(deps, recoveryMs)
+  await checkRecovered(scene, deps)
   if (plan.lastingFault === undefined) return
   await outlastFault(plan.lastingFault, scene, deps)
+  await checkRecovered(scene, deps)
+}
+
+async function checkRecovered({ internals }: Scene, deps: JobDeps): Promise<void> {
   await compareReplicas(deps, recoveryMs)
+  await eventually(deps, recoveryMs, () => Promise.resolve(findReservation(internals)))
 }
 
 /** Lowers the feature level in the background, so that transactions of both versions run. A fault may prevent it. */

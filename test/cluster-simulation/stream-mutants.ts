@@ -42,7 +42,7 @@ export const streamMutants: readonly Mutant[] = [
     name: 'stream-end-not-told',
     about: 'the leader ends a stream without telling the follower, which then waits forever',
     file: `${replication}/follower-session.ts`,
-    edits: [['    this.#endedStreams.push(key.handle)\n', '']],
+    edits: [['    this.#endedStreams.push(handle)\n', '']],
   },
   {
     name: 'push-exposes-uncommitted',

@@ -36,8 +36,10 @@ import { Resignations } from './recovery/resignations.ts'
 import { FlushScheduler } from './replication/flush-scheduler.ts'
 import { HighWatermarkCheckpoint } from './replication/high-watermark-checkpoint.ts'
 import { IsrChanges } from './replication/isr-changes.ts'
+import { defaultReplicationLimits, type ReplicationLimits } from './replication/replication-limits.ts'
 import type { FindReplica, Replicator } from './replication/replicator.ts'
 import { ReplicaTicks } from './replication/replica-ticks.ts'
+import { StalledReplicas } from './replication/stalled-replicas.ts'
 import { type ShareNodeDeps, type ShareOptions, ShareService } from './share/share-service.ts'
 import { TransactionJoins } from './transactions/joins.ts'
 import type { Participation, WriteMarkers } from './transactions/types.ts'
@@ -84,6 +86,7 @@ export interface BrokerOptions {
    * is 8 MiB, which takes the slowest codec about 35 ms.
    */
   readonly maxSectionBytes?: number
+  readonly replicationLimits?: ReplicationLimits | undefined
 }
 
 /** Dependencies of a broker. `loadCodecs()` must have resolved, and the quorum's image must be up to date. */
@@ -122,6 +125,7 @@ const noReplicator: Replicator = {
   wakeFollowers: nothing,
   push: nothing,
   endStreams: nothing,
+  sendStateOf: () => undefined,
   remove: nothing,
 }
 
@@ -186,7 +190,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     groups,
     transactions,
     share,
-    inspection: inspectLogs(replicas, logs),
+    inspection: inspectLogs(replicas, logs, shared.stalls),
     leadership: contact,
     respondToPoll: (payload) => respondToPoll(payload, (topicPartition) => replicas.get(topicPartition)?.replica?.role),
     stopCoordinating,
@@ -195,7 +199,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
       closed = true
       unsubscribe()
       stopCoordinating()
-      for (const part of [contact, expiry, reporter, shared.isrChanges, shared.ticks]) part.close()
+      for (const part of [contact, expiry, reporter, shared.isrChanges, shared.ticks, shared.stalls]) part.close()
       await cleanup?.close()
       await replicas.close()
       for (const part of [shared.resignations, shared.epochRaises, shared.flushes]) part.close()
@@ -251,6 +255,7 @@ function replicaDeps(
 } {
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
   const { quorum, logs, clock, logger, onFailure, createReplicator } = deps
+  const replicator = createReplicator?.(findReplica) ?? noReplicator
   return {
     nodeId,
     logs,
@@ -259,12 +264,14 @@ function replicaDeps(
     onFailure,
     epochId: options.epochId,
     isOtherHistory: options.isOtherHistory ?? false,
+    limits: options.replicationLimits ?? defaultReplicationLimits,
     controllerContact,
     flushes: new FlushScheduler(logs, clock),
     ticks: new ReplicaTicks(clock, Math.max(1, Math.min(lagMs / ticksPerLag, isrRetryMs))),
     highWatermarks: new HighWatermarkCheckpoint(highWatermarkSaveMs, { logs, clock, logger }),
     isrChanges: new IsrChanges(nodeId, brokerEpoch, { quorum, clock, logger }),
-    replicator: createReplicator?.(findReplica) ?? noReplicator,
+    replicator,
+    stalls: new StalledReplicas({ clock, logger, replicator }),
     replication: { lagMs, isrRetryMs },
     resignations: new Resignations(recoveryDeps(options, deps)),
     epochRaises: new EpochRaises(recoveryDeps(options, deps)),

@@ -4,6 +4,7 @@ import type { Offset, TopicPartition } from '../../common/ids.ts'
 import { type LogFault, type LogSegment, type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LocalReplicas } from './local-replicas.ts'
 import type { QuarantinedLog } from './recovery/quarantined-logs.ts'
+import type { StalledReplica, StalledReplicas } from './replication/stalled-replicas.ts'
 
 /** A range of batches from a log, together with the state of the log. */
 export interface LogView {
@@ -39,12 +40,15 @@ export interface LogInspection {
   ): Promise<{ readonly bytes: number; readonly faults: readonly LogFault[] } | InspectionFailure>
   /** Lists the quarantined logs that have records. Throws StorageError. */
   quarantined(): Promise<readonly QuarantinedLog[]>
+  /** Lists the followers of this node's leaders that are behind and not advancing. */
+  stalledReplicas(): readonly StalledReplica[]
 }
 
 /** Inspects the logs of this node. */
-export function inspectLogs(replicas: LocalReplicas, logs: LogStore): LogInspection {
+export function inspectLogs(replicas: LocalReplicas, logs: LogStore, stalls: StalledReplicas): LogInspection {
   return {
     quarantined: () => replicas.quarantined(),
+    stalledReplicas: () => stalls.all,
     async read(topicPartition, from, maxBytes) {
       const partition = replicas.find(topicPartition, 'anyReplica')
       if (typeof partition === 'string') return { error: partition, message: null }

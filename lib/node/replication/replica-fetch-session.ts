@@ -3,21 +3,10 @@
  * partitions that may have something new for it. Only the latter are examined, so the cost of a response depends on
  * what has changed and not on the number of partitions.
  */
+import { assert } from '../../common/assert.ts'
 import type { BrokerEpoch } from '../../common/ids.ts'
-import {
-  sameLogEnd,
-  type FetchResponse,
-  type FetchPosition,
-  type FetchResult,
-  type SessionResponse,
-  type SessionRequest,
-} from './fetch-messages.ts'
-
-interface SessionPartition {
-  position: FetchPosition
-  /** The sequence number of the sent response that makes `position` outdated, or undefined while it is current. */
-  sentIn: number | undefined
-}
+import type { FetchResponse, FetchPosition, FetchResult, SessionResponse, SessionRequest } from './fetch-messages.ts'
+import { type SessionPartition, SessionPartitions, type StateEffects } from './session-partitions.ts'
 
 /** The result of receiving a request. */
 export interface Receipt<Key> {
@@ -32,20 +21,24 @@ export interface Receipt<Key> {
 }
 
 /** The fetch session of one follower node. */
-export class ReplicaFetchSession<Key> {
+export class ReplicaFetchSession<Key, Records, Stream> {
+  readonly partitions: SessionPartitions<Key, Records, Stream>
   #brokerEpoch: BrokerEpoch = -1
   #sessionId = -1
   #nextSequence = -1
   /** The sequence number of the pending request. */
   #pending: number | undefined
-  readonly #partitions = new Map<Key, SessionPartition>()
-  /** The partitions that may have something new to send, starting with the one that has waited longest. */
-  #ready = new Set<Key>()
+  /** The results for the response to the pending request. */
+  #results: { readonly key: Key; readonly response: FetchResponse }[] = []
   /**
    * The sequence number of the response that raised each partition's log start. It is kept until a request confirms
    * that the response has arrived.
    */
   readonly #raisedStarts = new Map<Key, number>()
+
+  constructor(effects: StateEffects<Records, Stream>) {
+    this.partitions = new SessionPartitions(effects)
+  }
 
   /** The follower's broker epoch. */
   get brokerEpoch(): BrokerEpoch {
@@ -56,7 +49,11 @@ export class ReplicaFetchSession<Key> {
     return this.#pending !== undefined
   }
 
-  /** Accepts a request. The caller passes the returned positions to the replicas, and then calls `nextResponse`. */
+  get hasResults(): boolean {
+    return this.#results.length > 0
+  }
+
+  /** Accepts a request. The caller passes the returned positions to the replicas. */
   receive(request: SessionRequest<Key>): Receipt<Key> {
     const { brokerEpoch, sessionId, sequence, seen, changed, forgotten } = request
     if (sequence === 0) this.#restart(brokerEpoch, sessionId)
@@ -67,19 +64,12 @@ export class ReplicaFetchSession<Key> {
         positions: [],
       }
     }
-    const superseded = this.#pending
+    const superseded = this.hasPendingRequest ? this.respond() : undefined
     this.#nextSequence = sequence + 1
     this.#pending = sequence
-    for (const key of forgotten) {
-      this.#partitions.delete(key)
-      this.#ready.delete(key)
-    }
-    for (const { key, position } of changed) this.#setPosition(key, position, seen)
-    return {
-      response: superseded === undefined ? undefined : this.#complete(superseded, []),
-      accepted: true,
-      positions: [...changed, ...this.#adoptedStarts(seen)],
-    }
+    for (const key of forgotten) this.partitions.remove(key)
+    for (const { key, position } of changed) this.partitions.list(key, position, seen)
+    return { response: superseded, accepted: true, positions: [...changed, ...this.#adoptedStarts(seen)] }
   }
 
   /**
@@ -91,7 +81,7 @@ export class ReplicaFetchSession<Key> {
     for (const [key, sentIn] of this.#raisedStarts) {
       if (sentIn > seen) continue
       this.#raisedStarts.delete(key)
-      const partition = this.#partitions.get(key)
+      const partition = this.partitions.get(key)
       if (partition !== undefined) adopted.push({ key, position: partition.position })
     }
     return adopted
@@ -101,73 +91,47 @@ export class ReplicaFetchSession<Key> {
     this.#brokerEpoch = brokerEpoch
     this.#sessionId = sessionId
     this.#nextSequence = 0
+    this.close()
+  }
+
+  /** Drops the pending request, and removes all partitions. */
+  close(): void {
     this.#pending = undefined
-    this.#partitions.clear()
-    this.#ready.clear()
+    this.partitions.clear()
     this.#raisedStarts.clear()
   }
 
-  #setPosition(key: Key, position: FetchPosition, seen: number): void {
-    const tracked = this.#partitions.get(key)
-    // The follower may have sent this request before it received the last response, which changes its position. Do not
-    // send the same records twice.
-    const sentIn =
-      tracked?.sentIn !== undefined && seen < tracked.sentIn && sameLogEnd(tracked.position, position)
-        ? tracked.sentIn
-        : undefined
-    this.#partitions.set(key, { position, sentIn })
-    if (sentIn === undefined) this.#ready.add(key)
-  }
-
-  /** Marks a partition as changed: it has more records, a higher high watermark or log start, or a new role. */
-  wake(key: Key): void {
-    const partition = this.#partitions.get(key)
-    if (partition !== undefined && partition.sentIn === undefined) this.#ready.add(key)
-  }
-
   /**
-   * Returns the response to the pending request, with up to `maxPartitions` partitions for which `resultFor` has a
-   * result. Returns undefined while there are none.
+   * Yields the ready partitions until the pending request has `maxResults` results. It also yields partitions that
+   * become ready meanwhile. A partition keeps its place in the queue unless the caller changes its state.
    */
-  nextResponse(
-    resultFor: (key: Key, position: FetchPosition) => FetchResult | undefined,
-    maxPartitions: number,
-  ): SessionResponse<Key> | undefined {
-    if (this.#pending === undefined) return undefined
-    const partitions: { key: Key; response: FetchResponse }[] = []
-    for (const key of this.#ready) {
-      if (partitions.length >= maxPartitions) break
-      this.#ready.delete(key)
-      const partition = this.#partitions.get(key)
-      const result = partition === undefined ? undefined : resultFor(key, partition.position)
-      if (partition === undefined || result === undefined) continue
-      const { leaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = partition.position
-      partitions.push({ key, response: { leaderEpoch, fetchOffset, lastFetchedEpoch, result } })
-      recordResponse(partition, result, this.#pending)
-      if (partition.position.logStartOffset > logStartOffset) this.#raisedStarts.set(key, this.#pending)
+  *readyPartitions(maxResults: number): Generator<SessionPartition<Key, Records, Stream>> {
+    for (const partition of this.partitions.ready) {
+      if (this.#pending === undefined || this.#results.length >= maxResults) return
+      yield partition
     }
-    return partitions.length === 0 ? undefined : this.#complete(this.#pending, partitions)
   }
 
-  /**
-   * Returns an empty response for a pending request that has timed out, which shows the follower that this node is
-   * alive.
-   */
-  expire(): SessionResponse<Key> | undefined {
-    return this.#pending === undefined ? undefined : this.#complete(this.#pending, [])
-  }
-
-  #complete(sequence: number, partitions: SessionResponse<Key>['partitions']): SessionResponse<Key> {
-    if (this.#pending === sequence) this.#pending = undefined
-    return { brokerEpoch: this.#brokerEpoch, sessionId: this.#sessionId, sequence, unknown: false, partitions }
-  }
-}
-
-function recordResponse(partition: SessionPartition, result: FetchResult, sequence: number): void {
-  const { position } = partition
-  if (result.kind !== 'records' || result.endOffset > position.fetchOffset) partition.sentIn = sequence
-  else {
+  /** Adds a result to the response. The partition enters the state `sent`, unless the result only updates offsets. */
+  addResult(partition: SessionPartition<Key, Records, Stream>, result: FetchResult): void {
+    const sequence = this.#pending
+    assert(sequence !== undefined, 'a result needs a pending request')
+    const { key, position } = partition
+    const { leaderEpoch, fetchOffset, lastFetchedEpoch } = position
+    this.#results.push({ key, response: { leaderEpoch, fetchOffset, lastFetchedEpoch, result } })
+    if (result.kind !== 'records' || result.endOffset > fetchOffset)
+      return this.partitions.enter(partition, { kind: 'sent', sequence })
     const { highWatermark, logStartOffset } = result
     partition.position = { ...position, highWatermark, logStartOffset }
+    if (logStartOffset > position.logStartOffset) this.#raisedStarts.set(key, sequence)
+  }
+
+  /** Completes the pending request with the results that were added, if any. */
+  respond(): SessionResponse<Key> {
+    const [sequence, partitions] = [this.#pending, this.#results]
+    assert(sequence !== undefined, 'a response needs a pending request')
+    this.#pending = undefined
+    this.#results = []
+    return { brokerEpoch: this.#brokerEpoch, sessionId: this.#sessionId, sequence, unknown: false, partitions }
   }
 }

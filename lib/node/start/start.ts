@@ -12,6 +12,7 @@ import type { BrokerConfig } from '../../config/resolve.ts'
 import { openQuorum } from '../quorum/open.ts'
 import type { Quorum } from '../quorum/types.ts'
 import { UnknownFormatError } from '../quorum/record-codec.ts'
+import type { PeerDeps } from '../rpc/deps.ts'
 import { peerListenerName } from '../server/apis/shared/configs.ts'
 import { MemoryDisk } from '../../../storage/memory-disk.ts'
 import { openStore } from '../../../storage/open.ts'
@@ -109,14 +110,15 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
   const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger }) : undefined
   shutdown.push(() => listeners?.cut())
   const view = new LocalNodeView(options, clock)
-  const peers = await bindPeers(config, {
+  const peerDeps: PeerDeps = {
     clock,
     random,
     logger,
     respondToNonPeer: (frame) => view.parts.replica && respondToKafkaClient(frame, view.parts.replica),
     transport: settings.peerListener && peerTransport(config, settings.peerListener.name, clock, logger),
     ...(faults === undefined ? {} : { faults }),
-  })
+  }
+  const peers = await bindPeers(config, peerDeps, options.limits?.peers)
   shutdown.push(() => peers.stop())
   view.add({ endpoints: listeners?.endpoints ?? [] })
   const http = await bindHttp(config, view, { clock, random, logger })

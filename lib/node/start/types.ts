@@ -3,10 +3,18 @@ import type { NodeId, Uuid } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { LocalNode } from '../../web/http/types.ts'
+import type { ReplicationLimits } from '../broker/replication/replication-limits.ts'
 import type { Quorum } from '../quorum/types.ts'
+import type { PeerLimits } from '../rpc/deps.ts'
 import type { ApiHandler, FaultControl } from '../server/handler.ts'
 import type { MemoryDisk } from '../../../storage/memory-disk.ts'
 import type { InitialVoter, Store } from '../../../storage/types.ts'
+
+/** The limits and intervals of a node that have no config. */
+export interface NodeLimits {
+  readonly replication?: ReplicationLimits
+  readonly peers?: Partial<PeerLimits>
+}
 
 /** Options of a node. None of them is process-wide, so one process may run several nodes. */
 export interface NodeOptions {
@@ -37,6 +45,8 @@ export interface NodeOptions {
   readonly wrapApi?: (api: ApiHandler) => ApiHandler
   /** Aborts a startup that is still in progress, which then throws StartError. */
   readonly stop?: AbortSignal
+  /** For tests: replaces default limits, so that a small workload reaches them. */
+  readonly limits?: NodeLimits
   readonly clock?: Clock
   /** For tests: creates a clock that makes stored data age faster than the node's `clock` does. */
   readonly agingClockOf?: (clock: Clock) => AgingClock

@@ -1,6 +1,7 @@
 /** Tracks the stores and replicas of the running nodes, as reported by the probes. */
 import { type NodeId, type Offset, partitionKey, type TopicPartition } from '../../../lib/common/ids.ts'
 import type { Partition } from '../../../lib/node/broker/partition.ts'
+import type { ReplicationService } from '../../../lib/node/broker/replication/replication-service.ts'
 import type { NodeLogStore } from '../../../storage/log/log-store.ts'
 import type { StoredLog } from '../../../storage/log/stored-log.ts'
 import type { SimulatedCluster, SimulatedNode } from '../cluster.ts'
@@ -31,6 +32,7 @@ export type CriticalMoment = 'store opened' | 'log shortened'
 interface Inside {
   readonly store: NodeLogStore
   readonly partitions: Map<string, Partition>
+  replication?: ReplicationService | undefined
 }
 
 /** The internal state of all nodes of one simulation. */
@@ -60,6 +62,22 @@ export class Internals implements Invariants {
   storeOpened(store: NodeLogStore): void {
     this.#byProcess.set(currentWorld().events.current, { store, partitions: new Map() })
     this.#reached('store opened')
+  }
+
+  replicationServed(service: ReplicationService | undefined): void {
+    const inside = this.#byProcess.get(currentWorld().events.current)
+    if (inside !== undefined) inside.replication = service
+  }
+
+  /** Returns the sessions and fetchers of each running broker. It omits a broker whose id a clone shares. */
+  replicationByNode() {
+    const cloned = [...this.#cluster.clones].map(({ id }) => id)
+    return this.#cluster.nodes.flatMap(({ id, process }) => {
+      const inside = process?.isAlive === true && !cloned.includes(id) ? this.#byProcess.get(process) : undefined
+      return inside?.replication === undefined
+        ? []
+        : [{ id, store: inside.store, activity: inside.replication.activity }]
+    })
   }
 
   peerConnected(id: NodeId): void {

@@ -9,6 +9,7 @@ import { lastOffsetDelta } from '../../../lib/common/record-batch.ts'
 import { Partition } from '../../../lib/node/broker/partition.ts'
 import { ProduceService } from '../../../lib/node/broker/produce/produce.ts'
 import { ProducerIds } from '../../../lib/node/broker/produce/producer-ids.ts'
+import type { ReplicationService } from '../../../lib/node/broker/replication/replication-service.ts'
 import { ServingShard } from '../../../lib/node/broker/shards/serving-shard.ts'
 import { writeMarkers as realWriteMarkers } from '../../../lib/node/broker/transactions/write-markers.ts'
 import type { Markers } from '../../../lib/node/broker/transactions/types.ts'
@@ -16,6 +17,7 @@ import type { StateRequest, StateResponse } from '../../../lib/node/coordinator/
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
 import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
+import { PeerRouter } from '../../../lib/node/start/listeners/peer-router.ts'
 import { DirectoryCheck } from '../../../lib/node/start/disk/directory-check.ts'
 import type { Envelope } from '../../../raft/messages.ts'
 import type { Position } from '../../../storage/journal/entry.ts'
@@ -37,6 +39,8 @@ export interface Probes {
   logStartStored(log: StoredLog, start: Offset): void
   /** Compaction replaces batches below `to`. */
   logReplaced(log: StoredLog, to: Offset): void
+  /** The node has started replication, or has stopped it if `service` is undefined. */
+  replicationServed(service: ReplicationService | undefined): void
   partitionAssigned(partition: Partition): void
   roleChanged(partition: Partition): void
   highWatermarkRaised(partition: Partition, to: Offset): void
@@ -119,6 +123,9 @@ after(ServingShard.prototype, 'handle', (_, [handled], handling) => {
 after(StoredMetadata, 'open', (_, __, opening) => onSuccess(opening, (store) => report('metadataOpened', store)))
 after(RaftSender.prototype, 'send', (_, [envelope]) => report('raftMessageSent', envelope))
 after(DirectoryCheck.prototype, 'connected', (_, [peer]) => report('peerConnected', peer.nodeId))
+after(PeerRouter.prototype, 'serveReplicas', (_, [service]) =>
+  report('replicationServed', service as ReplicationService | undefined),
+)
 after(ProducerIds.prototype, 'next', (_, __, issuing) => onSuccess(issuing, (id) => report('producerIdIssued', id)))
 
 const followed = new WeakSet<MetadataLoader>()

@@ -10,6 +10,7 @@ import { Metadata, uniqueProducerIds } from './metadata.ts'
 import { isrOrdering, markerOrdering, raftOrdering, shareStateOrdering } from './ordering.ts'
 import { listen } from './probes.ts'
 import { Recovery } from './recovery.ts'
+import { replicationProgress } from './replication-progress.ts'
 
 const sweepMs: Millis = 1000
 
@@ -32,6 +33,7 @@ export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: F
     uniqueProducerIds(fail),
     logStates(internals, fail),
     caches(internals, plan, fail),
+    replicationProgress(internals, fail),
   ]
   listen(all)
   const sweep = (): void => {

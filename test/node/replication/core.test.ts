@@ -11,7 +11,7 @@ import {
   initialProgress,
 } from '../../../lib/node/replication/follower-progress.ts'
 import { PartitionReplica } from '../../../lib/node/replication/partition-replica.ts'
-import { ReplicaFetchSession } from '../../../lib/node/replication/replica-fetch-session.ts'
+import { PlainSession } from './plain-session.ts'
 import type { Effect } from '../../../lib/node/replication/state.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
@@ -231,7 +231,7 @@ void test('the leader ignores impossible fetch offsets from a follower', (t) => 
 
 void test('a fetch session lists only changed partitions', (t) => {
   const follower = new FetchSessionHandler<string>(1)
-  const leader = new ReplicaFetchSession<string>()
+  const leader = new PlainSession<string>()
   const records = (endOffset: number): FetchResult => ({
     kind: 'records',
     endOffset,
@@ -288,7 +288,7 @@ void test('a fetch session lists only changed partitions', (t) => {
 
 void test('records are not sent twice if a request and a response cross in flight', (t) => {
   const follower = new FetchSessionHandler<string>(1)
-  const leader = new ReplicaFetchSession<string>()
+  const leader = new PlainSession<string>()
   follower.setPosition('p', position(0))
   const first = follower.nextRequest()
   follower.setPosition('p', position(0, { heldEndOffset: -1 }))
@@ -310,7 +310,7 @@ void test('records are not sent twice if a request and a response cross in fligh
 })
 
 void test('a fetch response has at most the given number of partitions, and the next response has the rest', (t) => {
-  const leader = new ReplicaFetchSession<string>()
+  const leader = new PlainSession<string>()
   const request = { brokerEpoch: 1, sessionId: 1, forgotten: [] }
   const nextKeys = () =>
     leader

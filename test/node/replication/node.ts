@@ -4,7 +4,7 @@ import type { FlushMark } from '../../../lib/node/replication/flushed-end.ts'
 import type { FetchResponse, SessionResponse, SessionRequest } from '../../../lib/node/replication/fetch-messages.ts'
 import type { IsrProposal } from '../../../lib/node/replication/isr.ts'
 import { PartitionReplica } from '../../../lib/node/replication/partition-replica.ts'
-import { ReplicaFetchSession } from '../../../lib/node/replication/replica-fetch-session.ts'
+import { PlainSession } from './plain-session.ts'
 import type { Effect, ReplicationOptions } from '../../../lib/node/replication/state.ts'
 import type { ControllerImage, Loss } from './controller.ts'
 import { ModelLog, type Entry } from './model-log.ts'
@@ -45,7 +45,7 @@ export class ModelNode {
   /** The replicas by partition. Empty while the process is down. */
   readonly replicas = new Map<number, PartitionReplica>()
   readonly fetching = new Map<number, FetchSessionHandler<number>>()
-  readonly serving = new Map<number, ReplicaFetchSession<number>>()
+  readonly serving = new Map<number, PlainSession<number>>()
   /** Requests in flight. */
   readonly inFlight: { readonly to: number; readonly request: SessionRequest<number> }[] = []
   readonly flushes: Flush[] = []
@@ -200,7 +200,7 @@ export class ModelNode {
 
   #fetched(from: number, request: SessionRequest<number>): void {
     let session = this.serving.get(from)
-    if (session === undefined) this.serving.set(from, (session = new ReplicaFetchSession()))
+    if (session === undefined) this.serving.set(from, (session = new PlainSession()))
     const { response, positions } = session.receive(request)
     if (response !== undefined) this.#deps.send(this.id, from, { kind: 'response', response, records: new Map() })
     for (const { key, position } of positions) {

@@ -10,7 +10,7 @@ t.test('all metrics that the alerts use exist, and no alert fires for a healthy 
   const httpPort = await freePort()
   const node = await startNodeProcess({ set: { 'samsa.http.listener': `http://127.0.0.1:${httpPort}` } })
   t.teardown(() => node.kill())
-  t.equal(conditions.length, 5)
+  t.equal(conditions.length, 6)
   const text = await (await fetch(`http://127.0.0.1:${httpPort}/metrics`)).text()
   for (const condition of conditions) {
     const names = condition.match(/(?:kafka|samsa)_\w+/g) ?? []

@@ -7,8 +7,10 @@ import type { LogConfig } from '../log-config.ts'
 import type { ResolveConflict } from '../recovery/truncation-guard.ts'
 import type { FlushScheduler } from './flush-scheduler.ts'
 import type { IsrChanges } from './isr-changes.ts'
+import type { ReplicationLimits } from './replication-limits.ts'
 import type { Replicator } from './replicator.ts'
 import type { ReplicaTicks } from './replica-ticks.ts'
+import type { StalledReplicas } from './stalled-replicas.ts'
 
 /**
  * The partition that owns a replica. Its methods are called while effects are performed, so any calls that they make
@@ -40,10 +42,12 @@ export interface ReplicaDeps {
   readonly epochId: EpochId
   /** True if the logs were written under metadata that a restore has discarded. */
   readonly isOtherHistory: boolean
+  readonly limits: ReplicationLimits
   readonly logs: LogStore
   readonly clock: Clock
   readonly flushes: FlushScheduler
   readonly ticks: ReplicaTicks
+  readonly stalls: StalledReplicas
   readonly replicator: Replicator
   readonly isrChanges: Pick<IsrChanges, 'request'>
   readonly resolveConflict: ResolveConflict

@@ -31,6 +31,8 @@ export interface StreamOwner {
   acceptsPushes(replica: Replica): boolean
   /** Called when a stream has ended. The next fetch must list the replica's current position. */
   ended(replica: Replica): void
+  /** Called when a replica with an active stream has stored records that it had fetched before the stream began. */
+  storedFetched(replica: Replica): void
 }
 
 const noBatches: readonly Buffer[] = []
@@ -148,6 +150,7 @@ export class IncomingStreams {
       const heldEndOffset = this.#heldEndOffset(stream)
       if (heldEndOffset === undefined) this.#end(stream)
       if (heldEndOffset === undefined || heldEndOffset === stream.acknowledged) continue
+      if (stream.acknowledged < stream.offered.fetchOffset) this.#owner.storedFetched(stream.replica)
       stream.acknowledged = heldEndOffset
       if (link !== undefined && link !== stream.link) {
         link.sendFrames([encodeAcks(acks)], noneHeld)

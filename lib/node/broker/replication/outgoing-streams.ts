@@ -3,7 +3,7 @@
  * partition's batches as soon as the leader has stored them. It handles only the steady state. Anything else ends it,
  * and the follower's next fetch determines how replication continues.
  */
-import { retain } from '../../../common/buffer-pool.ts'
+import { release, retain } from '../../../common/buffer-pool.ts'
 import { BadFrameError } from '../../../common/frame-splitter.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
@@ -11,17 +11,15 @@ import { readHeader } from '../../../common/record-batch.ts'
 import { Task } from '../../../io/pass.ts'
 import type { FetchPosition } from '../../replication/fetch-messages.ts'
 import type { StreamLink } from '../../rpc/types.ts'
+import type { ReplicationLimits } from './replication-limits.ts'
 import type { Replica } from './replicator.ts'
 import { decodeAcks, encodePushHeader, type StreamHandle } from './stream-frames.ts'
-
-/** The maximum number of bytes that may wait in the leader's memory for a follower to read them. */
-const windowBytes = 4 << 20
 
 /** The stream of one partition. */
 export interface OutgoingStream {
   readonly owner: OutgoingStreams
-  /** Called when the leader ends the stream. If it was active, the follower's last position is outdated. */
-  readonly ended: (wasActive: boolean) => void
+  /** Makes the stream's partition leave the state `streaming`, which drops the stream. */
+  readonly end: () => void
   readonly replica: Replica
   readonly handle: StreamHandle
   /** The follower's position when the stream was opened. The stream is valid only in its epochs. */
@@ -40,15 +38,14 @@ export interface OutgoingStream {
   hasPushed: boolean
 }
 
-/** The follower, and the timing of its streams. */
+/** The follower, and the limits of its streams. */
 export interface StreamOptions {
   readonly follower: NodeId
   readonly brokerEpoch: BrokerEpoch
   readonly link: StreamLink
   /** An active stream ends if nothing is acknowledged for one such period, whether it is idle or has lost a frame. */
   readonly sweepMs: Millis
-  /** A new high watermark waits at least this long for a batch to carry it. */
-  readonly offsetUpdateDelayMs: Millis
+  readonly limits: ReplicationLimits
 }
 
 /** The open streams of each leader replica, to all followers. The lists are replaced instead of changed. */
@@ -69,6 +66,8 @@ export class OutgoingStreams {
   #pieces: Buffer[] = []
   #batches: Buffer[] = []
   #queuedBytes = 0
+  /** Whether the frames will wait behind earlier ones that the follower has not read. */
+  #isBacklogged = false
   readonly #send = new Task(this.#sendFrames.bind(this))
 
   constructor(options: StreamOptions, clock: Clock, index: StreamIndex) {
@@ -80,14 +79,14 @@ export class OutgoingStreams {
 
   /** Whether another batch may be pushed. */
   get hasRoom(): boolean {
-    return this.link.unsentBytes + this.#queuedBytes < windowBytes
+    return this.link.unsentBytes + this.#queuedBytes < this.#options.limits.pushWindowBytes
   }
 
   /** Opens a stream at a position that the replica has accepted. */
-  open(replica: Replica, handle: StreamHandle, opened: FetchPosition, ended: OutgoingStream['ended']): OutgoingStream {
+  open(replica: Replica, handle: StreamHandle, opened: FetchPosition, end: () => void): OutgoingStream {
     const stream: OutgoingStream = {
       owner: this,
-      ended,
+      end,
       replica,
       handle,
       opened,
@@ -106,7 +105,10 @@ export class OutgoingStreams {
 
   /** Pushes stored batches that follow `fetchOffset` in the leader's log, or ends the stream if it cannot. */
   push(stream: OutgoingStream, fetchOffset: Offset, batches: readonly Buffer[]): void {
-    if (fetchOffset !== stream.endOffset || !this.hasRoom) return this.end(stream)
+    const { unsentBytes } = this.link
+    const isFull = unsentBytes + this.#queuedBytes >= this.#options.limits.pushWindowBytes
+    if (isFull || fetchOffset !== stream.endOffset) return stream.end()
+    this.#isBacklogged = unsentBytes > 0
     for (const batch of batches) this.#queue(stream, batch)
   }
 
@@ -114,7 +116,7 @@ export class OutgoingStreams {
   wake(stream: OutgoingStream): void {
     const { highWatermark, log } = stream.replica.state
     // Records were stored without being pushed, such as the writes of an earlier leader epoch.
-    if (log.storedEndOffset !== stream.endOffset) return this.end(stream)
+    if (log.storedEndOffset !== stream.endOffset) return stream.end()
     if (stream.isListed || (highWatermark === stream.highWatermark && log.logStartOffset === stream.logStartOffset))
       return
     stream.isListed = true
@@ -137,17 +139,11 @@ export class OutgoingStreams {
     }
   }
 
-  end(stream: OutgoingStream): void {
-    const wasActive = stream.state === 'active'
-    this.drop(stream)
-    stream.ended(wasActive)
-  }
-
   endAll(): void {
-    for (const stream of this.#open) this.end(stream)
+    for (const stream of this.#open) stream.end()
   }
 
-  /** Ends a stream that the follower has already given up. */
+  /** Frees a stream whose partition has left the state `streaming`. */
   drop(stream: OutgoingStream): void {
     if (stream.state === 'active') this.#active.delete(stream.handle)
     stream.state = 'ended'
@@ -157,10 +153,10 @@ export class OutgoingStreams {
     else this.#index.delete(stream.replica)
   }
 
+  /** Stops the timers. The streams must have been dropped. */
   close(): void {
     this.#sweep?.cancel()
     this.#offsetUpdateTimer?.cancel()
-    for (const stream of this.#open) this.drop(stream)
   }
 
   #queue(stream: OutgoingStream, batch: Buffer | undefined): void {
@@ -187,7 +183,10 @@ export class OutgoingStreams {
     this.#pieces = []
     this.#batches = []
     this.#queuedBytes = 0
-    this.link.sendFrames(pieces, batches)
+    const copy = this.#isBacklogged ? compactCopy(pieces) : undefined
+    if (copy === undefined) return this.link.sendFrames(pieces, batches)
+    for (const batch of batches) release(batch)
+    this.link.sendFrames([copy], [])
   }
 
   #activate(stream: OutgoingStream): void {
@@ -200,14 +199,14 @@ export class OutgoingStreams {
     return this.#clock.after(this.#options.sweepMs, () => {
       for (const stream of this.#active.values()) {
         if (stream.isAlive) stream.isAlive = false
-        else this.end(stream)
+        else stream.end()
       }
       this.#sweep = this.#active.size > 0 ? this.#scheduleSweep() : undefined
     })
   }
 
   #scheduleOffsetUpdates(): Timer {
-    return this.#clock.after(this.#options.offsetUpdateDelayMs, () => {
+    return this.#clock.after(this.#options.limits.offsetUpdateDelayMs, () => {
       this.#offsetUpdates = this.#offsetUpdates.filter((stream) => this.#updateOffsets(stream))
       this.#offsetUpdateTimer = this.#offsetUpdates.length > 0 ? this.#scheduleOffsetUpdates() : undefined
     })
@@ -223,4 +222,19 @@ export class OutgoingStreams {
     stream.hasPushed = false
     return stream.isListed
   }
+}
+
+/**
+ * Copies pieces that use less than half of their allocations. The window counts only lengths, but a small batch keeps
+ * its whole Produce request in memory for as long as it waits.
+ */
+function compactCopy(pieces: readonly Buffer[]): Buffer | undefined {
+  const bytes = pieces.reduce((sum, { length }) => sum + length, 0)
+  let allocatedBytes = 0
+  for (const { byteLength } of new Set(pieces.map(({ buffer }) => buffer))) allocatedBytes += byteLength
+  if (allocatedBytes <= 2 * bytes) return undefined
+  const copy = Buffer.allocUnsafeSlow(bytes)
+  let position = 0
+  for (const piece of pieces) position += piece.copy(copy, position)
+  return copy
 }

@@ -4,6 +4,7 @@
  */
 import type { BrokerEpoch, NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
 import type { FetchResponse, FetchPosition, FetchResult } from '../../replication/fetch-messages.ts'
+import type { SendStateKind } from '../../replication/session-partitions.ts'
 import type { LogSlice, ReadLimits } from '../../../../storage/types.ts'
 
 /** The leader to fetch from, and the position to fetch at. */
@@ -57,6 +58,8 @@ export interface Replicator {
   push(replica: Replica, fetchOffset: Offset, batches: readonly Buffer[]): void
   /** Signals that a leader's epochs, replicas or brokers may have changed, which ends its streams. */
   endStreams(replica: Replica): void
+  /** Returns the state of a partition in a follower's session, or undefined if the follower does not fetch it. */
+  sendStateOf(topicPartition: TopicPartition, follower: NodeId): SendStateKind | undefined
   /** Signals that the replica was closed. */
   remove(replica: Replica): void
 }

@@ -3,7 +3,7 @@ import type { Millis, Uuid } from '../../../common/ids.ts'
 import { type BrokerConfig, listenersOf } from '../../../config/resolve.ts'
 import type { Introduction } from '../../rpc/introduction.ts'
 import { createPeers } from '../../rpc/peers.ts'
-import { defaultPeerLimits, type LocalPeer, type PeerDeps } from '../../rpc/deps.ts'
+import { defaultPeerLimits, type LocalPeer, type PeerDeps, type PeerLimits } from '../../rpc/deps.ts'
 import { PeerError, type PeerHandlers, type Peers } from '../../rpc/types.ts'
 import { bindHost, bindProblem, peerEndpoint } from './addresses.ts'
 
@@ -28,7 +28,11 @@ export interface NodePeers extends Peers {
 const stopGraceMs: Millis = 500
 
 /** Binds the peer listener, if there is one. Throws StartError if the port cannot be bound. */
-export async function bindPeers(config: BrokerConfig, deps: PeerDeps): Promise<NodePeers> {
+export async function bindPeers(
+  config: BrokerConfig,
+  deps: PeerDeps,
+  overrides: Partial<PeerLimits> = {},
+): Promise<NodePeers> {
   const [listener] = listenersOf(config).peer
   if (listener === undefined) return noPeers
   const connectTimeoutMs = config['socket.connection.setup.timeout.ms']
@@ -36,6 +40,7 @@ export async function bindPeers(config: BrokerConfig, deps: PeerDeps): Promise<N
     connectTimeoutMs,
     maxConnectTimeoutMs: config['socket.connection.setup.timeout.max.ms'],
     handshakeTimeoutMs: Math.max(defaultPeerLimits.handshakeTimeoutMs, connectTimeoutMs),
+    ...overrides,
   }
   const peers = createPeers(limits, deps)
   try {

@@ -80,6 +80,12 @@ export class NodeMetrics {
       ...this.#topics(quorum),
       this.#sizes(quorum, broker),
       {
+        name: 'samsa_stalled_replicas',
+        type: 'gauge',
+        help: 'Followers of the partitions that this broker leads that are behind and not advancing.',
+        samples: [{ value: broker.inspection.stalledReplicas().length }],
+      },
+      {
         name: 'samsa_buffer_bytes',
         type: 'gauge',
         help: 'Memory held by the tail cache, by writes that wait for the disk, and by client requests.',

@@ -1,9 +1,11 @@
 /** Diagnoses a partition: its state, what is wrong, why, and what to do. */
 import type { CurrentBroker, CurrentPartition, TopicHistory } from '../../../client/admin/history.ts'
+import type { ReplicaStall } from '../../../client/admin/stalled-replicas.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { problemsOf } from '../../../common/partition-problems.ts'
 import type { Style } from '../shared/output.ts'
 import { fencingReason, idList, sorted } from '../../../client/admin/history-text.ts'
+import { describeStall } from './stalls.ts'
 
 /** The health of a partition, worst first. */
 export type Health = 'offline' | 'underMinIsr' | 'underReplicated' | 'healthy'
@@ -14,13 +16,14 @@ export interface Diagnosis {
   readonly style: Style
   /** Leader and in-sync replicas, in one line. */
   readonly text: string
-  /** Causes and remedies, one per line; empty for a healthy partition. */
+  /** Causes and remedies, one per line; empty for a healthy partition without stalled replicas. */
   readonly advice: readonly string[]
 }
 
 /** The context for formatting a diagnosis. */
 export interface TextContext {
   readonly topic: string
+  readonly stalledReplicas?: readonly ReplicaStall[]
   /** The command that starts a node, if it is a node of a local cluster. */
   startCommand(id: number): string | undefined
   formatTime(timestamp: number): string
@@ -36,6 +39,14 @@ export function healthOf({ state }: CurrentPartition, minInsyncReplicas: number)
   return (['offline', 'underMinIsr', 'underReplicated'] as const).find((problem) => problems[problem]) ?? 'healthy'
 }
 
+/** Returns the stalled replicas of a partition. They may still be in its ISR. */
+export function stallsOf(
+  { partition }: CurrentPartition,
+  { stalledReplicas = [] }: TextContext,
+): readonly ReplicaStall[] {
+  return stalledReplicas.filter((stall) => stall.partition === partition)
+}
+
 /** Diagnoses a partition. */
 export function diagnose(
   partition: CurrentPartition,
@@ -45,11 +56,15 @@ export function diagnose(
   const health = healthOf(partition, minInsyncReplicas)
   const { isr, replicas, addingReplicas } = partition.state
   const outOfSync = (replicas ?? []).filter((id) => isr?.includes(id) !== true)
-  const causes = outOfSync.map((id) => describeReplica(id, brokers, partition, context))
+  const stalls = stallsOf(partition, context)
+  const causes = [
+    ...outOfSync.flatMap((id) => describeReplica(id, brokers, partition, context) ?? []),
+    ...stalls.flatMap(describeStall),
+  ]
   const text = stateText(partition, context)
   switch (health) {
     case 'healthy':
-      return { health, style: 'green', text, advice: [] }
+      return { health, style: stalls.length > 0 ? 'yellow' : 'green', text, advice: causes }
     case 'underReplicated': {
       const effect = 'Reads and writes work, but the partition tolerates fewer failures than it should.'
       return { health, style: 'yellow', text, advice: [...causes, effect, ...startAdvice(outOfSync, brokers, context)] }
@@ -80,12 +95,13 @@ function stateText({ state, leaderEpoch, leaderSince }: CurrentPartition, { form
 function describeReplica(
   id: number,
   brokers: readonly CurrentBroker[],
-  { state }: CurrentPartition,
-  { formatTime }: TextContext,
-): string {
+  partition: CurrentPartition,
+  context: TextContext,
+): string | undefined {
   const broker = brokers.find(({ brokerId }) => brokerId === id)
-  const complete = state.elr?.includes(id) === true ? ' It holds all acknowledged records.' : ''
-  const since = broker === undefined || broker.since.timestamp < 0 ? '' : ` since ${formatTime(broker.since.timestamp)}`
+  const complete = partition.state.elr?.includes(id) === true ? ' It holds all acknowledged records.' : ''
+  const since =
+    broker === undefined || broker.since.timestamp < 0 ? '' : ` since ${context.formatTime(broker.since.timestamp)}`
   const is = since === '' ? 'is' : 'has been'
   if (broker === undefined || broker.state === 'unregistered')
     return `Node ${id} ${is} unregistered${since}.${complete}`
@@ -94,6 +110,8 @@ function describeReplica(
   if (broker.isDiskFull)
     return `Node ${id} is alive, but its disk is full or stalled. It resumes when the disk accepts writes.${complete}`
   if (broker.isShuttingDown) return `Node ${id} is shutting down.${complete}`
+  // A stalled replica is not catching up, and has its own description.
+  if (stallsOf(partition, context).some(({ replica }) => replica === id)) return undefined
   return `Node ${id} ${is} alive${since}, but is out of sync: it is catching up, or cannot keep up. Its log may show why.${complete}`
 }
 

@@ -10,6 +10,7 @@ import {
 import { describeEvents } from '../../../client/admin/history-text.ts'
 import { listQuarantine } from '../../../client/admin/quarantine.ts'
 import { describeQuorum } from '../../../client/admin/quorum.ts'
+import { listStalledReplicas } from '../../../client/admin/stalled-replicas.ts'
 import { bootstrapOf, withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, usageFailure } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
@@ -18,7 +19,7 @@ import { print, printJson, say, type Style, styled } from '../shared/output.ts'
 import { clockTime, localDay, plural, ranges } from '../../../common/quantities.ts'
 import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import type { TopicOrPartition } from '../shared/parsers.ts'
-import { diagnose, type Health, healthOf, type TextContext } from './diagnosis.ts'
+import { diagnose, type Health, healthOf, stallsOf, type TextContext } from './diagnosis.ts'
 import { describeLongTransaction, longTransactions } from './open-transactions.ts'
 
 /** The maximum number of unhealthy partitions that are described individually. */
@@ -53,7 +54,6 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
         throw historyFailure(topic, error)
       },
     )
-    const context = { topic, startCommand, formatTime: clockTime }
     // Without a majority of the voters, the response may be stale.
     const isCurrent = await describeQuorum(cluster, 0).then(
       () => true,
@@ -63,7 +63,13 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
     const quarantine = (await listQuarantine(cluster).catch(() => [])).filter(
       (log) => log.topic === topic && log.partition === (partition ?? log.partition),
     )
-    if (flags.json === true) printJson({ ...toJson(topic, history, context), isCurrent, transactions, quarantine })
+    const leaders = history.partitions.map((current) => current.state.leader ?? -1).filter((leader) => leader >= 0)
+    const stalledReplicas = (await listStalledReplicas(cluster, topic, leaders)).filter(
+      (stall) => stall.partition === (partition ?? stall.partition),
+    )
+    const context = { topic, stalledReplicas, startCommand, formatTime: clockTime }
+    if (flags.json === true)
+      printJson({ ...toJson(topic, history, context), isCurrent, transactions, quarantine, stalledReplicas })
     else {
       show(topic, history, since, context, isCurrent)
       for (const line of transactions.flatMap(describeLongTransaction)) print(line)
@@ -153,15 +159,17 @@ function diagnosisText(history: TopicHistory, context: TextContext, isCurrent: b
   const lines = (some: readonly CurrentPartition[], prefix: string | undefined) =>
     diagnosisLines(some, history, context, prefix, isCurrent)
   if (partitions.length === 1 && only !== undefined) return lines([only], `${now}: `).join('\n')
-  const rank = (partition: CurrentPartition): number => healths.indexOf(healthOf(partition, minInsyncReplicas))
-  const unhealthy = partitions
-    .filter((current) => healthOf(current, minInsyncReplicas) !== 'healthy')
-    .sort((a, b) => rank(a) - rank(b))
+  const conditionOf = (current: CurrentPartition): Condition => {
+    const health = healthOf(current, minInsyncReplicas)
+    return health === 'healthy' && stallsOf(current, context).length > 0 ? 'stalled' : health
+  }
+  const rank = (current: CurrentPartition): number => conditions.indexOf(conditionOf(current))
+  const unhealthy = partitions.filter((current) => conditionOf(current) !== 'healthy').sort((a, b) => rank(a) - rank(b))
   if (unhealthy.length === 0)
     return `${now}: ${styled('all partitions have a leader, and all replicas are in sync', 'green')}.`
-  const counts = healths.flatMap((health) => {
-    const count = partitions.filter((current) => healthOf(current, minInsyncReplicas) === health).length
-    return count === 0 ? [] : [`${count} ${healthTexts[health]}`]
+  const counts = conditions.flatMap((condition) => {
+    const count = partitions.filter((current) => conditionOf(current) === condition).length
+    return count === 0 ? [] : [`${count} ${conditionTexts[condition]}`]
   })
   const left = unhealthy.length - maxProblems
   const more =
@@ -171,10 +179,14 @@ function diagnosisText(history: TopicHistory, context: TextContext, isCurrent: b
   return [`${now}: ${counts.join(', ')}.`, ...lines(unhealthy.slice(0, maxProblems), undefined), ...more].join('\n')
 }
 
-const healths: readonly Health[] = ['offline', 'underMinIsr', 'underReplicated', 'healthy']
-const healthTexts: Readonly<Record<Health, string>> = {
+/** A partition is `stalled` if its ISR is complete, but has a stalled member. */
+type Condition = Health | 'stalled'
+
+const conditions: readonly Condition[] = ['offline', 'underMinIsr', 'stalled', 'underReplicated', 'healthy']
+const conditionTexts: Readonly<Record<Condition, string>> = {
   offline: 'without a leader',
   underMinIsr: 'under min.insync.replicas',
+  stalled: 'with a stalled replica',
   underReplicated: 'under-replicated',
   healthy: 'healthy',
 }

@@ -6,7 +6,7 @@ import { type BrokerEpoch, type NodeId, partitionKey, type TopicPartition } from
 import type { FindReplica, Replica, Replicator } from '../../../../lib/node/broker/replication/replicator.ts'
 import type { FetchResponse, SessionResponse, SessionRequest } from '../../../../lib/node/replication/fetch-messages.ts'
 import { FetchSessionHandler } from '../../../../lib/node/replication/fetch-session-handler.ts'
-import { ReplicaFetchSession } from '../../../../lib/node/replication/replica-fetch-session.ts'
+import { PlainSession } from '../../replication/plain-session.ts'
 
 /** Connects the replicators of all nodes. */
 export interface MemoryNetwork {
@@ -28,7 +28,7 @@ export class MemoryReplicator implements Replicator {
   readonly #network: MemoryNetwork
   /** The fetch sessions with leaders and with followers. */
   readonly #leaders = new Map<NodeId, FetchSessionHandler<string>>()
-  readonly #followers = new Map<NodeId, ReplicaFetchSession<string>>()
+  readonly #followers = new Map<NodeId, PlainSession<string>>()
   readonly #inFlight = new Map<NodeId, SessionRequest<string>[]>()
   readonly #changed = new Set<Replica>()
   #stopped = false
@@ -58,6 +58,10 @@ export class MemoryReplicator implements Replicator {
   /** This replicator has no streams. */
   push(): void {}
   endStreams(): void {}
+
+  sendStateOf(topicPartition: TopicPartition, follower: NodeId) {
+    return this.#followers.get(follower)?.partitions.get(partitionKey(topicPartition))?.state.kind
+  }
 
   remove(replica: Replica): void {
     this.#changed.delete(replica)
@@ -139,7 +143,7 @@ export class MemoryReplicator implements Replicator {
 
   #receiveRequest(from: NodeId, request: SessionRequest<string>): void {
     let session = this.#followers.get(from)
-    if (session === undefined) this.#followers.set(from, (session = new ReplicaFetchSession()))
+    if (session === undefined) this.#followers.set(from, (session = new PlainSession()))
     const { response, positions } = session.receive(request)
     if (response !== undefined) this.#sendResponse(from, response)
     for (const { key, position } of positions) this.#find(key)?.updateFollower(from, request.brokerEpoch, position)

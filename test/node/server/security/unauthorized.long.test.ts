@@ -103,6 +103,7 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   describeGroupActivity: [ofGroup],
   describeThrottledClients: [cluster],
   describeQuarantine: [cluster],
+  describeStalledReplicas: [topic],
   describeTraffic: [cluster],
   schemaRegistry: [topic],
 }
@@ -150,6 +151,7 @@ const more: readonly Sample[] = [
   sample(schemas.describeGroupActivity, () => ({ groupId: 'g', clients: [] })),
   sample(schemas.describeThrottledClients, () => ({})),
   sample(schemas.describeQuarantine, () => ({})),
+  sample(schemas.describeStalledReplicas, ({ name }) => ({ topic: name })),
   sample(schemas.describeTraffic, () => ({ topic: null })),
   sample(schemas.schemaRegistry, ({ name }) => ({
     method: 'GET',

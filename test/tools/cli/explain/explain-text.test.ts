@@ -282,3 +282,28 @@ t.test("diagnoses a partition's health, and suggests a fix", (t) => {
   )
   t.end()
 })
+
+t.test('reports a stalled replica that is still in the ISR', async (t) => {
+  const state = { leader: 1, replicas: [1, 2], isr: [1, 2] }
+  const stall = {
+    partition: 0,
+    leader: 1,
+    replica: 2,
+    endOffset: 7,
+    leaderEndOffset: 9,
+    stalledMs: 12_000,
+    isInSync: true,
+    waitingFor: 'follower',
+  }
+  const { style, advice } = diagnose(
+    { partition: 0, state, leaderSince: { offset: -1 } },
+    { minInsyncReplicas: 1, brokers: [] },
+    { stalledReplicas: [stall, { ...stall, partition: 1 }] },
+  )
+  t.equal(style, 'yellow')
+  t.strictSame(advice, [
+    'Node 2 is stalled: it has been at offset 7 for 12.0 s, and the leader is at offset 9.',
+    'Consumers and writes with acks=all wait until node 2 advances or leaves the ISR.',
+    'To do: check the log and the disk of node 2, and its connection to node 1.',
+  ])
+})

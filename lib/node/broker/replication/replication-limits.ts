@@ -1,0 +1,26 @@
+/** The limits of replication that have no config. Tests lower them, so that a few records exhaust them. */
+import type { Millis } from '../../../common/ids.ts'
+
+/** The limits of one node. */
+export interface ReplicationLimits {
+  /** The maximum number of pushed bytes that may wait in the leader's memory for one follower to read them. */
+  readonly pushWindowBytes: number
+  /**
+   * A follower accepts no pushes while its store has this many bytes to write, and stops fetching from a leader while
+   * this many bytes of that leader's responses are not stored.
+   */
+  readonly maxUnstoredBytes: number
+  readonly maxResponsePartitions: number
+  readonly maxResponseBatches: number
+  /** The delay of a message that only advances the high watermark or log start. Records usually carry them sooner. */
+  readonly offsetUpdateDelayMs: Millis
+}
+
+/** The limits outside of tests. */
+export const defaultReplicationLimits: ReplicationLimits = {
+  pushWindowBytes: 4 << 20,
+  maxUnstoredBytes: 8 << 20,
+  maxResponsePartitions: 5000,
+  maxResponseBatches: 16_384,
+  offsetUpdateDelayMs: 5,
+}

@@ -1,0 +1,60 @@
+/** Tests which followers count as stalled, and how often that is logged. */
+import t from 'tap'
+import { StalledReplicas } from '../../../../lib/node/broker/replication/stalled-replicas.ts'
+import { SimulatedClock } from '../../quorum/simulated-time.ts'
+
+/** Watches two partitions that end at offset 100, and whose follower is at offset 10. */
+function watching() {
+  const clock = new SimulatedClock()
+  const levels: string[] = []
+  const logger = { warn: () => levels.push('warn'), info: () => levels.push('info') }
+  const stalls = new StalledReplicas({ clock, logger, replicator: { sendStateOf: () => 'backoff' } })
+  const broker = { fenced: false }
+  const followers = [0, 1].map((partition) => {
+    const follower = { id: 2, heldEndOffset: 10 }
+    const role = { kind: 'leader', followers: new Map([[2, follower]]), isr: { isr: [1, 2] } }
+    const state = { role, log: { storedEndOffset: 100 }, cluster: { brokers: new Map([[2, broker]]) } }
+    stalls.watch({ topicName: 'orders', topicPartition: { partition }, state })
+    return follower
+  })
+  return { clock, levels, stalls, broker, followers }
+}
+
+t.test('a follower is stalled after five seconds at one offset, but not while it advances slowly', async (t) => {
+  const { clock, stalls, followers } = watching()
+  await clock.pass(5500)
+  t.strictSame(stalls.all, [])
+  followers[0].heldEndOffset++
+  await clock.pass(1000)
+  t.strictSame(stalls.all, [
+    {
+      topic: 'orders',
+      partition: 1,
+      replica: 2,
+      endOffset: 10,
+      leaderEndOffset: 100,
+      stalledMs: 5000,
+      isInSync: true,
+      waitingFor: 'leaderDisk',
+    },
+  ])
+})
+
+t.test('a stalled node causes one warning per minute, and one line when it has recovered', async (t) => {
+  const { clock, levels, stalls, followers } = watching()
+  await clock.pass(70_000)
+  for (const follower of followers) follower.heldEndOffset = 100
+  await clock.pass(70_000)
+  t.strictSame([levels, stalls.all], [['warn', 'warn', 'info'], []])
+})
+
+t.test('the time for which a broker is fenced does not count', async (t) => {
+  const { clock, levels, broker } = watching()
+  broker.fenced = true
+  await clock.pass(20_000)
+  broker.fenced = false
+  await clock.pass(4000)
+  t.strictSame(levels, [])
+  await clock.pass(3000)
+  t.strictSame(levels, ['warn'])
+})
