@@ -10,6 +10,7 @@ import { repair } from './faults/disks.ts'
 import type { Scene } from './faults/scene.ts'
 import { inject } from './faults/schedule.ts'
 import type { JobDeps } from './jobs/job.ts'
+import { offsetUpdateDelayMs } from './plan.ts'
 import { describeFault, type LastingFault } from './planned-fault.ts'
 import { Progress, stopAndWait, waitUntilWhole } from './progress.ts'
 
@@ -58,8 +59,8 @@ async function readFromLastReplica(progress: Progress, scene: Scene, deps: JobDe
   const { cluster } = scene
   const brokers = cluster.nodes.filter(({ isBroker }) => isBroker)
   const last = deps.choice.pick(brokers)
-  // Wait for the followers, which learn the high watermark with a delay.
-  await delay(deps.clock, 3000)
+  // Wait until the followers know the high watermark. A stream that has just pushed sends it after two delays.
+  await delay(deps.clock, 2 * offsetUpdateDelayMs + 1000)
   for (const node of [...brokers.filter((broker) => broker !== last), last]) await stopAndWait(node, scene, deps)
   cluster.start(last)
   await progress.demandReads(`with node ${last.id} as the last replica`)

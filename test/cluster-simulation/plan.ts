@@ -14,6 +14,9 @@ export type JobName = (typeof jobNames)[number] | 'exactly once' | 'share group'
 /** Duration of the fault phase of a history. */
 export const durationMs: Millis = 60_000
 
+/** The delay of a message that only tells a follower the leader's offsets. */
+export const offsetUpdateDelayMs: Millis = 2000
+
 /** The topic of the chaos run. */
 export const mainTopic = 'orders'
 
@@ -151,7 +154,7 @@ function drawNodeLimits(choice: Seeded): NodeLimits {
       maxUnstoredBytes: choice.pick([256, 8 << 10]),
       maxResponsePartitions: choice.pick([2, 100]),
       maxResponseBatches: choice.pick([1, 100]),
-      offsetUpdateDelayMs: 2000,
+      offsetUpdateDelayMs,
     },
     peers: { pingAfterMs: 4000, closeAfterMs: 9000, minBackoffMs: 250 },
   }
