@@ -109,3 +109,8 @@ export function release(bytes: Uint8Array): void {
 export function isPooled(bytes: Uint8Array): boolean {
   return blocks.has(bytes.buffer)
 }
+
+/** Returns the memory that `bytes` holds: the whole buffer if it is pooled, and otherwise its own length. */
+export function heldBytesOf(bytes: Uint8Array): number {
+  return blocks.get(bytes.buffer)?.memory.length ?? bytes.length
+}

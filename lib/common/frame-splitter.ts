@@ -2,7 +2,7 @@
  * Splits a byte stream into frames, each prefixed with an int32 length. Both client and inter-node connections use this
  * framing. After a BadFrameError, the rest of the stream cannot be read.
  */
-import { takeBuffer, viewOf } from './buffer-pool.ts'
+import { heldBytesOf, release, takeBuffer, viewOf } from './buffer-pool.ts'
 
 /** A frame whose length or content is invalid. */
 export class BadFrameError extends Error {
@@ -43,6 +43,9 @@ function newReadBuffers(bytes: number): ReadBuffers {
 
 /** Reassembles the frames of one connection. */
 export class FrameSplitter {
+  /** The memory that the incomplete frame holds. */
+  heldBytes = 0
+  readonly #mayPreallocate: (bytes: number) => boolean
   #maxBytes: number
   #ownBuffers: ReadBuffers | undefined
   /** The last read buffer, and the rest of the incomplete frame, as `nextBuffer` has returned them. */
@@ -61,8 +64,11 @@ export class FrameSplitter {
    * `maxBytes` is the largest accepted frame, excluding its length prefix. A frame that fits in one chunk is returned
    * as a view, unless the chunk is from `nextBuffer`. Other frames get a separate buffer, which may be pooled. The
    * receiver of a frame may `release` it.
+   *
+   * If `mayPreallocate` rejects the size of a buffer, an incomplete frame gets only twice the size that has arrived.
    */
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, mayPreallocate: (bytes: number) => boolean = () => true) {
+    this.#mayPreallocate = mayPreallocate
     this.#maxBytes = maxBytes
   }
 
@@ -88,6 +94,14 @@ export class FrameSplitter {
   /** Number of bytes received so far for the incomplete frame. */
   get pendingBytes(): number {
     return this.#lengthBytes + this.#filled
+  }
+
+  /** Releases the incomplete frame. The socket must be closed, because it may be reading into that frame. */
+  close(): void {
+    if (this.#partial !== undefined) release(this.#partial)
+    this.#partial = undefined
+    this.heldBytes = 0
+    this.#inPlace = undefined
   }
 
   /** Size of the incomplete frame, or 0 before its length is known. */
@@ -133,6 +147,7 @@ export class FrameSplitter {
       }
       position = end
       this.#partial = undefined
+      this.heldBytes = 0
       this.#filled = 0
       this.#size = 0
       this.#wasLarge = size > readBufferBytes
@@ -148,11 +163,13 @@ export class FrameSplitter {
 
   /** Replaces the buffer of the incomplete frame by one of at least `needed` bytes. */
   #grow(needed: number): Buffer {
-    const grown = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
+    const preferred = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
+    const grown = this.#mayPreallocate(Math.min(this.#size, preferred)) ? preferred : 2 * needed
     // Only receivers that read in place release their frames.
     const isForPool = grown >= this.#size && this.#readBuffer !== undefined
     const larger = isForPool ? takeBuffer(this.#size) : Buffer.allocUnsafe(Math.min(this.#size, grown))
     this.#partial?.copy(larger, 0, 0, this.#filled)
+    this.heldBytes = heldBytesOf(larger)
     return (this.#partial = larger)
   }
 }

@@ -7,6 +7,9 @@
  * stack. Like the microtask queue, the task queue is empty between callbacks, so the nodes of one process can share it.
  */
 
+/** The time in milliseconds that one connection may use before the other connections get their turn. */
+export const timeSliceMs = 2
+
 const tasks: Task[] = []
 let isInPass = false
 let hasMicrotask = false

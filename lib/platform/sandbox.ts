@@ -3,9 +3,7 @@
  * would not be enough: some failed allocations abort the whole process, and NODE_OPTIONS overrides a thread's limits.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { findInstalledFile } from './installation.ts'
 
 /** The time limit of one job. */
 export const jobTimeLimitMs = 5000
@@ -167,11 +165,8 @@ function exitError(code: number | null, signal: NodeJS.Signals | null): SandboxE
     : new SandboxError('unavailable', `its process ended with ${signal ?? `exit code ${code}`}`)
 }
 
-/** Returns the executable of the installation that contains this module, which an application may have imported. */
 function findExecutable(): string {
-  for (let folder = dirname(fileURLToPath(import.meta.url)); folder !== dirname(folder); folder = dirname(folder)) {
-    const path = join(folder, 'bin', 'samsa.cjs')
-    if (existsSync(path)) return path
-  }
+  const path = findInstalledFile('bin/samsa.cjs')
+  if (path !== undefined) return path
   throw new SandboxError('unavailable', 'the file bin/samsa.cjs is missing from the installation')
 }

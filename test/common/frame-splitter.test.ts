@@ -115,3 +115,24 @@ t.test('the frame size limit can change between two frames in the same chunk', a
   })
   t.strictSame(sizes, [3, 50])
 })
+
+t.test('without preallocation, an incomplete frame holds memory in proportion to the received bytes', async (t) => {
+  const body = Buffer.alloc(1_100_000, 'some text')
+  const stream = frameOf(body)
+  const splitter = new FrameSplitter(2 << 20, () => false)
+  const frames: Buffer[] = []
+  let ratio = 0
+  for (let position = 0; position < stream.length;) {
+    const buffer = splitter.nextBuffer(true)
+    const count = stream.copy(buffer, 0, position, position + 3000)
+    splitter.split(buffer, (frame) => frames.push(frame), count)
+    position += count
+    ratio = Math.max(ratio, splitter.heldBytes / position)
+  }
+  t.ok(ratio > 1 && ratio <= 2.5, `${ratio} times the received bytes`)
+  t.strictSame(
+    frames.map((frame) => frame.equals(body)),
+    [true],
+  )
+  t.equal(splitter.heldBytes, 0)
+})

@@ -311,7 +311,7 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   ],
   'node:child_process': ['lib/platform', 'lib/tools/cli', 'lib/tools/local-cluster', 'lib/tools/testing'],
   'node:dgram': ['lib/tools/local-cluster'],
-  'node:worker_threads': ['lib/tools/local-cluster'],
+  'node:worker_threads': ['lib/platform', 'lib/tools/local-cluster'],
   'node:http': ['lib/web/http'],
 }
 
@@ -343,6 +343,7 @@ export const registries: readonly string[] = [
 /** Entry points, which no other file needs to import. */
 export const entries: readonly RegExp[] = [
   /^bin\/runtime\/(program|cached-start|real-timer-promises)\.ts$/,
+  /^lib\/node\/start\/process\/codec-thread\.ts$/,
   /\.test\.ts$/,
   /\.bench\.ts$/,
   /^test\/.*\.fixture\.ts$/,

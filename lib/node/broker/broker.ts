@@ -10,6 +10,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload } from '../rpc/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
 import { type CleanupOptions, startCleanup } from './cleanup/cleanup.ts'
+import { CodecQueue, type CodecThread } from './codecs/codec-queue.ts'
 import { fetch, type FetchDeps } from './fetch/fetch.ts'
 import { FetchWaits } from './fetch/fetch-wait.ts'
 import type { FindPartition } from './shards/coordinator-service.ts'
@@ -103,6 +104,8 @@ export interface BrokerDeps {
   /** Sends requests about transactions to other brokers; undefined for a single broker. */
   readonly askNode?: AskNode | undefined
   readonly share: ShareNodeDeps
+  /** The thread for large codec jobs. By default, they run on the event loop. */
+  readonly codecThread?: CodecThread | undefined
   /** Creates the service that replicates with other brokers. It is undefined for a single broker. */
   readonly createReplicator?: ((findReplica: FindReplica) => Replicator) | undefined
   /** Polls the followers on other brokers; undefined for a single broker. */
@@ -167,10 +170,11 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   const { verifiesTransactions: verifies = () => true } = options
   const joins = new TransactionJoins({ replicas, clock, participation, verifies })
   const groups = groupCoordinator(options, deps, replicas, joins, contact)
-  const requests = clientRequests(options, deps, replicas, joins)
+  const codecs = new CodecQueue(deps)
+  const requests = clientRequests(options, deps, replicas, joins, codecs)
   const write: WriteMarkers = (markers) => writeMarkers({ replicas, logs, groups }, markers)
   const transactions = transactionCoordinator(options, deps, replicas, requests.nextProducerId, write)
-  const shareDeps = { ...options, ...deps, ...deps.share, replicas, groups, produce: requests.produce }
+  const shareDeps = { ...options, ...deps, ...deps.share, replicas, codecs, groups, produce: requests.produce }
   const share = new ShareService(options.share, shareDeps, quorum.image)
   const coordinators = [groups, transactions, share]
   const stopCoordinating = (): void => coordinators.forEach((coordinator) => coordinator.close())
@@ -293,18 +297,26 @@ function clientRequests(
   deps: BrokerDeps,
   replicas: LocalReplicas,
   joins: TransactionJoins,
+  codecs: CodecQueue,
 ): ClientRequests {
   const { nodeId, fetchMaxBytes, maxSectionBytes = defaultMaxSectionBytes } = options
   const { quorum, logs, clock } = deps
   const producerIds = new ProducerIds(quorum, nodeId)
-  const produces = new ProduceService({ nodeId, replicas, logs, clock, maxSectionBytes, joins })
+  const produces = new ProduceService({ nodeId, replicas, logs, clock, maxSectionBytes, joins, codecs })
   const fetchDeps: FetchDeps = { replicas, clock, waits: new FetchWaits(clock), maxBytes: fetchMaxBytes }
   return {
     nodeId,
     produce: produces.produce.bind(produces),
     fetch: (request, abandoned) => fetch(fetchDeps, request, abandoned),
-    listOffset: (topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower) =>
-      listOffset(replicas, topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower),
+    listOffset: (topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower, connection) =>
+      listOffset(
+        { replicas, codecs, connection },
+        topicPartition,
+        timestamp,
+        currentLeaderEpoch,
+        isolation,
+        fromFollower,
+      ),
     activeProducers: (topicPartition) => activeProducers(replicas, topicPartition),
     endOffsetForEpoch: (topicPartition, leaderEpoch, currentLeaderEpoch) =>
       endOffsetForEpoch(replicas, topicPartition, leaderEpoch, currentLeaderEpoch),

@@ -37,6 +37,8 @@ export interface ProduceRequest {
   readonly joinMode?: JoinMode
   /** Whether the client supports TRANSACTION_ABORTABLE (Produce 11+). */
   readonly knowsAbortable?: boolean
+  /** Identifies the connection, whose batches are appended in order. The node's own requests have none. */
+  readonly connection?: object
   readonly partitions: readonly ProducePartition[]
 }
 
@@ -152,6 +154,7 @@ export interface Broker {
     currentLeaderEpoch: LeaderEpoch,
     isolation: FetchRequest['isolation'],
     fromFollower?: boolean,
+    connection?: object,
   ): Promise<OffsetResult>
   endOffsetForEpoch(
     topicPartition: TopicPartition,

@@ -33,7 +33,10 @@ export interface RequestContext {
   readonly apiVersion: number
   /** Address of the peer, for logs. */
   readonly remote: string
-  /** Aborted when the connection closes or the listener stops: the response is no longer needed. */
+  /**
+   * Aborted when the connection closes or the listener stops: the response is no longer needed. All requests of a
+   * connection have the same signal, which therefore identifies the connection.
+   */
   readonly signal: AbortSignal
   /** Passes references to pooled buffers to the connection, which releases them once it has sent the response. */
   readonly releaseWhenSent?: ((buffers: readonly Buffer[]) => void) | undefined

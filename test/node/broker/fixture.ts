@@ -9,6 +9,7 @@ import type {
 import type { GroupCoordinatorOptions } from '../../../lib/node/broker/groups/group-coordinator-service.ts'
 import { FlushScheduler } from '../../../lib/node/broker/replication/flush-scheduler.ts'
 import { HighWatermarkCheckpoint } from '../../../lib/node/broker/replication/high-watermark-checkpoint.ts'
+import type { CodecThread } from '../../../lib/node/broker/codecs/codec-queue.ts'
 import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
 import type { PartitionDeps } from '../../../lib/node/broker/partition.ts'
 import { ReplicaTicks } from '../../../lib/node/broker/replication/replica-ticks.ts'
@@ -329,6 +330,7 @@ export type FetchOptions = Partial<Omit<FetchRequest, 'partitions'>> & {
 export interface FixtureOptions {
   readonly flushBeforeAck?: boolean
   readonly maxSectionBytes?: number
+  readonly codecThread?: CodecThread
   readonly rackAware?: boolean
   /** The transaction coordinators. Without them, transactional batches are rejected. */
   readonly participation?: Participation
@@ -404,6 +406,7 @@ export async function brokerOver<Logs extends LogStore>(
       logger: silent,
       onFailure: options.onFailure ?? raise,
       participation: options.participation,
+      codecThread: options.codecThread,
       askNode: options.askNode,
     },
   )

@@ -1,14 +1,15 @@
 /** ListOffsets, OffsetForLeaderEpoch and DeleteRecords, each for one partition. */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset, Timestamp, TopicPartition } from '../../../common/ids.ts'
-import { maxTimestamp, nextOffset, partitionLeaderEpoch } from '../../../common/record-batch.ts'
+import { codecOf, maxTimestamp, nextOffset, partitionLeaderEpoch } from '../../../common/record-batch.ts'
 import { isInternalTopic } from '../../../config/internal-topics.ts'
-import { recordsSection } from '../../../protocol/records/batch-reader.ts'
-import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import { type PartitionLog, StorageError } from '../../../../storage/types.ts'
+import type { CodecQueue } from '../codecs/codec-queue.ts'
+import { smallJobBytes, smallSection } from '../codecs/small-jobs.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { Partition } from '../partition.ts'
 import type { EpochEndResult, FetchRequest, OffsetResult } from '../types.ts'
+import { firstRecord } from './first-record.ts'
 
 /** ListOffsets' special timestamps (KIP-734, KIP-405, KIP-1005, KIP-1023). */
 export const specialTimestamps = {
@@ -23,15 +24,24 @@ export const specialTimestamps = {
 /** The size of each read during a batch-by-batch search. */
 const searchBytes = 1024 * 1024
 
+/** Dependencies of an offset lookup. */
+export interface LookupDeps {
+  readonly replicas: LocalReplicas
+  readonly codecs: CodecQueue
+  /** Identifies the connection that is charged for codec jobs. The node's own lookups have none. */
+  readonly connection?: object | undefined
+}
+
 /** Handles ListOffsets for one partition. */
 export async function listOffset(
-  replicas: LocalReplicas,
+  deps: LookupDeps,
   topicPartition: TopicPartition,
   timestamp: Timestamp,
   currentLeaderEpoch: LeaderEpoch,
   isolation: FetchRequest['isolation'],
   fromFollower = false,
 ): Promise<OffsetResult> {
+  const { replicas } = deps
   await replicas.opened(topicPartition)
   const partition = replicas.find(topicPartition, fromFollower ? 'anyReplica' : 'leader', currentLeaderEpoch)
   if (typeof partition === 'string') return notFound(partition)
@@ -45,8 +55,8 @@ export async function listOffset(
   try {
     const result =
       timestamp < 0
-        ? await bySpecialTimestamp(partition, timestamp, endOffset)
-        : await byTimestamp(partition.log, timestamp, endOffset)
+        ? await bySpecialTimestamp(deps, partition, timestamp, endOffset)
+        : await byTimestamp(deps, partition.log, timestamp, endOffset)
     const dependsOnEnd =
       timestamp === specialTimestamps.latest ||
       timestamp === specialTimestamps.maxTimestamp ||
@@ -62,6 +72,7 @@ export async function listOffset(
 }
 
 async function bySpecialTimestamp(
+  deps: LookupDeps,
   partition: Partition,
   timestamp: Timestamp,
   endOffset: Offset,
@@ -82,7 +93,7 @@ async function bySpecialTimestamp(
       const batch = await log.batchOfMaxTimestamp(endOffset)
       return batch === undefined
         ? notFound('NONE')
-        : (firstRecord(batch, maxTimestamp(batch), log.logStartOffset) ?? notFound('NONE'))
+        : ((await searchBatch(deps, batch, maxTimestamp(batch), log.logStartOffset)) ?? notFound('NONE'))
     }
     // There is no tiered storage.
     case specialTimestamps.latestTiered:
@@ -93,16 +104,22 @@ async function bySpecialTimestamp(
   }
 }
 
-async function byTimestamp(log: PartitionLog, timestamp: Timestamp, endOffset: Offset): Promise<OffsetResult> {
+async function byTimestamp(
+  deps: LookupDeps,
+  log: PartitionLog,
+  timestamp: Timestamp,
+  endOffset: Offset,
+): Promise<OffsetResult> {
   const batch = await log.batchForTimestamp(timestamp, endOffset)
   if (batch === undefined) return notFound('NONE')
-  const result = firstRecord(batch, timestamp, log.logStartOffset)
+  const result = await searchBatch(deps, batch, timestamp, log.logStartOffset)
   if (result !== undefined) return result
   // The matching records of that batch are below the log start: search the batches after it.
   for (let offset = nextOffset(batch); offset < endOffset;) {
     const slice = await log.read(offset, { maxBytes: searchBytes, endOffset, atLeastOne: true })
     for (const next of slice.batches) {
-      const later = maxTimestamp(next) >= timestamp ? firstRecord(next, timestamp, log.logStartOffset) : undefined
+      const later =
+        maxTimestamp(next) >= timestamp ? await searchBatch(deps, next, timestamp, log.logStartOffset) : undefined
       if (later !== undefined) return later
     }
     if (slice.nextOffset <= offset) break
@@ -111,20 +128,20 @@ async function byTimestamp(log: PartitionLog, timestamp: Timestamp, endOffset: O
   return notFound('NONE')
 }
 
-/** Returns the first record at or above `startOffset` whose timestamp is at least `timestamp`. */
-function firstRecord(batch: Buffer, timestamp: Timestamp, startOffset: Offset): OffsetResult | undefined {
-  const cursor = new RecordCursor(batch, recordsSection(batch))
-  while (cursor.next()) {
-    if (cursor.offset >= startOffset && cursor.timestamp >= timestamp) {
-      return {
-        error: 'NONE',
-        offset: cursor.offset,
-        timestamp: cursor.timestamp,
-        leaderEpoch: partitionLeaderEpoch(batch),
-      }
-    }
-  }
-  return undefined
+/** Returns the first record at or above `offset` whose timestamp is at least `timestamp`. */
+async function searchBatch(
+  { codecs, connection }: LookupDeps,
+  batch: Buffer,
+  timestamp: Timestamp,
+  offset: Offset,
+): Promise<OffsetResult | undefined> {
+  const min = { offset, timestamp }
+  const section = smallSection(batch, codecOf(batch) === 0 ? Infinity : smallJobBytes.decompress)
+  const record =
+    section === undefined
+      ? await codecs.run(connection ?? codecs, 'firstRecord', batch, min)
+      : firstRecord(batch, section, min)
+  return record === undefined ? undefined : { error: 'NONE', ...record, leaderEpoch: partitionLeaderEpoch(batch) }
 }
 
 function notFound(error: ErrorName): OffsetResult {

@@ -15,6 +15,7 @@ import { CodecError } from '../../../protocol/records/codec-error.ts'
 import { type CodecName, codecName, codecNumber, compress } from '../../../protocol/records/codecs.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import { checkStructure, type RecordsStructure } from '../../../protocol/records/structure.ts'
+import { smallJobBytes, smallSection } from '../codecs/small-jobs.ts'
 import type { LogConfig } from '../log-config.ts'
 import { validateRecords } from './record-validation.ts'
 import { type BatchRejection, rejectBatch, rejectAtLog } from './batch-rejection.ts'
@@ -22,7 +23,7 @@ import { type BatchRejection, rejectBatch, rejectAtLog } from './batch-rejection
 /** A batch that may be appended. */
 export interface ValidBatch {
   readonly refused?: undefined
-  /** The producer's buffer, or a new buffer if the batch was recompressed with the topic's codec. */
+  /** The producer's buffer, or a new buffer if the batch was recompressed or validated in the codec thread. */
   readonly batch: Buffer
   /** The append time, or -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: Timestamp
@@ -33,29 +34,74 @@ const lastCodec = 4
 const flags = recordBatch.batchFlags
 type BatchHeader = recordBatch.BatchHeader
 
-/**
- * Validates a batch from `singleBatch`. The decompressed records may take `maxSectionBytes`, or `max.message.bytes` if
- * that is larger. A larger batch is rejected with MESSAGE_TOO_LARGE, whereas Kafka limits only single records.
- * `partitionName` is used in messages.
- */
-export function validateBatch(
-  batch: Buffer,
-  config: LogConfig,
-  now: Timestamp,
-  maxSectionBytes: number,
-  partitionName: string,
-): ValidBatch | BatchRejection {
+/** The settings that a batch is validated against. */
+export interface BatchRules {
+  readonly config: LogConfig
+  readonly now: Timestamp
+  /**
+   * The decompressed records may take this size, or `max.message.bytes` if that is larger. A larger batch is rejected
+   * with MESSAGE_TOO_LARGE, whereas Kafka limits only single records.
+   */
+  readonly maxSectionBytes: number
+  /** The name of the partition, for messages. */
+  readonly partitionName: string
+}
+
+/** Validates a batch from `singleBatch`. Returns `large` if `validateLargeBatch` must complete the validation. */
+export function validateBatch(batch: Buffer, rules: BatchRules): ValidBatch | BatchRejection | 'large' {
+  const { config } = rules
   if (batch.length < recordBatch.batchHeaderBytes)
     return recordBatch.baseOffset(batch) !== 0 ? rejectAtLog('INVALID_RECORD') : rejectBatch('CORRUPT_MESSAGE')
   const header = recordBatch.readHeader(batch)
-  const headerError = validateHeader(batch, header, config)
-  if (headerError !== undefined) return headerError
-  const maxBytes = Math.min(Math.max(maxSectionBytes, config.maxMessageBytes), largestSectionBytes)
-  const isCompressed = (header.attributes & flags.codec) !== 0
-  const section = isCompressed
-    ? decompressed(batch, maxBytes)
-    : viewOf(batch, recordBatch.batchHeaderBytes, batch.length)
-  if (!(section instanceof Uint8Array)) return section
+  const { attributes, recordCount: count } = header
+  if (header.baseOffset !== 0) return rejectAtLog('INVALID_RECORD')
+  if (batch.length > config.maxMessageBytes) return rejectBatch('MESSAGE_TOO_LARGE')
+  if (header.crc !== recordBatch.computedCrc(batch)) return rejectBatch('CORRUPT_MESSAGE')
+  if ((attributes & flags.codec) > lastCodec) return rejectAtLog('UNKNOWN_SERVER_ERROR')
+  if (count <= 0 || header.lastOffsetDelta !== count - 1) return rejectAtLog('INVALID_RECORD')
+  if ((attributes & flags.control) !== 0) return rejectAtLog('INVALID_RECORD')
+  if (header.producerId >= 0 && header.baseSequence < 0) return rejectAtLog('INVALID_RECORD')
+  const codec = attributes & flags.codec
+  const recompresses = config.codec !== undefined && config.codec !== codecName(codec)
+  if (codec === 0 && !recompresses)
+    return validateSection(batch, header, viewOf(batch, recordBatch.batchHeaderBytes, batch.length), rules)
+  const maxBytes = Math.min(sectionLimit(rules), recompresses ? smallJobBytes.compress : smallJobBytes.decompress)
+  let section
+  try {
+    section = smallSection(batch, maxBytes)
+  } catch (error) {
+    return codecRejection(error, rules)
+  }
+  return section === undefined ? 'large' : validateSection(batch, header, section, rules)
+}
+
+/** Validates the records of a batch whose header is valid. This function is meant for the codec thread. */
+export function validateLargeBatch(batch: Buffer, rules: BatchRules): ValidBatch | BatchRejection {
+  let section
+  try {
+    section = recordsSection(batch, sectionLimit(rules))
+  } catch (error) {
+    return codecRejection(error, rules)
+  }
+  return validateSection(batch, recordBatch.readHeader(batch), section, rules)
+}
+
+/** Takes over a result from the codec thread. Its append time is renewed, so that append times follow the offsets. */
+export function adoptValidation(result: ValidBatch | BatchRejection, now: Timestamp): ValidBatch | BatchRejection {
+  if (result.refused !== undefined) return result
+  const batch = viewOf(result.batch, 0, result.batch.length)
+  if (result.logAppendTimeMs === -1) return { batch, logAppendTimeMs: -1 }
+  recordBatch.setMaxTimestamp(batch, now)
+  recordBatch.rewriteCrc(batch)
+  return { batch, logAppendTimeMs: now }
+}
+
+function validateSection(
+  batch: Buffer,
+  header: BatchHeader,
+  section: Buffer,
+  { config, now, partitionName }: BatchRules,
+): ValidBatch | BatchRejection {
   const structure = checkStructure(batch, section)
   if (structure.fault !== 'none') {
     // Kafka does not catch the exception that an invalid length causes, so it responds with UNKNOWN_SERVER_ERROR.
@@ -70,27 +116,14 @@ export function validateBatch(
   return applyTopicConfig(batch, header, section, structure, config, now)
 }
 
-function validateHeader(batch: Buffer, header: BatchHeader, config: LogConfig): BatchRejection | undefined {
-  const { attributes, recordCount: count } = header
-  if (header.baseOffset !== 0) return rejectAtLog('INVALID_RECORD')
-  if (batch.length > config.maxMessageBytes) return rejectBatch('MESSAGE_TOO_LARGE')
-  if (header.crc !== recordBatch.computedCrc(batch)) return rejectBatch('CORRUPT_MESSAGE')
-  if ((attributes & flags.codec) > lastCodec) return rejectAtLog('UNKNOWN_SERVER_ERROR')
-  if (count <= 0 || header.lastOffsetDelta !== count - 1) return rejectAtLog('INVALID_RECORD')
-  if ((attributes & flags.control) !== 0) return rejectAtLog('INVALID_RECORD')
-  if (header.producerId >= 0 && header.baseSequence < 0) return rejectAtLog('INVALID_RECORD')
-  return undefined
+function sectionLimit({ maxSectionBytes, config }: BatchRules): number {
+  return Math.min(Math.max(maxSectionBytes, config.maxMessageBytes), largestSectionBytes)
 }
 
-function decompressed(batch: Buffer, maxSectionBytes: number): Buffer | BatchRejection {
-  try {
-    return recordsSection(batch, maxSectionBytes)
-  } catch (error) {
-    if (!(error instanceof CodecError)) throw error
-    if (error.kind === 'tooLarge')
-      return rejectAtLog('MESSAGE_TOO_LARGE', `the records take more than ${maxSectionBytes} bytes when decompressed`)
-    return rejectAtLog('UNKNOWN_SERVER_ERROR')
-  }
+function codecRejection(error: unknown, rules: BatchRules): BatchRejection {
+  if (!(error instanceof CodecError)) throw error
+  if (error.kind !== 'tooLarge') return rejectAtLog('UNKNOWN_SERVER_ERROR')
+  return rejectAtLog('MESSAGE_TOO_LARGE', `the records take more than ${sectionLimit(rules)} bytes when decompressed`)
 }
 
 /**

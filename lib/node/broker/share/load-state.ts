@@ -3,15 +3,13 @@ import type { Clock } from '../../../common/deps.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { uninitializedError } from '../../coordinator/share/state/requests.ts'
 import { noState, type ShareKey, type ShareState } from '../../coordinator/share/state/share-state.ts'
-import { listOffset, specialTimestamps } from '../fetch/offsets.ts'
-import type { LocalReplicas } from '../local-replicas.ts'
+import { listOffset, type LookupDeps, specialTimestamps } from '../fetch/offsets.ts'
 import type { CallRouter } from './call-router.ts'
 import type { ShareSettings } from './types.ts'
 
 /** Dependencies of a load. */
-export interface LoadDeps {
+export interface LoadDeps extends LookupDeps {
   readonly router: CallRouter
-  readonly replicas: LocalReplicas
   readonly clock: Clock
   readonly settingsOf: (groupId: string) => ShareSettings
 }
@@ -44,11 +42,12 @@ export async function loadState(
 }
 
 /** Returns the offset that `share.auto.offset.reset` selects, or -1 if the leader cannot tell yet. */
-async function initialOffset(key: ShareKey, { replicas, clock, settingsOf }: LoadDeps): Promise<Offset> {
+async function initialOffset(key: ShareKey, deps: LoadDeps): Promise<Offset> {
+  const { clock, settingsOf } = deps
   const { initialOffset: initial, isolation } = settingsOf(key.groupId)
   const timestamp = typeof initial === 'number' ? Math.max(0, clock.now() - initial) : specialTimestamps[initial]
   // The end is looked up first, so that a record that arrives between the two lookups is not skipped.
-  const end = await listOffset(replicas, key, specialTimestamps.latest, -1, isolation)
-  const { error, offset } = await listOffset(replicas, key, timestamp, -1, isolation)
+  const end = await listOffset(deps, key, specialTimestamps.latest, -1, isolation)
+  const { error, offset } = await listOffset(deps, key, timestamp, -1, isolation)
   return error === 'NONE' && offset < 0 ? end.offset : offset
 }

@@ -13,6 +13,7 @@ import type { Payload } from '../../rpc/types.ts'
 import type { LogStore } from '../../../../storage/types.ts'
 import type { LocalGroupCoordinator } from '../groups/group-coordinator.ts'
 import { maxTextBytes } from '../groups/record-codec.ts'
+import type { CodecQueue } from '../codecs/codec-queue.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import { CoordinatorService } from '../shards/coordinator-service.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
@@ -60,6 +61,7 @@ export interface ShareNodeDeps {
 export interface ShareDeps extends ShareNodeDeps {
   readonly nodeId: NodeId
   readonly replicas: LocalReplicas
+  readonly codecs: CodecQueue
   readonly groups: LocalGroupCoordinator
   readonly produce: Broker['produce']
   readonly configOf: DeadLetterTopicDeps['configOf']

@@ -1,7 +1,7 @@
 /**
  * Produce (0), versions 3–13.
  *
- * The append starts before `handle` returns, so that pipelined requests keep their order. With acks=0 there is no
+ * The append is queued before `handle` returns, so that pipelined requests keep their order. With acks=0 there is no
  * response, and an error closes the connection.
  *
  * v7: batches may use zstd (KIP-110).
@@ -60,9 +60,10 @@ export function produceApi({ broker, quorum }: Services): ApiHandler {
         transactionalId,
         joinMode: context.apiVersion >= 12 ? 'add' : 'verify',
         knowsAbortable: context.apiVersion >= 11,
+        connection: context.signal,
         partitions: plan.partitions,
       })
-      return pending.map((results) => buildResponse(request, plan, results, quorum, context))
+      return pending.map(buildResponse.bind(undefined, request, plan, quorum, context))
     },
     errorResponse(request, error) {
       return {
@@ -116,9 +117,9 @@ function isZstd(records: Buffer): boolean {
 function buildResponse(
   request: Request,
   plan: Plan,
-  results: readonly ProduceResult[],
   quorum: Services['quorum'],
   context: RequestContext,
+  results: readonly ProduceResult[],
 ): Response | 'none' | 'close' {
   if (request.acks === 0) {
     const failed =

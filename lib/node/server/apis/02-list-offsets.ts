@@ -47,7 +47,14 @@ export function listOffsetsApi({ broker, quorum }: Services): ApiHandler {
           if (timestamp < 0 && !(context.apiVersion >= (sinceVersion[-timestamp] ?? Infinity)))
             return failure(partitionIndex, 'UNSUPPORTED_VERSION')
           const topicPartition = { topicId: topic.found.topicId, partition: partitionIndex }
-          const result = await broker.listOffset(topicPartition, timestamp, currentLeaderEpoch, isolation, fromFollower)
+          const result = await broker.listOffset(
+            topicPartition,
+            timestamp,
+            currentLeaderEpoch,
+            isolation,
+            fromFollower,
+            context.signal,
+          )
           return partitionResponse(partitionIndex, result, context.apiVersion)
         })
         const rejected = Array.from(repeated, (partitionIndex) => failure(partitionIndex, 'INVALID_REQUEST'))

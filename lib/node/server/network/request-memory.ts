@@ -6,10 +6,13 @@
 
 /** A connection that reads frames. */
 export interface FrameReader {
-  /** The number of bytes received so far for an incomplete frame. */
+  /** The memory that an incomplete frame holds. */
   readonly partialBytes: number
   resumeReading(): void
 }
+
+/** The fraction of the limit up to which buffers may be allocated for bytes that have not arrived yet. */
+const preallocationShare = 0.25
 
 /** Tracks the memory that a node's requests use, in bytes. */
 export class RequestMemory {
@@ -29,15 +32,25 @@ export class RequestMemory {
     return this.#held
   }
 
-  /** Counts received bytes. */
+  /**
+   * Whether a frame may get its buffer in advance, which saves copying. Clients that stall in the middle of their
+   * requests could otherwise use up the limit with a few bytes each, and block all other clients.
+   */
+  mayPreallocate(bytes: number): boolean {
+    return this.#held + bytes <= this.#limit * preallocationShare
+  }
+
+  /** Counts the growth of an incomplete frame. */
   hold(bytes: number): void {
     this.#held += bytes
   }
 
   /**
    * Marks a request as being processed, until `finish`. Called when its frame is complete or it is no longer parked.
+   * `bytes` is the memory of the request that is not counted yet.
    */
-  begin(): void {
+  begin(bytes = 0): void {
+    this.#held += bytes
     this.#processing++
   }
 

@@ -19,7 +19,7 @@ t.test('an expensive produce request yields to the event loop and keeps the appe
   const { topic, broker, produce, logs, clock } = await heldBroker()
   const a = await topic('a', 20)
   let now = 0
-  clock.monotonic = () => (now += 30) // Each append takes 30 ms.
+  clock.monotonic = () => (now += 0.5) // Each append takes 0.5 ms.
   const partitions = Array.from({ length: 20 }, (_, partition) => ({ ...a, partition }))
   const many = broker.produce({
     acks: 1,
@@ -30,10 +30,28 @@ t.test('an expensive produce request yields to the event loop and keeps the appe
   const next = produce({ ...a, partition: 19 }, batchOf(1))
   const appended = (): number => partitions.filter((each) => logs.log(each).logEndOffset > 0).length
   t.equal(appended(), 4)
+  void produce({ ...a, partition: 19 }, batchOf(1), { connection: {} })
+  t.equal(appended(), 5, 'another connection does not wait')
   await turns(1)
   t.ok(appended() < 20, 'one turn is not enough')
-  t.ok((await many).every(({ error, baseOffset }) => error === 'NONE' && baseOffset === 0))
-  assertMatch(t, await next, { error: 'NONE', baseOffset: 1 })
+  t.strictSame(
+    (await many).map(({ baseOffset }) => baseOffset),
+    [...Array(19).fill(0), 1],
+  )
+  assertMatch(t, await next, { error: 'NONE', baseOffset: 2 })
+})
+
+t.test('many connections together cannot keep the event loop busy', async (t) => {
+  const { topic, produce, logs, clock } = await heldBroker()
+  const a = await topic('a')
+  let now = 0
+  clock.monotonic = () => (now += 10)
+  const results = Array.from({ length: 30 }, () => produce(a, batchOf(1), { connection: {} }))
+  t.equal(logs.log(a).logEndOffset, 5)
+  t.strictSame(
+    (await Promise.all(results)).map(({ baseOffset }) => baseOffset),
+    [...results.keys()],
+  )
 })
 
 t.test('max.message.bytes raises the limit for decompressed records', async (t) => {

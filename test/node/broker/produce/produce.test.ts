@@ -236,21 +236,22 @@ t.test('pipelined requests keep their order while writes are slow or the log is 
   logs.opensHeld = true
   const b = await topic('b')
   const order: string[] = []
-  const send = (name: string, topicPartitions: (typeof a)[]): Promise<void> =>
+  const send = (name: string, topicPartitions: (typeof a)[], connection: object = t): Promise<void> =>
     broker
       .produce({
         acks: 1,
         timeoutMs: 1000,
         transactionalId: null,
+        connection,
         partitions: topicPartitions.map((topicPartition) => ({ topicPartition, records: batchOf(1) })),
       })
       .then((results) => void order.push(`${name}:${results.map((r) => `${r.error} ${r.baseOffset}`).join()}`))
-  const sent = [send('1', [b]), send('2', [a, b]), send('3', [a])]
+  const sent = [send('1', [b]), send('2', [a, b]), send('3', [a]), send('4', [a], {})]
   await turns()
-  t.strictSame(order, ['3:NONE 1'], 'a request for an unknown partition does not wait')
+  t.strictSame(order, ['4:NONE 0'], 'another connection does not wait')
   logs.releaseOpens()
   await Promise.all(sent)
-  t.strictSame(order, ['3:NONE 1', '1:NONE 0', '2:NONE 0,NONE 1'])
+  t.strictSame(order.toSorted(), ['1:NONE 0', '2:NONE 1,NONE 1', '3:NONE 2', '4:NONE 0'])
   t.equal(quorum.image.topicsById.size, 2)
 })
 

@@ -74,7 +74,7 @@ t.test('a small replicated Produce runs a limited amount of code, without timers
   await write(requests)
   const calls: (readonly [string, number])[][] = await askAll('calls')
   const total = Math.round(calls.flat().reduce((sum, [, count]) => sum + count, 0) / requests)
-  t.ok(total <= 1600, `${total} calls on the three nodes; the limit is 1,600`)
+  t.ok(total <= 1300, `${total} calls on the three nodes; the limit is 1,300`)
   const onLeader = (calls[addresses.indexOf(leader?.address ?? '')] ?? []).filter(([, count]) => count > requests / 2)
   const functions = onLeader.map(([name, count]) => `${name} ${Math.round(count / requests)}`).join(', ')
   t.ok(onLeader.length <= 250, `${onLeader.length} functions on the leader; the limit is 250`, { functions })

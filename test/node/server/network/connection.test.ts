@@ -340,3 +340,42 @@ t.test('clients that use another protocol, and oversized requests, are reported 
     'invalid frame length -1',
   ])
 })
+
+t.test('a connection with a backlog of expensive requests lets other connections take turns', async (t) => {
+  const fixture = await Fixture.start(t)
+  const [heavy, light] = [await fixture.client(t), await fixture.client(t)]
+  await turn(light)
+  let servedBefore = 0
+  fixture.clusterAnswer = () => {
+    fixture.aheadMs += 10
+    if (fixture.produced.length === 0 && servedBefore++ === 0) light.send(produceFrame(1))
+    return cluster('c')
+  }
+  heavy.send(...Array.from({ length: 1000 }, (_, i) => clusterFrame(i)))
+  await until('all responses have arrived', () => heavy.frames.length === 1000)
+  fixture.produced[0].answer.resolve({ responses: [] })
+  t.ok(servedBefore < 50, `the other connection waited for ${servedBefore} requests`)
+  t.strictSame(heavy.correlations, [...Array(1000).keys()])
+})
+
+t.test('stalled requests count with their allocations, and cannot use up the limit with a few bytes', async (t) => {
+  const fixture = await Fixture.start(t, { memoryBytes: 8 << 20 })
+  const start = Buffer.alloc(104)
+  start.writeInt32BE(1_000_000)
+  const clients = []
+  for (let count = 0; count < 20; count++) {
+    const before = fixture.memory.heldBytes
+    clients.push(await fixture.client(t))
+    clients[count].send([start])
+    await until('the bytes have arrived', () => fixture.memory.heldBytes > before)
+  }
+  t.equal(fixture.memory.heldBytes, 2 * (1 << 20) + 18 * 200, 'two pooled buffers, and twice the bytes of the others')
+  const producer = await fixture.client(t)
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records: Buffer.alloc(1_000_000) }] }]
+  producer.send(encodeRequest(produce, 9, 1, 'c', { acks: -1, timeoutMs: 1, topicData }))
+  await until('a complete request is served', () => fixture.produced.length === 1)
+  for (const { socket } of clients) socket.destroy()
+  await until('only the buffer of that request is held', () => fixture.memory.heldBytes === 1 << 20)
+  fixture.produced[0].answer.resolve({ responses: [] })
+  await until('all memory is released', () => fixture.memory.heldBytes === 0)
+})

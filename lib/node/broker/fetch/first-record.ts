@@ -1,0 +1,19 @@
+/** Searches one batch for a timestamp. */
+import type { Offset, Timestamp } from '../../../common/ids.ts'
+import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
+
+/** The position of a record in its log and in time. */
+export interface RecordPosition {
+  readonly offset: Offset
+  readonly timestamp: Timestamp
+}
+
+/** Returns the first record whose offset and timestamp are at least those of `min`. */
+export function firstRecord(batch: Buffer, section: Buffer, min: RecordPosition): RecordPosition | undefined {
+  const cursor = new RecordCursor(batch, section)
+  while (cursor.next()) {
+    const { offset, timestamp } = cursor
+    if (offset >= min.offset && timestamp >= min.timestamp) return { offset, timestamp }
+  }
+  return undefined
+}
