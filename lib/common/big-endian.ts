@@ -31,6 +31,10 @@ export function putInt32(bytes: Uint8Array, position: number, value: number): vo
 
 /** Writes an integer of up to 53 bits in eight bytes. */
 export function putInt64(bytes: Uint8Array, position: number, value: number): void {
-  putInt32(bytes, position, Math.floor(value / 4294967296))
-  putInt32(bytes, position + 4, value)
+  if (position + 8 > bytes.length) throw new RangeError(`no room at position ${position} of ${bytes.length} bytes`)
+  const high = Math.floor(value / 4294967296)
+  for (let at = position, shift = 24; shift >= 0; at++, shift -= 8) {
+    bytes[at] = high >>> shift
+    bytes[at + 4] = value >>> shift
+  }
 }
