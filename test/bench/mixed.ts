@@ -17,7 +17,9 @@ const prefix = 'mixed'
 function trialOf(period: Period, cpu: number): Trial {
   const cost = cpu / ((period.toMs - period.fromMs) / 1000)
   const results = {
-    ...Object.fromEntries(period.tenants.map(({ tenant, p99Ms }) => [`${tenant}, p99 ms`, p99Ms])),
+    ...Object.fromEntries(
+      period.tenants.map(({ tenant, count, p99Ms }) => [`${tenant}, p99 ms`, count === 0 ? NaN : p99Ms]),
+    ),
     'failed operations': period.tenants.reduce((sum, { failed }) => sum + failed, 0),
     'CPU cores': cost,
     'disk usage / retained': (period.diskBytes ?? NaN) / (period.retainedBytes ?? NaN),
