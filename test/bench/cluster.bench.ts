@@ -266,6 +266,8 @@ async function compareWarmClusters(): Promise<void> {
     clusters.push(cluster)
     await storeHistory(cluster, Number(options['stored-gigabytes']))
   }
+  // A new JVM keeps compiling for a while, which would starve the first run on the other cluster.
+  await settledCpuSeconds(clusters.flatMap(({ pids }) => pids))
   let secondsLeft = 60 * Number(options['warm-up-minutes'])
   for (const [index, create] of warmWorkloads.entries()) {
     // An early workload may use more than an equal share, because it also warms up code that the later ones need.
