@@ -39,6 +39,8 @@ export interface ProduceRequest {
   readonly knowsAbortable?: boolean
   /** Identifies the connection, whose batches are appended in order. The node's own requests have none. */
   readonly connection?: object
+  /** Receives the processing time of the batches, if the client has quotas. */
+  readonly usage?: { addWork(ms: Millis): void } | undefined
   readonly partitions: readonly ProducePartition[]
 }
 

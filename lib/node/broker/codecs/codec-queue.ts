@@ -2,6 +2,7 @@
 import type { Clock, Logger } from '../../../common/deps.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { Later } from '../../../io/later.ts'
+import type { ProduceRequest } from '../types.ts'
 import { FairQueue } from './fair-queue.ts'
 import { type CodecJobs, type CodecRequest, type CodecResponse, runCodecJob } from './jobs.ts'
 
@@ -22,6 +23,7 @@ export interface CodecQueueDeps {
 interface QueuedJob {
   readonly owner: object
   readonly request: CodecRequest
+  readonly usage: ProduceRequest['usage']
   readonly outcome: Later<unknown>
 }
 
@@ -47,9 +49,10 @@ export class CodecQueue {
     job: Job,
     batch: Buffer,
     input: Parameters<CodecJobs[Job]>[1],
+    usage?: QueuedJob['usage'],
   ): Later<ReturnType<CodecJobs[Job]>> {
     const outcome = new Later<ReturnType<CodecJobs[Job]>>()
-    this.#queue.add(owner, { owner, request: { job, batch, input }, outcome })
+    this.#queue.add(owner, { owner, request: { job, batch, input }, usage, outcome })
     if (this.#inFlight < maxInFlight) void this.#drain()
     return outcome
   }
@@ -59,6 +62,7 @@ export class CodecQueue {
     for (let job = this.#queue.take(); job !== undefined; job = this.#queue.take()) {
       const response = await this.#execute(job.request)
       this.#queue.charge(job.owner, response.ms)
+      job.usage?.addWork(response.ms)
       if ('error' in response) job.outcome.reject(response.error)
       else job.outcome.resolve(response.result)
       // The owner adds its next job in a microtask. Without this wait, it would lose the rest of its turn.

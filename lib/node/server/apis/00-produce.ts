@@ -60,6 +60,7 @@ export function produceApi({ broker, quorum }: Services): ApiHandler {
         transactionalId,
         joinMode: context.apiVersion >= 12 ? 'add' : 'verify',
         knowsAbortable: context.apiVersion >= 11,
+        usage: context.usage,
         connection: context.signal,
         partitions: plan.partitions,
       })

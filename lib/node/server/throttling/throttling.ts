@@ -172,6 +172,11 @@ export class RequestUsage {
     this.#sinceMs ??= this.#clock.monotonic()
   }
 
+  /** Counts work in a later turn or in the codec thread. Work before the request began to wait is already counted. */
+  addWork(ms: Millis): void {
+    if (this.#sinceMs === undefined) this.#workMs += ms
+  }
+
   produced(bytes: number): void {
     this.#record('producer_byte_rate', this.#meters.produce, bytes)
   }

@@ -69,6 +69,19 @@ t.test('a batch is rejected if the leader changes during its validation', async 
   t.equal(logs.log(a).logEndOffset, 0)
 })
 
+t.test("the time in the thread and in later turns counts against the client's quota", async (t) => {
+  const run: CodecThread['run'] = async (...job) => ({ ...(await realThread.run(...job)), ms: 40 })
+  const { topic, produce, clock } = await heldBroker({ codecThread: { run } })
+  const a = await topic('a')
+  const times: number[] = []
+  let now = 0
+  // The clock advances only in an attempt to append, which reads the wall clock once.
+  clock.monotonic = () => now
+  clock.now = () => someTime + now++
+  await produce(a, large('gzip'), { usage: { addWork: (ms) => times.push(ms) } })
+  t.strictSame(times, [1, 40, 1])
+})
+
 t.test('the thread rejects invalid batches', async (t) => {
   const { topic, produce, jobs } = await threadedBroker()
   const a = await topic('a', 1, { compacted: true })
