@@ -1,4 +1,4 @@
-/** The producers of the mixed workload. All of them are idempotent, use acks=all, and retry for ten minutes. */
+/** The producers of the mixed workload. All of them are idempotent, and use acks=all. */
 import { BatchingProducer } from '../../../client/producer/producer.ts'
 import { TransactionalProducer } from '../../../client/producer/transactional-producer.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
@@ -15,6 +15,9 @@ export const producerSettings = {
   requestTimeoutMs: 10_000,
   deliveryTimeoutMs: 600_000,
 } as const
+
+/** The delivery timer keeps a closed producer in memory until it fires. */
+const shortLivedSettings = { ...producerSettings, deliveryTimeoutMs: 20_000 } as const
 
 /** A tenant skips records, and counts them as failed, while this much is in flight. */
 const maxInFlight = { bytes: 64 << 20, records: 5000 } as const
@@ -77,7 +80,9 @@ export class TenantProducers {
         })
       case 'short-lived':
         return session.repeat(name, intervalMs, () =>
-          session.use(session.client(), (client) => this.#send(pick(), new BatchingProducer(client, producerSettings))),
+          session.use(session.client(), (client) =>
+            this.#send(pick(), new BatchingProducer(client, shortLivedSettings)),
+          ),
         )
       case 'transactions':
         return this.#startTransactions(intervalMs)
