@@ -3,7 +3,17 @@
  * node. They hide the layout on disk.
  */
 import type { IdentifiedEpoch } from '../lib/common/epoch-ids.ts'
-import type { DirectoryId, Epoch, Millis, NodeId, Offset, Timestamp, TopicPartition, Uuid } from '../lib/common/ids.ts'
+import type {
+  DirectoryId,
+  Epoch,
+  Millis,
+  NodeId,
+  Offset,
+  Timestamp,
+  TopicId,
+  TopicPartition,
+  Uuid,
+} from '../lib/common/ids.ts'
 import type { DirectoryHistory } from './metadata/directory-history.ts'
 import type { LeaderEpochs } from './log/leader-epochs.ts'
 import type { ProducerStates } from './log/producer-states.ts'
@@ -31,8 +41,8 @@ export interface LogSlice {
 }
 
 /**
- * The unit of retention and compaction, as in Kafka. A segment is only metadata, not a separate file. The last segment
- * of a log is the active segment, which is never compacted and is deleted only after a new one has been rolled.
+ * The unit of retention and compaction, as in Kafka. A segment may consist of several files. The last segment of a log
+ * is the active segment, which is never compacted and is deleted only after a new one has been rolled.
  */
 export interface LogSegment {
   readonly baseOffset: Offset
@@ -328,6 +338,24 @@ export interface InitialVoter {
   readonly address: string
 }
 
+/** The formats that a store writes. Format 3 keeps all batches in the journal, and format 4 adds segment files. */
+export type StoreFormat = 3 | 4
+
+/** The format of a store, and the state of its files. */
+export interface StoreLayout {
+  readonly format: StoreFormat
+  readonly journalBytes: number
+  readonly segmentBytes: number
+  /** The size of the journal files from format 3 that are not drained yet. In format 3, it is `journalBytes`. */
+  readonly unmigratedBytes: number
+  /** The reason why the last drain has left records in the journal, if it has. */
+  readonly drainProblem: string | undefined
+  /** The number of producer states of all logs. */
+  readonly producers: number
+  /** Whether all writes use the thread pool, because the disk was slow recently. */
+  readonly isDiskSlow: boolean
+}
+
 /** The storage of one node. */
 export interface Store {
   /** The identity of the directory. It is undefined in a new directory until `saveIdentity` is called. */
@@ -364,6 +392,15 @@ export interface Store {
   lossReported(): Promise<void>
   /** The bytes of record batches that the store holds in memory. */
   readonly memoryUse: { readonly tailCache: number; readonly writeQueue: number }
+  /** Describes the store. The cost is proportional to the number of logs and files. */
+  layout(): StoreLayout
+  /** Starts the drain of a store that was opened with `defersDrain`. `topicName` names the folders of new logs. */
+  startDrain(topicName: (topicId: TopicId) => string | undefined): void
+  /**
+   * Switches to format 4, which earlier releases cannot open, unless the store already has it. The batches then move to
+   * segment files in the background. After a rejection with a StorageError, the call may be retried.
+   */
+  upgradeFormat(): Promise<void>
   /** Waits for pending writes and closes the store. All later calls reject. */
   close(): Promise<void>
 }

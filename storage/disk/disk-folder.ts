@@ -1,73 +1,114 @@
 /** Append-only files in a directory. Only the most recently used ones are kept open. */
-import { close, fdatasync, ftruncateSync, openSync, readSync, readv, writev, writevSync } from 'node:fs'
-import { readdir, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import {
+  close,
+  fdatasync,
+  ftruncate,
+  ftruncateSync,
+  open,
+  openSync,
+  readSync,
+  readv,
+  writev,
+  writevSync,
+} from 'node:fs'
+import { mkdir, readdir, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { removePath, renamePath, syncDirectory } from '../../lib/platform/files.ts'
-import type { GrowingFile, FileFolder } from './folder.ts'
+import { forEachLimited } from './concurrency.ts'
+import type { FileFolder, FolderEntry, GrowingFile } from './folder.ts'
 
 const maxOpenFiles = 64
+/** The number of entries that `list` inspects at a time. */
+const listedAtOnce = 32
+
+/** The files that are open or being opened, keyed by path. The least recently used file comes first. */
+type OpenFiles = Map<string, DiskFile>
 
 /** A FileFolder that is backed by an existing directory. */
 export class DiskFolder implements FileFolder {
   readonly #path: string
-  /** Open files, the least recently used first. */
-  readonly #open = new Set<DiskFile>()
-  readonly #files = new Map<string, DiskFile>()
+  readonly #open: OpenFiles = new Map()
 
   constructor(path: string) {
     this.#path = path
   }
 
-  async list(): Promise<readonly { readonly name: string; readonly bytes: number }[]> {
-    const names = await readdir(this.#path)
-    return Promise.all(names.map(async (name) => ({ name, bytes: (await stat(join(this.#path, name))).size })))
+  async list(): Promise<readonly FolderEntry[]> {
+    const entries: FolderEntry[] = []
+    await forEachLimited(await readdir(this.#path), listedAtOnce, async (name) => {
+      const path = join(this.#path, name)
+      const stats = await stat(path)
+      if (!stats.isDirectory()) return void entries.push({ name, bytes: stats.size })
+      // Only root may read this folder, which exists if a file system is mounted here.
+      if (name === 'lost+found') return
+      entries.push({ name: `${name}/`, bytes: 0 })
+      await forEachLimited(await readdir(path), listedAtOnce, async (file) => {
+        entries.push({ name: `${name}/${file}`, bytes: (await stat(join(path, file))).size })
+      })
+    })
+    return entries
   }
 
   open(name: string): GrowingFile {
-    return this.#file(name, 'r+')
+    const path = `${this.#path}/${name}`
+    return this.#open.get(path) ?? new DiskFile(path, 'r+', this.#open)
   }
 
   create(name: string): GrowingFile {
-    const file = this.#file(name, 'w+')
+    const file = this.#newFile(name)
     file.descriptor()
     return file
   }
 
-  async remove(name: string): Promise<void> {
-    await removePath(join(this.#path, name), { force: true })
-    this.#files.get(name)?.retire()
-    this.#files.delete(name)
+  async createNested(name: string): Promise<void> {
+    // Avoid `recursive` here: with that option, Node.js reports exhausted inodes as ENOENT.
+    await mkdir(dirname(join(this.#path, name))).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EEXIST') throw error
+    })
+    await this.#newFile(name).opened()
+  }
+
+  remove(name: string): Promise<void> {
+    // Close the files first, because Windows cannot delete a folder that has open files.
+    const path = this.#retire(name)
+    return removePath(path).finally(() => this.#retire(name))
   }
 
   async rename(name: string, newName: string): Promise<GrowingFile> {
     // Close the files first, because Windows cannot replace an open file. On Windows, the rename is retried until they
     // are closed.
-    for (const staleName of [name, newName]) this.#files.get(staleName)?.retire()
-    await renamePath(join(this.#path, name), join(this.#path, newName))
-    this.#files.delete(name)
+    await renamePath(this.#retire(name), this.#retire(newName))
     return this.open(newName)
   }
 
-  sync(): Promise<void> {
-    return syncDirectory(this.#path)
+  sync(subfolder = ''): Promise<void> {
+    return syncDirectory(join(this.#path, subfolder))
   }
 
   close(): void {
-    for (const file of this.#open) file.retire()
+    for (const file of this.#open.values()) file.retire()
   }
 
-  #file(name: string, flags: string): DiskFile {
-    const file = new DiskFile(join(this.#path, name), flags, this.#open)
-    this.#files.set(name, file)
-    return file
+  #newFile(name: string): DiskFile {
+    return new DiskFile(this.#retire(name), 'w+', this.#open)
+  }
+
+  /** Closes a file, or the files of a subfolder, and returns its path. */
+  #retire(name: string): string {
+    const path = `${this.#path}/${name}`
+    for (const [openPath, file] of this.#open) if (openPath === path || dirname(openPath) === path) file.retire()
+    return path
   }
 }
+
+type Done<T> = (error: Error | null, result?: T) => void
 
 class DiskFile implements GrowingFile {
   readonly #path: string
   #flags: string
-  readonly #open: Set<DiskFile>
+  readonly #open: OpenFiles
   #descriptor: number | undefined
+  #opening: Promise<number> | undefined
   /** The number of calls in flight in the thread pool. Invariant: the descriptor stays open during a call. */
   #calls = 0
   /**
@@ -77,26 +118,30 @@ class DiskFile implements GrowingFile {
   #isUnsynced = false
   #isRetired = false
 
-  constructor(path: string, flags: string, open: Set<DiskFile>) {
+  constructor(path: string, flags: string, openFiles: OpenFiles) {
     this.#path = path
     this.#flags = flags
-    this.#open = open
+    this.#open = openFiles
   }
 
   write(parts: readonly Buffer[], offset: number, now: boolean): Promise<void> | undefined {
-    if (!now) return this.#writeLater(parts, offset)
-    this.#isUnsynced = true
+    if (!now || this.#descriptor === undefined) return this.#writeLater(parts, offset)
     // A file with unsynced writes stays open, so its place in the order of use does not matter.
-    const written = writevSync(this.#descriptor ?? this.descriptor(), parts, offset)
+    this.#isUnsynced = true
+    const written = writevSync(this.#descriptor, parts, offset)
     let bytes = 0
     for (const part of parts) bytes += part.length
     return written === bytes ? undefined : this.write(remaining(parts, written), offset + written, true)
   }
 
   async #writeLater(parts: readonly Buffer[], offset: number): Promise<void> {
-    const written = await this.#call<number>((descriptor, done) => writev(descriptor, parts, offset, done))
-    // Set the flag after the write, because an fsync that ran concurrently may not have covered the write.
-    this.#isUnsynced = true
+    const written = await this.#call<number>((descriptor, done) =>
+      writev(descriptor, parts, offset, (error, count) => {
+        // Set the flag after the write, because an fsync that ran concurrently may not have covered the write.
+        this.#isUnsynced = true
+        done(error, count)
+      }),
+    )
     const rest = remaining(parts, written)
     if (rest.length > 0) await this.#writeLater(rest, offset + written)
   }
@@ -130,45 +175,75 @@ class DiskFile implements GrowingFile {
     ftruncateSync(this.descriptor(), size)
   }
 
-  /** Returns the file descriptor. Opens the file if necessary, and closes other files if too many are open. */
+  shorten(size: number): Promise<void> {
+    return this.#call<void>((descriptor, done) => ftruncate(descriptor, size, done))
+  }
+
+  /** Returns the file descriptor. Opens the file if necessary, which blocks the event loop. */
   descriptor(): number {
-    const isOpen = this.#descriptor !== undefined
     this.#descriptor ??= openSync(this.#path, this.#flags)
     this.#flags = 'r+'
-    this.#open.delete(this)
-    this.#open.add(this)
-    if (isOpen) return this.#descriptor
-    for (const file of this.#open) {
-      if (this.#open.size <= maxOpenFiles) break
-      if (file !== this) file.closeIdle()
-    }
+    this.#touch()
     return this.#descriptor
   }
 
-  closeIdle(): void {
-    if (this.#calls > 0 || this.#descriptor === undefined || (this.#isUnsynced && !this.#isRetired)) return
+  /** Opens the file in the thread pool. */
+  opened(): Promise<void> {
+    return this.#call<void>((_, done) => done(null))
+  }
+
+  /** Marks the file as the most recently used one, and closes other files if too many are open. */
+  #touch(): void {
+    if (this.#isRetired) return
+    this.#open.delete(this.#path)
+    this.#open.set(this.#path, this)
+    for (const file of this.#open.values()) {
+      if (this.#open.size <= maxOpenFiles) break
+      if (file !== this) file.#closeIdle()
+    }
+  }
+
+  #closeIdle(): void {
+    if (this.#calls > 0 || (this.#isUnsynced && !this.#isRetired)) return
     // Close asynchronously, because closing a deleted file frees its space, which takes up to 0.1 s. All data that must
     // be durable has already been synced, so an error can be ignored.
-    close(this.#descriptor, () => undefined)
+    if (this.#descriptor !== undefined) close(this.#descriptor, () => undefined)
     this.#descriptor = undefined
-    this.#open.delete(this)
+    if (!this.#isRetired) this.#open.delete(this.#path)
   }
 
   /** Closes the file once the calls in flight have completed. */
   retire(): void {
     this.#isRetired = true
-    this.closeIdle()
+    this.#open.delete(this.#path)
+    this.#closeIdle()
   }
 
-  #call<T>(start: (descriptor: number, done: (error: Error | null, result?: T) => void) => void): Promise<T> {
+  #call<T>(start: (descriptor: number, done: Done<T>) => void): Promise<T> {
     return new Promise((resolve, reject) => {
-      const descriptor = this.descriptor()
-      this.#calls++
-      start(descriptor, (error, result) => {
+      const done: Done<T> = (error, result) => {
         this.#calls--
-        if (this.#isRetired) this.closeIdle()
+        if (this.#isRetired) this.#closeIdle()
         if (error === null) resolve(result as T)
         else reject(error)
+      }
+      this.#calls++
+      this.#touch()
+      if (this.#descriptor !== undefined) return start(this.#descriptor, done)
+      this.#opening ??= this.#openLater()
+      this.#opening.then((descriptor) => start(descriptor, done)).catch(done)
+    })
+  }
+
+  #openLater(): Promise<number> {
+    return new Promise((resolve, reject) => {
+      open(this.#path, this.#flags, (error, descriptor) => {
+        this.#opening = undefined
+        if (error !== null) return reject(error)
+        this.#flags = 'r+'
+        // A synchronous read may have opened the file in the meantime.
+        if (this.#descriptor !== undefined) close(descriptor, () => undefined)
+        resolve((this.#descriptor ??= descriptor))
       })
     })
   }

@@ -15,6 +15,8 @@ export interface SpaceReserve {
    * Frees the reserve so that the databases can reopen. Returns false if nothing was reserved and the disk is too full.
    */
   release(): Promise<boolean>
+  /** Returns the free space according to the file system. A write of that size may still fail. */
+  freeBytes(): Promise<number>
 }
 
 /** The reserve is split into several files so that it reserves inodes as well. */
@@ -26,6 +28,7 @@ const openingBytes = 1 << 20
 export const unlimitedReserve: SpaceReserve = {
   hold: () => Promise.resolve(true),
   release: () => Promise.resolve(true),
+  freeBytes: () => Promise.resolve(Infinity),
 }
 
 /** A reserve that consists of files in the data directory. */
@@ -44,7 +47,7 @@ export class DiskReserve implements SpaceReserve {
   async hold(spareBytes: number): Promise<boolean> {
     // Do not try to write if the file system reports too little space, because that would fill the disk for other
     // processes.
-    if ((await this.#freeBytes()) < this.#missingBytes() + spareBytes) return false
+    if ((await this.freeBytes()) < this.#missingBytes() + spareBytes) return false
     if (spareBytes > 0 && !(await this.#canWrite(spareBytes))) return false
     if (this.#fileBytes === 0) return true
     this.#isHeld = await this.#writeFiles()
@@ -95,7 +98,7 @@ export class DiskReserve implements SpaceReserve {
     return this.#isHeld ? 0 : this.#fileBytes * files
   }
 
-  async #freeBytes(): Promise<number> {
+  async freeBytes(): Promise<number> {
     const { bavail, bsize } = await statfs(this.#directory)
     return bavail * bsize
   }

@@ -103,6 +103,10 @@ export class FaultyReserve implements SpaceReserve, DiskFaults {
     return this.#reserve.hold(spareBytes)
   }
 
+  freeBytes(): Promise<number> {
+    return this.#reserve.freeBytes()
+  }
+
   async release(): Promise<boolean> {
     this.#isReleased = this.#faults.write() === 'full'
     return this.#isReleased || this.#reserve.release()

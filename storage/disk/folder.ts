@@ -17,19 +17,30 @@ export interface GrowingFile {
   sync(): Promise<void>
   /** Truncates the file; blocks the event loop. */
   truncate(size: number): void
+  /** Truncates the file in the thread pool. */
+  shorten(size: number): Promise<void>
 }
 
-/** A folder of append-only files. */
+/** A file (`NAME` or `SUBFOLDER/NAME`) or a subfolder (`SUBFOLDER/`). */
+export interface FolderEntry {
+  readonly name: string
+  readonly bytes: number
+}
+
+/** A folder of append-only files, with one level of subfolders. */
 export interface FileFolder {
-  list(): Promise<readonly { readonly name: string; readonly bytes: number }[]>
+  list(): Promise<readonly FolderEntry[]>
   open(name: string): GrowingFile
   /** Creates a file; blocks the event loop. */
   create(name: string): GrowingFile
+  /** Creates the file `SUBFOLDER/NAME` in the thread pool, and the subfolder if it is missing. */
+  createNested(name: string): Promise<void>
+  /** Deletes a file, or a subfolder with its files, if it exists. */
   remove(name: string): Promise<void>
   /** Renames a file, replacing any existing file with the new name. Returns the renamed file. */
   rename(name: string, newName: string): Promise<GrowingFile>
-  /** Makes file creations and deletions survive a power loss. */
-  sync(): Promise<void>
+  /** Makes file creations and deletions in this folder, or in one subfolder, survive a power loss. */
+  sync(subfolder?: string): Promise<void>
   close(): void
 }
 
@@ -39,9 +50,10 @@ export function wrapFolder(folder: FileFolder, wrap: (file: GrowingFile, name: s
     list: () => folder.list(),
     open: (name) => wrap(folder.open(name), name),
     create: (name) => wrap(folder.create(name), name),
+    createNested: (name) => folder.createNested(name),
     remove: (name) => folder.remove(name),
     rename: async (name, newName) => wrap(await folder.rename(name, newName), newName),
-    sync: () => folder.sync(),
+    sync: (subfolder) => folder.sync(subfolder),
     close: () => folder.close(),
   }
 }
@@ -54,6 +66,7 @@ export function changedFile(file: GrowingFile, changes: Partial<GrowingFile>): G
     readSync: (target, offset) => file.readSync(target, offset),
     sync: () => file.sync(),
     truncate: (size) => file.truncate(size),
+    shorten: (size) => file.shorten(size),
     ...changes,
   }
 }
@@ -73,12 +86,12 @@ export function readParts(file: Pick<GrowingFile, 'readSync'>, parts: readonly B
 export class MemoryFolder implements FileFolder {
   readonly #files = new Map<string, MemoryFile>()
 
-  list(): Promise<readonly { readonly name: string; readonly bytes: number }[]> {
+  list(): Promise<readonly FolderEntry[]> {
     return Promise.resolve([...this.#files].map(([name, { bytes }]) => ({ name, bytes })))
   }
 
   open(name: string): GrowingFile {
-    return this.#files.get(name) ?? this.create(name)
+    return this.#files.get(name) ?? new MemoryFile()
   }
 
   create(name: string): GrowingFile {
@@ -87,8 +100,14 @@ export class MemoryFolder implements FileFolder {
     return file
   }
 
+  createNested(name: string): Promise<void> {
+    this.create(name)
+    return Promise.resolve()
+  }
+
   remove(name: string): Promise<void> {
-    this.#files.delete(name)
+    if (!this.#files.delete(name))
+      for (const path of this.#files.keys()) if (path.startsWith(`${name}/`)) this.#files.delete(path)
     return Promise.resolve()
   }
 
@@ -162,6 +181,11 @@ class MemoryFile implements GrowingFile {
     file.#parts = [...this.#parts]
     file.bytes = this.bytes
     return file
+  }
+
+  shorten(size: number): Promise<void> {
+    this.truncate(size)
+    return Promise.resolve()
   }
 
   truncate(size: number): void {

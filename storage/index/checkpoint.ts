@@ -1,24 +1,19 @@
-/**
- * Saves the state of logs to the index database, so that recovery replays only the journal entries after the last
- * checkpoint. Logs are saved in small groups, so that thousands of logs do not block the event loop.
- */
-import type { Offset } from '../../lib/common/ids.ts'
+/** Builds the LevelDB writes that save the state of one log. They are applied atomically. */
 import type { Operation } from '../leveldb/database.ts'
 import { type LogNumber, table, tableKey } from '../leveldb/keys.ts'
-import { encodeValue, encodeJson } from '../leveldb/value-codec.ts'
+import { encodeJson, encodeValue } from '../leveldb/value-codec.ts'
+import { recordOf } from '../log/log-record.ts'
+import type { LogState } from '../log/log-state.ts'
+import { fileRecordOf, type SegmentFile } from '../segments/catalogue.ts'
+import type { StoreFormat } from '../types.ts'
 import { saveAborted } from './aborted-records.ts'
 import { highWatermarkKey, putHighWatermark } from './high-watermarks.ts'
-import type { LogState } from '../log/log-state.ts'
-import { pageKey, producersKey } from './page-store.ts'
-import type { ProducerState } from '../log/producer-states.ts'
+import { ProducerSnapshots } from './producer-snapshots.ts'
+import { packSummaries, summarize } from './summary.ts'
+import type { RecordChanges } from './unsaved-records.ts'
 
 /** The maximum number of logs that one write saves. */
 export const logsPerWrite = 200
-/**
- * The number of producer state snapshots that are kept per log. A truncation rebuilds the producer state from one of
- * them.
- */
-const keptProducerStates = 10
 
 /** Key of a log's record. */
 export function logKey(log: LogNumber): Buffer {
@@ -37,82 +32,63 @@ export function markGone(log: LogNumber): Operation {
 /** The writes that save a log. The caller must report whether they succeeded. */
 export interface LogCheckpoint {
   readonly operations: readonly Operation[]
+  /** Copies of the catalogue entries that the writes change. Afterwards, the files may be cut to these lengths. */
+  readonly files: readonly SegmentFile[]
   readonly saved: () => void
   readonly failed: () => void
 }
 
-/** Prepares the writes that save the current state of a log. */
-export function checkpointLog(state: LogState): LogCheckpoint {
-  const operations: Operation[] = []
-  const unsaved = state.index.unsaved()
-  for (const offset of unsaved.obsolete) operations.push({ type: 'del', key: pageKey(state.number, offset) })
-  for (const page of unsaved.pages) {
-    const key = pageKey(state.number, page.firstOffset)
-    operations.push({ type: 'put', key, value: encodeValue(key, page.packed) })
+/** Prepares the writes that save the current state of a log. `chunkProducers` is the size of a producer chunk. */
+export function checkpointLog(state: LogState, format: StoreFormat, chunkProducers: number): LogCheckpoint {
+  const { number, index, startOffset, highWatermarkLowered } = state
+  if (state.producersChanged && !state.dropped) {
+    state.snapshots ??= new ProducerSnapshots(number)
+    state.snapshots.take(state.producers, startOffset, state.endOffset, format === 3 ? Infinity : chunkProducers)
   }
-  const producers = state.producersChanged ? saveProducers(state, operations) : undefined
-  const { obsoleteProducers } = state
-  if (obsoleteProducers.length > 0) state.obsoleteProducers = []
-  for (const offset of obsoleteProducers) {
-    if (!state.producersAt.includes(offset)) operations.push({ type: 'del', key: producersKey(state.number, offset) })
-  }
-  const transactions = state.transactions.takeUnsaved()
-  operations.push(...saveAborted(state.number, transactions))
-  if (state.dropped) operations.push({ type: 'del', key: highWatermarkKey(state.number) })
-  else if (state.highWatermarkLowered) operations.push(putHighWatermark(state.number, state.savedHighWatermark ?? 0))
-  const { highWatermarkLowered } = state
-  state.highWatermarkLowered = false
-  const key = logKey(state.number)
-  operations.push({ type: 'put', key, value: encodeJson(key, state.record()) })
-  const start = state.startOffset
-  const saved = (): void => {
-    unsaved.saved()
-    producers?.saved()
-    state.recordedStart = start
-  }
-  const failed = (): void => {
-    producers?.failed()
-    state.producersChanged = true
-    state.transactions.saveAgain(transactions)
-    state.highWatermarkLowered ||= highWatermarkLowered
-    state.obsoleteProducers = [...state.obsoleteProducers, ...obsoleteProducers]
-  }
-  return { operations, saved, failed }
-}
-
-function saveProducers(state: LogState, operations: Operation[]): Pick<LogCheckpoint, 'saved' | 'failed'> | undefined {
-  const { endOffset: snapshotOffset } = state
-  const key = producersKey(state.number, snapshotOffset)
-  // After a truncation, an earlier write for the same offset may still be in flight, so each write is tracked by
-  // identity.
-  const write = [...state.producers.all()]
-  operations.push({ type: 'put', key, value: encodeJson(key, write) })
-  const isNew = !state.producersAt.includes(snapshotOffset)
-  const kept = [
-    ...state.producersAt.filter((offset) => offset >= state.startOffset && offset !== snapshotOffset),
-    snapshotOffset,
-  ]
-  if (kept.length > keptProducerStates) kept.splice(leastUseful(kept, state.startOffset), 1)
-  const obsolete = state.producersAt.filter((offset) => !kept.includes(offset))
-  state.obsoleteProducers = [...state.obsoleteProducers, ...obsolete]
-  state.producersAt = kept
   state.producersChanged = false
-  if (!isNew) return undefined
-  const unsaved = (state.unsavedProducers ??= new Map<Offset, readonly ProducerState[]>())
-  unsaved.set(snapshotOffset, write)
-  const ended = (): boolean => unsaved.get(snapshotOffset) === write && unsaved.delete(snapshotOffset)
-  const failed = (): void => {
-    if (ended()) state.producersAt = state.producersAt.filter((offset) => offset !== snapshotOffset)
+  state.highWatermarkLowered = false
+  const [pages, directories] = [index.unsaved.list(), index.closed.unsaved.list()]
+  const tail = index.tail.endOffset > index.tail.firstOffset ? [[index.tail.firstOffset, index.tail] as const] : []
+  // Format 3 has no records for groups, so their directories stay in memory.
+  const groups = format === 3 ? [] : directories
+  const snapshots = state.snapshots?.writes()
+  const transactions = state.transactions.takeUnsaved()
+  const files = state.files.takeUnsaved()
+  const fileChanges = files.map((file) => [file.id, file.bytes === 0 ? undefined : file] as const)
+  const key = logKey(number)
+  const operations: Operation[] = [
+    ...writesOf(table.page, number, [...pages, ...tail], (page) => page.pack()),
+    ...writesOf(table.directory, number, groups, packSummaries),
+    ...writesOf(table.group, number, groups, (directory) => packSummaries([summarize(directory)])),
+    ...writesOf(table.file, number, fileChanges, (file) => Buffer.from(JSON.stringify(fileRecordOf(file)))),
+    ...(snapshots?.operations ?? []),
+    ...saveAborted(number, transactions),
+    { type: 'put', key, value: encodeJson(key, recordOf(state, format)) },
+  ]
+  if (state.dropped) operations.push({ type: 'del', key: highWatermarkKey(number) })
+  else if (highWatermarkLowered) operations.push(putHighWatermark(number, state.savedHighWatermark ?? 0))
+  const saved = (): void => {
+    index.unsaved.saved(pages)
+    index.closed.unsaved.saved(directories.filter(([, directory]) => format === 4 || directory === undefined))
+    snapshots?.saved()
+    state.recordedStart = startOffset
   }
-  return { saved: ended, failed }
+  const failed = (): void => {
+    state.transactions.saveAgain(transactions)
+    for (const file of files) state.files.changed(file)
+    state.highWatermarkLowered ||= highWatermarkLowered
+  }
+  return { operations, files: files.map((file) => ({ ...file })), saved, failed }
 }
 
-/**
- * Returns the index of the producer snapshot to drop. A truncation replays the batches after the nearest snapshot below
- * it. Truncating only a few batches should be cheap, so older snapshots are spaced further apart than recent ones.
- */
-function leastUseful(offsets: readonly Offset[], startOffset: Offset): number {
-  const end = offsets.at(-1) as Offset
-  const costs = offsets.slice(1).map((next, i) => (next - (offsets[i - 1] ?? startOffset)) / (end - next + 1))
-  return costs.indexOf(Math.min(...costs))
+function writesOf<T>(
+  letter: string,
+  log: LogNumber,
+  changes: RecordChanges<T>,
+  pack: (record: T) => Buffer,
+): readonly Operation[] {
+  return changes.map(([part, record]) => {
+    const key = tableKey(letter, log, part)
+    return record === undefined ? { type: 'del', key } : { type: 'put', key, value: encodeValue(key, pack(record)) }
+  })
 }

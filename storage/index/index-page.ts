@@ -6,26 +6,38 @@
 import type { LeaderEpoch, Offset, Timestamp } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
 import type { Position } from '../journal/entry.ts'
-import type { BatchLocation } from '../journal/reading.ts'
-import type { LogNumber } from '../leveldb/keys.ts'
+import type { Summary } from './summary.ts'
+import { VarintReader, VarintWriter } from './varints.ts'
 
-/** The number of entries in a full page. */
-export const pageEntries = 128
+/** The place of a batch: a journal position, or a negative number for a byte offset in its segment file. */
+export type Address = number
 
-/** Position deltas are stored modulo this number, because replacing batches makes some deltas negative. */
+/** Returns the address of a byte offset in a segment file. */
+export function addressOf(fileOffset: number): Address {
+  return -1 - fileOffset
+}
+
+/** Returns the byte offset that a negative address stands for. */
+export function fileOffsetOf(address: Address): number {
+  return -1 - address
+}
+
+/** Address deltas are stored modulo this number, because replacing batches makes some deltas negative. */
 const positionModulus = 2 ** 52
+/** The byte offsets in segment files are stored as the numbers from here on, which the journal never reaches. */
+const firstFileAddress = positionModulus - 2 ** 32
 
 /** The column that all empty pages share. This saves memory, because most logs of a large cluster are empty. */
 const noColumn: number[] = []
 Object.freeze(noColumn)
 
 /** The entries of a page, stored as one array per field and ordered by offset. */
-export class IndexPage {
+export class IndexPage implements Summary {
   readonly firstOffset: Offset
   bases: Offset[] = noColumn
   /** The end offset of each batch (exclusive). */
   ends: Offset[] = noColumn
-  positions: Position[] = noColumn
+  positions: Address[] = noColumn
   sizes: number[] = noColumn
   epochs: LeaderEpoch[] = noColumn
   timestamps: Timestamp[] = noColumn
@@ -47,17 +59,12 @@ export class IndexPage {
     return this.bases.length
   }
 
-  /** The position of the oldest batch, or Infinity if the page is empty. */
   get oldestPosition(): Position {
     let oldest = Infinity
-    for (const position of this.positions) if (position < oldest) oldest = position
+    for (const position of this.positions) if (position >= 0 && position < oldest) oldest = position
     return oldest
   }
 
-  /**
-   * The position of the newest batch, or 0 if the page is empty. This is not always the last batch, because replacement
-   * batches have newer positions.
-   */
   get newestPosition(): Position {
     let newest = 0
     for (const position of this.positions) if (position > newest) newest = position
@@ -78,7 +85,7 @@ export class IndexPage {
     )
   }
 
-  add(base: Offset, end: Offset, position: Position, size: number, epoch: LeaderEpoch, timestamp: Timestamp): void {
+  add(base: Offset, end: Offset, position: Address, size: number, epoch: LeaderEpoch, timestamp: Timestamp): void {
     if (this.bases === noColumn) this.#begin()
     this.bases.push(base)
     this.ends.push(end)
@@ -99,15 +106,9 @@ export class IndexPage {
     this.timestamps = []
   }
 
-  /** Returns the journal location of the batch at index `i`. */
-  locationOf(log: LogNumber, i: number): BatchLocation {
-    return {
-      position: this.positions[i] as Position,
-      size: this.sizes[i] as number,
-      log,
-      base: this.bases[i] as Offset,
-      epoch: this.epochs[i] as LeaderEpoch,
-    }
+  /** Returns a copy with other addresses. It shares the remaining columns, so this page must be discarded. */
+  withAddresses(positions: Address[]): IndexPage {
+    return Object.assign(new IndexPage(this.firstOffset), this, { positions })
   }
 
   /** Returns a copy with only the entries at indexes [from, to). */
@@ -179,12 +180,14 @@ export class IndexPage {
     for (let i = 0; i < this.count; i++) {
       writer.unsigned((this.bases[i] as Offset) - end)
       writer.unsigned((this.ends[i] as Offset) - (this.bases[i] as Offset))
-      writer.unsigned(((this.positions[i] as Position) - position + positionModulus) % positionModulus)
+      const address = this.positions[i] as Address
+      const stored = address < 0 ? firstFileAddress + fileOffsetOf(address) : address
+      writer.unsigned(stored < position ? stored - position + positionModulus : stored - position)
       writer.unsigned(this.sizes[i] as number)
       writer.signed((this.epochs[i] as LeaderEpoch) - epoch)
       writer.signed((this.timestamps[i] as Timestamp) - timestamp)
       end = this.ends[i] as Offset
-      position = this.positions[i] as Position
+      position = stored
       epoch = this.epochs[i] as LeaderEpoch
       timestamp = this.timestamps[i] as Timestamp
     }
@@ -202,65 +205,15 @@ export function unpackPage(bytes: Buffer): IndexPage {
   for (let i = 0; i < count; i++) {
     const base = end + reader.unsigned()
     end = base + reader.unsigned()
-    position = (position + reader.unsigned()) % positionModulus
+    position += reader.unsigned()
+    if (position >= positionModulus) position -= positionModulus
     const size = reader.unsigned()
     epoch += reader.signed()
     timestamp += reader.signed()
-    page.add(base, end, position, size, epoch, timestamp)
+    const address = position < firstFileAddress ? position : addressOf(position - firstFileAddress)
+    page.add(base, end, address, size, epoch, timestamp)
   }
   // Format 1 pages do not have this field. It then reads as 0, which means no gap after the last batch.
   page.endOffset = end + reader.unsigned()
   return page
-}
-
-/** Writes varints of up to 53 bits. */
-class VarintWriter {
-  readonly #buffer: Buffer
-  #at = 0
-
-  constructor(capacity: number) {
-    this.#buffer = Buffer.allocUnsafe(capacity)
-  }
-
-  unsigned(value: number): void {
-    let rest = value
-    while (rest > 127) {
-      this.#buffer[this.#at++] = (rest % 128) + 128
-      rest = Math.floor(rest / 128)
-    }
-    this.#buffer[this.#at++] = rest
-  }
-
-  signed(value: number): void {
-    this.unsigned(value < 0 ? -value * 2 - 1 : value * 2)
-  }
-
-  bytes(): Buffer {
-    return this.#buffer.subarray(0, this.#at)
-  }
-}
-
-/** Reads the varints that VarintWriter writes. */
-class VarintReader {
-  readonly #buffer: Buffer
-  #at = 0
-
-  constructor(buffer: Buffer) {
-    this.#buffer = buffer
-  }
-
-  unsigned(): number {
-    let [value, unit] = [0, 1]
-    while (true) {
-      const byte = this.#buffer[this.#at++] ?? 0
-      if (byte < 128) return value + byte * unit
-      value += (byte - 128) * unit
-      unit *= 128
-    }
-  }
-
-  signed(): number {
-    const value = this.unsigned()
-    return value % 2 === 1 ? -(value + 1) / 2 : value / 2
-  }
 }

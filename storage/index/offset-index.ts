@@ -1,68 +1,42 @@
 /**
- * The offset index of a log. Only the last page and summaries of the other pages are kept in memory, and full pages are
- * read on demand. The index of a 10 GB log with 16 KB batches takes about 500 KB of memory.
+ * The offset index of a log, which locates every batch. Only the last page, the unsaved pages and one summary for each
+ * group of pages are kept in memory. Every operation loads what it needs before its first change, so that a failed read
+ * leaves the index as it was.
  */
-import { assert } from '../../lib/common/assert.ts'
 import type { LeaderEpoch, Offset, Timestamp } from '../../lib/common/ids.ts'
 import type { Position } from '../journal/entry.ts'
-import { IndexPage, pageEntries } from './index-page.ts'
+import { type Address, IndexPage } from './index-page.ts'
+import { type DirectorySource, PageGroups } from './page-groups.ts'
+import { summarize, type Summary } from './summary.ts'
+import { UnsavedRecords } from './unsaved-records.ts'
 
-/** Summary of a page. Offsets are half-open. */
-export interface PageSummary {
-  readonly firstOffset: Offset
-  readonly endOffset: Offset
-  readonly bytes: number
-  readonly count: number
-  readonly maxTimestamp: Timestamp
-  /** See `IndexPage`. */
-  readonly oldestPosition: Position
-  readonly newestPosition: Position
+/** The fan-out of the index. */
+export interface IndexSizes {
+  /** The number of batches in a full page. */
+  readonly pageEntries: number
+  /** The number of pages in a full group. */
+  readonly groupPages: number
 }
 
-/** Loads a page of this log by its first offset. Throws a StorageError if the page is corrupt or missing. */
-export type LoadPage = (firstOffset: Offset) => IndexPage
-
-function summary(page: IndexPage): PageSummary {
-  return {
-    firstOffset: page.firstOffset,
-    endOffset: page.endOffset,
-    bytes: page.bytes,
-    count: page.count,
-    maxTimestamp: page.maxTimestamp,
-    oldestPosition: page.oldestPosition,
-    newestPosition: page.newestPosition,
-  }
+/** Loads the saved pages and directories of one log. It blocks the event loop unless they are cached. */
+export interface PageSource extends DirectorySource {
+  page(summary: Summary): IndexPage
 }
 
-/** The changes to an index since it was last saved. */
-export interface UnsavedPages {
-  readonly pages: readonly { readonly firstOffset: Offset; readonly packed: Buffer }[]
-  /** The first offsets of the pages to delete. */
-  readonly obsolete: readonly Offset[]
-  readonly saved: () => void
-}
-
-/** Shared empty arrays. They save memory, because most logs of a large cluster have no full pages. */
-const noPages: PageSummary[] = []
-Object.freeze(noPages)
-const noObsoletePages: readonly { readonly firstOffset: Offset }[] = []
-
-/** Maps the offsets of one log to journal locations. */
+/** Maps the offsets of one log to the addresses of its batches. */
 export class OffsetIndex {
-  /** Summaries of the full pages, in order. */
-  #full: PageSummary[] = noPages
-  /** The last page. Only this class may change it. */
+  readonly #sizes: IndexSizes
+  /** All pages except the last one. They are immutable. */
+  readonly closed = new PageGroups()
+  /** The last page, which every checkpoint of the log saves. */
   tail: IndexPage
-  /** Full pages that are not saved yet, by first offset. */
-  #unsaved: Map<Offset, IndexPage> | undefined
-  /**
-   * Saved pages to delete. They are tracked as objects instead of offsets, because a page may be recreated and removed
-   * again while an earlier deletion is being saved.
-   */
-  #obsolete: readonly { readonly firstOffset: Offset }[] = noObsoletePages
-  #isTailSaved = true
+  /** The closed pages that are not saved yet, and the saved pages to delete, by first offset. */
+  readonly unsaved = new UnsavedRecords<IndexPage>()
+  /** Incremented when saved pages become outdated. */
+  version = 0
 
-  constructor(startOffset: Offset) {
+  constructor(startOffset: Offset, sizes: IndexSizes) {
+    this.#sizes = sizes
     this.tail = new IndexPage(startOffset)
   }
 
@@ -76,105 +50,95 @@ export class OffsetIndex {
    * which is higher if a gap follows the last batch.
    */
   get lastBatchEnd(): Offset {
-    return this.tail.ends.at(-1) ?? this.#full.at(-1)?.endOffset ?? this.tail.firstOffset
+    return this.tail.ends.at(-1) ?? this.tail.firstOffset
   }
 
   /** Start of the first page. Batches below it are deleted. */
   get firstOffset(): Offset {
-    return this.#full[0]?.firstOffset ?? this.tail.firstOffset
+    return this.closed.groups[0]?.firstOffset ?? this.tail.firstOffset
   }
 
-  /** Number of pages, including the last one. */
-  get pageCount(): number {
-    return this.#full.length + 1
+  /** The lowest journal position that the index refers to, or Infinity if all batches are in segment files. */
+  get oldestPosition(): Position {
+    let oldest = this.tail.oldestPosition
+    for (const { oldestPosition } of this.closed.groups) oldest = Math.min(oldest, oldestPosition)
+    return oldest
   }
 
   /** Adds a saved page during recovery, in order. */
   restore(page: IndexPage): void {
-    if (this.tail.count > 0 || this.tail.endOffset > this.tail.firstOffset) this.#addFull(this.tail)
+    if (this.tail.endOffset > this.tail.firstOffset) this.closed.push(summarize([this.tail]), this.#sizes.groupPages)
     this.tail = page
   }
 
-  #addFull(page: IndexPage): void {
-    if (this.#full === noPages) this.#full = []
-    this.#full.push(summary(page))
-  }
-
-  add(base: Offset, end: Offset, position: Position, size: number, epoch: LeaderEpoch, timestamp: Timestamp): void {
-    if (this.tail.bases.length >= pageEntries) {
-      this.#addFull(this.tail)
-      if (!this.#isTailSaved) (this.#unsaved ??= new Map<Offset, IndexPage>()).set(this.tail.firstOffset, this.tail)
-      this.tail = new IndexPage(this.tail.endOffset)
+  add(base: Offset, end: Offset, address: Address, size: number, epoch: LeaderEpoch, timestamp: Timestamp): void {
+    if (this.tail.bases.length >= this.#sizes.pageEntries) {
+      this.unsaved.set(this.tail.firstOffset, this.tail)
+      this.restore(new IndexPage(this.tail.endOffset))
     }
-    this.tail.add(base, end, position, size, epoch, timestamp)
-    this.#isTailSaved = false
+    this.tail.add(base, end, address, size, epoch, timestamp)
   }
 
-  /** Returns the number of the first page that ends above `offset`, or the number of the last page. */
-  pageOf(offset: Offset): number {
-    let [low, high] = [0, this.#full.length]
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.#full[middle] as PageSummary).endOffset > offset) high = middle
-      else low = middle + 1
-    }
-    return low
+  /** Returns the first page that ends above `offset`, or the last page. */
+  pageAt(offset: Offset, source: PageSource): IndexPage {
+    return this.#load(this.closed.pageAfter(offset, source) ?? this.tail, source)
   }
 
-  /** Returns the summary of a page without loading the page. */
-  summaryOf(number: number): PageSummary {
-    return this.#full[number] ?? summary(this.tail)
+  #load(summary: Summary, source: PageSource): IndexPage {
+    return summary === this.tail ? this.tail : (this.unsaved.get(summary.firstOffset) ?? source.page(summary))
   }
 
-  /** Returns a page if it is in memory. */
-  inMemory(number: number): IndexPage | undefined {
-    if (number >= this.#full.length) return this.tail
-    return this.#unsaved?.get((this.#full[number] as PageSummary).firstOffset)
+  /** Returns the pages that overlap [from, to), including the last page if the range reaches it. */
+  #pagesBetween(from: Offset, to: Offset, source: PageSource): IndexPage[] {
+    const pages = this.closed.pagesBetween(from, to, source).map((summary) => this.#load(summary, source))
+    return to > this.tail.firstOffset ? [...pages, this.tail] : pages
   }
 
-  /** Returns the total size of the batches that end at or below `offset`. */
-  bytesBelow(offset: Offset, load: LoadPage): number {
-    const number = this.pageOf(offset)
+  /** Returns the total size of the batches that end in (from, to]. */
+  bytesBetween(from: Offset, to: Offset, source: PageSource): number {
     let sum = 0
-    for (let i = 0; i < number; i++) sum += (this.#full[i] as PageSummary).bytes
-    const straddles = this.summaryOf(number).firstOffset < offset
-    return straddles
-      ? sum + (this.inMemory(number) ?? load(this.summaryOf(number).firstOffset)).bytesBelow(offset)
-      : sum
+    for (const summary of [...this.closed.covering(from, to, source), this.tail]) {
+      const page = isWithin(summary, from, to) ? undefined : this.#load(summary, source)
+      sum += page === undefined ? summary.bytes : page.bytesBelow(to) - page.bytesBelow(from)
+    }
+    return sum
+  }
+
+  /** Returns the largest timestamp of the batches in [from, to), or -1 if there are none. */
+  maxTimestampBetween(from: Offset, to: Offset, source: PageSource): Timestamp {
+    let max = -1
+    for (const summary of [...this.closed.covering(from, to, source), this.tail]) {
+      if (summary.maxTimestamp <= max) continue
+      if (isWithin(summary, from, to)) max = summary.maxTimestamp
+      else max = Math.max(max, this.#load(summary, source).maxTimestampBetween(from, to))
+    }
+    return max
   }
 
   /**
    * Removes all batches that end above `offset` and returns them as pages, in order. The index then ends at `offset`,
-   * or at the start of the batch that contained it. Pages below `startOffset` are not read: they may be deleted.
+   * or at the start of the batch that contained it. Pages below `startOffset` are not read.
    */
-  truncateTo(offset: Offset, startOffset: Offset, load: LoadPage): readonly IndexPage[] {
-    const gone: IndexPage[] = []
-    const obsolete: { readonly firstOffset: Offset }[] = []
+  truncateTo(offset: Offset, startOffset: Offset, source: PageSource): readonly IndexPage[] {
+    const removed: IndexPage[] = []
     let end = Math.min(offset, this.endOffset)
-    let number = this.#full.length
     let page = this.tail
     let keep = page.find(offset)
     while (true) {
       // A batch that contains the offset is removed too.
       if (keep < page.count) {
         end = Math.min(end, page.bases[keep] as Offset)
-        gone.unshift(page.slice(keep, page.count))
+        removed.push(page.slice(keep, page.count))
       }
-      const before = this.#full[number - 1]
-      if (keep > 0 || before === undefined || before.endOffset <= startOffset) break
-      obsolete.push({ firstOffset: page.firstOffset })
-      page = this.inMemory(--number) ?? load(before.firstOffset)
+      const before = keep > 0 ? undefined : this.closed.pageBefore(page.firstOffset, source)
+      if (before === undefined || before.endOffset <= startOffset) break
+      page = this.#load(before, source)
       keep = page.find(offset)
     }
-    // Modify the index only after all pages are loaded, so that a failed read leaves it unchanged.
-    for (const { firstOffset } of this.#full.slice(number)) this.#unsaved?.delete(firstOffset)
-    if (number < this.#full.length) this.#full = this.#full.slice(0, number)
-    this.#obsolete = [...this.#obsolete, ...obsolete]
-    // Use a copy, because a checkpoint may be saving the page.
-    this.tail = page.slice(0, keep)
-    this.tail.endOffset = Math.max(end, page.firstOffset)
-    this.#isTailSaved = false
-    return gone
+    const tail = page.slice(0, keep)
+    tail.endOffset = Math.max(end, page.firstOffset)
+    this.#putPages(page.firstOffset, Infinity, [tail], source)
+    return removed.reverse()
   }
 
   /**
@@ -183,149 +147,82 @@ export class OffsetIndex {
    * contains `startOffset`. A small preceding page is merged, but only if it ends above `startOffset`, because pages
    * below the log start are about to be deleted.
    */
-  replace(staged: IndexPage, startOffset: Offset, load: LoadPage): readonly IndexPage[] | undefined {
+  replace(staged: IndexPage, startOffset: Offset, source: PageSource): readonly IndexPage[] | undefined {
     const { firstOffset: from, endOffset: to } = staged
-    let first = this.pageOf(from)
-    const last = this.pageOf(to - 1)
-    const before = this.#full[first - 1]
-    if (before !== undefined && before.count < pageEntries / 2 && before.endOffset > startOffset) first--
-    const oldEnd = this.summaryOf(last).endOffset
-    const pages = new PageBuilder(this.summaryOf(first).firstOffset)
-    const [removed, after]: [IndexPage[], IndexPage[]] = [[], []]
-    // Load all pages before any change, so that a failure leaves the index as it was.
-    const old = Array.from(
-      { length: last - first + 1 },
-      (_, i) => this.inMemory(first + i) ?? load(this.summaryOf(first + i).firstOffset),
-    )
+    const { pageEntries } = this.#sizes
+    const old = this.#pagesBetween(from, to, source)
+    if (old[0] === undefined) return undefined
+    const before = this.closed.pageBefore(old[0].firstOffset, source)
+    if (before !== undefined && before.count < pageEntries / 2 && before.endOffset > startOffset)
+      old.unshift(this.#load(before, source))
     if (old.some((page) => page.isInsideBatch(to) || (from > startOffset && page.isInsideBatch(from)))) return undefined
-    for (const page of old) {
-      const { firstOffset } = page
-      const [replaced, rest] = [new IndexPage(firstOffset), new IndexPage(firstOffset)]
-      for (let i = 0; i < page.count; i++) {
-        const [base, end] = [page.bases[i] as Offset, page.ends[i] as Offset]
-        if (end <= from) pages.add(page, i)
-        else if (base >= to) rest.copy(page, i)
-        else replaced.copy(page, i)
-      }
-      if (replaced.count > 0) removed.push(replaced)
-      if (rest.count > 0) after.push(rest)
-      this.#unsaved?.delete(firstOffset)
-      this.#obsolete = [...this.#obsolete, { firstOffset }]
-    }
-    for (const page of [staged, ...after]) for (let i = 0; i < page.count; i++) pages.add(page, i)
-    this.#putPages(first, last, pages.endingAt(oldEnd))
-    return removed
+    const below = old.map((page) => page.slice(0, page.find(from)))
+    const removed = old.map((page) => page.slice(page.find(from), page.find(to)))
+    const above = old.map((page) => page.slice(page.find(to), page.count))
+    const [{ firstOffset }, { endOffset }] = [old[0], old.at(-1) as IndexPage]
+    const pages = repaginate([...below, staged, ...above], firstOffset, endOffset, pageEntries)
+    this.#putPages(firstOffset, to, pages, source)
+    return removed.filter(({ count }) => count > 0)
   }
 
-  #putPages(first: number, last: number, pages: readonly IndexPage[]): void {
-    const isTail = last === this.#full.length
-    const full = isTail ? pages.slice(0, -1) : pages
-    if (isTail) {
-      this.tail = pages.at(-1) as IndexPage
-      this.#isTailSaved = false
-    }
-    for (const page of full) (this.#unsaved ??= new Map<Offset, IndexPage>()).set(page.firstOffset, page)
-    this.#full = [...this.#full.slice(0, first), ...full.map(summary), ...this.#full.slice(last + 1)]
-  }
-
-  /** Returns the largest timestamp of the batches in [from, to), or -1 if there are none. */
-  maxTimestampBetween(from: Offset, to: Offset, load: LoadPage): Timestamp {
-    let max = -1
-    for (let number = this.pageOf(from); number < this.pageCount; number++) {
-      const pageSummary = this.summaryOf(number)
-      if (pageSummary.firstOffset >= to) break
-      if (pageSummary.maxTimestamp <= max) continue
-      if (pageSummary.firstOffset >= from && pageSummary.endOffset <= to) max = pageSummary.maxTimestamp
-      else max = Math.max(max, (this.inMemory(number) ?? load(pageSummary.firstOffset)).maxTimestampBetween(from, to))
-    }
-    return max
+  /** Replaces each page that overlaps [from, to) with the result of `change`, which must have the same bounds. */
+  rewrite(from: Offset, to: Offset, source: PageSource, change: (page: IndexPage) => IndexPage): void {
+    this.#putPages(from, to, this.#pagesBetween(from, to, source).map(change), source)
   }
 
   /**
    * Removes batches that end at or below `offset` from the page that contains it, and returns them, if there are any.
    */
-  trimBelow(offset: Offset, load: LoadPage): IndexPage | undefined {
-    const number = this.pageOf(offset)
-    const pageSummary = this.summaryOf(number)
-    if (pageSummary.firstOffset >= offset || pageSummary.count === 0) return undefined
-    const page = this.inMemory(number) ?? load(pageSummary.firstOffset)
+  trimBelow(offset: Offset, source: PageSource): IndexPage | undefined {
+    const page = this.pageAt(offset, source)
     const keep = page.find(offset)
     if (keep === 0) return undefined
     const rest = page.slice(keep, page.count)
-    rest.endOffset = pageSummary.endOffset
-    this.#unsaved?.delete(pageSummary.firstOffset)
-    this.#putPages(number, number, [rest])
+    rest.endOffset = page.endOffset
+    this.#putPages(page.firstOffset, page.endOffset, [rest], source)
     return page.slice(0, keep)
   }
 
-  /** Returns an empty index at `offset` to replace this index. Saving the new index deletes the old pages. */
-  emptyAt(offset: Offset): OffsetIndex {
-    const next = new OffsetIndex(offset)
-    next.#obsolete = [...this.#obsolete, ...this.#full, this.tail].map(({ firstOffset }) => ({ firstOffset }))
-    return next
+  /** Removes the closed pages that end at or below `offset`, without reading them. */
+  dropPagesBelow(offset: Offset, source: PageSource): void {
+    const { firstOffset } = this.closed.pageAfter(offset, source) ?? this.tail
+    if (firstOffset > this.firstOffset) this.#putPages(0, firstOffset, [], source)
   }
 
-  /** Returns the first page if it can be deleted, which requires that it is full and ends at or below `offset`. */
-  firstPageBelow(offset: Offset): PageSummary | undefined {
-    const first = this.#full[0]
-    return first !== undefined && first.endOffset <= offset ? first : undefined
+  /** Removes all pages, and continues with an empty page at `offset`. */
+  restartAt(offset: Offset, source: PageSource): void {
+    this.#putPages(0, Infinity, [new IndexPage(offset)], source)
   }
 
-  /** Removes the first page, after its batches were deleted. */
-  dropFirstPage(): void {
-    const first = this.#full.shift()
-    assert(first !== undefined, 'only a full index page can be dropped')
-    this.#unsaved?.delete(first.firstOffset)
-  }
-
-  /**
-   * Returns all unsaved changes. The caller calls `saved` after writing them. Changes made in the meantime remain
-   * unsaved.
-   */
-  unsaved(): UnsavedPages {
-    const pages = [...(this.#unsaved?.values() ?? [])]
-    if (!this.#isTailSaved) pages.push(this.tail)
-    const taken = new Set(this.#obsolete)
-    const kept = new Set(pages.map((page) => page.firstOffset))
-    const obsolete = this.#obsolete
-      .map((obsoletePage) => obsoletePage.firstOffset)
-      .filter((offset) => !kept.has(offset))
-    const [tail, count, end] = [this.tail, this.tail.count, this.tail.endOffset]
-    const isTailUnchanged = (): boolean => tail.count === count && tail.endOffset === end
-    return {
-      pages: pages.map((page) => ({ firstOffset: page.firstOffset, packed: page.pack() })),
-      obsolete,
-      saved: () => {
-        for (const page of pages)
-          if (page !== tail && this.#unsaved?.get(page.firstOffset) === page) this.#unsaved?.delete(page.firstOffset)
-        if (this.tail === tail && isTailUnchanged()) this.#isTailSaved = true
-        // The tail page was closed after the save began, but no entry was added to it, so its saved version is
-        // complete.
-        if (this.tail !== tail && isTailUnchanged() && this.#unsaved?.get(tail.firstOffset) === tail)
-          this.#unsaved?.delete(tail.firstOffset)
-        this.#obsolete = this.#obsolete.filter((obsoletePage) => !taken.has(obsoletePage))
-      },
+  /** Replaces the pages that overlap [from, to). */
+  #putPages(from: Offset, to: Offset, pages: readonly IndexPage[], source: PageSource): void {
+    const includesTail = to > this.tail.firstOffset
+    const closed = includesTail ? pages.slice(0, -1) : pages
+    const summaries = closed.map((page) => summarize([page]))
+    for (const old of this.closed.splice(from, to, summaries, source)) this.unsaved.set(old.firstOffset, undefined)
+    if (includesTail) {
+      this.unsaved.set(this.tail.firstOffset, undefined)
+      this.tail = pages.at(-1) as IndexPage
     }
+    for (const page of closed) this.unsaved.set(page.firstOffset, page)
+    this.version++
   }
 }
 
-/** Distributes entries over consecutive pages. */
-class PageBuilder {
-  readonly #pages: IndexPage[] = []
-  #last: IndexPage
+function isWithin({ firstOffset, endOffset }: Summary, from: Offset, to: Offset): boolean {
+  return firstOffset >= from && endOffset <= to
+}
 
-  constructor(firstOffset: Offset) {
-    this.#last = new IndexPage(firstOffset)
-    this.#pages.push(this.#last)
+/** Distributes the entries of `parts` over consecutive pages that cover [from, to). */
+function repaginate(parts: readonly IndexPage[], from: Offset, to: Offset, pageEntries: number): readonly IndexPage[] {
+  let last = new IndexPage(from)
+  const pages = [last]
+  for (const part of parts) {
+    for (let i = 0; i < part.count; i++) {
+      if (last.count >= pageEntries) pages.push((last = new IndexPage(last.endOffset)))
+      last.copy(part, i)
+    }
   }
-
-  add(from: IndexPage, i: number): void {
-    if (this.#last.count >= pageEntries) this.#pages.push((this.#last = new IndexPage(this.#last.endOffset)))
-    this.#last.copy(from, i)
-  }
-
-  endingAt(endOffset: Offset): readonly IndexPage[] {
-    this.#last.endOffset = endOffset
-    return this.#pages
-  }
+  last.endOffset = to
+  return pages
 }

@@ -16,12 +16,18 @@ import { checkBatch } from '../log/batch-check.ts'
 
 /**
  * The position of an entry: the number of bytes written to the journal before it, counted from `firstPosition`. The
- * position of an acknowledged entry never changes. The maximum is 2^52, which is reached after a year at 140 MB/s.
+ * position of an acknowledged entry never changes.
  */
 export type Position = number
 
 /** The position of the first journal entry. Lower values are the sequence numbers of entries in format 2. */
 export const firstPosition: Position = 2 ** 44
+
+/**
+ * The position from which the store rejects appends, because the index cannot store positions near 2^52. It is reached
+ * after a year at 140 MB/s, not counting direct writes. The remaining terabyte is left for markers.
+ */
+export const lastPosition: Position = 2 ** 52 - 2 ** 40
 
 /** The kinds of entries. The numbers are part of the disk format. */
 export const entryKind = {
@@ -46,6 +52,8 @@ export const entryKind = {
   replace: 8,
   /** Records that the index has stored a commit. `offset` is the commit number. */
   commit: 9,
+  /** Appends a batch that was written directly to its segment file (segments/reference.ts). It is new in format 4. */
+  reference: 10,
 } as const
 
 /** An entry to write. */

@@ -5,10 +5,15 @@ import { storageError } from '../leveldb/database.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
+import { forEachLimited } from '../disk/concurrency.ts'
+import type { Address } from '../index/index-page.ts'
+import type { FileIdentity } from '../segments/catalogue.ts'
 
 /** The location of a batch. `log`, `base` and `epoch` are needed to find a batch only in format 2. */
 export interface BatchLocation {
-  readonly position: Position
+  /** The segment file, or undefined if the batch is not in one. */
+  readonly file?: FileIdentity | undefined
+  readonly position: Address
   readonly size: number
   readonly log: LogNumber
   readonly base: Offset
@@ -35,6 +40,8 @@ export interface OlderBatches extends BatchReader {
 const readBytes = 16 << 20
 const gapBytes = 128 << 10
 const readBatches = 500
+/** The number of reads in flight for the requests of one turn. More would delay other users of the thread pool. */
+const concurrentReads = 2
 
 /** A scratch buffer that receives the gaps between batches. Its contents are never used, so all reads can share it. */
 const unused = Buffer.allocUnsafeSlow(gapBytes)
@@ -112,7 +119,7 @@ export class BatchReads {
     this.#requests = []
     while (left.length > 0) {
       const { runs, repeated } = this.#plan(left)
-      for (const run of runs) void readRun(run)
+      void forEachLimited(runs, concurrentReads, readRun)
       left = repeated
     }
   }

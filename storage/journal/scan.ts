@@ -7,7 +7,15 @@
  * position is corruption.
  */
 import { storageError } from '../leveldb/database.ts'
-import { entryAt, hasIntactValue, headerBytes, type Position, type StoredEntry, valueBytesAt } from './entry.ts'
+import {
+  entryAt,
+  entryKind,
+  hasIntactValue,
+  headerBytes,
+  type Position,
+  type StoredEntry,
+  valueBytesAt,
+} from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 
 /**
@@ -58,13 +66,15 @@ export interface ScanRange {
   /** All entries below this position are known to have been synced, because the index refers to them. */
   readonly syncedTo: Position
   /** True if a write to the disk has failed, so unsynced bytes may be missing even if the machine did not reboot. */
-  readonly hasFailedWrites: boolean
+  readonly hasFailedWrites: () => boolean
+  /** Checks the batch that a reference refers to. A reference without its batch is treated like a corrupt entry. */
+  readonly hasBatch: (reference: StoredEntry) => Promise<boolean>
 }
 
 /** Yields the entries and gaps of the journal in order, and stops at its end or at a torn tail. */
 export async function* scan(
   files: readonly JournalFile[],
-  { from, syncedTo: to, hasFailedWrites }: ScanRange,
+  { from, syncedTo: to, hasFailedWrites, hasBatch }: ScanRange,
 ): AsyncGenerator<Scanned> {
   const end = files.reduce((max, info) => Math.max(max, info.end), 0)
   let position = from
@@ -76,14 +86,18 @@ export async function* scan(
     }
     const result = window === undefined ? 'torn' : await entryIn(window, position)
     const entry = typeof result === 'string' ? undefined : result
-    if (entry !== undefined && hasIntactValue(entry)) {
+    if (
+      entry !== undefined &&
+      hasIntactValue(entry) &&
+      (entry.kind !== entryKind.reference || (await hasBatch(entry)))
+    ) {
       yield { kind: 'entry', entry }
       position += headerBytes + entry.value.length
       continue
     }
     const { next, provesSync } = await findEntryAfter(files, position)
     const isOfThisBoot = files.findLast(({ first }) => first <= position)?.isOfThisBoot === true
-    const isTorn = isOfThisBoot && !hasFailedWrites ? result === 'torn' && next === undefined : !provesSync
+    const isTorn = isOfThisBoot && !hasFailedWrites() ? result === 'torn' && next === undefined : !provesSync
     if (isTorn && position >= to) return
     if (entry === undefined) {
       const until = next?.position ?? Math.max(to, end)

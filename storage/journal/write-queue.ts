@@ -12,6 +12,8 @@ import type { Journal } from './journal.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import type { StorageError, WriteDone } from '../types.ts'
 import type { StallDetector } from '../disk/stall-detector.ts'
+import type { DirectWrite } from '../segments/direct-files.ts'
+import type { Reference } from '../segments/reference.ts'
 
 /** A log that the queue notifies, in append order, when its batches are stored. */
 export interface StoredListener {
@@ -31,7 +33,11 @@ const groupBytes = 1 << 20
 interface Group {
   readonly position: Position
   readonly entries: Entry[]
+  /** The size of the entries and of the direct writes. */
   bytes: number
+  /** The batches that the entries refer to, or undefined if there are none. */
+  direct: DirectWrite[] | undefined
+  directBytes: number
   readonly ends: { readonly log: StoredListener; endOffset: Offset }[]
   readonly callbacks: WriteDone[]
   /** The result of `stored`. It is created on demand. */
@@ -40,6 +46,8 @@ interface Group {
 
 /** Called after a failed write; the queue stops until `resume`. */
 export type WriteFailure = (error: StorageError) => void
+
+const batchKinds: readonly number[] = [entryKind.batch, entryKind.staged, entryKind.reference]
 
 const noValue = Buffer.alloc(0)
 
@@ -57,6 +65,11 @@ export class WriteQueue {
   stopped: StorageError | undefined
   /** End of all queued entries. */
   end: Position
+  /** The size of all queued entries and direct writes. */
+  unstoredBytes = 0
+  /** No write starts while the journal ends above this position. */
+  #allowedEnd: Position = Infinity
+  #held: Deferred | undefined
   #afterWrite: (entries: readonly Entry[]) => void = () => undefined
 
   constructor(journal: Journal, stalls: StallDetector, onFailure: WriteFailure) {
@@ -91,6 +104,26 @@ export class WriteQueue {
     return position
   }
 
+  /** Queues the direct write for the reference that was just passed to `addBatch`. */
+  addDirect({ file, fileOffset }: Reference, batch: Buffer): void {
+    const group = this.#groups.at(-1) as Group
+    const earlier = (group.direct ??= []).find((write) => write.file === file)
+    if (earlier === undefined) group.direct.push({ file, fileOffset, batches: [batch] })
+    else earlier.batches.push(batch)
+    group.bytes += batch.length
+    group.directBytes += batch.length
+    this.unstoredBytes += batch.length
+    retain(batch)
+  }
+
+  /** Holds back writes once the journal has passed `position`, which slows down the producers. */
+  allowUntil(position: Position): void {
+    this.#allowedEnd = position
+    this.#held?.resolve()
+    this.#held = undefined
+    if (this.#groups.length > 0) this.#write.schedule()
+  }
+
   /** Queues a batch that is part of the log only once a replace marker lists it. */
   stageBatch(number: LogNumber, { base, epoch, bytes }: NewBatch): Position {
     return this.#add({ kind: entryKind.staged, log: number, offset: base, epoch, value: bytes })
@@ -107,13 +140,23 @@ export class WriteQueue {
     let group = this.#groups.at(-1)
     const isWriting = this.#writing && this.#groups.length === 1
     if (group === undefined || isWriting || group.bytes >= groupBytes) {
-      group = { position, entries: [], bytes: 0, ends: [], callbacks: [], written: undefined }
+      group = {
+        position,
+        entries: [],
+        bytes: 0,
+        direct: undefined,
+        directBytes: 0,
+        ends: [],
+        callbacks: [],
+        written: undefined,
+      }
       this.#groups.push(group)
       this.#write.schedule()
     }
     group.entries.push(entry)
     group.bytes += bytes
     this.end += bytes
+    this.unstoredBytes += bytes
     return position
   }
 
@@ -145,11 +188,11 @@ export class WriteQueue {
     this.stopped = error
     const groups = this.#groups
     this.#groups = []
+    this.unstoredBytes = 0
     this.#undoesWrite = this.#writing
     this.end = this.#journal.end
     for (const { entries } of groups)
-      for (const entry of entries)
-        if (entry.kind !== entryKind.batch && entry.kind !== entryKind.staged) this.#add(entry)
+      for (const entry of entries) if (!batchKinds.includes(entry.kind)) this.#add(entry)
     for (const group of groups) reject(group, error)
   }
 
@@ -158,6 +201,7 @@ export class WriteQueue {
     this.stopped = error
     const groups = this.#groups
     this.#groups = []
+    this.unstoredBytes = 0
     for (const group of groups) reject(group, error)
   }
 
@@ -166,16 +210,26 @@ export class WriteQueue {
     while (!this.#writing && this.stopped === undefined) {
       const group = this.#groups[0]
       if (group === undefined) return
+      if (group.position > this.#allowedEnd) return this.#hold()
       this.#writing = true
       let writing: Promise<void> | undefined
       try {
-        writing = this.#journal.append(group.entries)
+        const { entries, direct, directBytes } = group
+        writing =
+          direct === undefined
+            ? this.#journal.append(entries)
+            : this.#journal.appendDirect(entries, direct, directBytes)
       } catch (error) {
         return this.#failed(error)
       }
       if (writing === undefined) this.#written(group)
       else this.#awaitWrite(writing, group)
     }
+  }
+
+  /** Waits for `allowUntil`. A drain that makes no progress counts as a stalled disk, because clients wait for it. */
+  #hold(): void {
+    if (this.#held === undefined) void this.#stalls.watch((this.#held = deferred()).promise)
   }
 
   #awaitWrite(writing: Promise<void>, group: Group): void {
@@ -197,11 +251,13 @@ export class WriteQueue {
     // The queue was stopped during the write, and stopping it has already rejected the group.
     if (this.#groups[0] !== group) return
     this.#groups.shift()
+    this.unstoredBytes -= group.bytes
     for (const end of group.ends) end.log.stored(end.endOffset)
     group.written?.resolve()
     this.#afterWrite(group.entries)
     for (const done of group.callbacks) done(undefined)
     for (const { kind, value } of group.entries) if (kind === entryKind.batch) release(value)
+    if (group.direct !== undefined) for (const { batches } of group.direct) for (const batch of batches) release(batch)
   }
 
   #failed(error: unknown): void {

@@ -9,7 +9,7 @@ import type { DirectoryHistory } from '../metadata/directory-history.ts'
 import { firstPosition, type Position } from '../journal/entry.ts'
 import { keyPart, type LogNumber, table, tableKey, tableRange } from './keys.ts'
 import { encodeValue, encodeJson, decodeValue, decodeJson } from './value-codec.ts'
-import { type Identity, type Lineage, StorageError } from '../types.ts'
+import { type Identity, type Lineage, StorageError, type StoreFormat } from '../types.ts'
 
 /** The half-open offset range of the metadata log. */
 export interface MetadataRange {
@@ -39,6 +39,8 @@ export interface Manifest {
   /** The index includes all journal entries below this position. */
   readonly applied: Position
   readonly nextLog: LogNumber
+  /** The end of the journal when the store switched to format 4. It is absent in format 3. */
+  readonly segmentsFrom?: Position
   /**
    * True if journal entries were lost and it is unknown which logs they belonged to. No log may be created then,
    * because it might replace a lost log. The code calls this `lostEntries`; the stored key has an older name.
@@ -62,6 +64,11 @@ export interface Manifest {
   readonly identity: (Omit<Identity, 'initialVoters'> & Partial<Pick<Identity, 'initialVoters'>>) | null
   readonly quorum: SavedQuorumState | null
   readonly metadata: MetadataRange
+}
+
+/** Returns the format that a store writes. */
+export function formatOf({ segmentsFrom }: Manifest): StoreFormat {
+  return segmentsFrom === undefined ? 3 : 4
 }
 
 /** Manifest of an empty store. */

@@ -5,13 +5,17 @@ import { readLong, writeLong } from './longs.ts'
 /** Identifies one incarnation of a partition log. Log numbers start at 1 and are never reused. */
 export type LogNumber = number
 
-/** Tables of the index database, with the first byte of their keys. */
+/** Tables of the index database, with the first byte of their keys. A store from format 2 may still have a table G. */
 export const table = {
   manifest: 'H',
   commit: 'C',
   log: 'L',
   page: 'P',
+  directory: 'D',
+  group: 'B',
+  file: 'F',
   producers: 'S',
+  producerChunk: 'R',
   metadataEntry: 'M',
   metadataSnapshot: 'T',
   highWatermark: 'W',

@@ -72,21 +72,11 @@ export async function stageReplacement(
  * loop. The cache evicts pages that change in the meantime, for example when a checkpoint trims the log.
  */
 export async function loadPages(state: LogState, pages: PageStore, { from, to }: ReplacedRange): Promise<void> {
-  const load = async (low: Offset, high: Offset): Promise<void> => {
-    for (let offset = low; offset < high;) {
-      const { index } = state
-      const number = index.pageOf(offset)
-      const { firstOffset, endOffset } = index.summaryOf(number)
-      if (index.inMemory(number) === undefined) await pages.readPage(state.number, firstOffset)
-      if (endOffset <= offset) return
-      offset = endOffset
-    }
-  }
   // Also load the page before the range, because a small preceding page is merged with the new pages.
-  await load(Math.max(state.index.firstOffset, from - 1), to)
+  await pages.walk(state, from - 1, ({ endOffset }) => endOffset < to)
   for (const { baseOffset, endOffset } of state.segments.list(state.endOffset)) {
     if (baseOffset >= to || endOffset <= from) continue
-    await load(baseOffset, baseOffset + 1)
-    await load(endOffset - 1, endOffset)
+    await pages.prefetch(state, baseOffset)
+    await pages.prefetch(state, endOffset - 1)
   }
 }

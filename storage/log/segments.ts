@@ -1,10 +1,11 @@
 /**
- * The segments of a log. A segment is a small metadata object, not a file. Segments are rolled by the same rule as in
- * Kafka (LogSegment.shouldRoll), so retention and compaction see the segments that a Kafka log would have.
+ * The segments of a log, each of which is stored in one or more files. Segments are rolled by the same rule as in Kafka
+ * (LogSegment.shouldRoll), so retention and compaction see the segments that a Kafka log would have.
  */
 import { assert } from '../../lib/common/assert.ts'
 import type { Offset, Timestamp } from '../../lib/common/ids.ts'
 import type { LogSegment, SegmentLimits } from '../types.ts'
+import { firstIndex } from '../index/search.ts'
 
 /** Kafka's default limits, which apply until the broker sets the limits of the topic. */
 export const defaultSegmentLimits: SegmentLimits = { segmentBytes: 1 << 30, segmentMs: 7 * 24 * 3600 * 1000 }
@@ -72,6 +73,21 @@ export class Segments {
       firstTimestamp: first,
       maxTimestamp: max,
     }))
+  }
+
+  /** The base offset of the active segment. */
+  get activeBase(): Offset {
+    return this.#active.base
+  }
+
+  /** Returns the bounds of the segment that contains `offset`. The active segment ends at Infinity. */
+  boundsAt(offset: Offset): readonly [from: Offset, to: Offset] {
+    const segment = this.#segmentAt(offset)
+    if (segment === this.#active) return [segment.base, Infinity]
+    return [
+      segment.base,
+      (this.#closed[firstIndex(this.#closed, ({ base }) => base > segment.base)] ?? this.#active).base,
+    ]
   }
 
   /** Whether a batch that ends at `end` (exclusive) needs a new segment. */
@@ -169,12 +185,6 @@ export class Segments {
    */
   #segmentAt(offset: Offset): Segment {
     if (offset >= this.#active.base) return this.#active
-    let [low, high] = [0, this.#closed.length - 1]
-    while (low < high) {
-      const middle = (low + high + 1) >>> 1
-      if ((this.#closed[middle] as Segment).base <= offset) low = middle
-      else high = middle - 1
-    }
-    return this.#closed[low] as Segment
+    return this.#closed[Math.max(0, firstIndex(this.#closed, ({ base }) => base > offset) - 1)] ?? this.#active
   }
 }

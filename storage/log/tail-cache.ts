@@ -11,6 +11,7 @@ import { assert } from '../../lib/common/assert.ts'
 import { release, retain, viewOf } from '../../lib/common/buffer-pool.ts'
 import type { Offset } from '../../lib/common/ids.ts'
 import type { Position } from '../journal/entry.ts'
+import { defaultLimits } from '../limits.ts'
 
 /** A cached batch. */
 export interface CachedBatch {
@@ -114,18 +115,17 @@ export class CachedTail {
   }
 }
 
-/**
- * Batches below this size are copied into chunks that hold nothing else. A small batch is a view of a request or of
- * Node.js's shared allocation buffer, and would keep all of that in memory.
- */
-const copyBelowBytes = 32 * 1024
-const chunkBytes = 8 * copyBelowBytes
 /** The heap memory that the objects of a cached batch take, which is more than a small batch itself. */
 export const batchOverheadBytes = 256
 
 /** The cached batches of all logs, with their total size. */
 export class TailCache {
   readonly #maxBytes: number
+  /**
+   * Batches below this size are copied into chunks that hold nothing else. A small batch is a view of a request or of
+   * Node.js's shared allocation buffer, and would keep all of that in memory.
+   */
+  readonly #copyBelowBytes: number
   #bytes = 0
   /** The batches in journal order. The oldest come first, and unstored batches come last. */
   #queue: { readonly tail: CachedTail; batch: CachedBatch }[] = []
@@ -139,7 +139,8 @@ export class TailCache {
   #chunk: Buffer | undefined
   #chunkFill = 0
 
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, copyBelowBytes = defaultLimits.copyBelowBytes) {
+    this.#copyBelowBytes = copyBelowBytes
     this.#maxBytes = maxBytes
   }
 
@@ -150,7 +151,7 @@ export class TailCache {
 
   add(tail: CachedTail, base: Offset, end: Offset, position: Position, bytes: Buffer): void {
     if (!tail.hasReaders) return tail.push({ base, end, position, bytes, isRemoved: false })
-    const isSmall = bytes.length < copyBelowBytes
+    const isSmall = bytes.length < this.#copyBelowBytes
     const batch = { base, end, position, bytes: isSmall ? this.#copy(bytes) : bytes, isRemoved: false }
     tail.push(batch)
     this.#queue.push({ tail, batch })
@@ -159,8 +160,8 @@ export class TailCache {
   }
 
   #copy(bytes: Buffer): Buffer {
-    if (this.#chunk === undefined || this.#chunkFill + bytes.length > chunkBytes) {
-      this.#chunk = Buffer.allocUnsafeSlow(chunkBytes)
+    if (this.#chunk === undefined || this.#chunkFill + bytes.length > this.#chunk.length) {
+      this.#chunk = Buffer.allocUnsafeSlow(8 * this.#copyBelowBytes)
       this.#chunkFill = 0
     }
     const copy = viewOf(this.#chunk, this.#chunkFill, this.#chunkFill + bytes.length)
@@ -188,7 +189,7 @@ export class TailCache {
       if (oldest === undefined || (oldest.batch.position >= storedEnd && !oldest.batch.isRemoved)) break
       this.#first++
       const { bytes } = oldest.batch
-      if (bytes.length < copyBelowBytes) this.#bytes -= bytes.length + batchOverheadBytes
+      if (bytes.length < this.#copyBelowBytes) this.#bytes -= bytes.length + batchOverheadBytes
       else this.#countLarge(bytes, -1)
       if (!oldest.batch.isRemoved) oldest.tail.dropOldest(oldest.batch)
       oldest.batch = removed

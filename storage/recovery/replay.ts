@@ -1,21 +1,26 @@
 /** Replays the journal entries since the last checkpoint, as after a crash. */
 import type { Offset } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
-import { corruptIndex, type Manifest } from '../leveldb/index-writer.ts'
+import { corruptIndex, formatOf, type Manifest } from '../leveldb/index-writer.ts'
 import { entryBytes, entryKind, type Position, type StoredEntry } from '../journal/entry.ts'
 import type { Scanned } from '../journal/scan.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import { type IndexPage, unpackPage } from '../index/index-page.ts'
 import type { LiveBytes } from '../old-formats/format-3/live-bytes.ts'
-import { addLostRange, LogState, unknownEnd } from '../log/log-state.ts'
+import { LogState, unknownEnd } from '../log/log-state.ts'
 import { rebuildProducers } from '../log/producer-rebuild.ts'
 import type { SavedLogs, SavedSource } from './saved-logs.ts'
 import { CachedTail } from '../log/tail-cache.ts'
+import { assert } from '../../lib/common/assert.ts'
+import type { SegmentFile } from '../segments/catalogue.ts'
+import type { ReferencedBatch } from './referenced-batches.ts'
 
 /** The inputs of a replay. */
 interface ReplaySource extends SavedSource {
   readonly manifest: Manifest
-  readonly live: LiveBytes
+  readonly live?: LiveBytes | undefined
+  /** Provides the batch of the reference that the scan has just yielded. Format 2 has no references. */
+  readonly references?: { readonly current: ReferencedBatch | undefined }
   /** Marks the batches of a page as lost if they are missing from the journal. */
   readonly findMissing: (state: LogState, page: IndexPage) => void
 }
@@ -24,7 +29,8 @@ interface ReplaySource extends SavedSource {
 export interface RecoveryResult {
   /** The logs, keyed by log number. This includes deleted logs whose records are still in the index. */
   readonly logs: Map<LogNumber, LogState>
-  readonly live: LiveBytes
+  /** The use of the journal's files in format 3, or undefined in format 4. */
+  readonly live: LiveBytes | undefined
   /** The logs that have changed since they were last saved to the index. */
   readonly changed: Set<LogState>
   /** End of the journal. */
@@ -66,6 +72,8 @@ class Replay {
   constructor(source: ReplaySource, saved: SavedLogs) {
     this.#source = source
     this.#saved = saved
+    // These logs have yet to be saved with page groups.
+    if (formatOf(source.manifest) === 4) for (const state of saved.ungrouped.keys()) this.#changed.add(state)
     this.#end = source.manifest.applied
     this.#nextLog = source.manifest.nextLog
     this.#lostEntries = source.manifest.lostSteps
@@ -113,10 +121,11 @@ class Replay {
     // If a replace marker later adds this batch to its log, reading the batch reports the corruption.
     if (kind === entryKind.staged) return
     const state = this.#saved.logs.get(log)
-    if (kind !== entryKind.batch || state === undefined) return this.#gap(position, position + entryBytes(value.length))
+    const isBatch = kind === entryKind.batch || kind === entryKind.reference
+    if (!isBatch || state === undefined) return this.#gap(position, position + entryBytes(value.length))
     if (position <= state.applied || state.dropped) return
     this.#source.logger.error({ ...state.topicPartition, offset }, 'a stored batch is damaged')
-    addLostRange(state, Math.min(state.endOffset, offset), offset + 1)
+    state.lose(Math.min(state.endOffset, offset), offset + 1)
     state.applied = position
     this.#endDamaged.add(state)
     this.#changed.add(state)
@@ -140,18 +149,24 @@ class Replay {
   #change(state: LogState, entry: StoredEntry): void {
     switch (entry.kind) {
       case entryKind.batch:
-        this.#batch(state, entry)
+        this.#batch(state, entry, entry.value, undefined)
         break
+      case entryKind.reference: {
+        const referenced = this.#source.references?.current
+        assert(referenced !== undefined, 'the scan yields only references that have their batch')
+        this.#batch(state, entry, referenced.batch, referenced.file)
+        break
+      }
       case entryKind.truncate:
         this.#truncate(state, entry.offset)
         break
       case entryKind.raiseStart:
-        state.raiseStart(entry.offset, this.#load(state))
+        state.raiseStart(entry.offset)
         if (entry.value.length > 0) state.epochs.ids = JSON.parse(entry.value.toString()) as LogState['epochs']['ids']
         break
       case entryKind.drop:
         state.dropped = true
-        this.#source.live.removeLog(state.number)
+        this.#source.live?.removeLog(state.number)
         break
       case entryKind.roll:
         if (entry.offset === state.endOffset) state.segments.roll(entry.offset)
@@ -162,23 +177,23 @@ class Replay {
         break
       default:
         // An unknown entry kind was written by a later version, so the state of the log is uncertain.
-        addLostRange(state, state.startOffset, unknownEnd)
+        state.lose(state.startOffset, unknownEnd)
     }
   }
 
-  #batch(state: LogState, { offset, position, value }: StoredEntry): void {
+  #batch(state: LogState, { offset, position }: StoredEntry, value: Buffer, file: SegmentFile | undefined): void {
     const end = recordBatch.nextOffset(value)
     // Compaction leaves gaps, even on followers. However, if journal entries are missing, the gap may be a lost batch.
     const isGap = (this.#gaps === 0 || this.#confirmed.has(state)) && !this.#endDamaged.has(state)
-    if (offset > state.endOffset && !isGap) addLostRange(state, state.endOffset, offset)
+    if (offset > state.endOffset && !isGap) state.lose(state.endOffset, offset)
     if (!state.continuesWith(offset, end)) {
       this.#lostEntries = true
-      addLostRange(state, offset, unknownEnd)
+      state.lose(offset, unknownEnd)
       return
     }
-    state.append(value, position)
+    state.append(value, position, recordBatch.readHeader(value), file)
     state.stored(end)
-    this.#source.live.add(state.number, position, value.length)
+    this.#source.live?.add(state.number, position, value.length)
     this.#endDamaged.delete(state)
     this.#confirmed.add(state)
   }
@@ -186,28 +201,28 @@ class Replay {
   #replace(state: LogState, staged: IndexPage): void {
     if (staged.firstOffset < state.index.firstOffset || staged.endOffset > state.endOffset) {
       this.#lostEntries = true
-      addLostRange(state, staged.firstOffset, unknownEnd)
+      state.lose(staged.firstOffset, unknownEnd)
       return
     }
-    const removed = state.replace(staged, this.#load(state))
+    const removed = state.replace(staged)
     if (removed === undefined) {
-      addLostRange(state, staged.firstOffset, staged.endOffset)
+      state.lose(staged.firstOffset, staged.endOffset)
       return
     }
     this.#release(state, removed)
-    this.#source.live.addPage(state.number, staged)
+    this.#source.live?.addPage(state.number, staged)
     this.#source.findMissing(state, staged)
   }
 
   #truncate(state: LogState, offset: Offset): void {
-    const removed = state.truncateIndex(offset, this.#load(state))
-    rebuildProducers(state, this.#source.pages, this.#source.batches, new CachedTail())
+    const removed = state.truncateIndex(offset)
+    rebuildProducers(state, this.#source.index, this.#source.batches, new CachedTail())
     this.#release(state, removed)
     this.#confirmed.add(state)
   }
 
   #release(state: LogState, pages: readonly IndexPage[]): void {
-    for (const page of pages) this.#source.live.removePage(state.number, page)
+    for (const page of pages) this.#source.live?.removePage(state.number, page)
   }
 
   #create({ log, offset, position, value }: StoredEntry): void {
@@ -215,7 +230,7 @@ class Replay {
     this.#nextLog = Math.max(this.#nextLog, log + 1)
     if (logs.has(log) || gone.has(log)) return
     const { topicId, partition } = JSON.parse(value.toString()) as { topicId: string; partition: number }
-    const state = new LogState({ topicId, partition }, log, offset)
+    const state = new LogState({ topicId, partition }, log, offset, this.#source.pages)
     state.applied = position
     state.savedHighWatermark = highWatermarks.get(log)
     logs.set(log, state)
@@ -234,15 +249,11 @@ class Replay {
     this.#closedCleanly = kind === entryKind.closed && manifest.commit === commit
   }
 
-  #load(state: LogState): (firstOffset: number) => IndexPage {
-    return (firstOffset) => this.#source.pages.readPageSync(state.number, firstOffset)
-  }
-
   /** Marks the logs that have no entry after the last journal gap, because they may have lost their last batches. */
   #markUncertainEnds(): void {
     for (const state of this.#saved.logs.values()) {
       if (state.dropped || this.#confirmed.has(state)) continue
-      addLostRange(state, state.endOffset, unknownEnd)
+      state.lose(state.endOffset, unknownEnd)
       this.#changed.add(state)
     }
   }

@@ -5,7 +5,6 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import type { Edit } from '../support/mutation.ts'
-import { cachedPages } from './plan.ts'
 
 type Change = readonly [file: string, find: string, replace: string]
 
@@ -13,7 +12,13 @@ type Change = readonly [file: string, find: string, replace: string]
 const ofNodes: readonly Change[] = [
   ['quorum/replica-options.ts', 'export const tickMs = 20\n', 'export const tickMs = 400\n'],
   ['quorum/replica-options.ts', 'fetchWaitMs: 400,', 'fetchWaitMs: 2400,'],
-  // These sizes are not configurable.
+]
+
+/** Edits of an earlier release, for the sizes and intervals that the current one takes from the plan's `limits`. */
+const ofEarlierNodes: readonly Change[] = [
+  ['broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 2000\n'],
+  ['rpc/deps.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
+  ['rpc/deps.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
   [
     'start/start.ts',
     '    tailCacheBytes: ',
@@ -21,13 +26,6 @@ const ofNodes: readonly Change[] = [
       checkpointBytes: globalThis.simulatedPlan.journalBytes,
       tailCacheBytes: `,
   ],
-]
-
-/** Edits of an earlier release, for the intervals that the current one takes from the plan's `limits`. */
-const ofEarlierNodes: readonly Change[] = [
-  ['broker/replication/follower-session.ts', 'offsetUpdateDelayMs: Millis = 5\n', 'offsetUpdateDelayMs = 2000\n'],
-  ['rpc/deps.ts', 'pingAfterMs: 1000,\n  closeAfterMs: 5000,', 'pingAfterMs: 4000,\n  closeAfterMs: 9000,'],
-  ['rpc/deps.ts', 'minBackoffMs: 20,', 'minBackoffMs: 250,'],
 ]
 
 /** Edits of files in lib/tools/chaos. */
@@ -74,16 +72,9 @@ const ofPublicClients: readonly Change[] = [
 
 /** Reduces size limits that the few records of a history would never reach. Not applied to an earlier release. */
 const sizes: readonly Change[] = [
-  [
-    'storage/index/index-page.ts',
-    'export const pageEntries = 128\n',
-    'export let pageEntries = 128\nglobalThis.setPageEntries = (count) => (pageEntries = count)\n',
-  ],
-  ['storage/index/page-store.ts', 'const cachedPages = 256\n', `const cachedPages = ${cachedPages}\n`],
   ['lib/common/buffer-pool.ts', 'const smallestBytes = 16 << 10\n', 'const smallestBytes = 64\n'],
   ['lib/common/frame-splitter.ts', 'const readBufferBytes = 64 << 10\n', 'const readBufferBytes = 256\n'],
   ['lib/io/socket-writes.ts', 'const joinedBytes = 4000\n', 'const joinedBytes = 100\n'],
-  ['storage/log/tail-cache.ts', 'const copyBelowBytes = 32 * 1024\n', 'const copyBelowBytes = 256\n'],
   ['lib/config/topic-configs.ts', 'minSegmentBytes = 1048576\n', 'minSegmentBytes = 1024\n'],
   [
     'lib/node/broker/cleanup/cleaning-round.ts',

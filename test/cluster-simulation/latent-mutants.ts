@@ -9,7 +9,7 @@ export const latentMutants: readonly Mutant[] = [
     name: 'producers-not-rebuilt',
     about: 'producers keep the sequence numbers of truncated batches',
     file: 'storage/log/stored-log.ts',
-    edits: [['    rebuildProducers(state, host.pages, host.journal, this.#tail)\n', '']],
+    edits: [['    rebuildProducers(state, host.index, host.batches, this.#tail)\n', '']],
   },
   {
     name: 'epochs-not-truncated',
@@ -51,7 +51,7 @@ export const latentMutants: readonly Mutant[] = [
     name: 'folder-not-synced',
     about: 'the directory of a new journal file is not synced (etcd#6368)',
     file: 'storage/journal/journal-sync.ts',
-    edits: [['      if (isNew) await this.#journal.folder.sync()\n', '']],
+    edits: [['    if (isNew) await this.#journal.folder.sync()\n', '']],
   },
   {
     name: 'write-beside-sync-counts',

@@ -132,8 +132,8 @@ const between: readonly Mutant[] = [
     file: 'storage/log/log-reader.ts',
     edits: [
       [
-        "      if (batches.length > 0) break\n      throw corruptRange(topicPartition, location.place.base, location.end, fault ?? '')\n",
-        '      nextOffset = location.end\n      continue\n',
+        "      if (batches.length > 0) break\n      throw corruptRange(topicPartition, location.base, end, fault ?? '')\n",
+        '      nextOffset = end\n      continue\n',
       ],
     ],
   },
@@ -163,7 +163,7 @@ const between: readonly Mutant[] = [
     name: 'old-producers-restored',
     about: 'a node starts with producers as they were some time before it stopped',
     file: 'storage/recovery/saved-logs.ts',
-    edits: [['const snapshotOffset = state.producersAt.at(-1)', 'const snapshotOffset = state.producersAt.at(0)']],
+    edits: [['const snapshotOffset = snapshots?.offsets.at(-1)', 'const snapshotOffset = snapshots?.offsets.at(0)']],
   },
   {
     name: 'snapshot-without-configs',
@@ -174,8 +174,25 @@ const between: readonly Mutant[] = [
   {
     name: 'used-file-deleted',
     about: 'a journal file is deleted although logs have batches in it',
-    file: 'storage/old-formats/format-3/reclaimer.ts',
-    edits: [['file.end <= writer.manifest.applied && !live.uses(file))', 'file.end <= writer.manifest.applied)']],
+    file: 'storage/segments/drain.ts',
+    edits: [
+      [
+        'const problem = await this.#copy({ horizon: last.end, rewritesStale })',
+        'const problem = void this.#parts.undrained.clear()',
+      ],
+    ],
+  },
+  {
+    name: 'drain-not-flushed',
+    about: 'the index refers to a segment file before it is flushed',
+    file: 'storage/segments/drain-round.ts',
+    edits: [['      await this.#parts.segments.open(copy.file).sync()\n', '']],
+  },
+  {
+    name: 'direct-write-not-flushed',
+    about: 'a flush of the journal omits the batches that it refers to',
+    file: 'storage/segments/direct-files.ts',
+    edits: [['        await this.#folder.open(file).sync()\n', '']],
   },
   {
     name: 'log-start-not-stored',

@@ -142,7 +142,7 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     configs: { ...plan.configs, ...responseBytes },
     jobs: allJobs,
     transactionVersion,
-    limits: drawNodeLimits(choice),
+    limits: { ...drawNodeLimits(choice), ...drawStoreLimits(choice, plan) },
   }
 }
 
@@ -158,6 +158,25 @@ function drawNodeLimits(choice: Seeded): NodeLimits {
     },
     peers: { pingAfterMs: 4000, closeAfterMs: 9000, minBackoffMs: 250 },
   }
+}
+
+/** Draws sizes at which a history has drains, direct writes and many files. A quarter of the histories migrate. */
+function drawStoreLimits(
+  choice: Seeded,
+  { journalBytes, pageEntries }: { journalBytes: number; pageEntries: number },
+): NodeLimits {
+  const limits = {
+    ...{ pageEntries, groupPages: 3, cachedPages, chunkProducers: 2, copyBelowBytes: 256 },
+    fileBytes: choice.pick([2000, 64 << 20]),
+    smallFileBytes: choice.pick([300, 256 << 10]),
+    drainBytes: 3 * journalBytes,
+    drainDelayMs: choice.pick([15_000, 45_000]),
+    copyBytes: choice.pick([2000, 8 << 20]),
+    directBatchBytes: choice.pick([0, 120, 8 << 10]),
+    directAfterBytes: 600,
+  }
+  const store = { limits, journalFileBytes: journalBytes, checkpointBytes: journalBytes }
+  return { store, storeUpgradeDelayMs: choice.pick([0, 0, 0, 25_000]) }
 }
 
 /** Returns the plan of a seed of the restore scenario. */

@@ -108,7 +108,6 @@ interface Hooks {
   plantedBug?: string | undefined
   simulatedPlan?: Plan
   untilNextMoment?: () => Millis
-  setPageEntries?: (count: number) => void
 }
 
 function setHooks(plan: Plan, bug: string | undefined): void {
@@ -117,7 +116,6 @@ function setHooks(plan: Plan, bug: string | undefined): void {
   hooks.plantedBug = bug
   hooks.simulatedPlan = plan
   hooks.untilNextMoment = () => untilNext(writingMoments, durationMs, currentWorld().events.now)
-  hooks.setPageEntries?.(plan.pageEntries)
 }
 
 export const simulate: Simulate = async (seed, options = {}) => {

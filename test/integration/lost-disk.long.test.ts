@@ -130,10 +130,11 @@ t.test('if the last ISR member loses its disk, the most complete replica leads a
   )
 })
 
-/** Flips some bits in the journal, and returns the number of flipped bits. */
+/** Flips some bits in the journal and the segments, and returns the number of flipped bits. */
 async function flipBits(node: ClusterNode, random: Seeded, count: number): Promise<number> {
-  const directory = join(node.dataDir, 'journal')
-  const files = (await readdir(directory)).sort()
+  const directory = node.dataDir
+  const names = await readdir(directory, { recursive: true })
+  const files = names.filter((name) => /\.journal$|^segments.*\.log$/.test(name)).sort()
   let flipped = 0
   for (let i = 0; i < count && files.length > 0; i++) {
     const path = join(directory, random.pick(files))

@@ -39,7 +39,9 @@ try {
     checkpointBytes: 256 << 10,
     tailCacheBytes: 1 << 20,
     openIndex: async (open) => new NotingDatabase(await open(), dataDir),
-    openJournal: (open) => notingFolder(open(), dataDir),
+    openJournal: (open) => notingFolder(open(), dataDir, 'journal'),
+    openSegments: (open) => notingFolder(open(), dataDir, 'segments'),
+    limits: { drainBytes: 512 << 10 },
   })
   const node = await startNode({
     config,

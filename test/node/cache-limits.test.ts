@@ -10,7 +10,7 @@ import { FlushedEnd } from '../../lib/node/replication/flushed-end.ts'
 import type { PeerIdentity } from '../../lib/node/rpc/types.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
-import { pageEntries } from '../../storage/index/index-page.ts'
+import { defaultLimits } from '../../storage/limits.ts'
 import { openTestStore, partition } from '../storage/stores.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 
@@ -51,12 +51,8 @@ t.test('the store caches at most 256 index pages', async (t) => {
   t.teardown(() => store.close())
   const logs = store.logs as NodeLogStore
   const log = (await logs.open(partition(1))) as StoredLog
-  await log.append(Array.from({ length: 258 * pageEntries }, (_, base) => tinyBatch({ base })))
+  await log.append(Array.from({ length: 258 * defaultLimits.pageEntries }, (_, base) => tinyBatch({ base })))
   await logs.checkpoint()
-  const firstOffsets = Array.from({ length: 257 }, (_, page) => page * pageEntries)
-  for (const offset of firstOffsets) await logs.pages.readPage(log.state.number, offset)
-  t.strictSame(
-    firstOffsets.filter((offset) => logs.pages.cachedPage(log.state.number, offset) === undefined),
-    [0],
-  )
+  await logs.pages.walk(log.state, 0, () => true)
+  t.equal(logs.pages.pages.size, 256)
 })

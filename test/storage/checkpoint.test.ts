@@ -1,5 +1,5 @@
 /** Checkpoints free disk space without losing data, even when they overlap with a full disk or a compaction. */
-import t from 'tap'
+import t, { type Test } from 'tap'
 import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Database, Operation } from '../../storage/leveldb/database.ts'
@@ -10,12 +10,14 @@ import { IndexPage } from '../../storage/index/index-page.ts'
 import { LogState } from '../../storage/log/log-state.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { pageKey } from '../../storage/index/page-store.ts'
-import type { PartitionLog, Store } from '../../storage/types.ts'
+import type { PartitionLog, Store, StoreFormat } from '../../storage/types.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { until } from '../support/waiting.ts'
 import { Disk, type Faults, noSpace, reserveOf, sound } from './failing-disk.ts'
-import { appendOne, openTestStore, partition, readAll } from './stores.ts'
+import { appendOne, drain, emptyPages, openTestStore, partition, readAll } from './stores.ts'
+import { recordOf } from '../../storage/log/log-record.ts'
+import type { StoredLog } from '../../storage/log/stored-log.ts'
 
 /** Free space is polled often, but only the tests start checkpoints. */
 const clock: Clock = {
@@ -34,11 +36,13 @@ interface Held {
 class SlowDisk {
   readonly faults: Faults = { ...sound }
   readonly #disk: Disk
+  readonly #format: StoreFormat
   #currentIndex: Database | undefined
   #heldRead: (Held & { readonly key: Buffer }) | undefined
   #heldWrite: (Held & { readonly type: Operation['type']; readonly key: Buffer }) | undefined
 
-  constructor(disk: Disk) {
+  constructor(disk: Disk, format: StoreFormat) {
+    this.#format = format
     this.#disk = disk
   }
 
@@ -47,10 +51,12 @@ class SlowDisk {
     this.#currentIndex = undefined
     return openTestStore(undefined, {
       clock,
+      format: this.#format,
       journalFileBytes: 64 << 10,
       reserve: reserveOf(() => this.faults.write === undefined),
       openIndex: async () => this.#holding(await this.#disk.openIndex()),
       openJournal: () => this.#disk.openJournal(this.faults),
+      openSegments: () => this.#disk.openSegments(this.faults),
     })
   }
 
@@ -97,6 +103,7 @@ class SlowDisk {
     await store.logs.delete(partition(1))
     await until('the file is deleted', async () => {
       await checkpoint(store)
+      await drain(store)
       return !(await this.files()).includes(name)
     })
   }
@@ -110,8 +117,13 @@ class SlowDisk {
   }
 }
 
+function inBothFormats(name: string, test: (t: Test, disk: SlowDisk) => Promise<void>): void {
+  for (const format of [3, 4] as const)
+    t.test(`format ${format}: ${name}`, async (t) => test(t, new SlowDisk(await Disk.make(), format)))
+}
+
 t.test('batches that are removed during a checkpoint keep their file until a later checkpoint', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
+  const disk = new SlowDisk(await Disk.make(), 3)
   const store = await disk.open()
   const log = await store.logs.open(partition(0))
   for (let i = 0; i < 3; i++) await appendOne(log, { payload: Buffer.alloc(100_000) })
@@ -132,8 +144,7 @@ t.test('batches that are removed during a checkpoint keep their file until a lat
   await store.close()
 })
 
-t.test('epoch ids survive a kill before the next checkpoint, and after it', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
+inBothFormats('epoch ids survive a kill before the next checkpoint, and after it', async (t, disk) => {
   const ids = [{ epoch: 0, id: 2 ** 47 }]
   const log = await (await disk.open()).logs.open(partition(0))
   log.setEpochIds(ids)
@@ -144,8 +155,7 @@ t.test('epoch ids survive a kill before the next checkpoint, and after it', asyn
   await last.close()
 })
 
-t.test('acknowledged batches survive a kill after the disk fills up during a checkpoint', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
+inBothFormats('acknowledged batches survive a kill after the disk fills up during a checkpoint', async (t, disk) => {
   const first = await disk.open()
   const old = await first.logs.open(partition(0))
   for (let i = 0; i < 130; i++) await appendOne(old)
@@ -154,6 +164,8 @@ t.test('acknowledged batches survive a kill after the disk fills up during a che
   const store = await disk.open()
   const log = await store.logs.open(partition(1))
   await (await store.logs.open(partition(0))).deleteTo(5)
+  // The checkpoint reads this page to remove the deleted batches, unless the page is still cached.
+  ;((await store.logs.open(partition(0))) as StoredLog).state.index.version++
   const held = disk.hold(1, 0)
   disk.faults.write = noSpace
   const lost = appendOne(log, { payload: Buffer.alloc(10_000) })
@@ -170,10 +182,9 @@ t.test('acknowledged batches survive a kill after the disk fills up during a che
   await next.close()
 })
 
-t.test(
+inBothFormats(
   'a log stays intact if a write fails on a full disk after its batches have already been truncated',
-  async (t) => {
-    const disk = new SlowDisk(await Disk.make())
+  async (t, disk) => {
     const store = await disk.open()
     const [log, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
     disk.faults.write = noSpace
@@ -189,10 +200,9 @@ t.test(
   },
 )
 
-t.test(
+inBothFormats(
   'a log stays intact if a checkpoint removes batches below the log start offset while compaction is running',
-  async (t) => {
-    const disk = new SlowDisk(await Disk.make())
+  async (t, disk) => {
     const first = await disk.open()
     const [old, other] = [await first.logs.open(partition(0)), await first.logs.open(partition(1))]
     for (let i = 0; i < 340; i++) await appendOne(old)
@@ -218,8 +228,7 @@ t.test(
   },
 )
 
-t.test('a corrupt log does not prevent reclaiming the disk space of other logs', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
+inBothFormats('a corrupt log does not prevent reclaiming the disk space of other logs', async (t, disk) => {
   const first = await disk.open()
   const logs = await Promise.all([0, 1, 2].map((n) => first.logs.open(partition(n))))
   for (let i = 0; i < 130; i++) await appendOne(logs[0] as PartitionLog)
@@ -236,31 +245,36 @@ t.test('a corrupt log does not prevent reclaiming the disk space of other logs',
   await store.close()
 })
 
-t.test('verification and truncation succeed while an index page below the log start is being deleted', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
-  const store = await disk.open()
-  const log = await store.logs.open(partition(0))
-  for (let i = 0; i < 130; i++) await appendOne(log)
-  await checkpoint(store)
-  await log.deleteTo(128)
-  const held = disk.holdWrite('del', pageKey(1, 0))
-  await checkpoint(store)
-  await held.begun.promise
-  t.strictSame(await store.logs.verify(partition(0), () => undefined), [])
-  await log.truncateTo(128)
-  t.strictSame([log.logStartOffset, log.logEndOffset], [128, 128])
-  held.released.resolve()
-  await appendOne(log)
-  await store.close()
-  const next = await disk.open()
-  t.equal((await readAll(await next.logs.open(partition(0)))).length, 1)
-  await next.close()
-})
+inBothFormats(
+  'verification and truncation succeed while an index page below the log start is being deleted',
+  async (t, disk) => {
+    const store = await disk.open()
+    const log = await store.logs.open(partition(0))
+    for (let i = 0; i < 130; i++) await appendOne(log)
+    await checkpoint(store)
+    await log.deleteTo(128)
+    const held = disk.holdWrite('del', pageKey(1, 0))
+    // In format 3, the first checkpoint saves the log start, and a later one deletes the page.
+    let isHeld = false
+    void held.begun.promise.then(() => (isHeld = true))
+    await until('the page is being deleted', () =>
+      Promise.race([held.begun.promise, checkpoint(store)]).then(() => isHeld),
+    )
+    t.strictSame(await store.logs.verify(partition(0), () => undefined), [])
+    await log.truncateTo(128)
+    t.strictSame([log.logStartOffset, log.logEndOffset], [128, 128])
+    held.released.resolve()
+    await appendOne(log)
+    await store.close()
+    const next = await disk.open()
+    t.equal((await readAll(await next.logs.open(partition(0)))).length, 1)
+    await next.close()
+  },
+)
 
-t.test(
+inBothFormats(
   'no batch is lost if an index page of a compacted log is truncated and appended to during a checkpoint',
-  async (t) => {
-    const disk = new SlowDisk(await Disk.make())
+  async (t, disk) => {
     const store = await disk.open()
     const log = await store.logs.open(partition(0))
     for (let i = 0; i < 300; i++) await appendOne(log)
@@ -282,30 +296,31 @@ t.test(
   },
 )
 
-t.test('no data is lost when a log is compacted and reset while a checkpoint saves other logs', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
-  const store = await disk.open()
-  const log = await store.logs.open(partition(0))
-  for (let i = 0; i < 10; i++) await appendOne(log)
-  await checkpoint(store)
-  // A checkpoint saves 200 logs at a time.
-  await Promise.all(Array.from({ length: 200 }, (_, i) => store.logs.open(partition(1 + i))))
-  for (let i = 0; i < 10; i++) await appendOne(log)
-  const held = disk.holdWrite('put', logKey(2))
-  const saving = checkpoint(store)
-  await held.begun.promise
-  t.ok(await log.replace(12, 15, []))
-  await log.resetTo(0)
-  held.released.resolve()
-  await saving
-  const next = await disk.open()
-  t.ok(next.keptLogs, 'nothing is missing after a kill')
-  await next.logs.open(partition(300))
-  await next.close()
-})
+inBothFormats(
+  'no data is lost when a log is compacted and reset while a checkpoint saves other logs',
+  async (t, disk) => {
+    const store = await disk.open()
+    const log = await store.logs.open(partition(0))
+    for (let i = 0; i < 10; i++) await appendOne(log)
+    await checkpoint(store)
+    // A checkpoint saves 200 logs at a time.
+    await Promise.all(Array.from({ length: 200 }, (_, i) => store.logs.open(partition(1 + i))))
+    for (let i = 0; i < 10; i++) await appendOne(log)
+    const held = disk.holdWrite('put', logKey(2))
+    const saving = checkpoint(store)
+    await held.begun.promise
+    t.ok(await log.replace(12, 15, []))
+    await log.resetTo(0)
+    held.released.resolve()
+    await saving
+    const next = await disk.open()
+    t.ok(next.keptLogs, 'nothing is missing after a kill')
+    await next.logs.open(partition(300))
+    await next.close()
+  },
+)
 
-t.test('a journal file with compacted batches is deleted after their log is deleted', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
+inBothFormats('a journal file with compacted batches is deleted after their log is deleted', async (t, disk) => {
   const store = await disk.open()
   const log = await store.logs.open(partition(1))
   for (let i = 0; i < 10; i++) await appendOne(log)
@@ -317,8 +332,7 @@ t.test('a journal file with compacted batches is deleted after their log is dele
   await store.close()
 })
 
-t.test('a saved producer snapshot stays usable after a checkpoint fails to overwrite it', async (t) => {
-  const disk = new SlowDisk(await Disk.make())
+inBothFormats('a saved producer snapshot stays usable after a checkpoint fails to overwrite it', async (t, disk) => {
   const store = await disk.open()
   const [log, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
   await appendOne(log, { producerId: 7, producerEpoch: 0, sequence: 0 })
@@ -339,28 +353,30 @@ t.test('a saved producer snapshot stays usable after a checkpoint fails to overw
   await store.close()
 })
 
-t.test('the stored state of a log does not refer to the producer snapshot of a failed checkpoint', async (t) => {
-  const state = new LogState(partition(0), 1, 0)
+t.test('the next checkpoint writes the producer snapshot of a failed checkpoint', async (t) => {
+  const state = new LogState(partition(0), 1, 0, await emptyPages())
   state.append(tinyBatch({ base: 0, producerId: 7, producerEpoch: 0, sequence: 0 }), 100)
-  checkpointLog(state).failed()
+  checkpointLog(state, 4, 64).failed()
   state.append(tinyBatch({ base: 1 }), 200)
-  checkpointLog(state).saved()
-  t.strictSame(state.record().producersAt, [2])
+  const snapshots = checkpointLog(state, 4, 64).operations.filter(({ key }) => key[0] === table.producers.charCodeAt(0))
+  t.strictSame(
+    snapshots.map(({ type, key }) => [type, key]),
+    [['put', tableKey(table.producers, 1, 1)]],
+  )
+  t.strictSame(recordOf(state, 4).producersAt, [1])
 })
 
 t.test('a checkpoint after compaction does not save a producer snapshot for a log without producers', async (t) => {
-  const state = new LogState(partition(0), 1, 0)
+  const state = new LogState(partition(0), 1, 0, await emptyPages())
   const kept = tinyBatch({ base: 1 })
   state.append(tinyBatch({ base: 0 }), 100)
   state.append(kept, 200)
   const compacted = new IndexPage(0)
   compacted.add(1, 2, 300, kept.length, 0, 0)
-  state.replace(compacted, () => {
-    throw new Error('the only index page is in memory')
-  })
+  state.replace(compacted)
   t.equal(state.sizeBytes, kept.length, 'the first batch is removed')
-  checkpointLog(state).saved()
+  checkpointLog(state, 4, 64).saved()
   // If a producer snapshot remained, a truncation would read batches to rebuild the producer states from it, which
   // blocks the event loop.
-  t.strictSame(state.record().producersAt, [])
+  t.strictSame(recordOf(state, 4).producersAt, [])
 })

@@ -1,7 +1,7 @@
 /** Fills a store using every kind of operation. The same seed produces the same content. */
 import type { Store } from '../../storage/types.ts'
 import { seeded } from '../support/seed.ts'
-import { appendMetadata, appendOne, openTestStore, partition, readAll, small } from './stores.ts'
+import { appendMetadata, appendOne, drain, openTestStore, partition, readAll, small } from './stores.ts'
 
 export const identity = {
   clusterId: 'AAAAAAAAAAAAAAAAAAAAAB',
@@ -35,6 +35,7 @@ export async function fill(
       metadata.push(`entry ${step}`)
       await appendMetadata(store, [{ epoch: 1, bytes: Buffer.from(`entry ${step}`) }])
     }
+    if (step === 280) await drain(store)
     if (step === 300) await store.logs.open(partition(9)).then((gone) => appendOne(gone))
     if (step === 350) await store.logs.delete(partition(9))
   }

@@ -112,8 +112,8 @@ t.test('a missing or truncated file is reported', async (t) => {
   const directory = temporaryDirectory()
   const { content, store } = await fill(directory, seed + 2)
   await store.close()
-  const files = ['journal', 'index'].flatMap((folder) =>
-    readdirSync(join(directory, folder)).map((name) => join(folder, name)),
+  const files = ['journal', 'segments', 'index'].flatMap((folder) =>
+    readdirSync(join(directory, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
   )
   const obsolete = await obsoleteTables(directory)
   const openFiles = (): number => (process.platform === 'linux' ? readdirSync('/proc/self/fd').length : 0)
@@ -147,22 +147,22 @@ t.test('opening an invalid data directory fails with an explanation', async (t) 
   writeFileSync(join(foreign, 'meta.properties'), 'version=1\n')
   await assertRejects(t, openTestStore(foreign), { kind: 'format', message: /meta\.properties.*empty data directory/ })
 
-  writeFileSync(join(directory, 'samsa-format'), '4\n')
+  writeFileSync(join(directory, 'samsa-format'), '5\n')
   await assertRejects(t, openTestStore(directory), {
     kind: 'format',
-    message: /store format "4"; this version reads formats up to 3/,
+    message: /store format "5"; this version reads formats up to 4/,
   })
   writeFileSync(join(directory, 'samsa-format'), '2\n')
   await openTestStore(directory).then((one) => one.close())
   t.equal(
     readFileSync(join(directory, 'samsa-format'), 'utf8'),
-    '3\n',
+    '4\n',
     'older versions cannot read what is written from now on',
   )
 
   writeFileSync(join(directory, 'samsa-format'), '')
   await openTestStore(directory).then((one) => one.close())
-  t.equal(readFileSync(join(directory, 'samsa-format'), 'utf8'), '3\n', 'a power loss could empty it')
+  t.equal(readFileSync(join(directory, 'samsa-format'), 'utf8'), '4\n', 'a power loss could empty it')
 
   rmSync(join(directory, 'index'), { recursive: true })
   await assertRejects(t, openTestStore(directory), { message: /damaged/ })

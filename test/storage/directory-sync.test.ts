@@ -21,7 +21,7 @@ t.test('a new store syncs its directory, and the directories that were created f
   const home = temporaryDirectory()
   const store = await openTestStore(join(home, 'cluster', 'node'))
   t.teardown(() => store.close())
-  t.strictSame(synced.get(join(home, 'cluster', 'node')), ['index', 'journal', 'samsa-format'])
+  t.strictSame(synced.get(join(home, 'cluster', 'node')), ['index', 'journal', 'samsa-format', 'segments'])
   t.strictSame(synced.get(join(home, 'cluster')), ['node'])
   t.strictSame(synced.get(home), ['cluster'])
 })

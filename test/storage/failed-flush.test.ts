@@ -14,7 +14,7 @@ import { CachedDisk } from '../support/page-cache.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { mortal, mortalFolder, type Process } from './failing-disk.ts'
-import { appendMetadata, appendOne, immortal, openTestStore, partition, small } from './stores.ts'
+import { appendMetadata, appendOne, immortal, openTestStore, partition, small, tinyLimits } from './stores.ts'
 
 const roundCount = rounds(40)
 const logNumbers = [1, 2, 3]
@@ -63,6 +63,9 @@ class Machine {
       bootId: () => Promise.resolve(`boot ${this.#boot}`),
       openIndex: () => Promise.resolve(mortal(this.#failingIndex(), process)),
       openJournal: () => mortalFolder(this.disk, process),
+      // Both folders can share the simulated disk, because each ignores the names of the other.
+      openSegments: () => mortalFolder(this.disk, process),
+      limits: this.random.seed % 2 === 0 ? tinyLimits : {},
       onFailure: () => {
         this.hasFailed ||= process.writesLeft > 0
         process.writesLeft = 0

@@ -94,6 +94,7 @@ export function mortalFolder(folder: FileFolder, process: Process): FileFolder {
         write: (parts, offset, now) => (process.writesLeft-- > 0 ? file.write(parts, offset, now) : dead),
         sync: () => (process.writesLeft > 0 ? file.sync() : withholdSync(process)),
         truncate: (size) => void (process.writesLeft > 0 && file.truncate(size)),
+        shorten: (size) => (process.writesLeft-- > 0 ? file.shorten(size) : dead),
       }),
     )
   const own = mortalFiles(folder)
@@ -102,14 +103,16 @@ export function mortalFolder(folder: FileFolder, process: Process): FileFolder {
   return {
     ...own,
     create: (name) => (process.writesLeft > 0 ? own : nowhere).create(name),
+    createNested: (name) => (process.writesLeft-- > 0 ? folder.createNested(name) : dead),
     remove: (name) => (process.writesLeft-- > 0 ? folder.remove(name) : dead),
     rename: (name, newName) => (process.writesLeft-- > 0 ? own.rename(name, newName) : dead),
   }
 }
 
-/** The index and the journal of a store. */
+/** The index, the journal and the segments of a store. */
 export class Disk {
   readonly journal = new MemoryFolder()
+  readonly segments = new MemoryFolder()
   readonly index: Database
   #opened: Database | undefined
 
@@ -128,6 +131,10 @@ export class Disk {
     return mortal(this.#opened, process)
   }
 
+  openSegments(faults: Faults = sound, process: Process = { writesLeft: Infinity }): FileFolder {
+    return mortalFolder(failingFolder(this.segments, faults), process)
+  }
+
   openJournal(faults: Faults = sound, process: Process = { writesLeft: Infinity }): FileFolder {
     return mortalFolder(failingFolder(this.journal, faults), process)
   }
@@ -139,7 +146,7 @@ export const noSpace = new StorageError('full', 'no space left on the device')
 /** A space reserve that succeeds only while `hasSpace` returns true. */
 export function reserveOf(hasSpace: () => boolean): SpaceReserve {
   const there = async (): Promise<boolean> => hasSpace()
-  return { hold: there, release: there }
+  return { hold: there, release: there, freeBytes: async () => Infinity }
 }
 
 /** A clock that shortens all delays. */
@@ -172,6 +179,7 @@ export class MortalStore {
       reserve: reserveOf(() => (journal.write ?? index.write) === undefined),
       openIndex: () => this.#disk.openIndex(index, process),
       openJournal: () => this.#disk.openJournal(journal, process),
+      openSegments: () => this.#disk.openSegments(journal, process),
     })
   }
 }

@@ -187,6 +187,7 @@ t.test(
         reserve: reserveOf(() => faults.write === undefined),
         openIndex: () => disk.openIndex(),
         openJournal: () => disk.openJournal(faults),
+        openSegments: () => disk.openSegments(faults),
       })
     const store = await open()
     const [quiet, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]

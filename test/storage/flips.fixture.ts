@@ -8,8 +8,10 @@ import { inspect } from './inspection.ts'
 const [image = '', contentSeed = '0', flipSeed = '0', from = '0', to = '0'] = process.argv.slice(2)
 const { content, store } = await fill(undefined, Number(contentSeed))
 await store.close()
-const files = ['journal', 'index']
-  .flatMap((folder) => readdirSync(join(image, folder)).map((name) => join(folder, name)))
+const files = ['journal', 'segments', 'index']
+  .flatMap((folder) =>
+    readdirSync(join(image, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)),
+  )
   .filter((name) => /\.(ldb|log|journal)$|MANIFEST|CURRENT/.test(name) && readFileSync(join(image, name)).length > 0)
 const copy = `${image}-copy`
 process.on('exit', () => rmSync(copy, { recursive: true, force: true }))

@@ -11,9 +11,10 @@ import { systemClock } from '../../lib/common/system-deps.ts'
 import { type Database, openLevel } from '../../storage/leveldb/database.ts'
 import type { StoreOptions } from '../../storage/open.ts'
 import { type Store, StorageError } from '../../storage/types.ts'
-import { assertMatch } from '../support/assertions.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
-import { immortal, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
+import { drain, immortal, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
+import { reserveOf } from './failing-disk.ts'
 
 type Pairs = readonly (readonly [string, string])[]
 type OldStore = Readonly<Record<'index' | 'batches', Pairs>> & { readonly witness: string }
@@ -91,6 +92,21 @@ for (const [state, content] of Object.entries(stores)) {
     await again.close()
   })
 }
+
+t.test('batches of format 2 move to segment files when the upgrade is finalized', async (t) => {
+  const directory = await directoryWith(stores.killed)
+  let free = 0
+  const store = await openTestStore(directory, { reserve: { ...reserveOf(() => true), freeBytes: async () => free } })
+  await assertRejects(t, store.upgradeFormat(), { kind: 'full' })
+  free = 1e9
+  await store.upgradeFormat()
+  await drain(store)
+  t.notOk(existsSync(join(directory, 'batches')))
+  await store.close()
+  const again = await open(directory)
+  await check(t, again)
+  await again.close()
+})
 
 /** Fails all writes after the first `count`, to simulate a killed process. */
 function writing(count: number, index: Database): Database {

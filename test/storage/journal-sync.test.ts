@@ -10,11 +10,19 @@ import { SimulatedClock } from '../node/quorum/simulated-time.ts'
 import { CachedDisk } from '../support/page-cache.ts'
 import { seeded } from '../support/seed.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'
+import { DirectFiles } from '../../storage/segments/direct-files.ts'
+import { SegmentFolder } from '../../storage/segments/segment-folder.ts'
 
 const entry: Entry = { kind: entryKind.roll, log: 1, offset: 0, epoch: 0, value: Buffer.alloc(100) }
 
 const openJournal = (folder: FileFolder, fileBytes: number): Promise<Journal> =>
-  Journal.open({ folder, clock: systemClock, fileBytes, bootId: undefined })
+  Journal.open({
+    folder,
+    direct: new DirectFiles(new SegmentFolder(folder)),
+    clock: systemClock,
+    fileBytes,
+    bootId: undefined,
+  })
 
 /** A journal on a disk that loses unsynced pages and directory entries in a power loss. */
 async function volatileJournal(fileBytes: number) {

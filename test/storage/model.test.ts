@@ -2,11 +2,11 @@
 import t from 'tap'
 import { baseOffset, batchHeaderBytes, nextOffset } from '../../lib/common/record-batch.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
-import { chooseSeed, seeded, type Seeded } from '../support/seed.ts'
+import { chooseSeed, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
-import { openTestStore, partition, readAll, small, temporaryDirectory } from './stores.ts'
+import { drain, openTestStore, partition, readAll, small, temporaryDirectory, tinyLimits } from './stores.ts'
 
-t.setTimeout(90_000)
+t.setTimeout(rounds(3) * 60_000)
 const seed = chooseSeed()
 
 /** The expected state of a log. */
@@ -257,7 +257,9 @@ async function history(
     const what = random.below(100)
     // Most operations are not awaited: the order of the calls must be enough.
     const pending: Promise<unknown>[] = []
-    if (what < 70) pending.push(twin.append(log, model))
+    if (step === steps / 2) await twin.store.upgradeFormat()
+    if (what < 3) pending.push(drain(twin.store))
+    else if (what < 70) pending.push(twin.append(log, model))
     else if (what < 78) pending.push(twin.truncate(log, model), twin.append(log, model))
     else if (what < 81) pending.push(twin.raise(log, model))
     else if (what < 84) await twin.replace(log, model)
@@ -293,16 +295,17 @@ async function history(
 }
 
 t.test('an in-memory store behaves like the reference model', async () => {
-  await history(seeded(seed), async (old) => old ?? openTestStore(undefined, small), 400)
+  await history(seeded(seed), async (old) => old ?? openTestStore(undefined, { ...small, limits: tinyLimits }), 400)
 })
 
 t.test('an on-disk store behaves like the reference model, across restarts', async (t) => {
   let replacements = 0
-  for (let round = 0; round < 2; round++) {
+  for (let round = 0; round < rounds(3); round++) {
     const directory = temporaryDirectory()
     const reopen = async (old: Store | undefined): Promise<Store> => {
       await old?.close()
-      const store = await openTestStore(directory, small)
+      const limits = (seed + round) % 3 === 0 ? {} : tinyLimits
+      const store = await openTestStore(directory, { ...small, limits, format: (seed + round) % 2 === 0 ? 3 : 4 })
       if (old !== undefined) t.ok(store.closedCleanly, 'closed cleanly')
       return store
     }

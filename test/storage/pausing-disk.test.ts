@@ -7,7 +7,7 @@ import type { Clock } from '../../lib/common/deps.ts'
 import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../storage/disk/folder.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
 import { SimulatedClock } from '../node/quorum/simulated-time.ts'
-import { appendOne, openTestStore, partition } from './stores.ts'
+import { appendOne, drain, openTestStore, partition } from './stores.ts'
 
 /** Counts syncs, and records which writes may block the event loop. Each write or sync takes `takesMs`. */
 class Disk {
@@ -62,8 +62,11 @@ t.test('each write is synced within a second, before the file system commits its
   await disk.time.pass(1000)
   await store.logs.flush()
   t.equal(disk.syncs, before + 1)
-  await disk.time.pass(60_000)
-  t.equal(disk.syncs, before + 1, 'nothing to sync')
+  await drain(store)
+  await store.logs.flush()
+  const afterDrain = disk.syncs
+  await disk.time.pass(600_000)
+  t.equal(disk.syncs, afterDrain, 'nothing to sync')
   await store.close()
 })
 

@@ -17,6 +17,7 @@ import {
   openTestStore,
   partition,
   small,
+  tinyLimits,
   temporaryDirectory,
 } from './stores.ts'
 
@@ -48,7 +49,9 @@ async function start(directory: string, boot: string, flushesBeforeAck: boolean)
     bootId: () => Promise.resolve(boot),
     logger: keepingLogger(),
     openIndex: async (open) => new NotingDatabase(await open(), directory),
-    openJournal: (open) => notingFolder(open(), directory),
+    openJournal: (open) => notingFolder(open(), directory, 'journal'),
+    openSegments: (open) => notingFolder(open(), directory, 'segments'),
+    limits: tinyLimits,
   })
 }
 

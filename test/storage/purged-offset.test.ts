@@ -2,9 +2,10 @@
 import { join } from 'node:path'
 import t from 'tap'
 import * as recordBatch from '../../lib/common/record-batch.ts'
-import { LogState, restoreLog } from '../../storage/log/log-state.ts'
+import { LogState } from '../../storage/log/log-state.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
-import { appendOne, copyRunningStore, openTestStore, partition, temporaryDirectory } from './stores.ts'
+import { appendOne, copyRunningStore, emptyPages, openTestStore, partition, temporaryDirectory } from './stores.ts'
+import { recordOf, restoreLog } from '../../storage/log/log-record.ts'
 
 t.test(
   'the offset up to which compaction has removed tombstones is stored, and survives a kill and a shutdown',
@@ -48,11 +49,12 @@ t.test(
 t.test(
   'a log that an earlier release compacted is assumed to have lost its tombstones up to the cleaned offset',
   async (t) => {
-    const state = new LogState(partition(1), 1, 0)
+    const pages = await emptyPages()
+    const state = new LogState(partition(1), 1, 0, pages)
     state.cleanedTo = 7
-    const { purged, ...earlierRecord } = state.record()
+    const { purged, ...earlierRecord } = recordOf(state, 3)
     t.equal(purged, 0)
-    t.equal(restoreLog(1, state.record()).purgedTo, 0)
-    t.equal(restoreLog(1, earlierRecord).purgedTo, 7)
+    t.equal(restoreLog(1, recordOf(state, 3), [], pages).purgedTo, 0)
+    t.equal(restoreLog(1, earlierRecord, [], pages).purgedTo, 7)
   },
 )

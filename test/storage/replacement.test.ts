@@ -21,6 +21,7 @@ function openOn(disk: Disk, process: Process): Promise<Store> {
     clock: quick,
     openIndex: () => disk.openIndex(undefined, process),
     openJournal: () => disk.openJournal(undefined, process),
+    openSegments: () => disk.openSegments(undefined, process),
   })
 }
 

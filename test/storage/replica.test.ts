@@ -8,7 +8,7 @@ import t from 'tap'
 import { baseOffset } from '../../lib/common/record-batch.ts'
 import { changedFile, wrapFolder } from '../../storage/disk/folder.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
-import { producersKey } from '../../storage/index/page-store.ts'
+import { producersKey } from '../../storage/index/producer-snapshots.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
 import type { PartitionLog, Store } from '../../storage/types.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
@@ -218,7 +218,12 @@ t.test('a long truncation reads only a few batches to restore the producer state
 t.test('corrupt producer snapshots are rebuilt from the batches', async (t) => {
   const disk = await Disk.make()
   const open = async () =>
-    openTestStore(undefined, { ...small, openIndex: () => disk.openIndex(), openJournal: () => disk.openJournal() })
+    openTestStore(undefined, {
+      ...small,
+      openIndex: () => disk.openIndex(),
+      openJournal: () => disk.openJournal(),
+      openSegments: () => disk.openSegments(),
+    })
   const lastSequence = (log: PartitionLog) => log.producers.get(1)?.batches.at(-1)?.lastSequence
   let store = await open()
   let log = await store.logs.open(a)

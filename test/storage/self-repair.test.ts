@@ -7,7 +7,9 @@ import t from 'tap'
 import { batchHeaderBytes } from '../../lib/common/record-batch.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
 import { assertRejects } from '../support/assertions.ts'
-import { appendOne, copyRunningStore, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
+import { appendOne, copyRunningStore, drain, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
+import type { NodeLogStore } from '../../storage/log/log-store.ts'
+import { moveBatches } from '../../storage/old-formats/format-3/move-batches.ts'
 
 /** Flips a bit in the journal, `distance` bytes before the first occurrence of `text`. */
 function flipBefore(directory: string, text: string, distance: number): void {
@@ -80,9 +82,9 @@ t.test('a truncation does not rebuild producer state from a corrupt batch', asyn
   t.equal(log.isDamaged, true)
 })
 
-t.test('space reclamation does not move a corrupt batch, so the corruption is still reported', async (t) => {
+t.test('a corrupt batch is still reported after space reclamation in format 3, and after the migration', async (t) => {
   const directory = temporaryDirectory()
-  let store = await openTestStore(directory)
+  let store = await openTestStore(directory, { format: 3 })
   const written = await store.logs.open(partition(1))
   for (let i = 0; i < 3; i++) await appendOne(written, { payload: Buffer.from(`record-${i}`) })
   await store.close()
@@ -90,8 +92,14 @@ t.test('space reclamation does not move a corrupt batch, so the corruption is st
   store = await openTestStore(directory)
   t.teardown(() => store.close())
   const log = (await store.logs.open(partition(1))) as StoredLog
-  t.strictSame(await log.moveFrom(0, 0, Infinity), { next: 3, bytes: 0 })
+  t.strictSame(await moveBatches(store.logs as NodeLogStore, log, 0, [0, Infinity]), { next: 3, bytes: 0 })
   await assertRejects(t, readAll(log), { kind: 'corrupt' })
+  await store.upgradeFormat()
+  await drain(store)
+  t.equal(store.layout().unmigratedBytes, 0)
+  t.strictSame(await store.logs.verify(partition(1), () => undefined), [
+    { from: 1, to: 2, fault: 'the checksum does not match' },
+  ])
 })
 
 t.test('a log whose last batch may be in a gap of the journal is still marked after the next restart', async (t) => {

@@ -6,11 +6,13 @@ import { baseOffset } from '../../lib/common/record-batch.ts'
 import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
-import type { PartitionLog, Store } from '../../storage/types.ts'
+import type { PartitionLog, Store, StoreFormat } from '../../storage/types.ts'
 import { seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { until } from '../support/waiting.ts'
 import { openTestStore, partition, readAll, small, temporaryDirectory } from './stores.ts'
+import type { NodeLogStore } from '../../storage/log/log-store.ts'
+import { moveBatches } from '../../storage/old-formats/format-3/move-batches.ts'
 
 // The timeout is long, because each test fills a store and waits for the disk.
 t.setTimeout(90_000)
@@ -39,9 +41,9 @@ interface TwoLogs {
 }
 
 /** Two interleaved logs, with 8 MB and 1 MB in batches of 8 KB. */
-async function twoLogs(): Promise<TwoLogs> {
+async function twoLogs(format: StoreFormat): Promise<TwoLogs> {
   const directory = temporaryDirectory()
-  const store = await openTestStore(directory, { ...small, clock: quick })
+  const store = await openTestStore(directory, { ...small, format, clock: quick })
   const [first, other] = [await store.logs.open(partition(1)), await store.logs.open(partition(2))]
   const random = seeded(1)
   for (let i = 0; i < 1000; i++) {
@@ -67,42 +69,44 @@ const deletions = {
   'the log is deleted': ({ store }: TwoLogs) => store.logs.delete(partition(1)),
 }
 
-for (const [what, doIt] of Object.entries(deletions)) {
-  t.test(what, async (t) => {
-    const it = await twoLogs()
-    t.ok(megabytes(it.directory) > 8.5, `${megabytes(it.directory)} MB are there`)
-    await doIt(it)
-    await until('the space is free', () => megabytes(it.directory) < 2.5)
-    if (what !== 'the log is deleted') t.equal(await checkOther(it), 125, 'the other log has not changed')
+for (const format of [3, 4] as const) {
+  for (const [what, doIt] of Object.entries(deletions)) {
+    t.test(`format ${format}: ${what}`, async (t) => {
+      const it = await twoLogs(format)
+      t.ok(megabytes(it.directory) > 8.5, `${megabytes(it.directory)} MB are there`)
+      await doIt(it)
+      await until('the space is free', () => megabytes(it.directory) < 2.5)
+      if (what !== 'the log is deleted') t.equal(await checkOther(it), 125, 'the other log has not changed')
+      await it.store.close()
+    })
+  }
+
+  t.test(`format ${format}: compacting a log frees its space and leaves other logs unchanged`, async (t) => {
+    const it = await twoLogs(format)
+    const { first } = it
+    for (let from = 0; from < 1000; from += 200) {
+      const kept = (await readAll(first, from, 1 << 20, from + 200)).filter((batch) => baseOffset(batch) % 10 === 9)
+      t.ok(await first.replace(from, from + 200, kept))
+    }
+    await until('the space is free', () => megabytes(it.directory) < 3.5)
+    t.equal(await checkOther(it), 125, 'the other log has not changed')
+    t.equal((await readAll(first)).length, 100)
     await it.store.close()
+    const again = await openTestStore(it.directory, small)
+    const log = await again.logs.open(partition(1))
+    t.equal((await readAll(log)).length, 100)
+    t.equal(log.logEndOffset, 1000)
+    await again.close()
   })
 }
 
-t.test('compacting a log to a tenth of its size frees the space and leaves other logs unchanged', async (t) => {
-  const it = await twoLogs()
-  const { first } = it
-  for (let from = 0; from < 1000; from += 200) {
-    const kept = (await readAll(first, from, 1 << 20, from + 200)).filter((batch) => baseOffset(batch) % 10 === 9)
-    t.ok(await first.replace(from, from + 200, kept))
-  }
-  await until('the space is free', () => megabytes(it.directory) < 3.5)
-  t.equal(await checkOther(it), 125, 'the other log has not changed')
-  t.equal((await readAll(first)).length, 100)
-  await it.store.close()
-  const again = await openTestStore(it.directory, small)
-  const log = await again.logs.open(partition(1))
-  t.equal((await readAll(log)).length, 100)
-  t.equal(log.logEndOffset, 1000)
-  await again.close()
-})
-
-t.test('live batches are moved in groups of about 1 MiB, and each move reports its size', async (t) => {
-  const store = await openTestStore(undefined)
+t.test('format 3: live batches are moved in groups of about 1 MiB, and each move reports its size', async (t) => {
+  const store = await openTestStore(undefined, { format: 3 })
   t.teardown(() => store.close())
   const log = (await store.logs.open(partition(1))) as StoredLog
   const batch = (base: number): Buffer => tinyBatch({ base, payload: Buffer.alloc(600_000) })
   await log.append([0, 1, 2].map(batch))
   const size = batch(0).length
-  t.strictSame(await log.moveFrom(0, 0, Infinity), { next: 2, bytes: 2 * size })
-  t.strictSame(await log.moveFrom(2, 0, Infinity), { next: 3, bytes: size })
+  t.strictSame(await moveBatches(store.logs as NodeLogStore, log, 0, [0, Infinity]), { next: 2, bytes: 2 * size })
+  t.strictSame(await moveBatches(store.logs as NodeLogStore, log, 2, [0, Infinity]), { next: 3, bytes: size })
 })

@@ -6,12 +6,21 @@ import t from 'tap'
 import { type Database, openLevel } from '../../storage/leveldb/database.ts'
 import { table, tableKey } from '../../storage/leveldb/keys.ts'
 import { LeaderEpochs } from '../../storage/log/leader-epochs.ts'
-import { addLostRange, LogState } from '../../storage/log/log-state.ts'
+import { LogState } from '../../storage/log/log-state.ts'
 import { ProducerStates } from '../../storage/log/producer-states.ts'
 import type { MetadataEntry, PartitionLog, Store } from '../../storage/types.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
-import { appendMetadata, appendOne, copyStore, openTestStore, partition, small, temporaryDirectory } from './stores.ts'
+import {
+  appendMetadata,
+  appendOne,
+  copyStore,
+  emptyPages,
+  openTestStore,
+  partition,
+  small,
+  temporaryDirectory,
+} from './stores.ts'
 
 t.test('a log tracks the start and end offsets of its leader epochs', async (t) => {
   const epochs = new LeaderEpochs()
@@ -86,10 +95,10 @@ t.test('leader epochs with an offset gap between them keep their end offsets acr
 })
 
 t.test('a lost range that is reported again is recorded only once', async (t) => {
-  const state = new LogState(partition(0), 1, 0)
-  addLostRange(state, 10, 20)
-  addLostRange(state, 10, 20)
-  addLostRange(state, 15, 20)
+  const state = new LogState(partition(0), 1, 0, await emptyPages())
+  state.lose(10, 20)
+  state.lose(10, 20)
+  state.lose(15, 20)
   t.strictSame(state.lostRanges, [{ from: 10, to: 20 }])
 })
 

@@ -5,10 +5,13 @@ import { join } from 'node:path'
 import type { Logger } from '../../lib/common/deps.ts'
 import type { TopicPartition } from '../../lib/common/ids.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
-import type { Database } from '../../storage/leveldb/database.ts'
+import { type Database, openMemory } from '../../storage/leveldb/database.ts'
 import { openStore, type StoreOptions } from '../../storage/open.ts'
 import type { LogSlice, MetadataEntry, PartitionLog, Store, StorageError } from '../../storage/types.ts'
 import { tinyBatch, type TinyBatch } from '../support/tiny-batch.ts'
+import { defaultLimits, type StoreLimits } from '../../storage/limits.ts'
+import type { NodeLogStore } from '../../storage/log/log-store.ts'
+import { PageStore } from '../../storage/index/page-store.ts'
 
 /** A logger that collects its lines. */
 export function keepingLogger(): Logger & { readonly lines: { level: string; message: string }[] } {
@@ -69,6 +72,28 @@ export function copyRunningStore(directory: string, copy: string, copyMore: () =
   }
 }
 
+/** Limits that a few hundred batches reach. Batches from 1 KB are written directly. */
+export const tinyLimits: Partial<StoreLimits> = {
+  pageEntries: 4,
+  groupPages: 3,
+  cachedPages: 8,
+  chunkProducers: 2,
+  fileBytes: 32 << 10,
+  fileBatches: 20,
+  smallFileBytes: 2 << 10,
+  drainBytes: 64 << 10,
+  copyBytes: 16 << 10,
+  directBatchBytes: 1 << 10,
+  directAfterBytes: 32 << 10,
+}
+
+/** Moves all batches of a format 4 store to segment files, and waits until the unused files are deleted. */
+export async function drain({ logs }: Store): Promise<void> {
+  const { maintenance } = logs as NodeLogStore
+  await maintenance.drain?.drainAll()
+  await maintenance.deleter.settled()
+}
+
 /** Small journal files, so that little data produces several files and checkpoints. */
 export const small: Partial<StoreOptions> = {
   tailCacheBytes: 64 << 10,
@@ -96,6 +121,11 @@ export function immortal(database: Database): Database {
     clear: (range) => database.clear(range),
     close: () => Promise.resolve(),
   }
+}
+
+/** An empty page store, for tests of a `LogState` without a store. */
+export async function emptyPages(): Promise<PageStore> {
+  return new PageStore(await openMemory(), defaultLimits, keepingLogger())
 }
 
 /** The id of test topic `n`. */

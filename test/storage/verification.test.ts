@@ -13,7 +13,7 @@ import { keyPart, table, tableRange } from '../../storage/leveldb/keys.ts'
 import { encodeValue, decodeValue } from '../../storage/leveldb/value-codec.ts'
 import { unpackPage } from '../../storage/index/index-page.ts'
 import type { LogFault, Store } from '../../storage/types.ts'
-import { assertMatch } from '../support/assertions.ts'
+import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { appendOne, immortal, openTestStore, partition, temporaryDirectory } from './stores.ts'
 
 interface Opened {
@@ -103,7 +103,7 @@ t.test('verification reports corrupt, missing and outdated index pages', async (
   assertMatch(t, await faultsOf(it), [{ from: 128, to: 256, fault: /is missing/ }])
   const page = unpackPage(decodeValue(key, value, 'a page'))
   await write(encodeValue(key, page.slice(0, 100).pack()))
-  assertMatch(t, await faultsOf(it), [{ from: 128, to: 256, fault: 'the index page is outdated' }])
+  assertMatch(t, await faultsOf(it), [{ from: 128, to: 256, fault: 'index page 128 of log 1 is outdated' }])
   const moved = page.slice(0, page.count)
   moved.sizes[9] = 160
   moved.sizes[10] = 162
@@ -116,7 +116,7 @@ t.test('verification reports corrupt, missing and outdated index pages', async (
   t.strictSame(await faultsOf(it), [])
 })
 
-t.test('verification reports batches that were found missing at startup', async (t) => {
+t.test('a read that needs a missing index page marks the log as damaged, and never skips its batches', async (t) => {
   const it = await opened()
   await it.store.close()
   await it.index.write([{ type: 'del', key: (await pageAt(it, 128)).key }], true)
@@ -124,6 +124,11 @@ t.test('verification reports batches that were found missing at startup', async 
     openIndex: () => Promise.resolve(it.index),
     openJournal: () => new DiskFolder(it.journal),
   })
+  const log = await store.logs.open(partition(1))
+  const limits = { maxBytes: 1e9, endOffset: log.logEndOffset, atLeastOne: true }
+  t.equal((await log.read(0, limits)).nextOffset, 128)
+  await assertRejects(t, log.read(128, limits), { kind: 'corrupt' })
+  t.equal(log.isDamaged, true)
   t.strictSame(await store.logs.verify(partition(1), () => undefined), [
     { from: 128, to: 256, fault: 'batches that were stored are missing' },
   ])
@@ -135,10 +140,7 @@ t.test('verification reports an index page with the expected number of batches b
   const page = unpackPage(decodeValue(key, value, 'a page'))
   page.sizes[9] = 160
   await it.index.write([{ type: 'put', key, value: encodeValue(key, page.pack()) }], true)
-  t.strictSame(await faultsOf(it), [
-    { from: 128, to: 256, fault: 'the index page is outdated' },
-    { from: 137, to: 138, fault: 'the batch header does not match the index' },
-  ])
+  t.strictSame(await faultsOf(it), [{ from: 128, to: 256, fault: 'index page 128 of log 1 is outdated' }])
 })
 
 t.test('verification reports an index page that lists a journal entry twice', async (t) => {

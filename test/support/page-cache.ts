@@ -67,10 +67,18 @@ export class CachedFile implements GrowingFile {
 
   async sync(): Promise<void> {
     await new Promise<void>((resolve) => setImmediate(resolve))
+    this.syncNow()
+  }
+
+  syncNow(): void {
     this.writeBack(() => true)
     if (!this.#hasUnreportedFailure) return
     this.#hasUnreportedFailure = false
     throw Object.assign(new Error('EIO: i/o error, fdatasync'), { code: 'EIO', syscall: 'fdatasync' })
+  }
+
+  async shorten(size: number): Promise<void> {
+    this.truncate(size)
   }
 
   truncate(size: number): void {
@@ -196,6 +204,10 @@ export class CachedDisk implements FileFolder {
     const file = new CachedFile(this)
     this.#files.set(name, file)
     return file
+  }
+
+  async createNested(name: string): Promise<void> {
+    this.create(name)
   }
 
   remove(name: string): Promise<void> {

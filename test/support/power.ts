@@ -1,12 +1,12 @@
 /**
  * Simulates power loss for on-disk stores. A machine that loses power keeps all synced data and an arbitrary part of
- * the unsynced data. Wrappers around the index and the journal therefore record how much of each file is synced, and
+ * the unsynced data. Wrappers around the index and the folders therefore record how much of each file is synced, and
  * `losePower` removes some of the rest after the process is killed. LevelDB syncs its own tables and manifests before
  * it depends on them.
  */
 import { closeSync, openSync, statSync, writeSync } from 'node:fs'
 import { open, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { unreachable } from '../../lib/common/assert.ts'
 import type { Database, KeyRange, Operation } from '../../storage/leveldb/database.ts'
 import { changedFile, type FileFolder, wrapFolder } from '../../storage/disk/folder.ts'
@@ -22,10 +22,13 @@ export function bootFile(dataDir: string): string {
   return `${dataDir}.boot`
 }
 
-/** Returns the name and length of each LevelDB write-ahead log or journal file in the directory. */
+/** Returns the name and length of each LevelDB write-ahead log, journal file or segment file in the directory. */
 async function logLengths(directory: string): Promise<[string, number][]> {
   const lengths: [string, number][] = []
-  for (const name of (await readdir(directory)).filter((one) => /\.(log|journal)$/.test(one)).sort()) {
+  for (const name of (await readdir(directory, { recursive: true }))
+    .map((one) => one.replaceAll('\\', '/'))
+    .filter((one) => /\.(log|journal)$/.test(one))
+    .sort()) {
     // If a log has been deleted in the meantime, LevelDB has moved its contents into a table.
     const found = await stat(join(directory, name)).catch(() => undefined)
     if (found !== undefined) lengths.push([name, found.size])
@@ -94,8 +97,8 @@ export class NotingDatabase implements Database {
 /** Prefix of an entry for a new file. It invalidates earlier entries with the same file name. */
 const newFile = 'new:'
 
-/** Wraps the journal's folder, and records how much of each file is synced. */
-export function notingFolder(folder: FileFolder, dataDir: string): FileFolder {
+/** Wraps the folder `root` of a data directory, and records how much of each file is synced. */
+export function notingFolder(folder: FileFolder, dataDir: string, root: 'journal' | 'segments'): FileFolder {
   const notes = openSync(syncedFile(dataDir), 'a')
   const lengths = new Map<string, number>()
   let writes = 0
@@ -110,9 +113,9 @@ export function notingFolder(folder: FileFolder, dataDir: string): FileFolder {
         return undefined
       },
       async sync() {
-        const length = lengths.get(name) ?? statSync(join(dataDir, 'journal', name)).size
+        const length = lengths.get(name) ?? statSync(join(dataDir, root, name)).size
         await file.sync()
-        writeSync(notes, `journal/${name} ${length}\n`)
+        writeSync(notes, `${root}/${name} ${length}\n`)
       },
       truncate(size) {
         file.truncate(size)
@@ -126,6 +129,10 @@ export function notingFolder(folder: FileFolder, dataDir: string): FileFolder {
       writeSync(notes, `${newFile}${name} 0\n`)
       return wrapped.create(name)
     },
+    createNested(name) {
+      writeSync(notes, `${newFile}${name} 0\n`)
+      return wrapped.createNested(name)
+    },
     async rename(name, newName) {
       const file = await wrapped.rename(name, newName)
       const length = lengths.get(name) ?? 0
@@ -134,10 +141,10 @@ export function notingFolder(folder: FileFolder, dataDir: string): FileFolder {
       writeSync(notes, `${newFile}${newName} 0\njournal/${newName} ${length}\n`)
       return file
     },
-    async sync() {
-      const names = [...lengths.keys()]
-      await folder.sync()
-      writeSync(notes, names.map((name) => `created:${name} 0\n`).join(''))
+    async sync(subfolder) {
+      const names = [...lengths.keys()].filter((name) => dirname(name) === (subfolder ?? '.'))
+      await folder.sync(subfolder)
+      writeSync(notes, names.map((name) => `created:${basename(name)} 0\n`).join(''))
     },
     close() {
       folder.close()
@@ -170,12 +177,12 @@ export async function losePower(dataDir: string, survival: Survival, random: See
   for (const line of (await readFile(syncedFile(dataDir), 'utf8')).split('\n')) {
     const [name = '', length] = line.split(' ')
     if (name.startsWith(newFile)) {
-      synced.delete(`journal/${name.slice(newFile.length)}`)
-      synced.delete(`created:${name.slice(newFile.length)}`)
+      const path = name.slice(newFile.length)
+      for (const key of [`journal/${path}`, `segments/${path}`, `created:${basename(path)}`]) synced.delete(key)
     } else synced.set(name, Math.max(synced.get(name) ?? 0, Number(length)))
   }
   let lost = 0
-  for (const folder of ['journal', 'index']) {
+  for (const folder of ['journal', 'segments', 'index']) {
     const files = (await logLengths(join(dataDir, folder))).map(([name, length]): Unsynced => ({
       path: join(dataDir, folder, name),
       synced: Math.min(length, synced.get(`${folder}/${name}`) ?? 0),
@@ -192,9 +199,9 @@ export async function losePower(dataDir: string, survival: Survival, random: See
   }
   // Everything that survived the power loss is now durable.
   let notes = ''
-  for (const folder of ['journal', 'index'])
+  for (const folder of ['journal', 'segments', 'index'])
     for (const [name, length] of await logLengths(join(dataDir, folder)))
-      notes += `${folder}/${name} ${length}\ncreated:${name} 0\n`
+      notes += `${folder}/${name} ${length}\ncreated:${basename(name)} 0\n`
   await writeFile(syncedFile(dataDir), notes)
   await writeFile(bootFile(dataDir), `boot-${random.below(2 ** 31)}`)
   return lost

@@ -64,6 +64,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/controller',
     'lib/node/metadata',
     'lib/node/registry',
+    'storage/types.ts',
     'lib/node/coordinator/transactions/requests.ts',
     'lib/node/coordinator/transactions/transaction.ts',
     'lib/node/coordinator/groups/requests.ts', // group request and response types; the coordinator is behind lib/node/broker

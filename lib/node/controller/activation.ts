@@ -9,6 +9,7 @@ import type { MetadataRecord } from '../metadata/records.ts'
 import type { SecurityRecord } from '../metadata/security-records.ts'
 import { initialFeatures, clusterMinInSync } from './features.ts'
 import { unfinishedUpdates } from './leader-isr-updates.ts'
+import { storeFeature } from '../../common/store-feature.ts'
 
 /**
  * Returns the first records of a new cluster: the initial security settings, the feature levels, and the cluster-wide
@@ -33,8 +34,9 @@ export function activationRecords(image: MetadataImage, config: BrokerConfig): M
   if (image.features.size > 0) return [...unfinishedUpdates(image, config)]
   const hasMinIsr = image.configs.get(configKey('broker', ''))?.has('min.insync.replicas') === true
   const records = hasMinIsr ? initialFeatures() : bootstrapRecords(config)
-  // A cluster that already has brokers is being upgraded, and some of them may not support share groups yet.
+  // A cluster that already has brokers is being upgraded, and its operator decides when to enable these features.
+  const optional: readonly string[] = [shareFeature.name, storeFeature.name]
   return image.brokers.size === 0
     ? records
-    : records.filter((record) => record.type !== 'featureLevel' || record.name !== shareFeature.name)
+    : records.filter((record) => record.type !== 'featureLevel' || !optional.includes(record.name))
 }

@@ -8,6 +8,7 @@ import { configKey, type MetadataImage } from '../metadata/image.ts'
 import type { ConfigRecord, FeatureLevelRecord, MetadataRecord } from '../metadata/records.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
+import { storeFeature } from '../../common/store-feature.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'updateFeatures' }>
 type Update = Request['updates'][number]
@@ -30,6 +31,7 @@ export interface SupportedFeature {
  *   transaction by its first batch (KIP-890).
  * - `share.version` 1: share groups are enabled (KIP-932). Kafka adds dead letters at level 2, and Samsa has them at
  *   both.
+ * - `samsa.store.version` 1, which Kafka does not have: the nodes use store format 4.
  */
 export const supportedFeatures: readonly SupportedFeature[] = [
   { name: 'metadata.version', minLevel: 7, maxLevel: 30, newClusterLevel: 30 },
@@ -38,6 +40,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
   { name: 'group.version', minLevel: 0, maxLevel: 1, newClusterLevel: 1 },
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, newClusterLevel: 2 },
   { name: shareFeature.name, minLevel: 0, maxLevel: shareFeature.level, newClusterLevel: shareFeature.level },
+  { name: storeFeature.name, minLevel: 0, maxLevel: storeFeature.level, newClusterLevel: storeFeature.level },
 ]
 
 /** Whether eligible leader replicas are enabled. */
@@ -53,6 +56,11 @@ export function hasConsumerGroups(image: MetadataImage): boolean {
 /** Whether share groups are enabled. */
 export function hasShareGroups({ features }: Pick<MetadataImage, 'features'>): boolean {
   return (features.get(shareFeature.name) ?? 0) >= 1
+}
+
+/** Whether the nodes may switch to store format 4. */
+export function isStoreUpgradeFinalized({ features }: MetadataImage): boolean {
+  return (features.get(storeFeature.name) ?? 0) >= 1
 }
 
 /** The name of the config that sets the minimum ISR size for acks=all. */
@@ -136,6 +144,7 @@ function updateProblem({ name, level, upgradeType }: Update, current: number, no
 const metadataFormatChanges: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
 
 function downgradeProblem(image: MetadataImage, { name, level }: Update, current: number): string | undefined {
+  if (name === storeFeature.name) return 'The nodes cannot return to an earlier store format.'
   const changesFormat =
     name === 'kraft.version' ||
     (name === 'metadata.version' && metadataFormatChanges.some((change) => level < change && change <= current))

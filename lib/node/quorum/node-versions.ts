@@ -11,6 +11,7 @@ import { baseVersion, entryVersionOf, versionInUse } from '../metadata/entry-ver
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
+import { storeFeature } from '../../common/store-feature.ts'
 
 /** Releases that read entries of this version also support transactions. */
 const firstWithTransactions = 3
@@ -18,23 +19,18 @@ const firstWithTransactions = 3
 /** The metadata versions of the connected nodes. */
 export class NodeVersions {
   readonly #self: NodeId
-  readonly #versions = new Map<NodeId, number>()
-  /** The connected nodes whose release does not support share groups. */
-  readonly #withoutShareGroups = new Set<NodeId>()
+  readonly #peers = new Map<NodeId, PeerIdentity & { readonly metadataVersion: number }>()
 
   constructor(self: NodeId) {
     this.#self = self
   }
 
-  connected({ nodeId, metadataVersion = baseVersion, ...peer }: PeerIdentity): void {
-    if (peer.hasShareGroups === false) this.#withoutShareGroups.add(nodeId)
-    else this.#withoutShareGroups.delete(nodeId)
-    this.#versions.set(nodeId, metadataVersion)
+  connected(peer: PeerIdentity): void {
+    this.#peers.set(peer.nodeId, { ...peer, metadataVersion: peer.metadataVersion ?? baseVersion })
   }
 
   disconnected(nodeId: NodeId): void {
-    this.#versions.delete(nodeId)
-    this.#withoutShareGroups.delete(nodeId)
+    this.#peers.delete(nodeId)
   }
 
   /**
@@ -50,9 +46,12 @@ export class NodeVersions {
       const message = `Node ${brokerId} runs a release that does not support ${feature}, which this cluster uses: upgrade it.`
       throw new ApiError('UNSUPPORTED_VERSION', message)
     }
-    if (hasTransactions && (this.#versions.get(brokerId) ?? firstWithTransactions) < firstWithTransactions)
+    if (
+      hasTransactions &&
+      (this.#peers.get(brokerId)?.metadataVersion ?? firstWithTransactions) < firstWithTransactions
+    )
       reject('transactions')
-    if (hasShareGroups({ features }) && this.#withoutShareGroups.has(brokerId)) reject('share groups')
+    if (hasShareGroups({ features }) && this.#peers.get(brokerId)?.hasShareGroups === false) reject('share groups')
   }
 
   /**
@@ -66,26 +65,38 @@ export class NodeVersions {
         'ACLs, users and quotas',
         'any of them can be stored',
         image,
-        (id) => (this.#versions.get(id) ?? version) < version,
+        (id) => (this.#peers.get(id)?.metadataVersion ?? version) < version,
       )
-    const enablesShareGroups = records.some(
-      (record) => record.type === 'featureLevel' && record.name === shareFeature.name && record.level > 0,
-    )
-    if (enablesShareGroups && !hasShareGroups(image))
-      this.#requireOfAll('share groups', 'they are enabled', image, (id) => this.#withoutShareGroups.has(id))
+    const enables = ({ name }: { readonly name: string }): boolean =>
+      (image.features.get(name) ?? 0) === 0 &&
+      records.some((record) => record.type === 'featureLevel' && record.name === name && record.level > 0)
+    if (enables(storeFeature))
+      this.#requireOfAll(
+        'store format 4',
+        'the upgrade is finalized',
+        image,
+        (id) => this.#peers.get(id)?.hasSegmentFiles === false,
+      )
+    if (enables(shareFeature))
+      this.#requireOfAll(
+        'share groups',
+        'they are enabled',
+        image,
+        (id) => this.#peers.get(id)?.hasShareGroups === false,
+      )
   }
 
   /** A registered node that is not connected fails the check, because its release is unknown. */
   #requireOfAll(feature: string, firstUse: string, image: MetadataImage, isOld: (nodeId: NodeId) => boolean): void {
     const registered = [...image.brokers.keys(), ...image.voters.voters.map(({ id }) => id)]
-    const nodes = [...new Set([...registered, ...this.#versions.keys()])].filter((id) => id !== this.#self)
+    const nodes = [...new Set([...registered, ...this.#peers.keys()])].filter((id) => id !== this.#self)
     const old = nodes.filter(isOld)
     if (old.length > 0)
       throw new ApiError(
         'UNSUPPORTED_VERSION',
         `The release of ${named(old)} does not support ${feature}: upgrade all nodes first.`,
       )
-    const absent = nodes.filter((id) => !this.#versions.has(id))
+    const absent = nodes.filter((id) => !this.#peers.has(id))
     if (absent.length > 0)
       throw new ApiError(
         'UNSUPPORTED_VERSION',

@@ -44,6 +44,8 @@ const hello = message({
   hasShareGroups: [12, bool],
   /** The numbers of the sender's services. Releases up to 0.3.0 omit them. */
   services: [13, list(uint32)],
+  /** Whether the sender supports store format 4. */
+  hasSegmentFiles: [14, bool],
 })
 const helloCodec = messageCodec(hello)
 
@@ -123,6 +125,7 @@ export function encodeHello(
     history: local.historyCheck?.own(),
     channel,
     hasShareGroups: true,
+    hasSegmentFiles: true,
     services,
   })
 }
@@ -147,7 +150,8 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     oldestVersion >= 1 &&
     newestVersion >= oldestVersion
   if (!isValid) return undefined
-  const peer = { nodeId, directoryId, incarnationId, metadataVersion, hasShareGroups: fields.hasShareGroups }
+  const { hasShareGroups, hasSegmentFiles } = fields
+  const peer = { nodeId, directoryId, incarnationId, metadataVersion, hasShareGroups, hasSegmentFiles }
   return {
     oldestVersion,
     newestVersion,

@@ -16,6 +16,7 @@ import type { RequestUsage } from './throttling/throttling.ts'
 import type { ThrottledClients } from './throttling/throttled-clients.ts'
 import type { ClusterEvents } from './monitoring/cluster-events.ts'
 import type { TrafficHistory } from './monitoring/traffic-history.ts'
+import type { StoreLayout } from '../../../storage/types.ts'
 
 /** The client that sent a request, and its connection. */
 export interface RequestContext {
@@ -73,6 +74,7 @@ export interface Services {
   /** Path of the data directory, as DescribeLogDirs shows it. */
   readonly dataDir: string
   diskSpace(): Promise<DiskSpace>
+  storeLayout(): StoreLayout
   /**
    * Resolves once the metadata reflects recently lost brokers, or after a short timeout. Returns undefined if there are
    * none.

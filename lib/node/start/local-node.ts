@@ -132,8 +132,11 @@ export class LocalNodeView implements LocalNode {
   }
 
   async metrics(): Promise<readonly MetricFamily[]> {
-    const { quorum, broker, certificates } = this.#parts
-    return [...(await this.counters.families(quorum, broker)), ...(certificates ? [certificates.metric()] : [])]
+    const { quorum, broker, store, certificates } = this.#parts
+    return [
+      ...(await this.counters.families(quorum, broker, store?.layout())),
+      ...(certificates ? [certificates.metric()] : []),
+    ]
   }
 
   #describe(names: readonly string[] | null): readonly TopicWithAdding[] {

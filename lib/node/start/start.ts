@@ -47,6 +47,7 @@ import { ShutdownStack } from './shutdown-stack.ts'
 import { openPartitions, registerBroker, serveClients } from './start-broker.ts'
 import { systemRefusal } from './process/system-refusal.ts'
 import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedEarly } from './types.ts'
+import { upgradeStoreWhenFinalized } from './disk/store-upgrade.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
@@ -90,6 +91,8 @@ async function runPhases(context: NodeContext, onFork: () => void): Promise<Runn
   const storage = await timed('openStorage', openStorage(context))
   const membership = await timed('joinQuorum', joinQuorum(context, storage, onFork))
   context.view.add({ store: storage.store, quorum: membership.quorum })
+  storage.store.startDrain((topicId) => membership.quorum.image.topicsById.get(topicId)?.name)
+  upgradeStoreWhenFinalized(storage.store, membership.quorum, context)
   if (listeners !== undefined) {
     const broker = { ...context, ...storage, ...membership, listeners }
     const registration = await timed('registerBroker', registerBroker(broker))
@@ -214,6 +217,10 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
     clock,
     logger,
     onFailure: fail,
+    // The folders of partitions are named after their topics, which only the metadata knows.
+    defersDrain: true,
+    format: 3,
+    ...context.limits?.store,
     tailCacheBytes: config['samsa.tail.cache.bytes'],
     flushesBeforeAck: config['log.flush.before.ack'],
     ...(faults === undefined ? {} : { faults }),

@@ -1,5 +1,5 @@
 /** The node interface, as seen by the code that starts a node. */
-import type { NodeId, Uuid } from '../../common/ids.ts'
+import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { LocalNode } from '../../web/http/types.ts'
@@ -9,11 +9,15 @@ import type { PeerLimits } from '../rpc/deps.ts'
 import type { ApiHandler, FaultControl } from '../server/handler.ts'
 import type { MemoryDisk } from '../../../storage/memory-disk.ts'
 import type { InitialVoter, Store } from '../../../storage/types.ts'
+import type { StoreOptions } from '../../../storage/open.ts'
 
 /** The limits and intervals of a node that have no config. */
 export interface NodeLimits {
   readonly replication?: ReplicationLimits
   readonly peers?: Partial<PeerLimits>
+  readonly store?: Pick<StoreOptions, 'limits' | 'journalFileBytes' | 'checkpointBytes'>
+  /** The time for which a node keeps store format 3 after it has learned that the upgrade is finalized. */
+  readonly storeUpgradeDelayMs?: Millis
 }
 
 /** Options of a node. None of them is process-wide, so one process may run several nodes. */

@@ -7,7 +7,7 @@ import { corruptIndex, IndexWriter, type Manifest } from '../../leveldb/index-wr
 import { firstPosition } from '../../journal/entry.ts'
 import { checkpointLog, logsPerWrite } from '../../index/checkpoint.ts'
 import type { IndexPage } from '../../index/index-page.ts'
-import { LiveBytes } from '../format-3/live-bytes.ts'
+import { defaultLimits } from '../../limits.ts'
 import type { LogState } from '../../log/log-state.ts'
 import { PageStore } from '../../index/page-store.ts'
 import { replay } from '../../recovery/replay.ts'
@@ -35,20 +35,18 @@ export async function convert(source: ConversionSource): Promise<void> {
   const { index, older, manifest, savedProgress, where, logger } = source
   if (manifest.commit < savedProgress.commit)
     throw corruptIndex(where, `it ends at commit ${manifest.commit}, but commit ${savedProgress.commit} was stored`)
-  const pages = new PageStore(index)
+  const pages = new PageStore(index, defaultLimits, logger)
   const recent = await RecentEntries.read(older.database, manifest, savedProgress)
   const findMissing = (state: LogState, page: IndexPage): void => recent.findMissingBatches(state, page)
   const savedSource = { index, pages, batches: older, where, logger }
-  const saved = await readSavedLogs(savedSource, findMissing)
-  // The conversion deletes nothing, so it does not need to track which files are in use.
-  const live = new LiveBytes({ fileOf: () => undefined })
-  const recovered = await replay({ ...savedSource, manifest, live, findMissing }, saved, oldEntries(source, recent))
+  const saved = await readSavedLogs(savedSource, { onPage: findMissing })
+  const recovered = await replay({ ...savedSource, manifest, findMissing }, saved, oldEntries(source, recent))
   const writer: IndexWriter = new IndexWriter(index, manifest, 1 << 20, (error) => writer.stop(error))
   const states = [...recovered.logs.values()]
   const save = (state: LogState): readonly Operation[] => {
     // Trim the batches below the log start, which would otherwise prevent the old database from being deleted.
-    state.trim((firstOffset) => pages.readPageSync(state.number, firstOffset))
-    return checkpointLog(state).operations
+    state.index.trimBelow(state.startOffset, state.source)
+    return checkpointLog(state, 3, Infinity).operations
   }
   for (let start = 0; start < states.length; start += logsPerWrite)
     await writer.commit(states.slice(start, start + logsPerWrite).flatMap(save))

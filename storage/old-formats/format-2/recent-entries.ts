@@ -2,7 +2,7 @@
 import type { Offset } from '../../../lib/common/ids.ts'
 import type { Database } from '../../leveldb/database.ts'
 import type { IndexPage } from '../../index/index-page.ts'
-import { addLostRange, type LogState } from '../../log/log-state.ts'
+import type { LogState } from '../../log/log-state.ts'
 import { entriesFrom, parseEntryKey, type Sequence } from './entry-keys.ts'
 import type { OldManifest } from './old-manifest.ts'
 import type { SavedProgress } from './progress-file.ts'
@@ -40,7 +40,7 @@ export class RecentEntries {
       const [sequence, base, end] = [page.positions[i] as Sequence, page.bases[i] as Offset, page.ends[i] as Offset]
       if (sequence < this.#manifest.verifyFrom || this.#found.has(sequence) || end <= state.startOffset) continue
       if (this.#isTorn(sequence)) this.tornAt.set(state, Math.min(this.tornAt.get(state) ?? Infinity, base))
-      else addLostRange(state, base, end)
+      else state.lose(base, end)
     }
   }
 

@@ -1,4 +1,4 @@
-/** Tracks how many bytes of each journal file are still in use, and by which logs. */
+/** Tracks how many bytes of each journal file of format 3 are still in use, and by which logs. */
 import type { LogNumber } from '../../leveldb/keys.ts'
 import { type Entry, entryBytes, entryKind, headerBytes, type Position } from '../../journal/entry.ts'
 import type { JournalFile } from '../../journal/journal-file.ts'
@@ -14,8 +14,8 @@ const nothing: ReadonlyMap<LogNumber, number> = new Map()
 export class LiveBytes {
   readonly #journal: Pick<Journal, 'fileOf'>
   readonly #files = new Map<CountedFile, Map<LogNumber, number>>()
-  /** Staged batches, which are not part of a log yet. */
-  readonly #held = new Set<IndexPage>()
+  /** Batches that were removed from their logs since the last checkpoint. */
+  #released: { readonly log: LogNumber; readonly page: IndexPage }[] = []
 
   constructor(journal: Pick<Journal, 'fileOf'>) {
     this.#journal = journal
@@ -27,24 +27,27 @@ export class LiveBytes {
       if (kind === entryKind.batch) this.#change(log, file, headerBytes + value.length)
   }
 
-  /** Prevents the deletion of the files that hold the staged batches of `page`, including batches added to it later. */
-  hold(page: IndexPage): void {
-    this.#held.add(page)
+  /** Subtracts removed batches once the next checkpoint has made their removal durable. */
+  release(log: LogNumber, pages: readonly IndexPage[]): void {
+    for (const page of pages) this.#released.push({ log, page })
   }
 
-  /** Releases a page that was passed to `hold`. */
-  release(page: IndexPage): void {
-    this.#held.delete(page)
+  /** Forgets the released batches that were never written, because their positions will be reused. */
+  rollBack(storedEnd: Position): void {
+    this.#released = this.#released.map(({ log, page }) => ({ log, page: page.below(storedEnd) }))
   }
 
-  /** Whether a file is in use. */
+  /** Called before a checkpoint. Returns the function to call after it has succeeded. */
+  beginCheckpoint(): () => void {
+    const count = this.#released.length
+    return () => {
+      for (const { log, page } of this.#released.splice(0, count)) this.removePage(log, page)
+    }
+  }
+
+  /** Whether a log has batches in a file. */
   uses(file: JournalFile): boolean {
-    return (
-      this.of(file).size > 0 ||
-      [...this.#held].some((page) =>
-        page.positions.some((entryPosition) => this.#journal.fileOf(entryPosition) === file),
-      )
-    )
+    return this.of(file).size > 0
   }
 
   /** Adds a batch of a log. */

@@ -1,40 +1,43 @@
 /**
- * Frees disk space in the background, in small steps. It deletes journal files that no log uses, and moves the
- * remaining batches out of files that are mostly unused. Batches become unused only at a checkpoint, so a crash can
- * neither restore a deleted batch nor leak its space.
+ * Frees disk space in format 3, which a store writes until its upgrade is finalized. It deletes journal files that no
+ * log uses, and moves the remaining batches out of files that are mostly unused. Batches become unused only at a
+ * checkpoint, so a crash can neither restore a deleted batch nor leak its space.
  */
 import type { Clock, Logger, Timer } from '../../../lib/common/deps.ts'
-import type { Database, Operation } from '../../leveldb/database.ts'
-import type { IndexWriter } from '../../leveldb/index-writer.ts'
-import { keyPart, type LogNumber, table, tableRange } from '../../leveldb/keys.ts'
-import { decodeValue } from '../../leveldb/value-codec.ts'
-import { StorageError } from '../../types.ts'
+import type { IndexPage } from '../../index/index-page.ts'
+import type { PageStore } from '../../index/page-store.ts'
 import { firstPosition, type Position } from '../../journal/entry.ts'
 import type { JournalFile } from '../../journal/journal-file.ts'
 import type { Journal } from '../../journal/journal.ts'
-import { markGone } from '../../index/checkpoint.ts'
-import { type IndexPage, unpackPage } from '../../index/index-page.ts'
-import type { CountedFile, LiveBytes } from './live-bytes.ts'
-import type { LogState } from '../../log/log-state.ts'
-import { pageKey } from '../../index/page-store.ts'
+import type { IndexWriter } from '../../leveldb/index-writer.ts'
+import type { StoredBatches } from '../../log/batch-reader.ts'
+import type { Checkpointed } from '../../log/checkpointer.ts'
 import type { StoredLog } from '../../log/stored-log.ts'
+import type { CountedFile, LiveBytes } from './live-bytes.ts'
+import { moveBatches } from './move-batches.ts'
 
 /** The store components that the reclaimer uses. */
 export interface ReclaimerParts {
   readonly journal: Journal
   readonly live: LiveBytes
-  readonly index: Database
+  readonly pages: PageStore
+  readonly batches: StoredBatches
+  /** The compacted batches that are in the journal, but not part of a log yet. */
+  readonly staged: ReadonlySet<IndexPage>
   readonly writer: IndexWriter
   readonly clock: Clock
   readonly logger: Logger
   isWritable(): boolean
   logs(): Iterable<StoredLog>
+  markDirty(log: StoredLog): void
   /** Starts a checkpoint soon. */
   scheduleCheckpoint(): void
 }
 
 /** The delay between two steps, which leaves time for appends. */
 const pauseMs = 2
+/** The number of index pages that one step drops. */
+const pagesPerStep = 64
 /** If less than this fraction of a file is in use, its batches are moved. */
 const sparseShare = 0.4
 /**
@@ -49,8 +52,7 @@ const maxOlderBytes = 256 << 20
 /** The background task that frees the disk space of a store. */
 export class Reclaimer {
   readonly #parts: ReclaimerParts
-  readonly #watched = new Set<LogState>()
-  readonly #dropped: LogNumber[] = []
+  readonly #watched = new Set<StoredLog>()
   /** Files whose batches were moved; the next checkpoint makes them unused. */
   readonly #emptied = new Set<JournalFile>()
   /** Files that cannot be emptied because they contain corrupt batches. */
@@ -66,18 +68,10 @@ export class Reclaimer {
     this.#parts = parts
   }
 
-  /** Schedules the deletion of a log's index pages below its saved log start, if there are any. */
-  watch(state: LogState): void {
-    if (state.index.firstPageBelow(state.recordedStart) !== undefined) this.#watched.add(state)
-  }
-
-  /** Schedules the cleanup of a log whose deletion has been saved in the index. */
-  retire(log: LogNumber): void {
-    this.#dropped.push(log)
-  }
-
-  /** Called after each checkpoint. */
-  checkpointed(): void {
+  /** Called at startup with all logs, and after each checkpoint. */
+  checkpointed({ changed, dropped }: Checkpointed): void {
+    for (const log of changed) if (log.state.index.firstOffset < log.state.recordedStart) this.#watched.add(log)
+    for (const { number } of dropped) this.#parts.live.removeLog(number)
     this.#emptied.clear()
     this.#olderMoved = false
     this.wake()
@@ -123,50 +117,34 @@ export class Reclaimer {
 
   /** Performs one small step. Returns false if there is nothing to do. */
   async #step(): Promise<boolean> {
-    for (const state of this.#watched) {
-      if (!state.dropped && (await this.#dropPage(state))) return true
-      this.#watched.delete(state)
-    }
-    const dropped = this.#dropped[0]
-    if (dropped !== undefined) {
-      if (!(await this.#dropLog(dropped))) this.#dropped.shift()
-      return true
+    for (const log of this.#watched) {
+      if (await this.#dropPages(log)) return true
+      this.#watched.delete(log)
     }
     return (await this.#deleteFiles()) || (await this.#removeOlder()) || this.#emptyFile()
   }
 
-  /** Deletes the first index page of a log, if it is wholly below the saved log start. */
-  async #dropPage(state: LogState): Promise<boolean> {
-    const { index, writer, live } = this.#parts
-    const first = state.index.firstPageBelow(state.recordedStart)
-    if (first === undefined) return false
-    const key = pageKey(state.number, first.firstOffset)
-    const value = await index.get(key)
-    await writer.commit([{ type: 'del', key }])
-    const page = value === undefined ? undefined : readPage(key, value)
-    if (page !== undefined && !state.dropped) live.removePage(state.number, page)
-    if (!state.dropped && state.index.firstPageBelow(state.recordedStart) === first) state.index.dropFirstPage()
-    return true
-  }
-
-  /** Deletes some index records of a deleted log. Returns false once no records are left. */
-  async #dropLog(log: LogNumber): Promise<boolean> {
-    const { index, writer, live } = this.#parts
-    live.removeLog(log)
-    for (const letter of [table.page, table.producers, table.aborted]) {
-      for await (const pairs of index.scan(tableRange(letter, log), true)) {
-        await writer.commit(pairs.map(([key]): Operation => ({ type: 'del', key })))
-        return true
-      }
-    }
-    await writer.commit([markGone(log)])
-    return false
+  /** Drops some of the index pages that are wholly below the saved log start. Returns false if there are none. */
+  async #dropPages(log: StoredLog): Promise<boolean> {
+    const { pages, live } = this.#parts
+    const { state } = log
+    let count = 0
+    await pages.walk(state, 0, (page) => {
+      if (state.dropped || page === state.index.tail || page.endOffset > state.recordedStart) return false
+      state.index.dropPagesBelow(page.endOffset, state.source)
+      live.removePage(state.number, page)
+      this.#parts.markDirty(log)
+      return ++count < pagesPerStep
+    })
+    if (count > 0) this.#parts.scheduleCheckpoint()
+    return count > 0
   }
 
   async #deleteFiles(): Promise<boolean> {
-    const { journal, live, writer } = this.#parts
+    const { journal, live, writer, staged } = this.#parts
     // Keep the files that have entries after the last checkpoint, because recovery replays those entries.
-    const files = journal.files.slice(0, -1).filter((file) => file.end <= writer.manifest.applied && !live.uses(file))
+    const end = Math.min(writer.manifest.applied, ...Array.from(staged, (page) => page.oldestPosition))
+    const files = journal.files.slice(0, -1).filter((file) => file.end <= end && !live.uses(file))
     await journal.remove(files)
     for (const file of files) {
       live.forget(file)
@@ -210,7 +188,7 @@ export class Reclaimer {
       // A damaged log rejects all writes, so its batches cannot be moved.
       if (log.isDamaged || !live.of(file).has(log.state.number)) continue
       for (let offset = log.logStartOffset; offset < log.storedEndOffset;) {
-        const moved = await log.moveFrom(offset, from, to)
+        const moved = await moveBatches(this.#parts, log, offset, [from, to])
         if (this.#closed || !this.#parts.isWritable()) return undefined
         bytes += moved.bytes
         offset = Math.max(moved.next, offset + 1)
@@ -232,15 +210,5 @@ export class Reclaimer {
     const small = files.filter((file) => file.end - file.first < journal.fileBytes / 4)
     const candidates = small.length > maxSmallFiles ? [...sparse, ...small] : sparse
     return candidates.sort((a, b) => (sizes.get(a) ?? 0) - (sizes.get(b) ?? 0))[0]
-  }
-}
-
-function readPage(key: Buffer, value: Buffer): IndexPage | undefined {
-  try {
-    return unpackPage(decodeValue(key, value, `index page ${keyPart(key, 1)} of log ${keyPart(key, 0)}`))
-  } catch (error) {
-    // Ignore a corrupt page. Its batches are counted as live until the next startup.
-    if (error instanceof StorageError && error.kind === 'corrupt') return undefined
-    throw error
   }
 }

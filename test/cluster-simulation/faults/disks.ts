@@ -63,7 +63,7 @@ export const diskFaults = {
   'rotting-disk'(node, { size, holdMs }, scene) {
     const { disk } = node.machine
     const { random } = scene.world
-    const sizes = journalsOf(disk).map((name) => [name, disk.files.sizeOf(name) ?? 0] as const)
+    const sizes = recordFilesOf(disk).map((name) => [name, disk.files.sizeOf(name) ?? 0] as const)
     // Corrupt only data that newer entries follow, because corruption at the very end looks like a torn write.
     scene.later(1500, () => {
       for (const [name, bytes] of sizes.filter(([path, before]) => (disk.files.sizeOf(path) ?? 0) > before))
@@ -74,17 +74,21 @@ export const diskFaults = {
   },
 } satisfies Record<string, Injector>
 
-const journalsOf = ({ files }: Disk): readonly string[] =>
-  files.names.filter((name) => name.endsWith('.journal') && (files.sizeOf(name) ?? 0) > 0)
+const recordFilesOf = ({ files }: Disk): readonly string[] =>
+  files.names.filter((name) => /\.(journal|log)$/.test(name) && (files.sizeOf(name) ?? 0) > 0)
 
-/** Flips a bit in a journal file, or truncates the file. Returns a description for the trace. */
+/** Flips a bit in a journal or segment file, or truncates or deletes the file. Returns a description for the trace. */
 function damage(disk: Disk, { random }: World): string {
-  const journals = journalsOf(disk)
-  if (journals.length === 0) return 'has no records to damage'
-  const name = random.pick(journals)
+  const names = recordFilesOf(disk)
+  if (names.length === 0) return 'has no records to damage'
+  const name = random.pick(names)
   const at = random.below(disk.files.sizeOf(name) ?? 0)
   if (random.below(3) > 0) return flipBit(disk, name, at, random.below(8))
   disk.isDamaged = true
+  if (name.endsWith('.log') && random.below(2) === 0) {
+    disk.files.link(name, undefined)
+    return `${name} is deleted`
+  }
   disk.files.open(name).truncate(at)
   return `${name} is cut off at byte ${at}`
 }

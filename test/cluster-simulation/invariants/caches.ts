@@ -9,7 +9,7 @@ export function caches(internals: Internals, { tailCacheBytes }: Plan, fail: Fai
         const name = `node ${replicas[0]?.node.id}`
         const bytes = replicas.reduce((sum, replica) => sum + evictableBytes(replica), 0)
         if (bytes > tailCacheBytes) fail(`${name} has ${bytes} stored bytes in a tail cache of ${tailCacheBytes}`)
-        const pages = replicas.reduce((sum, replica) => sum + pagesInCache(replica), 0)
+        const pages = replicas[0]?.store.pages.pages.size ?? 0
         if (pages > cachedPages) fail(`${name} has ${pages} index pages in a cache of ${cachedPages}`)
       }
     },
@@ -21,11 +21,4 @@ function evictableBytes({ log }: LiveReplica): number {
   let sum = 0
   for (const { end, bytes } of log.tail.from(0)) if (end <= log.storedEndOffset) sum += bytes.length
   return sum
-}
-
-function pagesInCache({ store, log: { state } }: LiveReplica): number {
-  let count = 0
-  for (let page = 0; page < state.index.pageCount; page++)
-    if (store.pages.cachedPage(state.number, state.index.summaryOf(page).firstOffset) !== undefined) count++
-  return count
 }

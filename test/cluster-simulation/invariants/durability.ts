@@ -15,6 +15,7 @@ import { dataDir, type SimulatedNode } from '../cluster.ts'
 import type { Plan } from '../plan.ts'
 import { earlier } from '../releases.ts'
 import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
+import type { SegmentFile } from '../../../storage/segments/catalogue.ts'
 
 /** The journal entry of a batch. */
 interface BatchEntry {
@@ -57,12 +58,12 @@ export class Durability implements Invariants {
     this.#checkedTo.set(journal, journal.synced)
   }
 
-  batchAppended(log: LogState, batch: Buffer, from: Position): void {
+  batchAppended(log: LogState, batch: Buffer, from: Position, file: SegmentFile | undefined): void {
     if (!this.#plan.flushes) return
     const notTruncated = (this.#unchecked.get(log) ?? []).filter(({ endOffset }) => endOffset <= baseOffset(batch))
     this.#unchecked.set(log, [
       ...notTruncated,
-      { endOffset: nextOffset(batch), from, to: from + entryBytes(batch.length) },
+      { endOffset: nextOffset(batch), from, to: from + entryBytes(file === undefined ? batch.length : 0) },
     ])
   }
 

@@ -26,12 +26,16 @@ import { LogState } from '../../../storage/log/log-state.ts'
 import { NodeLogStore } from '../../../storage/log/log-store.ts'
 import { StoredLog } from '../../../storage/log/stored-log.ts'
 import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
+import type { SegmentFile } from '../../../storage/segments/catalogue.ts'
+import { FileCopy } from '../../../storage/segments/file-copy.ts'
 
 /** Events inside a node. Each is reported while that node's process is the current one. */
 export interface Probes {
   storeOpened(store: NodeLogStore, keptLogs: boolean): void
   journalSynced(journal: Journal): void
-  batchAppended(log: LogState, batch: Buffer, position: Position): void
+  batchAppended(log: LogState, batch: Buffer, position: Position, file: SegmentFile | undefined): void
+  /** The index now refers to the bytes of `file` from `from` on. */
+  batchesDrained(file: SegmentFile, from: number): void
   /** The log was rolled back or truncated. */
   logShortened(log: StoredLog): void
   /** The log is intentionally deleted or reset. */
@@ -96,7 +100,10 @@ after(NodeLogStore, 'open', (_, __, opening) =>
   onSuccess(opening, ({ logs, keptLogs }) => report('storeOpened', logs, keptLogs)),
 )
 after(Journal.prototype, 'sync', (journal, _, syncing) => onSuccess(syncing, () => report('journalSynced', journal)))
-after(LogState.prototype, 'append', (log, [batch, position]) => report('batchAppended', log, batch, position))
+after(LogState.prototype, 'append', (log, [batch, position, , file]) =>
+  report('batchAppended', log, batch, position, file),
+)
+after(FileCopy.prototype, 'apply', ({ file, startBytes }) => report('batchesDrained', file, startBytes))
 after(StoredLog.prototype, 'truncateTo', (log) => report('logShortened', log))
 after(StoredLog.prototype, 'rollBackUnstored', (log) => report('logShortened', log))
 after(StoredLog.prototype, 'resetTo', (log) => report('logDropped', log))

@@ -11,6 +11,7 @@ import { isrOrdering, markerOrdering, raftOrdering, shareStateOrdering } from '.
 import { listen } from './probes.ts'
 import { Recovery } from './recovery.ts'
 import { replicationProgress } from './replication-progress.ts'
+import { segments } from './segments.ts'
 
 const sweepMs: Millis = 1000
 
@@ -32,6 +33,7 @@ export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: F
     raftOrdering(internals, fail),
     uniqueProducerIds(fail),
     logStates(internals, fail),
+    segments(internals, fail),
     caches(internals, plan, fail),
     replicationProgress(internals, fail),
   ]

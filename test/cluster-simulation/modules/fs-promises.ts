@@ -65,7 +65,7 @@ export function rm(path: string, { force = false } = {}): Promise<void> {
     if (!force) statSync(path)
     const isBelow = (each: string): boolean => each === path || each.startsWith(`${path}/`)
     for (const each of files.names.filter(isBelow)) currentDisk().remove(each)
-    for (const each of [...directories].filter(isBelow)) directories.delete(each)
+    for (const each of [...directories].filter(isBelow)) currentDisk().removeDirectory(each)
   })
 }
 

@@ -43,6 +43,13 @@ export function openSync(path: string, flags: string): number {
   return describe({ path, file: currentDisk().create(path) })
 }
 
+export function open(path: string, flags: string, done: Done<number>): void {
+  callBack(
+    later(() => openSync(path, flags)),
+    done,
+  )
+}
+
 export function close(descriptor: number, done: Done): void {
   closers.get(descriptor)?.()
   closers.delete(descriptor)
@@ -107,6 +114,13 @@ export function fsync(descriptor: number, done: Done): void {
 
 export function ftruncateSync(descriptor: number, size: number): void {
   opened(descriptor).file.truncate(size)
+}
+
+export function ftruncate(descriptor: number, size: number, done: Done): void {
+  callBack(
+    later(() => ftruncateSync(descriptor, size)),
+    done,
+  )
 }
 
 export function existsSync(path: string): boolean {

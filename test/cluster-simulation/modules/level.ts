@@ -1,5 +1,5 @@
 /** Replaces the `level` package with databases on the disks of simulated machines. */
-import { type Change, StoredDatabase } from '../world/stored-database.ts'
+import { type Change, StoredDatabase } from '../../support/stored-database.ts'
 import { currentWorld } from '../world/world.ts'
 import { currentDisk, later, tryWrite } from './later.ts'
 

@@ -51,16 +51,16 @@ export class AcknowledgedValues {
 
   /** Forgets the values that no disk has any more. */
   keepOnlyHeld(nodes: readonly SimulatedNode[]): void {
-    const journals = nodes.flatMap(({ machine: { disk } }) =>
+    const files = nodes.flatMap(({ machine: { disk } }) =>
       disk.files.names
-        .filter((name) => name.endsWith('.journal'))
+        .filter((name) => /\.(journal|log)$/.test(name))
         .map((name) => {
           const bytes = Buffer.alloc(disk.files.sizeOf(name) ?? 0)
           disk.files.open(name).readSync(bytes, 0)
           return bytes
         }),
     )
-    this.#values = this.#values.filter((value) => journals.some((journal) => journal.includes(value)))
+    this.#values = this.#values.filter((value) => files.some((file) => file.includes(value)))
   }
 
   /** Reads the logs of all nodes, which must be stopped, and fails if a value is in none of them. */

@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import type { Millis } from '../../../lib/common/ids.ts'
 import { CachedDisk, type CachedFile } from '../../support/page-cache.ts'
 import type { Seeded } from '../../support/seed.ts'
-import type { StoredDatabase } from './stored-database.ts'
+import type { StoredDatabase } from '../../support/stored-database.ts'
 
 /** Creates a file system error in the format of Node.js. */
 export const fileError = (code: 'ENOENT' | 'ENOSPC' | 'EIO', call: string, path: string): Error =>
@@ -124,6 +124,11 @@ export class Disk {
     this.#unsyncedNames.push({ paths: [path], undo })
   }
 
+  removeDirectory(path: string): void {
+    this.directories.delete(path)
+    this.#unsyncedNames.push({ paths: [path], undo: () => void this.directories.add(path) })
+  }
+
   #noteNames(...paths: readonly string[]): void {
     const before = paths.map((path) => this.files.find(path))
     this.#unsyncedNames.push({ paths, undo: () => paths.forEach((path, at) => this.files.link(path, before[at])) })
@@ -153,9 +158,15 @@ export class Disk {
 
   /** Discards unflushed data, except for the fraction `share` that the kernel has already written back. */
   losePower(share: number): void {
-    // File systems persist directory changes in order.
-    const survivors = this.#random.below(Math.ceil(this.#unsyncedNames.length * share) + 1)
-    for (const { undo } of this.#unsyncedNames.splice(0).slice(survivors).reverse()) undo()
+    // The changes of one directory persist in order, and independently of those of other directories.
+    const changes = this.#unsyncedNames.splice(0)
+    const directoryOf = ({ paths }: NameChange): string => dirname(paths[0] ?? '/')
+    const lost = [...new Set(changes.map(directoryOf))].flatMap((directory) => {
+      const own = changes.filter((change) => directoryOf(change) === directory)
+      return own.slice(this.#random.below(Math.ceil(own.length * share) + 1))
+    })
+    for (const change of changes.reverse()) if (lost.includes(change)) change.undo()
+    for (const name of this.files.names) if (!this.directories.has(dirname(name))) this.files.link(name, undefined)
     this.files.losePower(share)
     for (const database of this.databases.values()) database.losePower(this.#random, share)
   }

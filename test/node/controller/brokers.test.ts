@@ -368,6 +368,7 @@ t.test(
     t.strictSame(activationRecords(fresh.image, config), [
       ...features,
       { type: 'featureLevel', name: 'share.version', level: 2 },
+      { type: 'featureLevel', name: 'samsa.store.version', level: 1 },
       floor,
     ])
     fresh.replay(activationRecords(fresh.image, config))

@@ -93,3 +93,16 @@ t.test('share groups can be enabled only after all nodes are upgraded, and then 
   t.doesNotThrow(() => versions.admit(3, after(image, enable)))
   t.end()
 })
+
+t.test('the store upgrade can be finalized only after all nodes are upgraded', (t) => {
+  const versions = new NodeVersions(1)
+  const image = after(emptyImage, broker(1), broker(2, true))
+  const finalize: MetadataRecord = { type: 'featureLevel', name: 'samsa.store.version', level: 1 }
+  assertThrows(t, () => versions.require([finalize], image), { message: /node 2 is not connected/ })
+  versions.connected({ ...peer(2, 3), hasSegmentFiles: false })
+  assertThrows(t, () => versions.require([finalize], image), { message: /node 2 does not support store format 4/ })
+  t.doesNotThrow(() => versions.admit(2, after(image, finalize)), 'a node can be downgraded with an empty directory')
+  versions.connected({ ...peer(2, 3), hasSegmentFiles: true })
+  t.doesNotThrow(() => versions.require([finalize], image))
+  t.end()
+})

@@ -47,6 +47,7 @@ t.test("the peer handshake's hello message carries the node's identity", (t) => 
       incarnationId: uuid('j'),
       metadataVersion: metadataEntryVersion,
       hasShareGroups: true,
+      hasSegmentFiles: true,
     },
   })
   t.equal(hello({}, 0).wantedNodeId, 0, 'the expected node id may be 0')

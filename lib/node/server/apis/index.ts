@@ -79,6 +79,7 @@ import { describeGroupActivityApi } from './10005-describe-group-activity.ts'
 import { describeThrottledClientsApi } from './10006-describe-throttled-clients.ts'
 import { describeQuarantineApi } from './10007-describe-quarantine.ts'
 import { describeStalledReplicasApi } from './10008-describe-stalled-replicas.ts'
+import { describeStoreApi } from './10009-describe-store.ts'
 import { describeTrafficApi } from './10010-describe-traffic.ts'
 import { schemaRegistryApi } from './10020-schema-registry.ts'
 import { interceptRequestsApi } from './10030-intercept-requests.ts'
@@ -166,6 +167,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   describeThrottledClientsApi,
   describeQuarantineApi,
   describeStalledReplicasApi,
+  describeStoreApi,
   describeTrafficApi,
   schemaRegistryApi,
   interceptRequestsApi,

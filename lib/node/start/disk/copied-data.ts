@@ -51,10 +51,16 @@ export async function separateCopy(directory: string, options: CopyOptions): Pro
 
 /** Converts a copied store, which may be on disk or in memory. */
 export async function separateStore(
-  location: Pick<StoreOptions, 'directory' | 'openIndex' | 'openJournal'>,
+  location: Pick<StoreOptions, 'directory' | 'openIndex' | 'openJournal' | 'openSegments'>,
   options: CopyOptions,
 ): Promise<void> {
-  const store = await openStore({ ...location, clock: systemClock, logger: silentLogger, onFailure: () => undefined })
+  const store = await openStore({
+    ...location,
+    defersDrain: true,
+    clock: systemClock,
+    logger: silentLogger,
+    onFailure: () => undefined,
+  })
   try {
     await rewriteSnapshot(store.metadata, options)
     await rewriteLog(store.metadata, options)

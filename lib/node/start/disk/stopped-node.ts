@@ -59,7 +59,13 @@ export async function isNodeDirectory(directory: string): Promise<boolean> {
 
 /** Opens a data directory. Throws StorageError, which has the kind `locked` while the node is running. */
 export async function openStoppedNode(directory: string): Promise<StoppedNode> {
-  const store = await openStore({ directory, clock: systemClock, logger: silentLogger, onFailure: () => undefined })
+  const store = await openStore({
+    directory,
+    defersDrain: true,
+    clock: systemClock,
+    logger: silentLogger,
+    onFailure: () => undefined,
+  })
   try {
     const names = await namesIn(store)
     const logs = store.logs

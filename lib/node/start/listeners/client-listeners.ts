@@ -162,8 +162,8 @@ function quotaLimits(config: BrokerConfig, logger: Logger): QuotaLimits {
 }
 
 /**
- * The file descriptors reserved for the node itself: up to 74 for the index, 65 for the journal, and the peer
- * connections.
+ * The file descriptors reserved for the node itself: up to 74 for the index, about 65 each for the journal and the
+ * segment files, and the peer connections.
  */
 const ownFiles = 256
 

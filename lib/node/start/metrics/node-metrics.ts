@@ -10,9 +10,10 @@ import { ClusterEvents } from '../../server/monitoring/cluster-events.ts'
 import { ThrottledClients } from '../../server/throttling/throttled-clients.ts'
 import { logSettings } from '../settings.ts'
 import { IsrCounter, partitionMetrics, quorumMetrics } from './metadata-metrics.ts'
-import { diskMetrics, ProcessMetrics } from './process-metrics.ts'
+import { diskMetrics, ProcessMetrics, storeMetrics } from './process-metrics.ts'
 import { RequestTimes } from './request-times.ts'
 import { type TopicTotals, TopicCounters } from './traffic.ts'
+import type { StoreLayout } from '../../../../storage/types.ts'
 
 const topicMetric = 'kafka_server_brokertopicmetrics'
 
@@ -66,9 +67,13 @@ export class NodeMetrics {
   }
 
   /** Returns the metric families of all components that have started. */
-  async families(quorum: NodeQuorum | undefined, broker: Broker | undefined): Promise<readonly MetricFamily[]> {
-    const own = this.#process.families()
-    const disk = this.#dataDir === undefined ? [] : await diskMetrics(this.#dataDir).catch(() => [])
+  async families(
+    quorum: NodeQuorum | undefined,
+    broker: Broker | undefined,
+    layout: StoreLayout | undefined,
+  ): Promise<readonly MetricFamily[]> {
+    const own = [...this.#process.families(), ...(layout === undefined ? [] : storeMetrics(layout))]
+    const disk = this.#dataDir === undefined ? [] : await diskMetrics(this.#dataDir, layout).catch(() => [])
     if (quorum === undefined) return [...own, ...disk]
     const families = [...own, ...disk, ...quorumMetrics(quorum)]
     if (broker === undefined || this.#isr === undefined) return families

@@ -3,6 +3,7 @@ import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks'
 import { type MetricFamily, type Sample, single } from '../../../common/metric-families.ts'
+import type { StoreLayout } from '../../../../storage/types.ts'
 
 const loopResolutionMs = 20
 
@@ -65,21 +66,37 @@ export class ProcessMetrics {
 }
 
 /** Returns the metrics of the data directory and its file system. */
-export async function diskMetrics(dataDir: string): Promise<readonly MetricFamily[]> {
+export async function diskMetrics(dataDir: string, layout: StoreLayout | undefined): Promise<readonly MetricFamily[]> {
   const { bsize, blocks, bavail } = await statfs(dataDir)
   const parts = ['journal', 'index']
   const samples = await Promise.all(
     parts.map(async (part): Promise<Sample> => ({ labels: { part }, value: await sizeOf(join(dataDir, part)) })),
   )
+  // The catalogue provides this size, because listing all segment files would make every scrape slow.
+  if (layout !== undefined) samples.push({ labels: { part: 'segments' }, value: layout.segmentBytes })
   return [
     {
       name: 'samsa_storage_bytes',
       type: 'gauge',
-      help: 'Size of the data directory, reported separately for the journal, which holds the records, and for its LevelDB index.',
+      help: 'Size of the data directory, reported separately for the journal, the segments and the LevelDB index.',
       samples,
     },
     single('samsa_disk_total_bytes', 'gauge', 'Size of the file system of the data directory.', bsize * blocks),
     single('samsa_disk_free_bytes', 'gauge', 'Free space on the file system of the data directory.', bsize * bavail),
+  ]
+}
+
+/** Returns the metrics of an open store. */
+export function storeMetrics({ unmigratedBytes, producers, isDiskSlow }: StoreLayout): readonly MetricFamily[] {
+  return [
+    single('samsa_storage_unmigrated_bytes', 'gauge', 'Size of the journal files in store format 3.', unmigratedBytes),
+    single('samsa_producer_states', 'gauge', 'Producer states of all partitions on this node.', producers),
+    single(
+      'samsa_storage_async_writes',
+      'gauge',
+      '1 while all writes use the thread pool, because the disk was slow recently.',
+      Number(isDiskSlow),
+    ),
   ]
 }
 

@@ -23,7 +23,14 @@ export function addCluster(program: CliCommand): void {
     .dryRunOption()
     .clientOptions()
     .examples('samsa cluster enable-share-groups')
-    .handler(async () => (await import('./enable-share-groups.ts')).enableShareGroups)
+    .handler(async () => (await import('./features.ts')).enableShareGroups)
+  cluster
+    .command('finalize-upgrade')
+    .description('switch to the current store format once all nodes are upgraded, which rules out a rollback')
+    .dryRunOption()
+    .clientOptions()
+    .examples('samsa cluster finalize-upgrade')
+    .handler(async () => (await import('./features.ts')).finalizeUpgrade)
   cluster
     .command('unregister')
     .description('unregister a broker that has been removed permanently')

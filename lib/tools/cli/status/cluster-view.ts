@@ -15,6 +15,7 @@ import { certificateDays } from '../../local-cluster/security-files.ts'
 import { findProcesses, type ProcessInfo } from '../../local-cluster/processes.ts'
 import { clientOf, queryNodes } from '../../local-cluster/node-client.ts'
 import { acceptsConnections, downState, metadataOf } from '../../local-cluster/readiness.ts'
+import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
 
 /**
  * The state of a node. `running`: the node responds. `unresponsive`: the process exists but does not respond (yet).
@@ -65,6 +66,8 @@ export interface ClusterView {
   readonly ignoringAcls: readonly number[]
   /** The quarantined logs of the brokers that have responded. */
   readonly quarantine: readonly QuarantineEntry[]
+  /** The stores of the brokers that have responded. */
+  readonly stores: readonly StoreEntry[]
   readonly nodes: readonly NodeView[]
 }
 
@@ -81,11 +84,12 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     .filter(({ node, condition }) => condition === 'running' && node.port !== null)
     .map(({ node }) => node)
   const faults = await activeFaults({ ...state, nodes: responsive }, timeoutMs)
-  const [results, disks, ignoringAcls, quarantine] = await Promise.all([
+  const [results, disks, ignoringAcls, quarantine, stores] = await Promise.all([
     queryCluster(upToDateFirst(responsive, faults), timeoutMs),
     queryFullDisks(state.nodes, Math.min(timeoutMs, 2000)),
     nodesIgnoringAcls(responsive, timeoutMs),
     responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, listQuarantine).catch(() => []),
+    responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, describeStores).catch(() => []),
   ])
   const { quorum } = results
   return {
@@ -98,6 +102,7 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     lackingTopics: results.lacking ?? null,
     ignoringAcls,
     quarantine,
+    stores,
     nodes: probes.map(({ node, process, condition }) => ({
       ...toNodeEntry(node),
       state: condition,

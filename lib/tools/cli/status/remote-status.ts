@@ -14,6 +14,8 @@ import { type PartitionSummary, summarizePartitions } from '../shared/partition-
 import { withCluster } from '../shared/with-cluster.ts'
 import { metadataLag, quorumReplicas, type QuorumSummary, summaryOf } from './cluster-view.ts'
 import type { StatusFlags } from './flags.ts'
+import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
+import { storeNotes } from './store-notes.ts'
 
 /** A node. null means unknown or not applicable. */
 interface RemoteNode {
@@ -39,6 +41,8 @@ interface RemoteView {
   readonly partitions: PartitionSummary | null
   /** The quarantined logs of the brokers that have responded. They do not make the cluster unhealthy. */
   readonly quarantine: readonly QuarantineEntry[]
+  /** The stores of the brokers that have responded. */
+  readonly stores: readonly StoreEntry[]
   readonly nodes: readonly RemoteNode[]
 }
 
@@ -97,6 +101,7 @@ async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<R
     quorum: health.kind === 'active' ? summaryOf(health.quorum) : null,
     partitions,
     quarantine: await listQuarantine(cluster).catch(() => []),
+    stores: await describeStores(cluster).catch(() => []),
     nodes,
   }
 }
@@ -123,10 +128,12 @@ function partitionProblems({ offline, underMinIsr, underReplicated }: PartitionS
   )
 }
 
-function show({ clusterId, bootstrap, healthy, problems, quorum, partitions, quarantine, nodes }: RemoteView): void {
+function show(view: RemoteView): void {
+  const { clusterId, bootstrap, healthy, problems, quorum, partitions, quarantine, stores, nodes } = view
   print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : styled('not healthy', 'red')}.`)
   for (const problem of problems) print(`  ${problem}`)
-  for (const line of quarantineWarnings(quarantine)) print(`  ${styled(line, 'yellow')}`)
+  for (const line of [...quarantineWarnings(quarantine), ...storeNotes(stores, ` --bootstrap ${bootstrap}`)])
+    print(`  ${styled(line, 'yellow')}`)
   print(`Bootstrap: ${bootstrap}`)
   if (quorum !== null)
     print(

@@ -17,6 +17,7 @@ import { renewalDays } from '../../local-cluster/security-files.ts'
 import type { PartitionSummary } from '../shared/partition-summary.ts'
 import { remoteStatus } from './remote-status.ts'
 import { describeDownNode } from '../../local-cluster/readiness.ts'
+import { storeNotes } from './store-notes.ts'
 
 /** Shows every node. The exit code is 3 unless all are running and the quorum has a leader. */
 export async function status(flags: StatusFlags): Promise<number> {
@@ -67,7 +68,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
   if (down.length > 1) print(`Start all of them with "samsa up${dirFlag(dir)}".`)
 }
 
-function warningsOf({ dir, nodes, lackingTopics, ignoringAcls, quarantine }: ClusterView): readonly string[] {
+function warningsOf({ dir, nodes, lackingTopics, ignoringAcls, quarantine, stores }: ClusterView): readonly string[] {
   const days = Math.min(...nodes.map(({ certificateDays }) => certificateDays ?? Infinity))
   const renewal = `Certificates expire in ${days} days. Run "samsa cert renew${dirFlag(dir)}".`
   const ignored = `ACLs have no effect on ${nodeNames(ignoringAcls)}: set authorizer.class.name, and restart.`
@@ -75,7 +76,7 @@ function warningsOf({ dir, nodes, lackingTopics, ignoringAcls, quarantine }: Clu
     ...(lackingTopics ?? []).map((topic) => styled(describeLackingTopic(topic, dir), 'yellow')),
     ...(days < renewalDays ? [styled(renewal, 'yellow')] : []),
     ...(ignoringAcls.length > 0 ? [styled(ignored, 'red')] : []),
-    ...quarantineWarnings(quarantine).map((line) => styled(line, 'yellow')),
+    ...[...quarantineWarnings(quarantine), ...storeNotes(stores, dirFlag(dir))].map((line) => styled(line, 'yellow')),
   ]
 }
 

@@ -75,13 +75,18 @@ const codecs: Readonly<Record<string, (bytes: Buffer, sample: Sample) => Result>
   hello(bytes, { value }) {
     const { local, wanted } = value as { readonly local: LocalPeer; readonly wanted?: number }
     const hello = handshake.decodeHello(bytes)
-    const { metadataVersion: _, hasShareGroups, ...peer } = hello?.peer ?? {}
+    const { metadataVersion: _, hasShareGroups, hasSegmentFiles, ...peer } = hello?.peer ?? {}
     const encoded = Buffer.from(handshake.encodeHello(local, wanted, { services: [] }))
     t.equal(hello?.services, undefined, 'the release lists no services')
+    t.equal(hasSegmentFiles, false, 'the release does not support store format 4')
     t.equal(hasShareGroups, false, 'the release does not support share groups')
-    t.equal(encoded.subarray(-2).toString('hex'), '6001', 'field 12 is appended, which the release ignores')
+    t.equal(
+      encoded.subarray(-4).toString('hex'),
+      '60017001',
+      'fields 12 and 14 are appended, which the release ignores',
+    )
     return {
-      encoded: encoded.subarray(0, -2),
+      encoded: encoded.subarray(0, -4),
       decoded: {
         local: { clusterId: hello?.clusterId, ...peer, release: hello?.release },
         wanted: hello?.wantedNodeId,

@@ -78,6 +78,7 @@ t.test(
         { name: 'group.version', maxVersionLevel: 1 },
         { name: 'transaction.version', maxVersionLevel: 2 },
         { name: 'share.version', maxVersionLevel: 2 },
+        { name: 'samsa.store.version', maxVersionLevel: 1 },
       ],
     })
     t.ok(response.finalizedFeaturesEpoch > 0)

@@ -1,5 +1,5 @@
 /** The on-disk state of a simulated LevelDB database: an ordered map, and the writes that a power loss can undo. */
-import type { Seeded } from '../../support/seed.ts'
+import type { Seeded } from './seed.ts'
 
 /** A key and its value; undefined deletes it. */
 export type Change = readonly [key: Buffer, value: Buffer | undefined]

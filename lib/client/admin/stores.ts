@@ -1,0 +1,27 @@
+/** Describes the stores of the brokers. */
+import { describeStore } from '../../protocol/schemas/10009-describe-store.ts'
+import type { Cluster } from '../cluster.ts'
+import { askEveryBroker, optionalRequest } from './every-broker.ts'
+
+/** The store of one broker. The schema of DescribeStore explains the fields. */
+export interface StoreEntry {
+  readonly broker: number
+  readonly isFinalized: boolean
+  readonly format: number
+  readonly journalBytes: number
+  readonly segmentBytes: number
+  readonly unmigratedBytes: number
+  readonly drainProblem: string | null
+}
+
+/** Queries all brokers. It skips those that do not respond, or that run Kafka or a release before 0.4.0. */
+export async function describeStores(cluster: Cluster): Promise<readonly StoreEntry[]> {
+  const stores = await askEveryBroker(cluster, async (connection, broker) => {
+    const response = await connection.request(describeStore, {}, optionalRequest)
+    const { errorCode, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem } = response
+    return errorCode === 0
+      ? [{ broker, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem }]
+      : []
+  })
+  return stores.toSorted((a, b) => a.broker - b.broker)
+}

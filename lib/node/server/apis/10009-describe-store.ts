@@ -1,0 +1,19 @@
+/** DescribeStore (10009), version 0, a Samsa extension. Returns the store's format, and the progress of a migration. */
+import { errorCode } from '../../../common/errors.ts'
+import { describeStore } from '../../../protocol/schemas/10009-describe-store.ts'
+import { isStoreUpgradeFinalized } from '../../controller/features.ts'
+import { type ApiHandler, defineApi, type Services } from '../handler.ts'
+import { requireCluster } from '../security/authorization.ts'
+
+export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler {
+  return defineApi({
+    schema: describeStore,
+    handle(_, context) {
+      requireCluster(context, 'describe')
+      const { format, journalBytes, segmentBytes, unmigratedBytes, drainProblem = null } = storeLayout()
+      const isFinalized = isStoreUpgradeFinalized(quorum.image)
+      return { errorCode: 0, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem }
+    },
+    errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),
+  })
+}

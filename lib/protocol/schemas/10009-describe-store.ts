@@ -1,0 +1,20 @@
+/** DescribeStore (10009), version 0, a Samsa extension: describes the store of the receiving node. */
+import { api, bool, int16, int32, int64, string } from '../schema.ts'
+
+export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
+  request: {},
+  response: {
+    throttleTimeMs: int32('0+', { default: 0 }),
+    errorCode: int16('0+'),
+    errorMessage: string('0+', { nullable: '0+', default: null }),
+    /** Whether the node's metadata says that the upgrade is finalized. */
+    isFinalized: bool('0+', { default: false }),
+    format: int16('0+', { default: -1 }),
+    journalBytes: int64('0+', { default: -1 }),
+    segmentBytes: int64('0+', { default: -1 }),
+    /** The size of the journal files of format 3 that are left. */
+    unmigratedBytes: int64('0+', { default: -1 }),
+    /** The reason why the last drain has left records in the journal, or null. */
+    drainProblem: string('0+', { nullable: '0+', default: null }),
+  },
+})

@@ -1,0 +1,60 @@
+/** Reads batches from wherever the index says that they are: a segment file, the journal, or format 2's database. */
+import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
+import { fileOffsetOf } from '../index/index-page.ts'
+import type { Journal } from '../journal/journal.ts'
+import type { BatchLocation, BatchReader } from '../journal/reading.ts'
+import type { FileIdentity } from '../segments/catalogue.ts'
+import type { SegmentFolder } from '../segments/segment-folder.ts'
+
+type Batches = readonly (Buffer | undefined)[]
+
+/** Reads the batches of all logs. The caller must verify them. */
+export class StoredBatches implements BatchReader {
+  readonly #journal: Journal
+  readonly #segments: SegmentFolder
+
+  constructor(journal: Journal, segments: SegmentFolder) {
+    this.#journal = journal
+    this.#segments = segments
+  }
+
+  /** Returns the batches in order, with undefined for a missing one. The caller gets a reference to each. */
+  read(locations: readonly BatchLocation[]): Promise<Batches> {
+    const reads: Promise<Batches>[] = []
+    for (let start = 0, end = 1; start < locations.length; start = end++) {
+      const { file } = locations[start] as BatchLocation
+      for (; end < locations.length; end++) {
+        const [previous, next] = [locations[end - 1] as BatchLocation, locations[end] as BatchLocation]
+        // The addresses in a file count downwards.
+        if (next.file !== file || (file !== undefined && next.position !== previous.position - previous.size)) break
+      }
+      const run = locations.slice(start, end)
+      reads.push(file === undefined ? this.#journal.read(run) : this.#readRange(file, run))
+    }
+    return reads.length === 1 ? (reads[0] as Promise<Batches>) : Promise.all(reads).then((runs) => runs.flat())
+  }
+
+  /** Reads adjacent batches of a file with one call. */
+  async #readRange(file: FileIdentity, locations: readonly BatchLocation[]): Promise<Batches> {
+    let bytes = 0
+    for (const { size } of locations) bytes += size
+    const memory = takeBuffer(bytes)
+    const count = await this.#segments.read(file, memory, fileOffsetOf((locations[0] as BatchLocation).position))
+    const batches: (Buffer | undefined)[] = []
+    let end = 0
+    for (const { size } of locations) {
+      end += size
+      if (end <= count) retain(memory)
+      batches.push(end <= count ? viewOf(memory, end - size, end) : undefined)
+    }
+    release(memory)
+    return batches
+  }
+
+  readSync(location: BatchLocation): Buffer | undefined {
+    const { file, position, size } = location
+    if (file === undefined) return this.#journal.readSync(location)
+    const batch = Buffer.allocUnsafe(size)
+    return this.#segments.readSync(file, batch, fileOffsetOf(position)) === size ? batch : undefined
+  }
+}

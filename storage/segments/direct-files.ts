@@ -1,0 +1,65 @@
+/**
+ * Writes batches directly to their segment files. The journal writes a reference after each batch, and includes these
+ * files in its flushes, so a direct write has the same order and durability as any journal entry.
+ */
+import { forEachLimited } from '../disk/concurrency.ts'
+import type { FileIdentity } from './catalogue.ts'
+import { concurrentSyncs, isMissing, type SegmentFolder } from './segment-folder.ts'
+
+/** Consecutive batches for one file. */
+export interface DirectWrite {
+  readonly file: FileIdentity
+  readonly fileOffset: number
+  readonly batches: Buffer[]
+}
+
+/** The files that have received direct writes. */
+export class DirectFiles {
+  readonly #folder: SegmentFolder
+  /** The files with unsynced writes. The value is true if the file's name is not synced either. */
+  #unsynced = new Map<FileIdentity, boolean>()
+
+  constructor(folder: SegmentFolder) {
+    this.#folder = folder
+  }
+
+  /** The number of files that must stay open until the next flush. */
+  get unsyncedFiles(): number {
+    return this.#unsynced.size
+  }
+
+  /** Performs all writes, like `GrowingFile.write`. After a failure, none of them is still in flight. */
+  write(writes: readonly DirectWrite[], now: boolean): Promise<void> | undefined {
+    if (!now) return forEachLimited(writes, concurrentSyncs, async (write) => this.#write(write, false))
+    for (let i = 0; i < writes.length; i++) {
+      const writing = this.#write(writes[i] as DirectWrite, true)
+      if (writing !== undefined) return writing.then(() => this.write(writes.slice(i + 1), false))
+    }
+    return undefined
+  }
+
+  #write({ file, fileOffset, batches }: DirectWrite, now: boolean): Promise<void> | undefined {
+    // A failed write needs a flush too, because the file stays open until then.
+    if (fileOffset > 0 && !this.#unsynced.has(file)) this.#unsynced.set(file, false)
+    // Add the file again after the write, because an fsync that ran concurrently may not have covered the write.
+    return this.#folder
+      .write(file, batches, fileOffset, now)
+      ?.finally(() => this.#unsynced.set(file, fileOffset === 0 || this.#unsynced.get(file) === true))
+  }
+
+  /** Makes all completed writes survive a power loss. */
+  async sync(): Promise<void> {
+    const unsynced = this.#unsynced
+    this.#unsynced = new Map()
+    await forEachLimited([...unsynced.keys()], concurrentSyncs, async (file) => {
+      try {
+        await this.#folder.open(file).sync()
+      } catch (error) {
+        // A file with unsynced writes is open. This one was never created, or was deleted after a rollback.
+        if (!isMissing(error)) throw error
+        unsynced.delete(file)
+      }
+    })
+    await this.#folder.syncNames([...unsynced].flatMap(([file, isNew]) => (isNew ? file : [])))
+  }
+}
