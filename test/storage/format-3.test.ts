@@ -3,12 +3,12 @@
  * Its logs have deleted, compacted, moved and truncated batches, and open and aborted transactions.
  */
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import t from 'tap'
 import type { Store } from '../../storage/types.ts'
 import { drain, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
+import { unpackFiles } from '../support/packed-files.ts'
 
 const fixture = JSON.parse(readFileSync('test/storage/format-3.json', 'utf8'))
 
@@ -31,10 +31,7 @@ async function describe(store: Store) {
 
 t.test('a store of 0.3.0 keeps its format until it is upgraded, and its content afterwards', async (t) => {
   const directory = temporaryDirectory()
-  for (const [name, text] of Object.entries<string>(fixture.files)) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true })
-    writeFileSync(join(directory, name), gunzipSync(Buffer.from(text, 'base64')))
-  }
+  unpackFiles(fixture.files, directory)
   const formatFile = join(directory, 'samsa-format')
   const { ino } = statSync(formatFile)
   const steps = [
