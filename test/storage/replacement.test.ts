@@ -94,7 +94,7 @@ function checkRange(
 
 t.test('replacing batches during compaction is atomic if the process crashes at any write', async (t) => {
   let crashes = 0
-  for (let writes = 15; ; writes++) {
+  for (let writes = 12; ; writes++) {
     const disk = await Disk.make()
     const process = { writesLeft: writes }
     const store = await openOn(disk, process)

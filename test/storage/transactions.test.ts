@@ -8,7 +8,7 @@ import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { ProducerStates } from '../../storage/log/producer-states.ts'
 import { TransactionIndex } from '../../storage/log/transaction-index.ts'
 import { assertRejects } from '../support/assertions.ts'
-import { chooseSeed, seeded } from '../support/seed.ts'
+import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { openTestStore, partition, temporaryDirectory } from './stores.ts'
 import { History } from './transaction-history.ts'
@@ -17,7 +17,7 @@ t.setTimeout(90_000)
 const seed = chooseSeed()
 
 t.test('transaction state matches a simple model', async (t) => {
-  for (let round = 0; round < 3; round++) await History.run(seeded(seed + round))
+  for (let round = 0; round < rounds(20); round++) await History.run(seeded(seed + round))
   t.pass()
 })
 
