@@ -47,6 +47,7 @@ const commands: Record<string, () => unknown> = {
   pause() {
     Object.assign(times, { now: clock.now(), monotonic: clock.monotonic() })
     isPaused = true
+    hook.disable()
     takeCalls()
     return {}
   },
