@@ -2,7 +2,7 @@
  * Splits a byte stream into frames, each prefixed with an int32 length. Both client and inter-node connections use this
  * framing. After a BadFrameError, the rest of the stream cannot be read.
  */
-import { heldBytesOf, release, takeBuffer, viewOf } from './buffer-pool.ts'
+import { heldBytesOf, release, retain, takeBuffer, viewOf } from './buffer-pool.ts'
 
 /** A frame whose length or content is invalid. */
 export class BadFrameError extends Error {
@@ -28,6 +28,13 @@ const readBufferBytes = 64 << 10
 /** The part of that buffer that is used after a large frame, so that little of the next large frame is copied. */
 const shortReadBytes = readBufferBytes >> 4
 
+/**
+ * With `shareBlocks`, reads fill the first half of a block. The second half has room for the rest of the last frame.
+ * Smaller frames than `minBlockFrameBytes` are copied, so that they do not keep a block in memory.
+ */
+const halfBlockBytes = readBufferBytes << 4
+const minBlockFrameBytes = readBufferBytes >> 3
+
 /** The read buffer of all connections that can share one. It is only in use while a chunk is being split. */
 let sharedBuffers: ReadBuffers | undefined
 
@@ -52,6 +59,10 @@ export class FrameSplitter {
   #readBuffer: Buffer | undefined
   #inPlace: Buffer | undefined
   #wasLarge = false
+  #sharesBlocks = false
+  /** The block that receives the next chunks, and the end of its last frame. The first large frame allocates it. */
+  #block: Buffer | undefined
+  #blockFill = 0
   /** The part of the length prefix that has arrived, and its number of bytes. */
   #length = 0
   #lengthBytes = 0
@@ -80,10 +91,27 @@ export class FrameSplitter {
     const partial = this.#partial
     if (partial !== undefined && partial.length - this.#filled >= shortReadBytes)
       return (this.#inPlace = viewOf(partial, this.#filled, partial.length))
+    if (this.#block !== undefined) return (this.#readBuffer = this.#restOfBlock(this.#block))
     const { whole, short } = mayShare
       ? (sharedBuffers ??= newReadBuffers(readBufferBytes))
       : (this.#ownBuffers ??= newReadBuffers(readBufferBytes >> 2))
     return (this.#readBuffer = mayShare && this.#wasLarge ? short : whole)
+  }
+
+  #restOfBlock(block: Buffer): Buffer {
+    if (this.#blockFill <= halfBlockBytes - readBufferBytes) return viewOf(block, this.#blockFill, halfBlockBytes)
+    release(block)
+    this.#block = takeBuffer(2 * halfBlockBytes)
+    this.#blockFill = 0
+    return viewOf(this.#block, 0, halfBlockBytes)
+  }
+
+  /**
+   * Lets one read deliver many large frames, as views of one pooled block. The connection then keeps a block while it
+   * is idle, which `heldBytes` does not count, so this suits only the few connections between nodes.
+   */
+  shareBlocks(): void {
+    this.#sharesBlocks = true
   }
 
   /** Changes the limit for the next frames. */
@@ -118,7 +146,7 @@ export class FrameSplitter {
 
   /** Like `push`, but passes each frame to `take` before parsing the next one. The chunk ends at `length`. */
   split(chunk: Buffer, take: (frame: Buffer) => void, length = chunk.length): void {
-    const isInPlace = chunk === this.#inPlace
+    let isInPlace = chunk === this.#inPlace
     this.#inPlace = undefined
     let position = 0
     while (position < length) {
@@ -135,9 +163,12 @@ export class FrameSplitter {
       }
       const size = this.#size
       const end = Math.min(length, position + size - this.#filled)
+      if (this.#filled === 0)
+        isInPlace = this.#sharesBlocks && size >= minBlockFrameBytes && this.#claim(chunk, position)
+      const isWhole = !isInPlace && end - position === size
       let frame: Buffer
-      if (end - position === size && chunk !== this.#readBuffer) frame = viewOf(chunk, position, end)
-      else if (end - position === size) (frame = takeBuffer(size)).set(viewOf(chunk, position, end))
+      if (isWhole && chunk !== this.#readBuffer) frame = viewOf(chunk, position, end)
+      else if (isWhole) (frame = takeBuffer(size)).set(viewOf(chunk, position, end))
       else {
         const needed = this.#filled + end - position
         frame = this.#partial !== undefined && this.#partial.length >= needed ? this.#partial : this.#grow(needed)
@@ -153,6 +184,18 @@ export class FrameSplitter {
       this.#wasLarge = size > readBufferBytes
       take(frame)
     }
+  }
+
+  /** Makes the frame that starts at `position` a view of the block, and returns whether that was possible. */
+  #claim(chunk: Buffer, position: number): boolean {
+    if (chunk !== this.#readBuffer) return false
+    const block = (this.#block ??= takeBuffer(2 * halfBlockBytes))
+    const start = chunk.byteOffset - block.byteOffset + position
+    if (chunk.buffer !== block.buffer || start + this.#size > block.length) return false
+    retain(block)
+    this.#blockFill = start + this.#size
+    this.#partial = viewOf(block, start, this.#blockFill)
+    return true
   }
 
   #badLength(): BadFrameError {

@@ -4,6 +4,7 @@
  *
  *   node dist-test/bench/write-rate.bench.js --peer FOLDER [--rounds 3] [--seconds 15] [--only TEXT] [--cpu-prof DIR]
  */
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { startSamsa } from './clusters.ts'
@@ -29,6 +30,12 @@ const workloads = [
   { title: 'flush before ack, 16 KB batches', partitions: 6, batchBytes: 16_384, flushes: true },
 ]
 
+/** Returns the number of read and write system calls of the processes so far. */
+function systemCalls(pids: readonly number[]): number[] {
+  const files = pids.map((pid) => readFileSync(`/proc/${pid}/io`, 'utf8'))
+  return [/syscr: (\d+)/, /syscw: (\d+)/].map((line) => files.reduce((sum, io) => sum + Number(line.exec(io)?.[1]), 0))
+}
+
 async function run(folder: string, { partitions, batchBytes, flushes }: (typeof workloads)[number]) {
   // The load overloads a small machine on purpose, which must not cause leader elections.
   const timeouts = { 'broker.session.timeout.ms': '30000', 'controller.quorum.fetch.timeout.ms': '15000' }
@@ -40,13 +47,16 @@ async function run(folder: string, { partitions, batchBytes, flushes }: (typeof 
     const leaders = await createTopicOn(cluster, 'load', partitions)
     const load = { topic: 'load', acks: -1, recordBytes: 1000, batchBytes, codec: 'none' } as const
     await writeFast(cluster, { ...load, seconds: 4 }, leaders)
-    const before = cpuSeconds(cluster.pids)
+    const [before, callsBefore] = [cpuSeconds(cluster.pids), systemCalls(cluster.pids)]
     const { bytes, seconds } = await writeFast(cluster, { ...load, seconds: Number(options.seconds) }, leaders)
     const result = {
       rate: bytes / 1e6 / seconds,
       cpu: ((await settledCpuSeconds(cluster.pids, 200)) - before) / (bytes / 1e9),
     }
-    console.error(`  ${folder}: ${result.rate.toFixed(1)} MB/s, ${result.cpu.toFixed(1)} CPU s/GB`)
+    const [reads, writes] = systemCalls(cluster.pids).map((n, i) => Math.round((n - callsBefore[i]) / (bytes / 1e9)))
+    console.error(
+      `  ${folder}: ${result.rate.toFixed(1)} MB/s; per GB ${result.cpu.toFixed(1)} CPU s, ${reads} reads, ${writes} writes`,
+    )
     return result
   } finally {
     await cluster.end()

@@ -2,7 +2,7 @@
 import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
-import { isPooled } from '../../lib/common/buffer-pool.ts'
+import { isPooled, poisonReleasedBuffers, release } from '../../lib/common/buffer-pool.ts'
 import { BadFrameError, FrameSplitter } from '../../lib/common/frame-splitter.ts'
 import { assertThrows } from '../support/assertions.ts'
 import { chooseSeed } from '../support/seed.ts'
@@ -61,6 +61,48 @@ t.test('large frames are read in place, into pooled memory if their size allows 
   )
   t.strictSame(frames.map(isPooled), [true, false, false, false, true])
   t.ok(reads < 20, `${reads} reads`)
+})
+
+/** Reads frames of `sizes` into shared blocks. The receiver compares and releases each frame `delay` frames later. */
+function readBlocks(sizes, nextChunkBytes, delay) {
+  poisonReleasedBuffers()
+  const expected = sizes.map((size, i) => Buffer.alloc(size, `frame ${i}`))
+  const stream = Buffer.concat(expected.map(frameOf))
+  const splitter = new FrameSplitter(4 << 20)
+  splitter.shareBlocks()
+  const [held, intact, allocations] = [[], [], new Set()]
+  const finish = (frame) => {
+    intact.push(frame.equals(expected[intact.length]))
+    allocations.add(frame.buffer)
+    release(frame)
+  }
+  let reads = 0
+  for (let position = 0; position < stream.length; reads++) {
+    const buffer = splitter.nextBuffer(true)
+    const count = stream.copy(buffer, 0, position, position + nextChunkBytes())
+    splitter.split(buffer, (frame) => held.push(frame) > delay && finish(held.shift()), count)
+    position += count
+  }
+  held.forEach(finish)
+  deepStrictEqual(intact, Array(sizes.length).fill(true))
+  return { reads, allocations: allocations.size }
+}
+
+t.test('a frame in a shared block stays intact until it is released', async (t) => {
+  const size = fc.oneof(...[6, 20_000, 300_000, 2_500_000].map((max) => fc.integer({ min: 1, max })))
+  const sizes = fc.array(size, { minLength: 8, maxLength: 20 })
+  const property = fc.property(sizes, fc.infiniteStream(fc.noBias(size)), fc.nat(6), (frames, chunks, delay) => {
+    readBlocks(frames, () => chunks.next().value, delay)
+  })
+  const result = fc.check(property, { seed, numRuns: 60 })
+  t.notOk(result.failed, fc.defaultReportMessage(result) ?? 'every cut', { repeat })
+})
+
+t.test('one read into a shared block delivers many large frames, and blocks are reused', async (t) => {
+  t.strictSame(
+    readBlocks(Array(81).fill(128 << 10), () => 1 << 30, 0),
+    { reads: 13, allocations: 3 },
+  )
 })
 
 t.test('a frame within one chunk is returned without copying, and a frame across chunks is copied', async (t) => {
