@@ -66,6 +66,8 @@ export class LogLineage {
       return this.#log.truncationOffset({ epoch: result.epoch, offset: result.endOffset }) < committedEnd
     const committedEpoch = this.#log.epochs.epochAt(committedEnd - 1)
     if (committedEnd === 0 || (committedEpoch < oldest.epoch && oldest.startOffset > 0)) return false
+    // After an upgrade, the oldest epoch appears to begin at the log start, although it may have begun earlier.
+    if (committedEnd <= oldest.startOffset) return committedEpoch > oldest.epoch
     return ofLeader.findLast(({ startOffset }) => startOffset < committedEnd)?.epoch !== committedEpoch
   }
 
