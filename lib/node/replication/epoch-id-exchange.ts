@@ -5,12 +5,24 @@ import type { FetchPosition } from './fetch-messages.ts'
 
 type EpochIds = readonly IdentifiedEpoch[]
 
-/** The number of ids that a log keeps. Only the last epoch of a follower is compared, so old ids are rarely needed. */
-const maxIds = 64
+/** The ids of a log, and the epochs in which it has records. */
+interface LogEpochs {
+  readonly ids: EpochIds
+  readonly entries: readonly { readonly epoch: LeaderEpoch }[]
+}
+
+/** The number of latest ids that a log keeps even if their epochs have no records. */
+const recentIds = 64
+
+/** Drops old ids. An unknown id matches every history, so an epoch keeps its id while it is among `needed`. */
+function pruned(ids: EpochIds, needed: LogEpochs['entries']): EpochIds {
+  const epochs = new Set(needed.map(({ epoch }) => epoch))
+  return ids.filter(({ epoch }, i) => i >= ids.length - recentIds || epochs.has(epoch))
+}
 
 /** Returns the ids of a log whose replica starts to lead an epoch. */
-export function withLedEpoch(ids: EpochIds, led: IdentifiedEpoch): EpochIds {
-  return [...ids.filter(({ epoch }) => epoch < led.epoch), led].slice(-maxIds)
+export function withLedEpoch({ ids, entries }: LogEpochs, led: IdentifiedEpoch): EpochIds {
+  return pruned([...ids.filter(({ epoch }) => epoch < led.epoch), led], entries)
 }
 
 /** Leader: returns the ids to send with records, or undefined if the follower already has the last of them. */
@@ -25,16 +37,15 @@ export function idsToSend(ids: EpochIds, position: FetchPosition): EpochIds | un
  * ids above that epoch belong to records that it has truncated or never received.
  */
 export function withReceivedIds(
-  ids: EpochIds,
+  { ids, entries }: LogEpochs,
   lastFetchedEpoch: LeaderEpoch,
   received: EpochIds,
 ): EpochIds | undefined {
   const isKnown = idOfEpoch(ids, lastFetchedEpoch) !== unknownEpochId
   const firstReceived = isKnown ? lastFetchedEpoch + 1 : lastFetchedEpoch
-  const merged = [
-    ...ids.filter(({ epoch }) => epoch < firstReceived),
-    ...received.filter(({ epoch }) => epoch >= firstReceived),
-  ].slice(-maxIds)
+  const added = received.filter(({ epoch }) => epoch >= firstReceived)
+  // The records of the received epochs may still arrive.
+  const merged = pruned([...ids.filter(({ epoch }) => epoch < firstReceived), ...added], [...entries, ...added])
   const isSame =
     merged.length === ids.length && merged.every(({ epoch, id }, i) => ids[i]?.epoch === epoch && ids[i].id === id)
   return isSame ? undefined : merged
