@@ -32,6 +32,15 @@ export interface CopyOptions {
 }
 
 const pageBytes = 1 << 20
+const offline = { defersDrain: true, clock: systemClock, logger: silentLogger, onFailure: (): void => undefined }
+
+/**
+ * Recovers and cleanly closes a directory that was copied while all nodes of its cluster were paused. Otherwise, its
+ * later copies would report that they may have lost records. Throws StorageError.
+ */
+export async function sealCopy(directory: string): Promise<void> {
+  await (await openStore({ directory, isCompleteCopy: true, ...offline })).close()
+}
 
 /**
  * Converts a copied directory. Throws StorageError, or StartError if its files are hard links into another directory.
@@ -54,13 +63,7 @@ export async function separateStore(
   location: Pick<StoreOptions, 'directory' | 'openIndex' | 'openJournal' | 'openSegments'>,
   options: CopyOptions,
 ): Promise<void> {
-  const store = await openStore({
-    ...location,
-    defersDrain: true,
-    clock: systemClock,
-    logger: silentLogger,
-    onFailure: () => undefined,
-  })
+  const store = await openStore({ ...location, ...offline })
   try {
     await rewriteSnapshot(store.metadata, options)
     await rewriteLog(store.metadata, options)

@@ -2,7 +2,7 @@
 import type { SaveFlags } from './flags.ts'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { exit, Failure, failureOfLines, usageFailure } from '../../common/failure.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { findProcesses } from '../../local-cluster/processes.ts'
@@ -10,6 +10,9 @@ import { duration, plural } from '../../../common/quantities.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { removePath, renamePath } from '../../../platform/files.ts'
 import { whilePaused } from '../../local-cluster/node-copies.ts'
+import { dataPath } from '../../local-cluster/cluster-files.ts'
+import { sealCopy } from '../../../node/start/disk/copied-data.ts'
+import { isNodeDirectory } from '../../../node/start/disk/stopped-node.ts'
 import { copyCluster } from './copy-cluster.ts'
 import {
   markPath,
@@ -59,6 +62,7 @@ async function copyToNewFolder(
       const state = { ...(await requireState(dir)), folder: { path: saved, id: 'saved' } }
       const running = [...(await findProcesses(state)).values()]
       await whilePaused(state.dir, running, () => copyCluster(state, unfinished))
+      for (const { id } of state.nodes) await seal(id, dataPath(unfinished, id))
       const mark: SavedMark = {
         version: savedVersion,
         nodes: state.nodes.length,
@@ -70,6 +74,15 @@ async function copyToNewFolder(
     })
   } finally {
     await removePath(unfinished)
+  }
+}
+
+/** A corrupt directory is saved as it is, because users save clusters to reproduce faults. */
+async function seal(id: number, dataDir: string): Promise<void> {
+  try {
+    if (await isNodeDirectory(dataDir)) await sealCopy(dataDir)
+  } catch (error) {
+    say(`The data of node ${id} was saved, but it could not be opened: ${failureOfLines(exit.failed, error).message}`)
   }
 }
 

@@ -50,6 +50,7 @@ t.test('copies of a cluster that was saved during writes contain all acknowledge
   await must('up --from shop --port 0')
   assertMatch(t, await must('consume orders --from beginning --max 2'), 'coffee\ntea\n')
   t.not(await clusterId(), original)
+  t.equal(/RECORDS.*LOST/.exec((await run('explain orders/0')).stdout), null, 'the copy reports no loss')
   assertMatch(t, JSON.parse(await must('save --json')), { saved: [{ name: 'shop', nodes: 3 }] })
   await must('save --delete shop')
   t.strictSame(JSON.parse(await must('save --json')), { saved: [] })
