@@ -72,6 +72,17 @@ function unpack(folder) {
   }
 }
 
+/**
+ * Returns the name of a file that is missing or truncated, as after a power loss. An empty script is valid JavaScript,
+ * so a command would do nothing and report success.
+ */
+function findDamagedFile(folder) {
+  const sizeOf = (name) => fs.statSync(`${folder}/${name}`, { throwIfNoEntry: false })?.size
+  // On macOS, the size of the runtime depends on its signature.
+  if (!sizeOf(runtimeName)) return runtimeName
+  return JSON.parse(getAsset('sizes', 'utf8')).find(([name, size]) => sizeOf(name) !== size)?.[0]
+}
+
 /** Returns the folder with the unpacked files of this build. */
 function install() {
   const cache = cacheFolder()
@@ -80,15 +91,12 @@ function install() {
   requirePrivate(cache)
   if (!fs.existsSync(folder)) unpack(folder)
   requirePrivate(folder)
+  const damaged = findDamagedFile(folder)
+  if (damaged !== undefined) throw new Error(`${folder} is incomplete (${damaged} is damaged), and must be deleted`)
   try {
     fs.accessSync(join(folder, runtimeName), fs.constants.X_OK)
-    fs.accessSync(join(folder, 'bin/samsa.cjs'))
-  } catch (error) {
-    throw new Error(
-      error.code === 'ENOENT'
-        ? `${folder} is incomplete, and must be deleted`
-        : `programs in ${folder} cannot be executed; its file system may be mounted with "noexec"`,
-    )
+  } catch {
+    throw new Error(`programs in ${folder} cannot be executed; its file system may be mounted with "noexec"`)
   }
   return folder
 }

@@ -79,7 +79,8 @@ function writeBlob(folder, files) {
   const archive = gzipSync(serialize(files))
   const hash = createHash('sha256').update(archive).update(main).update(fs.readFileSync(process.execPath))
   const id = `${manifest.version}-${hash.digest('hex').slice(0, 16)}`
-  const assets = { files: archive, id, reversedFlag: [...seaFlag].reverse().join('') }
+  const sizes = JSON.stringify(Array.from(files, ([name, bytes]) => [name, Buffer.byteLength(bytes)]))
+  const assets = { files: archive, sizes, id, reversedFlag: [...seaFlag].reverse().join('') }
   const config = JSON.stringify({
     main: 'main',
     output: 'blob',

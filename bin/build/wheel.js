@@ -4,6 +4,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { zipSync } from 'fflate'
 
+/** The name `samsa` belongs to an unrelated package on PyPI, which `pip install --upgrade` would install instead. */
+const distribution = 'samsa_cluster'
+
 /** Returns the tag of the oldest system that this version of Node.js supports. */
 function platformTag(isMusl) {
   const isArm = process.arch === 'arm64'
@@ -19,8 +22,8 @@ const lines = (...parts) => Buffer.from(parts.map((text) => `${text}\n`).join(''
 /** Returns the name and the content of the wheel. */
 export function buildWheel({ manifest: { version, description, license }, executable, licenses, isMusl }) {
   const tag = `py3-none-${platformTag(isMusl)}`
-  const info = `samsa-${version}.dist-info`
-  const script = `samsa-${version}.data/scripts/${basename(executable)}`
+  const info = `${distribution}-${version}.dist-info`
+  const script = `${distribution}-${version}.data/scripts/${basename(executable)}`
   const sources = readdirSync('bin/python/samsa').filter((name) => name.endsWith('.py'))
   const files = [
     ...sources.map((name) => [`samsa/${name}`, readFileSync(`bin/python/samsa/${name}`)]),
@@ -33,7 +36,7 @@ export function buildWheel({ manifest: { version, description, license }, execut
       `${info}/METADATA`,
       lines(
         'Metadata-Version: 2.1',
-        'Name: samsa',
+        `Name: ${distribution.replace('_', '-')}`,
         `Version: ${version}`,
         `Summary: ${description}`,
         `License: ${license}`,
@@ -47,5 +50,5 @@ export function buildWheel({ manifest: { version, description, license }, execut
   files.push([`${info}/RECORD`, lines(...records, `${info}/RECORD,,`)])
   const unixMode = (name) => ({ os: 3, attrs: (name === script ? 0o100755 : 0o100644) * 0x10000 })
   const entries = Object.fromEntries(files.map(([name, bytes]) => [name, [bytes, unixMode(name)]]))
-  return { name: `samsa-${version}-${tag}.whl`, bytes: zipSync(entries) }
+  return { name: `${distribution}-${version}-${tag}.whl`, bytes: zipSync(entries) }
 }

@@ -148,7 +148,8 @@ spec:
               cpu: 500m
               memory: 512Mi
             limits:
-              memory: 1Gi
+              # Includes the schema registry's two sandboxes, because an out-of-memory kill stops the whole container.
+              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

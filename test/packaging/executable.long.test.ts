@@ -60,6 +60,8 @@ async function cache(t: Test, { user, wheel }: Context): Promise<void> {
     'every user may write': 'mkdir -m 777 open; SAMSA_CACHE_DIR=open',
     // On a file system that is mounted with noexec, the same system call fails with the same error.
     noexec: 'cp -r .cache/samsa copy; chmod -x copy/*/node; SAMSA_CACHE_DIR=copy',
+    'samsa.js is damaged': 'truncate -s 0 copy/*/dist/bin/samsa.js; SAMSA_CACHE_DIR=copy',
+    'samsa.cjs is damaged': 'truncate -s 20 copy/*/bin/samsa.cjs; SAMSA_CACHE_DIR=copy',
     'is incomplete': 'rm copy/*/node; SAMSA_CACHE_DIR=copy',
   }
   for (const [reason, script] of Object.entries(problems))
@@ -130,7 +132,7 @@ async function pytest(t: Test, { user, wheel }: Context): Promise<void> {
   user.write('test_manual.py', example('python', '## The pytest fixture'))
   await user.run(`${python} -m venv venv; venv/bin/pip install --no-compile ${wheel} -r requirements.txt`)
   const summary = await user.run(`PATH=${user.withoutSamsa} venv/bin/pytest -n 2 --basetemp base test_*.py`)
-  assertMatch(t, summary, containing('= 5 passed'))
+  assertMatch(t, summary, containing('= 7 passed'))
   t.strictSame(await leftovers(user), [])
 }
 

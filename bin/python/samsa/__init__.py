@@ -115,8 +115,12 @@ class Cluster:
         """Runs a ``samsa`` command with ``--json``, and returns its parsed output: a list for ``consume``."""
         if self._directory is None:
             raise SamsaError('The cluster is not running. Use it in a "with" block.')
+        # The words after "--" belong to another program.
+        end = arguments.index("--") if "--" in arguments else len(arguments)
+        # "samsa exec" has no output of its own, so it has no --json.
+        flags = [] if arguments[:1] == ("exec",) else ["--json"]
         result = subprocess.run(
-            [self._executable, *arguments, "--json"],
+            [self._executable, *arguments[:end], *flags, *arguments[end:]],
             input=input,
             capture_output=True,
             encoding="utf-8",
@@ -146,7 +150,7 @@ def _find_executable() -> str:
     from importlib import metadata
 
     name = "samsa.exe" if os.name == "nt" else "samsa"
-    installed = [str(file.locate()) for file in metadata.files("samsa") or [] if file.name == name]
+    installed = [str(file.locate()) for file in metadata.files("samsa-cluster") or [] if file.name == name]
     # "pip install --target" moves the file after it has recorded the path.
     for path in [os.path.join(os.path.dirname(__file__), os.pardir, "bin", name), *installed]:
         if os.path.isfile(path):

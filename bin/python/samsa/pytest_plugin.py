@@ -8,10 +8,20 @@ import pytest
 
 from . import Cluster
 
+_NODES_HELP = "number of nodes of the samsa fixture"
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addini("samsa_nodes", "number of nodes of the samsa fixture", default="3")
+    parser.addini("samsa_nodes", _NODES_HELP, default="3")
     parser.addini("samsa_config", "broker configs of the samsa fixture, one KEY=VALUE per line", type="linelist")
+
+
+def pytest_load_initial_conftests(early_config: pytest.Config, parser: pytest.Parser) -> None:
+    try:
+        early_config.getini("samsa_nodes")
+    except TypeError:
+        # pytest 9 does not convert a TOML number to a string, and versions before 8.4 have no type "int".
+        parser.addini("samsa_nodes", _NODES_HELP, type="int", default=3)
 
 
 @pytest.fixture

@@ -3,6 +3,8 @@
 import json
 import os
 import socket
+import subprocess
+import sys
 import time
 import urllib.request
 
@@ -77,3 +79,15 @@ def test_a_failed_start_reports_the_reason():
     with pytest.raises(SamsaError, match="num.partitions"):
         with Cluster(config={"num.partitions": "many"}):
             pass
+
+
+def test_the_words_after_two_dashes_are_passed_unchanged(samsa_session):
+    program = "import json, sys; print(json.dumps(sys.argv[1:]))"
+    assert samsa_session.run("exec", "--nodes", "1", "--", sys.executable, "-c", program, "one") == ["one"]
+
+
+def test_the_number_of_nodes_may_be_a_toml_number(tmp_path):
+    (tmp_path / "pyproject.toml").write_text("[tool.pytest]\nsamsa_nodes = 1\n")
+    (tmp_path / "test_one.py").write_text("def test_one(samsa):\n    assert len(samsa.schema_registry_urls) == 1\n")
+    result = subprocess.run([sys.executable, "-m", "pytest"], cwd=tmp_path, capture_output=True, encoding="utf-8")
+    assert result.returncode == 0, result.stdout
