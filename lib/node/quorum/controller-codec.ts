@@ -31,7 +31,7 @@ const bodies = Object.fromEntries(
   requestKinds.map((kind) => [kind, [controllerApis[kind].number, controllerApis[kind].request]] as const),
 )
 
-const requestCodec = messageCodec(
+export const requestCodec = messageCodec(
   message({
     /** How long the sender waits. A request that is not processed by then may be dropped. */
     timeoutMs: [1, uint32],
@@ -76,7 +76,7 @@ function makeOutcomeCodec(kind: Kind) {
   const { number, response } = controllerApis[kind]
   return messageCodec(message({ ...otherOutcome, response: [number, optional<object>(response)] }))
 }
-const outcomeCodecs = new Map(requestKinds.map((kind) => [kind, makeOutcomeCodec(kind)]))
+export const outcomeCodecs = new Map(requestKinds.map((kind) => [kind, makeOutcomeCodec(kind)]))
 
 function outcomeCodec(kind: Kind | undefined) {
   const codec = kind === undefined ? undefined : outcomeCodecs.get(kind)

@@ -18,7 +18,7 @@ export class UnknownFormatError extends Error {
 /** The version field of an entry. Readers reject versions that they do not support. */
 const version = [1, uint32] as const
 const versionCodec = messageCodec(message({ version }))
-const entryCodec = messageCodec(
+export const entryCodec = messageCodec(
   message({
     version,
     records: [2, list(metadataRecord)],

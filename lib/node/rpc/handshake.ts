@@ -47,10 +47,10 @@ const hello = message({
   /** Whether the sender supports store format 4. */
   hasSegmentFiles: [14, bool],
 })
-const helloCodec = messageCodec(hello)
+export const helloCodec = messageCodec(hello)
 
 /** Sent instead of a hello, before the connection is closed. */
-const rejectionCodec = messageCodec(
+export const rejectionCodec = messageCodec(
   message({
     kind: [1, optional(codeOf({ cluster: 1, version: 2, node: 3, self: 4, full: 5, duplicate: 6 }))],
     reason: [2, text],
@@ -58,7 +58,7 @@ const rejectionCodec = messageCodec(
 )
 
 /** The error that is sent instead of a response to a request. */
-const refusalCodec = messageCodec(message({ kind: [1, optional(codeOf({ busy: 1 }))], reason: [2, text] }))
+export const refusalCodec = messageCodec(message({ kind: [1, optional(codeOf({ busy: 1 }))], reason: [2, text] }))
 
 /** A well-formed hello. */
 export interface Hello {

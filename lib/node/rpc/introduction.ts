@@ -63,7 +63,7 @@ const introduction: Type<Introduction> = mapped(
 )
 
 /** The codec of an introduction. Every release must understand this message, so fields may only be added. */
-const introductionCodec = messageCodec(introduction)
+export const introductionCodec = messageCodec(introduction)
 
 const write = (socket: Socket, payload: Payload): void => {
   for (const piece of encodeFrame(frameKinds.introduction, undefined, helloMagic, payload)) socket.write(piece)

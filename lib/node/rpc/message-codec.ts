@@ -23,6 +23,8 @@ export class MalformedMessageError extends Error {
 
 /** Encodes and decodes one type of message. */
 export interface MessageCodec<T> {
+  /** The table from which the files in docs/proto are generated. */
+  readonly type: Type<T>
   encode(value: T): Uint8Array
   /** Decodes a message. Throws MalformedMessageError. */
   decode(bytes: Uint8Array): T
@@ -40,6 +42,7 @@ export function messageCodec<T>(type: Type<T>, unknown: 'ignore' | 'refuse' = 'i
   let generated: Generated | undefined
   const code = (): Generated => (generated ??= generate(type, unknown))
   return {
+    type,
     encode(value) {
       const writer = protobuf.Writer.create()
       code().write(writer, value)

@@ -88,7 +88,7 @@ const limitsType: Type<SessionLimits> = message({
   maxPartitionBytes: [3, uint32],
 })
 
-const requestCodec = messageCodec(
+export const requestCodec = messageCodec(
   message({
     /** The follower's broker epoch. */
     brokerEpoch: [1, uint64],
@@ -123,7 +123,7 @@ const leaderLog: Type<LeaderLog> = message({
 
 const identifiedEpoch: Type<IdentifiedEpoch> = message({ epoch: [1, uint32], id: [2, uint64] })
 
-const responseCodec = messageCodec(
+export const responseCodec = messageCodec(
   message({
     brokerEpoch: [1, uint64],
     sessionId: [2, uint32],
