@@ -66,7 +66,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'producers-not-rebuilt': [cutOffLeader],
   'push-acknowledged-in-earlier-epoch': [replicated],
   'read-buffer-reused-early': [smallCache, smallSockets],
-  'read-outlives-position': [replicated, smallCache],
+  'read-outlives-listing': [replicated, smallCache],
   'reboot-not-noticed': [notFlushing, replicated, powerLoss],
   'rollback-keeps-producers': [faults(1, 'full-disk', 'briefly-full-disk')],
   'share-progress-not-stored': [job('share group')],

@@ -5,13 +5,13 @@ const replication = 'lib/node/broker/replication'
 
 export const progressMutants: readonly Mutant[] = [
   {
-    name: 'read-outlives-position',
-    about: 'a disk read keeps its share of the budget after the follower has listed another position (version 0.3.0)',
+    name: 'read-outlives-listing',
+    about: 'a disk read keeps its share of the budget when the follower lists its partition again',
     file: 'lib/node/replication/session-partitions.ts',
     edits: [
       [
         '    partition.position = position\n',
-        "    partition.position = position\n    if (!isValid && 'reservedBytes' in partition.state) partition.state = { kind: 'idle' }\n",
+        "    partition.position = position\n    if ('reservedBytes' in partition.state) partition.state = { kind: 'idle' }\n",
       ],
     ],
   },
