@@ -59,7 +59,7 @@ export async function raiseFormat(directory: string, format: StoreFormat): Promi
     const current = Number(await readFile(join(directory, formatFile), 'utf8'))
     if (current >= format) return
     if (current !== 3) return await writeFormat(directory, format)
-    // Overwrite the digit in place, because a new file would make the directory look copied (recovery/live-copy.ts).
+    // Overwrite the digit in place, which needs no free space.
     const file = folder.open(formatFile)
     await file.write([Buffer.from(`${format}\n`)], 0, false)
     await file.sync()

@@ -67,3 +67,17 @@ export async function detectLiveCopy(
     return { ...manifest, untoldLoss: true, history: { ...history, suspicion: history.suspicion ?? 'copied' } }
   })
 }
+
+/**
+ * Runs `change`, which writes to the format file, and records the file's identity afterwards. Where Node.js cannot read
+ * birth times, every write changes that identity, which would make the directory look copied after the next crash.
+ */
+export async function changeFormatFile(
+  writer: IndexWriter,
+  change: () => Promise<void>,
+  inspect: () => Promise<DirectoryFiles | undefined>,
+): Promise<void> {
+  await writer.commit([], (manifest) => ({ ...manifest, fileId: undefined, journalFolder: undefined }))
+  await change()
+  await detectLiveCopy(writer, await inspect(), true)
+}

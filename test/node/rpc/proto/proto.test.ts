@@ -34,7 +34,9 @@ function sample(shape) {
     const [own, theirs] = sample(type.shape)
     return [{ [shape.tag]: member, ...own }, { [member]: theirs }]
   }
-  return shape.kind === 'message' ? sampleMessage(shape) : Array(2).fill(random.pick(shape.words ?? scalars[shape.kind]))
+  return shape.kind === 'message'
+    ? sampleMessage(shape)
+    : Array(2).fill(random.pick(shape.words ?? scalars[shape.kind]))
 }
 
 function sampleMessage(shape) {

@@ -2,7 +2,8 @@
 
 const capitalized = (name) => name[0].toUpperCase() + name.slice(1)
 const snakeCase = (name) => name.replace(/(?<=[a-z\d])[A-Z]/g, '_$&').toLowerCase()
-const block = (head, lines) => (lines.length === 0 ? [`${head} {}`] : [`${head} {`, ...lines.map((line) => `  ${line}`), '}'])
+const block = (head, lines) =>
+  lines.length === 0 ? [`${head} {}`] : [`${head} {`, ...lines.map((line) => `  ${line}`), '}']
 
 /** Returns the fields of a message. A union on its own is a message with a single oneof. */
 export const fieldsOf = (shape) => Object.entries(shape.fields ?? { [shape.tag]: { shape, isOptional: false } })
@@ -20,7 +21,8 @@ function messageLines(name, shape) {
     const type = isNested ? capitalized(field) : item.kind.replace('words', 'string')
     if (isNested) nested.push(...(item.kind === 'codes' ? enumLines(type, item.codes) : messageLines(type, item)))
     const words = item.words?.join(', ')
-    const comment = words === undefined ? '' : ` // ${words.length < 70 ? words : `${item.words.slice(0, 2).join(', ')}, etc.`}`
+    const comment =
+      words === undefined ? '' : ` // ${words.length < 70 ? words : `${item.words.slice(0, 2).join(', ')}, etc.`}`
     return `${outer.kind === 'list' ? 'repeated ' : label}${type} ${snakeCase(field)} = ${number};${comment}`
   }
   const lines = fieldsOf(shape).flatMap(([field, entry]) => {
