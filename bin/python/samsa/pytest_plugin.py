@@ -19,7 +19,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_load_initial_conftests(early_config: pytest.Config, parser: pytest.Parser) -> None:
     try:
         early_config.getini("samsa_nodes")
-    except TypeError:
+    except (TypeError, pytest.UsageError):
         # pytest 9 does not convert a TOML number to a string, and versions before 8.4 have no type "int".
         parser.addini("samsa_nodes", _NODES_HELP, type="int", default=3)
 
