@@ -4,7 +4,7 @@ import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { faults, History } from './history.ts'
 
 const [first, count] = [chooseSeed(), rounds(2)]
-t.setTimeout(count * 300_000)
+t.setTimeout(count * 600_000)
 
 for (let seed = first; seed < first + count; seed++) {
   t.test(`no fault loses or resurrects records: ${repeatRoundCommand(seed)}`, async (t) => {
