@@ -29,7 +29,7 @@ interface QueuedJob {
 
 /** The second job keeps the thread busy until the event loop has received the result of the first one. */
 const maxInFlight = 2
-/** The backoff before a thread that has failed is tried again. */
+/** The backoff before a thread that has failed is retried. */
 const backoffMs: Millis = 60_000
 
 /** The large codec jobs of a broker. */

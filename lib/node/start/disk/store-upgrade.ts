@@ -11,7 +11,7 @@ import type { NodeContext } from '../context.ts'
 
 const retryMs: Millis = 10_000
 
-/** Upgrades the store now or when the metadata says so, and retries while the disk is full. */
+/** Upgrades the store now or once the upgrade is finalized, and retries while the disk is full. */
 export function upgradeStoreWhenFinalized(store: Store, quorum: Quorum, context: NodeContext): void {
   const { clock, logger, shutdown, fail, limits } = context
   if (store.layout().format === 4) return

@@ -61,7 +61,7 @@ interface Running {
   readonly producers: readonly TenantProducers[]
 }
 
-/** The workload on one cluster. It can be started again after it has stopped. */
+/** The workload on one cluster. It can be restarted after it has stopped. */
 export class MixedWorkload {
   readonly #options: MixedOptions
   readonly #deps: MixedDeps
