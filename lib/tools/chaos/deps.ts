@@ -2,6 +2,7 @@
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Clock } from '../../common/deps.ts'
+import type { Phase } from '../../common/request-steps.ts'
 import type { NodeUsage } from './core/mixed/statistics.ts'
 
 /** Direction in which frames between a node and its peers are lost. */
@@ -73,6 +74,24 @@ export interface ApplicationProcesses {
   resume(instance: number): Promise<void>
   /** Sets the callback for a process that exits unexpectedly. */
   onEnd(callback: (instance: number, code: number | undefined) => void): void
+}
+
+/** A request to a dependency, or its response, that a proxy holds back. */
+export interface HeldCall {
+  /** Forwards the data, or cuts its connection. */
+  release(how: 'continue' | 'drop'): void
+}
+
+/** A proxy between the application and one of its dependencies, such as a database. */
+export interface Dependency {
+  /** The number of requests so far. */
+  readonly requests: number
+  /** Passes each request (`before`) or each response (`after`) to `onHeld`, which must release it. */
+  arm(phase: Phase, onHeld: (call: HeldCall) => void): void
+  disarm(): void
+  /** Cuts all connections, and refuses new ones until `listen` is called. */
+  refuse(): Promise<void>
+  listen(): Promise<void>
 }
 
 /** Dependencies of a chaos run. */

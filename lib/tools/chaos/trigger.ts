@@ -5,7 +5,7 @@ import { enumeration } from '../../common/enumeration.ts'
 import { type Release, retriableErrors, type Step, steps } from '../../common/request-steps.ts'
 import { usageFailure } from '../common/failure.ts'
 import { chaosClient } from './clients.ts'
-import { commonActions, type CrashPoint, isCrashPoint, splitPoint } from './core/application/crash-points.ts'
+import { commonActions, type RequestPoint, isRequestPoint, splitPoint } from './core/application/crash-points.ts'
 import { removeAllMembers } from './eviction.ts'
 import { parseErrorName } from './fault-values.ts'
 import { type Broker, type InterceptedRequest, Interception } from './interception.ts'
@@ -48,8 +48,8 @@ const stepsWithGroup: readonly Step[] = [
 ]
 
 /** Returns the crash point of a trigger. Throws Failure if the trigger is invalid, or could never match. */
-export function validateTrigger(point: string, { topic, group, times = 1, error, kill }: TriggerOptions): CrashPoint {
-  if (!isCrashPoint(point) || !commonActions.some((action) => point.endsWith(`:${action}`)))
+export function validateTrigger(point: string, { topic, group, times = 1, error, kill }: TriggerOptions): RequestPoint {
+  if (!isRequestPoint(point) || !commonActions.some((action) => point.endsWith(`:${action}`)))
     throw usageFailure(
       `"${point}" is not a crash point.`,
       `Use before-STEP:ACTION or after-STEP:ACTION.\nThe steps are ${enumeration(steps)}.\nThe actions are ${enumeration(commonActions)}.`,

@@ -1,7 +1,7 @@
 /** Tests which crash points a run plans, and what its verdict reports about them. */
 import t from 'tap'
 import { defaultKinds, planCrashPoints } from '../../../lib/tools/chaos/core/application/crash-points.ts'
-import { coverageLines, findingLines } from '../../../lib/tools/chaos/core/application/text.ts'
+import { coverageLines, findingLines, greenText } from '../../../lib/tools/chaos/core/application/text.ts'
 import { faultToRepeat } from '../../../lib/tools/chaos/core/application/verdict.ts'
 import { arePendingFinal } from '../../../lib/tools/chaos/core/application/windows.ts'
 import { History } from './application-history.ts'
@@ -18,7 +18,14 @@ t.test('plans four faults before and after each step that the application takes'
   )
   t.strictSame(
     planned.toSorted(),
-    [...expected, 'before-produce:abort', 'before-produce:outage', 'before-produce:stop'].sort(),
+    [
+      ...expected,
+      'before-produce:abort',
+      'before-produce:outage',
+      'before-produce:stop',
+      'mid-batch:kill',
+      'mid-batch:stop',
+    ].sort(),
   )
   t.equal(planned[0], 'after-produce:kill')
 })
@@ -26,11 +33,12 @@ t.test('plans four faults before and after each step that the application takes'
 t.test(
   'plans only the selected faults, and expects commits that the run without faults was too short for',
   async (t) => {
-    t.strictSame(planCrashPoints(profile(['produce']), ['app-kill', 'rebalance'], 1), [
+    t.strictSame(planCrashPoints(profile(['fetch', 'produce']), ['app-kill', 'rebalance'], 1).slice(0, 5), [
       'after-produce:kill',
       'before-produce:kill',
       'before-offset-commit:kill',
       'after-offset-commit:kill',
+      'mid-batch:kill',
     ])
     t.strictSame(planCrashPoints(profile(['produce']), ['isolate', 'kill'], 1), [])
     t.strictSame(planCrashPoints(profile(['produce'], [1]), ['isolate', 'kill'], 1), ['before-produce:failover'])
@@ -48,7 +56,7 @@ t.test('the verdict lists the points that were tried, not reached, and left out'
       'kill       before/after-produce',
       'Not reached, because the application did not take the step:',
       'drop       after-sync',
-      'Not reached in time; use a higher --seconds or another --seed:',
+      'Not reached in time; omit --seconds to try them all:',
       'error      before-fetch',
     ],
   )
@@ -88,4 +96,35 @@ t.test('a repeat waits for a record until its offset is committed, even if later
 t.test('a record that is skipped during a shutdown names the stop, not a fault during its backlog', async (t) => {
   const history = new History().send(0).fetch(0).killNode().process('stopping').commit(1).process('stopped')
   t.equal(faultToRepeat(history.at('app-stop').end()), 'app-stop')
+})
+
+t.test('plans the requests to a dependency, and no consumer steps for a service that only produces', async (t) => {
+  t.strictSame(planCrashPoints({ ...profile(['produce']), calls: { DB: 2 } }, ['app-kill'], 1), [
+    'after-produce:kill',
+    'before-DB.1:kill',
+    'before-produce:kill',
+    'after-DB.1:kill',
+    'after-DB.2:kill',
+    'before-DB.2:kill',
+  ])
+})
+
+t.test('GREEN names incomplete coverage, and --require-coverage fails it', async (t) => {
+  const run = (steps: readonly string[], requiresCoverage: boolean) => {
+    const points = ['after-produce:kill', 'before-offset-commit:kill']
+    const history = new History({ points, profile: profile(steps), requiresCoverage }).at('after-produce:kill')
+    history.seen.add({ e: 'point', t: 900, point: 'before-offset-commit:kill', isReached: false })
+    return history.end()
+  }
+  const [lenient, strict] = [run(['produce', 'offset-commit'], false), run(['produce', 'offset-commit'], true)]
+  t.strictSame([lenient.passed, strict.passed], [true, false])
+  t.equal(
+    greenText(lenient),
+    'GREEN  every record produced its expected output exactly once, but the run tried only 1 of 2 crash points.',
+  )
+  t.equal(
+    findingLines(strict, undefined)[0],
+    'RED  No problem was found, but the run tried only 1 of 2 crash points, and --require-coverage is set.',
+  )
+  t.equal(run(['produce'], true).passed, true, 'a step that the application never takes is not reachable')
 })

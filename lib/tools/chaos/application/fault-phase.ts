@@ -1,11 +1,15 @@
 /** The faults of a run against an application: first the crash points, and then random faults. */
 import type { Millis } from '../../../common/ids.ts'
+import { isCallPoint, splitCallPoint } from '../core/application/call-points.ts'
 import {
+  actionOf,
+  batchDelaysMs,
+  isBatchPoint,
+  momentOf,
   type CrashPoint,
   isCrashPoint,
   isRandomKind,
   provocationOf,
-  splitPoint,
   type TestedKind,
 } from '../core/application/crash-points.ts'
 import type { Behaviour, InputEvent, Profile } from '../core/application/events.ts'
@@ -13,9 +17,13 @@ import { placeName } from '../core/application/observation.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, hasSkipped, looksWrong, pendingInputs } from '../core/application/windows.ts'
 import { drawSchedule, type FaultKind, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
-import { CrashPointAttempt, type CrashPointDeps } from './crash-point-attempt.ts'
+import { type Attempt, type CrashPointDeps, reachMs } from './attempt.ts'
+import { batchAttempt } from './batch-attempt.ts'
+import { callAttempt } from './call-attempt.ts'
 import type { Pace } from './feeder.ts'
+import { RequestAttempt } from './request-attempt.ts'
 import type { Results } from './results.ts'
+import type { StateWatch } from './state-watch.ts'
 
 /** The faults of a run, and the behaviour that the application must keep under them. */
 export interface FaultPlan {
@@ -26,6 +34,10 @@ export interface FaultPlan {
   readonly only?: CrashPoint | FaultKind | undefined
   /** How long the run sends records and injects faults. */
   readonly durationMs: Millis
+  /** Whether the run lasts until all crash points were tried. `durationMs` is then only a limit. */
+  readonly isExhaustive?: boolean
+  /** Whether incomplete coverage fails the run. */
+  readonly requiresCoverage?: boolean
   /** The mean time between two random faults. */
   readonly pauseMs: Millis
   readonly normal: Behaviour
@@ -35,6 +47,9 @@ export interface FaultPlan {
 /** The parts of a run that its faults use. */
 export interface FaultPhaseDeps extends CrashPointDeps {
   readonly results: Results
+  readonly state: StateWatch | undefined
+  /** Returns the last time at which the application was seen to work. */
+  readonly activeAt: () => Millis
   readonly signal: AbortSignal
   readonly schedule: Pick<SchedulePlan, 'seed' | 'nodes' | 'partitions'>
   readonly startMs: Millis
@@ -43,6 +58,15 @@ export interface FaultPhaseDeps extends CrashPointDeps {
 
 /** The share of the run that crash points may take, if there are also random faults. */
 const crashPointShare = 0.75
+
+/**
+ * An exhaustive run lasts at least `minMs`, of which random faults get at least `randomMs`. It sends less while the
+ * application lags by `lagMs`, or each point would wait for a longer backlog than the one before.
+ */
+const exhaustive = { minMs: 60_000, randomMs: 15_000, lagMs: 2000 } as const
+
+/** How long records are sent singly, so that the requests to a dependency are numbered from the start of a batch. */
+const singleMs: Millis = 1500
 
 /** The kill that is aimed at a commit that is ahead of the output, and how often it is tried. */
 const aimed = { point: 'after-offset-commit:kill', attempts: 3 } as const
@@ -59,69 +83,105 @@ const backlogMs: Millis = 500
  */
 const paces = { aiming: 5, lagging: 0.1 } as const
 
+/**
+ * The factors for the backlog of a point in the middle of a batch. A fast application would finish a small batch before
+ * the signal arrives, so the backlog doubles after each recovery that takes less than `quickMs`.
+ */
+const batchFactors = { min: 2, max: 24, quickMs: 4000 } as const
+
 function needsBacklog(point: CrashPoint): boolean {
-  const { action } = splitPoint(point)
-  return provocationOf(point) === undefined && (action === 'kill' || action === 'stop' || action === 'rebalance')
+  return provocationOf(point) === undefined && ['kill', 'stop', 'rebalance'].includes(actionOf(point))
 }
 
 /** The faults of one run. */
 export class FaultPhase {
   readonly #plan: FaultPlan
   readonly #deps: FaultPhaseDeps
+  /** Whether only the state is checked, so that no output shows which records the application has processed. */
+  readonly #hasOnlyState: boolean
+  /** The number of attempts at each point, and the points that were reached. */
+  readonly #attempts = new Map<CrashPoint, number>()
+  readonly #reached = new Set<CrashPoint>()
+  #startedAt: Millis = 0
   #endsAt: Millis = Infinity
   /** The time at which the last breakpoint was set. */
   #armedAt: Millis = 0
   /** The time at which the last fault was over. */
   #healedAt: Millis = 0
-  /** Whether input must be held back. It is at the start, so that the first request cannot miss its breakpoint. */
-  #holdsInput: boolean
-  /** Whether a kill is waiting for a commit that is ahead of the output. */
-  #isAiming = false
+  /** A pace that overrides all others. Input is held at the start, so that no request can miss the first breakpoint. */
+  #fixedPace: Pace | undefined
+  /** The pace while a breakpoint is awaited. */
+  #armedPace: Pace = 1
+  #aimedKills = 0
+  #batchFactor: number = batchFactors.min
 
   constructor(plan: FaultPlan, deps: FaultPhaseDeps) {
     this.#plan = plan
     this.#deps = deps
-    this.#holdsInput = plan.points.length > 0
+    this.#hasOnlyState = deps.recorder.seen.destinations.length === 0
+    this.#fixedPace = plan.points.length > 0 ? { held: 1 } : 1
   }
 
   /** The pace at which input must be sent now. */
   get pace(): Pace {
-    const { recorder, results } = this.#deps
-    if (this.#holdsInput) return 'held'
-    const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
-    if (lagMs <= backlogMs + this.#plan.profile.latencyMs) return this.#isAiming ? paces.aiming : 1
-    return this.#plan.only !== undefined && isCrashPoint(this.#plan.only) ? paces.lagging : 1
+    const { recorder, results, injector } = this.#deps
+    const { only, isExhaustive, profile } = this.#plan
+    if (this.#fixedPace !== undefined) return this.#fixedPace
+    const isInjecting = injector.inForce.length > 0
+    // Later records could overwrite the effect of the fault before the state is read.
+    if (this.#hasOnlyState && isInjecting) return 0
+    if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
+    const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt) - profile.latencyMs
+    if (lagMs <= backlogMs) return this.#armedPace
+    return only !== undefined || (isExhaustive === true && lagMs > exhaustive.lagMs) ? paces.lagging : 1
   }
 
-  /** Injects the faults until the time is over. */
+  /** Injects the faults until the time is over, or until an exhaustive run is complete. */
   async run(): Promise<void> {
-    const { only, points, durationMs, kinds } = this.#plan
-    const { recorder, results, injector, until, patienceMs } = this.#deps
-    const [first] = points
+    const { only, points, durationMs, kinds, isExhaustive = false } = this.#plan
+    const { recorder, activeAt, injector, until, patienceMs } = this.#deps
     // Random faults start after the first result, because an application that has not started cannot lose anything.
-    if (first === undefined) await until(() => results.lastAt > 0, patienceMs)
-    const startedAt = recorder.now()
-    this.#endsAt = startedAt + durationMs
-    const isFirstReached = first !== undefined && (await this.#try(first, Math.min(patienceMs, durationMs)))
+    if (points.length === 0) await until(() => activeAt() > 0, patienceMs)
+    this.#startedAt = recorder.now()
+    this.#endsAt = this.#startedAt + durationMs
     if (only !== undefined) return this.#repeat(only)
     const randomKinds = kinds.filter(isRandomKind)
-    const share = randomKinds.length === 0 ? 1 : crashPointShare
-    const unreached = new Set(first === undefined || isFirstReached ? [] : [splitPoint(first).breakpoint])
-    await this.#tryInOrder(points.slice(1), unreached, startedAt + share * durationMs)
+    const randomMs =
+      randomKinds.length === 0 ? 0 : isExhaustive ? exhaustive.randomMs : (1 - crashPointShare) * durationMs
+    const pointsEndAt = this.#endsAt - randomMs
+    await this.#tryInOrder(points, pointsEndAt)
+    if (isExhaustive) {
+      // The application may have missed a breakpoint because it was still recovering from the fault before.
+      await this.#tryInOrder(
+        points.filter((point) => !this.#reached.has(point)),
+        pointsEndAt,
+      )
+      if (randomMs === 0) return
+      this.#endsAt = Math.min(this.#endsAt, Math.max(this.#startedAt + exhaustive.minMs, recorder.now() + randomMs))
+    }
+    if (this.#isOver()) return
+    this.#fixedPace = 1
     await injector.run(this.#draw(randomKinds, this.#endsAt - recorder.now()), this.#endsAt)
   }
 
-  async #tryInOrder(points: readonly CrashPoint[], unreached: Set<string>, untilMs: Millis): Promise<void> {
-    let aimedKills = 0
-    for (const point of points) {
+  async #tryInOrder(points: readonly CrashPoint[], untilMs: Millis): Promise<void> {
+    const unreached = new Set<string>()
+    for (const point of points.flatMap((one) => (isBatchPoint(one) ? batchDelaysMs[one].map(() => one) : [one]))) {
+      if (this.#hasFailed()) this.#endsAt = this.#deps.recorder.now()
       if (this.#isOver(untilMs)) return
-      const { breakpoint } = splitPoint(point)
-      if (!unreached.has(breakpoint) && !(await this.#try(point))) unreached.add(breakpoint)
-      while (aimedKills < aimed.attempts && !this.#isOver(untilMs) && this.#hasUnprovenWindow()) {
-        aimedKills++
+      if (!unreached.has(momentOf(point)) && !(await this.#try(point))) unreached.add(momentOf(point))
+      while (this.#aimedKills < aimed.attempts && !this.#isOver(untilMs) && this.#hasUnprovenWindow()) {
+        this.#aimedKills++
         await this.#try(aimed.point)
       }
     }
+  }
+
+  /** Returns whether an exhaustive run can end early, because further points would not change its verdict. */
+  #hasFailed(): boolean {
+    const { recorder, patienceMs } = this.#deps
+    if (this.#plan.isExhaustive !== true || recorder.now() - this.#startedAt < exhaustive.minMs) return false
+    return looksWrong(recorder.seen, recorder.now() - patienceMs)
   }
 
   /** Returns whether the history shows that a kill could lose output, although none has been lost so far. */
@@ -133,7 +193,7 @@ export class FaultPhase {
 
   async #repeat(only: CrashPoint | FaultKind): Promise<void> {
     const { recorder, injector } = this.#deps
-    const isDone = (): boolean => this.#isOver(this.#endsAt) || looksWrong(recorder.seen, this.#healedAt)
+    const isDone = (): boolean => this.#isOver() || looksWrong(recorder.seen, this.#healedAt)
     if (isCrashPoint(only)) {
       while (!isDone()) await this.#try(only)
       return
@@ -150,21 +210,56 @@ export class FaultPhase {
     return drawSchedule({ ...this.#deps.schedule, kinds, durationMs, pauseMs: this.#plan.pauseMs })
   }
 
+  #nextAttempt(point: CrashPoint): Attempt {
+    const earlier = this.#attempts.get(point) ?? 0
+    this.#attempts.set(point, earlier + 1)
+    if (isCallPoint(point)) return callAttempt(point, this.#plan.profile, this.#deps)
+    if (!isBatchPoint(point)) return new RequestAttempt(point, this.#plan.profile, this.#deps)
+    return batchAttempt(point, batchDelaysMs[point][earlier % batchDelaysMs[point].length] ?? 0, this.#deps)
+  }
+
   /** Tries a crash point, waits until the application has recovered, and returns whether the point was reached. */
-  async #try(point: CrashPoint, extraMs: Millis = 0): Promise<boolean> {
-    const { recorder, signal, startMs, until } = this.#deps
-    const attempt = new CrashPointAttempt(point, this.#plan.profile, this.#deps)
-    this.#holdsInput = true
-    if (needsBacklog(point)) await until(() => false, backlogMs)
+  async #try(point: CrashPoint): Promise<boolean> {
+    const { recorder, signal, startMs, patienceMs, until } = this.#deps
+    const { only, profile, durationMs } = this.#plan
+    const isProvoked = provocationOf(point) !== undefined
+    const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? Math.min(patienceMs, durationMs) : 0
+    const attempt = this.#nextAttempt(point)
+    const isSingle = isCallPoint(point) && splitCallPoint(point).number > 1
+    this.#fixedPace = isSingle ? 0 : { held: isBatchPoint(point) ? this.#batchFactor : 1 }
+    // If only the state is checked, the application is idle here, and gets no input during the fault.
+    if (this.#hasOnlyState ? !isSingle : isCallPoint(point) || needsBacklog(point)) await until(() => false, backlogMs)
     await attempt.arm()
-    this.#holdsInput = false
+    this.#fixedPace = undefined
     this.#armedAt = recorder.now()
-    this.#isAiming = point === aimed.point && (this.#plan.only !== undefined || this.#hasUnprovenWindow())
-    const isReached = await attempt.run(startMs, extraMs)
-    this.#isAiming = false
+    const isAiming = point === aimed.point && (only !== undefined || this.#hasUnprovenWindow())
+    this.#armedPace = isSingle ? 'single' : isAiming ? paces.aiming : 1
+    const isReached = await attempt.run(reachMs(profile) + extraMs)
+    this.#armedPace = 1
+    if (isReached) this.#reached.add(point)
     if (isReached || !signal.aborted) recorder.add({ e: 'point', t: recorder.now(), point, isReached })
-    if (isReached || provocationOf(point) !== undefined) await this.#untilRecovered()
+    if (!isReached && !isProvoked) return false
+    if (!this.#hasOnlyState) await this.#untilRecovered()
+    await this.#checkpoint(point)
+    if (isBatchPoint(point) && recorder.now() - this.#armedAt < batchFactors.quickMs)
+      this.#batchFactor = Math.min(batchFactors.max, 2 * this.#batchFactor)
     return isReached
+  }
+
+  /** Pauses the input, and records the state that a crash point has left. */
+  async #checkpoint(point: CrashPoint): Promise<void> {
+    const { state, recorder } = this.#deps
+    if (state === undefined) return
+    this.#fixedPace = 0
+    if (await state.settle(this.#plan.profile, this.#recoveryMs())) state.mark(point)
+    else this.#endsAt = recorder.now()
+  }
+
+  /** Returns how long the application may take to recover from a fault before the run injects no more. */
+  #recoveryMs(): Millis {
+    const { recorder, groups, startMs, patienceMs } = this.#deps
+    const limitMs = this.#plan.isExhaustive === true ? startMs + patienceMs + groups.longestSessionMs : Infinity
+    return Math.min(limitMs, this.#endsAt - recorder.now())
   }
 
   /**
@@ -172,10 +267,12 @@ export class FaultPhase {
    * revives an application that a fault has left stuck.
    */
   async #untilRecovered(): Promise<void> {
-    const { recorder, results, groups, until } = this.#deps
+    const { recorder, results, groups, activeAt, until } = this.#deps
     const [previousAt, healedAt] = [this.#healedAt, recorder.now()]
     this.#healedAt = healedAt
-    await until(() => results.newestInputAt > healedAt, this.#endsAt - healedAt)
+    const hasRecovered = (): boolean => (this.#hasOnlyState ? activeAt() : results.newestInputAt) > healedAt
+    await until(hasRecovered, this.#recoveryMs())
+    if (!hasRecovered()) this.#endsAt = recorder.now()
     const pending = () => pendingInputs(recorder.seen, previousAt, healedAt)
     await until(() => pending().length === 0, catchUpMs)
     if (this.#plan.only !== undefined) return
@@ -184,7 +281,7 @@ export class FaultPhase {
     await until(() => pending().every(isFinal), commitWaitMs(this.#plan.profile))
   }
 
-  #isOver(untilMs: Millis): boolean {
-    return this.#deps.signal.aborted || this.#deps.recorder.now() >= untilMs
+  #isOver(untilMs: Millis = Infinity): boolean {
+    return this.#deps.signal.aborted || this.#deps.recorder.now() >= Math.min(untilMs, this.#endsAt)
   }
 }

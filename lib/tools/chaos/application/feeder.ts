@@ -8,8 +8,23 @@ import { delay } from '../deps.ts'
 /** Converts a record to the format of its topic. */
 type Encode = (topic: string, record: SampleRecord) => SampleRecord
 
-/** A factor for the rate. While the pace is `held`, records are held back, and they are then sent in one burst. */
-export type Pace = number | 'held'
+/**
+ * A factor for the rate. Records that become due at a `held` factor are held back, and then sent in one burst. At the
+ * pace `single`, records are far enough apart that each is a batch of its own.
+ */
+export type Pace = number | { readonly held: number } | 'single'
+
+/** Returns the number of records per second that become due at a pace. */
+export function rateAt(pace: Pace, rate: number): number {
+  return typeof pace === 'object' ? pace.held * rate : pace === 'single' ? Math.min(rate, 4) : pace * rate
+}
+
+/** A record as an earlier run has sent it. */
+export interface StoredRecord {
+  readonly record: MadeRecord
+  readonly partition: number
+  readonly timestamp: Timestamp
+}
 
 /** The records to send, and their rate. */
 export interface Feed {
@@ -32,15 +47,29 @@ export async function feed(cluster: Cluster, plan: Feed, isOver: () => boolean):
   let [accrued, accruedAt] = [0, clock.monotonic()]
   for (let number = 0; number < count && !isOver();) {
     const [factor, now] = [pace(), clock.monotonic()]
-    accrued += ((now - accruedAt) / 1000) * rate * (factor === 'held' ? 1 : factor)
+    accrued += ((now - accruedAt) / 1000) * rateAt(factor, rate)
     accruedAt = now
-    const due = factor === 'held' ? 0 : accrued
+    const due = typeof factor === 'object' ? 0 : accrued
     for (; number < (due >= count - burst ? count : due); number++) {
       const [record, timestamp] = [make(number), clock.now()]
       onSend(record, timestamp)
       await producer.append(record.topic, { ...producerRecord(encode(record.topic, record)), timestamp })
     }
     await delay(clock, 10)
+  }
+  await producer.flush()
+}
+
+/** Sends the records of an earlier run to the same partitions, with the same timestamps. */
+export async function resend(
+  cluster: Cluster,
+  records: readonly StoredRecord[],
+  { encode, onSend }: Pick<Feed, 'encode' | 'onSend'>,
+): Promise<void> {
+  const producer = new BatchingProducer(cluster, { requestTimeoutMs: 2000 })
+  for (const { record, partition, timestamp } of records) {
+    onSend(record, cluster.deps.clock.now())
+    await producer.append(record.topic, { ...producerRecord(encode(record.topic, record)), partition, timestamp })
   }
   await producer.flush()
 }

@@ -132,6 +132,11 @@ export class WatchedProcesses implements ApplicationProcesses {
     await this.#processes.resume(instance)
   }
 
+  /** Takes all processes down, because a request does not show which process has sent it. */
+  async endAll(how: 'kill' | 'stop'): Promise<void> {
+    await Promise.all(Array.from({ length: this.count }, (_, index) => this[how](index + 1)))
+  }
+
   /** Starts all processes that are down. */
   async startAll(): Promise<void> {
     for (let instance = 1; instance <= this.count; instance++) await this.start(instance)

@@ -1,6 +1,6 @@
 /** Writes the application's requests to the history, as the brokers report them, and holds requests on demand. */
 import type { ClientDeps } from '../../../client/deps.ts'
-import type { Millis } from '../../../common/ids.ts'
+import type { Millis, Offset } from '../../../common/ids.ts'
 import { type Breakpoint, partsOf, type Release } from '../../../common/request-steps.ts'
 import { placeName } from '../core/application/observation.ts'
 import { type Broker, type InterceptedRequest, Interception } from '../interception.ts'
@@ -30,8 +30,10 @@ export class RequestWatch {
   #trap: { readonly breakpoint: Breakpoint; readonly onHeld: (request: HeldRequest) => void } | undefined
   readonly groups = new Set<string>()
   readonly transactionalIds = new Set<string>()
-  /** The input partitions that the application has asked for. */
-  readonly fetched = new Set<string>()
+  /** The application's last fetch of each input partition. Share consumers fetch without an offset, which is -1. */
+  readonly fetched = new Map<string, { readonly t: Millis; readonly offset: Offset }>()
+  /** The time at which the application last received records. */
+  deliveredAt: Millis = 0
   /** The time at which a member last joined its group. */
   joinedAt: Millis = -Infinity
 
@@ -103,8 +105,10 @@ export class RequestWatch {
     if (breakpoint === 'after-join') this.joinedAt = t
     for (const { topic, partition, offset, delivered: count } of partitions) {
       if (!this.#scope.in.includes(topic)) continue
-      if (breakpoint === 'before-fetch') this.fetched.add(placeName({ topic, partition }))
-      if (count > 0) this.#recorder.add({ e: 'delivered', t, topic, partition, offset, count })
+      if (breakpoint === 'before-fetch') this.fetched.set(placeName({ topic, partition }), { t, offset })
+      if (count === 0) continue
+      this.deliveredAt = t
+      this.#recorder.add({ e: 'delivered', t, topic, partition, offset, count })
     }
   }
 

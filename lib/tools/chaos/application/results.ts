@@ -6,14 +6,17 @@ import { isTransactional, producerId } from '../../../common/record-batch.ts'
 import type { Links } from '../core/application/baseline.ts'
 import { serialsIn } from '../core/application/ids.ts'
 import { linkingPlace, type MatchedRecord, serialsByPlace, stringsOf } from '../core/application/match.ts'
-import { commandDestination } from '../core/application/observation.ts'
+import { commandDestination, requestSource } from '../core/application/observation.ts'
 import { type MadeRecord, maxSampleRecords, type Workload } from '../core/application/sample.ts'
+import type { StoredRecord } from './feeder.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 
 interface SentRecord {
   readonly id: string
   readonly kind: number
   readonly timestamp: Timestamp
+  /** The key of a request whose order is checked. */
+  orderKey: string | null
 }
 
 /** The maximum number of locations of ids that are remembered for suggestions. */
@@ -26,7 +29,7 @@ export class Results {
   /** The wall-clock time at which the run started. */
   readonly #wallClock: Timestamp
   readonly #sent = new Map<number, SentRecord>()
-  /** The first records that were sent. */
+  /** The first records that were sent, or all of them if the state is checked. */
   readonly examples: MadeRecord[] = []
   readonly links: ReadonlyMap<string, Links>
   /** The time at which the last result was read, and the last time that an input record got its first result. */
@@ -52,6 +55,20 @@ export class Results {
     return this.#sent.size
   }
 
+  /** Whether some records have not been read back from their input topic yet. */
+  get hasUnreadInput(): boolean {
+    const { begun, inputs } = this.#recorder.seen
+    return begun?.sendsRequests !== true && inputs.size < this.#sent.size
+  }
+
+  /** The stored input of a run whose state is checked. */
+  get stored(): readonly StoredRecord[] {
+    return this.examples.flatMap((record) => {
+      const [input, sent] = [this.#recorder.seen.inputs.get(record.id), this.#sent.get(record.serial)]
+      return input && sent ? [{ record, partition: input.partition, timestamp: sent.timestamp }] : []
+    })
+  }
+
   /** The number of results that belong to an input record. */
   get linked(): number {
     return [...this.links.values()].reduce((sum, { linked }) => sum + linked, 0)
@@ -59,8 +76,33 @@ export class Results {
 
   /** Registers a record before it is sent, because its output may be read before the record itself. */
   onSend(record: MadeRecord, timestamp: Timestamp): void {
-    this.#sent.set(record.serial, { id: record.id, kind: record.kind, timestamp })
-    if (this.examples.length < maxSampleRecords) this.examples.push(record)
+    const { requiresOrder, stateOption } = this.#recorder.seen.begun ?? {}
+    const orderKey = requiresOrder === true && record.key !== null ? Buffer.from(record.key).toString() : null
+    this.#sent.set(record.serial, { id: record.id, kind: record.kind, timestamp, orderKey })
+    if (stateOption !== undefined || this.examples.length < maxSampleRecords) this.examples.push(record)
+  }
+
+  /** Records the outcome of a request. A failed request may still take effect, and in any order. */
+  onResponse({ serial }: MadeRecord, outcome: 'accepted' | 'failed'): void {
+    const request = this.#sent.get(serial) as SentRecord
+    if (outcome === 'accepted') this.#admit(request)
+    else request.orderKey = null
+  }
+
+  /** Counts a request as input. Once it is accepted or has any output, it must have all of its output. */
+  #admit({ id, kind, timestamp, orderKey: key }: SentRecord): void {
+    const { begun, inputs } = this.#recorder.seen
+    if (begun?.sendsRequests !== true || inputs.has(id)) return
+    const location = { topic: requestSource, partition: 0, offset: inputs.size }
+    this.#recorder.add({
+      e: 'input',
+      t: this.#recorder.now(),
+      id,
+      key,
+      ...location,
+      sent: timestamp - this.#wallClock,
+      kind,
+    })
   }
 
   /** Records a batch from an input or output topic. */
@@ -125,8 +167,9 @@ export class Results {
     if (isFirst) this.lastNewAt = t
   }
 
-  #noteInput({ timestamp }: SentRecord): void {
-    this.newestInputAt = Math.max(this.newestInputAt, timestamp - this.#wallClock)
+  #noteInput(record: SentRecord): void {
+    this.#admit(record)
+    this.newestInputAt = Math.max(this.newestInputAt, record.timestamp - this.#wallClock)
   }
 
   #recordsOf(serials: readonly number[]): readonly SentRecord[] {

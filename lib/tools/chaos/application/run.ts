@@ -4,32 +4,43 @@
  */
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import type { FetchedBatch, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import type { SchemaJson } from '../../../client/schemas/registry-client.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
-import type { Address } from '../../../common/address.ts'
-import type { Millis, NodeId, Offset, Timestamp } from '../../../common/ids.ts'
+import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { Baseline } from '../core/application/baseline.ts'
 import { learn } from '../core/application/behaviour.ts'
-import { completeness, endingOf } from '../core/application/ending.ts'
-import type { Ending, Expectation } from '../core/application/events.ts'
+import { completeness, endingOf, type Progress } from '../core/application/ending.ts'
+import type { Ending } from '../core/application/events.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
-import { kindCount, recordMaker, type SampleRecord, type Workload } from '../core/application/sample.ts'
+import { kindCount, recordMaker, type Workload } from '../core/application/sample.ts'
 import { type ApplicationVerdict, judge } from '../core/application/verdict.ts'
 import { arePendingFinal } from '../core/application/windows.ts'
 import { chaosClient } from '../clients.ts'
 import { FaultInjector } from '../fault-injector.ts'
-import { type ApplicationProcesses, type ChaosDeps, delay } from '../deps.ts'
+import { delay } from '../deps.ts'
 import { TopicWatch } from '../topic-watch.ts'
+import { type Consumption, watchConsumption } from './consumption.ts'
 import { FaultPhase, type FaultPlan } from './fault-phase.ts'
-import { feed, fill, type Pace } from './feeder.ts'
+import { feed, fill, type Pace, resend, type StoredRecord } from './feeder.ts'
 import { Follower } from './follower.ts'
 import { GroupWatch } from './group-watch.ts'
 import { WatchedProcesses } from './processes.ts'
 import { ApplicationRecorder } from './recorder.ts'
+import { type Replay, runReplay } from './replay.ts'
+import { RequestFeeder } from './request-feeder.ts'
 import { RequestWatch } from './request-watch.ts'
 import { ResultPoller } from './result-poller.ts'
 import { Results } from './results.ts'
+import {
+  type ApplicationDeps,
+  ApplicationEndedError,
+  ApplicationNotAcceptingError,
+  ApplicationNotReadingError,
+  type ApplicationRunOptions,
+  type ApplicationView,
+} from './run-types.ts'
 import { TopicSchemas } from './schemas.ts'
+import { baseline, startEvent } from './start-event.ts'
+import { StateWatch } from './state-watch.ts'
 import {
   endsOfTopics,
   forgetInput,
@@ -38,75 +49,6 @@ import {
   requireTopics,
   topicsWithOpenTransactions,
 } from './topics.ts'
-
-/** The workload, the faults and the cluster of a run. */
-export interface ApplicationRunOptions {
-  readonly seed: number
-  /** Undefined for the run without faults, which shows the application's normal behaviour. */
-  readonly faults: FaultPlan | undefined
-  /** Whether the run repeats a failure with the behaviour of an earlier history, without a run before it. */
-  readonly isRepeat?: boolean
-  readonly workload: Workload
-  /** The serial number in the id of the first record. */
-  readonly firstSerial: number
-  /** Records per second. */
-  readonly rate: number
-  /** The application's name in messages, such as `billing.js`. */
-  readonly name: string
-  /** The output topics; empty if only a command prints the results. */
-  readonly out: readonly string[]
-  /** The records that other topics must contain before the application starts. */
-  readonly lookups: ReadonlyMap<string, readonly SampleRecord[]>
-  /** The schemas to register for the values of topics. Topics that already have schemas need none. */
-  readonly schemas?: ReadonlyMap<string, SchemaJson>
-  readonly expect: Expectation
-  readonly requiresOrder: boolean
-  readonly nodes: readonly NodeId[]
-  readonly brokers: readonly (Address & { readonly id: NodeId })[]
-  /** The partition count of topics that the run creates; undefined if all topics must exist. */
-  readonly partitions: number | undefined
-  /** Whether the cluster exists only for this check, so that the run without faults may delete its input afterwards. */
-  readonly isDisposable: boolean
-  /** How long the application may take to start reading its topics. */
-  readonly startMs: Millis
-  /** The application is considered stuck if it produces no result for this long. */
-  readonly patienceMs: Millis
-}
-
-/** The dependencies of a run against an application. */
-export interface ApplicationDeps extends ChaosDeps {
-  readonly application: ApplicationProcesses
-  /** Returns the lines that the `--result` command prints. */
-  readonly results?: () => Promise<readonly string[]>
-}
-
-/** The application exited although no fault was injected. */
-export class ApplicationEndedError extends Error {
-  override readonly name = 'ApplicationEndedError'
-  readonly code: number | undefined
-
-  constructor(code: number | undefined) {
-    super(`the application exited with code ${code}, although no fault was injected`)
-    this.code = code
-  }
-}
-
-/** The application is running, but has not read any record. */
-export class ApplicationNotReadingError extends Error {
-  override readonly name = 'ApplicationNotReadingError'
-  override readonly message = 'the application has not joined a group, committed an offset or written any output'
-}
-
-/** The progress of a run, for display. */
-export interface ApplicationView {
-  readonly phase: 'starting' | 'running' | 'waiting' | 'blocked'
-  /** The time since the first record was sent. */
-  readonly elapsedMs: Millis
-  readonly inputs: number
-  readonly results: number
-  readonly faults: readonly string[]
-  readonly faultsBegun: number
-}
 
 /** The parts of a run that exist while the application is running. */
 interface Watchers {
@@ -117,13 +59,8 @@ interface Watchers {
   readonly follower: Follower
   readonly watch: TopicWatch
   readonly poller: ResultPoller | undefined
+  readonly consumption: Consumption
 }
-
-/**
- * The run without faults ends with a burst of records with few distinct keys. The burst reveals output that depends on
- * earlier records with the same key, and whether the application preserves per-key order when it has a backlog.
- */
-const baseline = { seconds: 2, minRecords: 20, passes: 3, burst: 30, keys: 10 } as const
 
 /**
  * How long the run without faults waits after its last record if the application shows no sign of reading its input.
@@ -135,6 +72,9 @@ const unreadMs: Millis = 4000
  * brokers check for timeouts.
  */
 const transactionMs: Millis = 75_000
+
+/** The number of concurrent requests of `--send`, unless their order is checked. */
+const maxRequests = 4
 
 /** One run against an application. An instance cannot be reused. */
 export class ApplicationRun {
@@ -153,35 +93,23 @@ export class ApplicationRun {
   #openTransactions: readonly string[] = []
   readonly #wallClock: Timestamp
   readonly #results: Results
+  readonly #requestFeeder: RequestFeeder | undefined
+  #state: StateWatch | undefined
+  #matches: readonly boolean[] = []
+  #rejection: string | undefined
 
   /** Aborting `signal` ends the run early. */
   constructor(options: ApplicationRunOptions, deps: ApplicationDeps, signal: AbortSignal) {
-    const { seed, faults, name, workload, out, expect, requiresOrder } = options
+    const { workload, firstSerial } = options
     this.#options = options
     this.#deps = deps
     this.#signal = signal
     this.#recorder = new ApplicationRecorder(deps.client.clock, (line) => deps.append(line))
     this.#wallClock = deps.client.clock.now()
-    this.#recorder.add({
-      e: 'application',
-      version: 1,
-      seed,
-      seconds: faults === undefined ? baseline.seconds : faults.durationMs / 1000,
-      kinds: faults?.kinds ?? [],
-      name,
-      processes: deps.application.count,
-      in: workload.topics,
-      out,
-      match: workload.match.name,
-      expect,
-      wallClock: this.#wallClock,
-      hasCommand: deps.results !== undefined,
-      requiresOrder,
-      ...(faults === undefined
-        ? {}
-        : { normal: faults.normal, profile: faults.profile, points: faults.points, only: faults.only }),
-    })
+    this.#recorder.add(startEvent(options, deps, this.#wallClock))
     this.#results = new Results(workload, this.#recorder, this.#wallClock)
+    this.#requestFeeder =
+      deps.send && new RequestFeeder(deps.send, recordMaker(workload, firstSerial), this.#results, deps.client.clock)
   }
 
   view(): ApplicationView {
@@ -189,9 +117,10 @@ export class ApplicationRun {
       phase: this.#phase,
       elapsedMs: this.#recorder.now() - this.#runningSince,
       inputs: this.seen.inputs.size,
-      results: this.#results.linked,
+      results: this.seen.destinations.length === 0 ? undefined : this.#results.linked,
       faults: this.#injector?.inForce.map(({ what }) => what) ?? [],
       faultsBegun: this.#injector?.begun ?? 0,
+      pointsTried: new Set(this.seen.points.flatMap(({ point, isReached }) => (isReached ? [point] : []))).size,
     }
   }
 
@@ -208,12 +137,25 @@ export class ApplicationRun {
   /** Returns the observations of a completed run without faults. */
   baseline(): Baseline {
     const { links, examples } = this.#results
-    return { seen: this.seen, workload: this.#options.workload, learned: learn(this.seen), sent: examples, links }
+    return {
+      seen: this.seen,
+      workload: this.#options.workload,
+      learned: learn(this.seen),
+      sent: examples,
+      links,
+      rows: this.#state?.rows ?? [],
+    }
+  }
+
+  /** Returns the input and the states of a completed run. `matches` compares a replay with the original run. */
+  states() {
+    const { rows = [], checkpoints = [] } = this.#state ?? {}
+    return { input: this.#results.stored, rows, checkpoints, matches: this.#matches }
   }
 
   /**
-   * Performs the run, stops the application, and returns the verdict. Throws ApplicationEndedError and
-   * ApplicationNotReadingError in a run without faults, and rethrows cluster errors.
+   * Performs the run, stops the application, and returns the verdict, which does not cover the state yet. Throws the
+   * errors of run-types.ts in a run without faults, and rethrows cluster errors.
    */
   async run(): Promise<ApplicationVerdict> {
     try {
@@ -225,8 +167,8 @@ export class ApplicationRun {
   }
 
   async #run(): Promise<ApplicationVerdict> {
-    const { faults, isDisposable, isRepeat, brokers, workload, out } = this.#options
-    const { results, application, client } = this.#deps
+    const { faults, replay, isDisposable, isRepeat, brokers, workload, out } = this.#options
+    const { results, state, application, client } = this.#deps
     const adminClient = this.#client()
     await this.#prepare(adminClient)
     const ids = new Map(this.#topics.map(({ id, name }) => [id, name]))
@@ -237,7 +179,10 @@ export class ApplicationRun {
     const processes = new WatchedProcesses(application, { groups, requests, adminClient }, this.#recorder)
     const watch = new TopicWatch(adminClient, [...ids.values()], () => this.#recorder.now())
     const poller = results && new ResultPoller(results, this.#results, this.#recorder, client.clock)
-    const watchers = { adminClient, processes, groups, requests, follower, watch, poller }
+    const consumption = watchConsumption(this.#inputs(), this.#initialEnds, this.seen, { groups, requests, follower })
+    const parts = { recorder: this.#recorder, results: this.#results, signal: this.#signal, clock: client.clock }
+    this.#state = state && new StateWatch(state, { ...parts, consumption })
+    const watchers = { adminClient, processes, groups, requests, follower, watch, poller, consumption }
     const watching = [groups.run(), follower.run(), watch.run()]
     try {
       await requests.open()
@@ -245,8 +190,10 @@ export class ApplicationRun {
       poller?.start()
       this.#phase = 'running'
       this.#runningSince = this.#recorder.now()
-      await (faults === undefined ? this.#feedBaseline(watchers) : this.#feedWithFaults(watchers, faults))
-      await this.#end(watchers, await this.#untilIdle(watchers, usesGroup))
+      const earlierCalls = this.#callsSince({})
+      if (faults !== undefined) await this.#feedWithFaults(watchers, faults)
+      else await (replay === undefined ? this.#feedBaseline(watchers) : this.#feedReplay(watchers, replay))
+      await this.#end(watchers, await this.#untilIdle(watchers, usesGroup), this.#callsSince(earlierCalls))
       await processes.close(isRepeat === true ? 'kill' : 'stop')
       if (faults === undefined && isDisposable) await forgetInput(adminClient, this.#inputs(), groups.committers)
       return judge(this.seen)
@@ -263,13 +210,16 @@ export class ApplicationRun {
 
   async #prepare(cluster: Cluster): Promise<void> {
     const { workload, out, lookups, partitions, seed, faults, isRepeat } = this.#options
-    this.#topics = await requireTopics(cluster, [...new Set([...workload.topics, ...out])], partitions)
+    const inputs = this.#requestFeeder === undefined ? workload.topics : []
+    this.#topics = await requireTopics(cluster, [...new Set([...inputs, ...out])], partitions)
     await requireTopics(cluster, [...lookups.keys()], partitions)
     const schemas = new TopicSchemas(cluster)
-    await schemas.open([...workload.topics, ...lookups.keys()], this.#options.schemas)
+    await schemas.open([...inputs, ...lookups.keys()], this.#options.schemas)
     schemas.check(workload)
     this.#schemas = schemas
-    if (faults === undefined || isRepeat === true) await fill(cluster, lookups, schemas.encode)
+    // If the state is checked, each run has a new cluster.
+    if (faults === undefined || isRepeat === true || this.#deps.state !== undefined)
+      await fill(cluster, lookups, schemas.encode)
     this.#initialEnds = await endsOfTopics(cluster)
     await requireOffsetsTopic(cluster, `samsa-chaos-${seed}`)
   }
@@ -292,7 +242,13 @@ export class ApplicationRun {
   async #start(watchers: Watchers): Promise<boolean> {
     const { processes } = watchers
     for (let instance = 1; instance <= processes.count; instance++) await processes.start(instance)
-    const hasJoined = (): boolean => this.#isReading(watchers) && this.seen.rebalances.some(({ t }) => t >= 0)
+    if (this.#requestFeeder !== undefined) {
+      const rejection = await this.#requestFeeder.probe(this.#options.startMs, () => this.#isCutShort(watchers))
+      this.#throwIfExited(processes)
+      if (rejection !== undefined) throw new ApplicationNotAcceptingError(rejection)
+      return false
+    }
+    const hasJoined = (): boolean => watchers.consumption.isAssigned() && this.seen.rebalances.some(({ t }) => t >= 0)
     // Share consumers and consumers with manual assignment are ready when they fetch.
     const { fetched } = watchers.requests
     const isOnItsOwn = (): boolean =>
@@ -305,16 +261,13 @@ export class ApplicationRun {
     return hasJoined()
   }
 
-  /**
-   * Returns whether all expected members have joined and all input partitions are assigned. Each join causes a
-   * rebalance, so the application is ready only after the last one.
-   */
-  #isReading({ groups, processes }: Watchers): boolean {
-    const [inputs, { assigned, members }] = [this.#inputs(), groups]
-    return (
-      members.length >= Math.min(processes.count, inputs.length) &&
-      inputs.every((each) => assigned.has(placeName(each)))
-    )
+  #isCutShort({ processes }: Watchers): boolean {
+    return this.#signal.aborted || processes.ended.length > 0
+  }
+
+  #callsSince(earlier: Readonly<Record<string, number>>): Readonly<Record<string, number>> {
+    const proxies = [...(this.#deps.dependencies ?? [])]
+    return Object.fromEntries(proxies.map(([name, { requests }]) => [name, requests - (earlier[name] ?? 0)]))
   }
 
   /** Throws if a process has exited in a run without faults. */
@@ -324,7 +277,9 @@ export class ApplicationRun {
   }
 
   #feed(workload: Workload, count: number, burst: number, isOver: () => boolean, pace = (): Pace => 1): Promise<void> {
-    const { rate, firstSerial } = this.#options
+    const { rate, firstSerial, requiresOrder } = this.#options
+    if (this.#requestFeeder !== undefined)
+      return this.#requestFeeder.feed({ rate, count, pace }, requiresOrder ? 1 : maxRequests, isOver)
     const { encode } = this.#schemas as TopicSchemas
     const onSend = this.#results.onSend.bind(this.#results)
     return feed(
@@ -334,18 +289,27 @@ export class ApplicationRun {
     )
   }
 
-  #feedBaseline({ processes }: Watchers): Promise<void> {
+  async #feedReplay(watchers: Watchers, replay: Replay): Promise<void> {
+    const [client, { encode }] = [this.#client(), this.#schemas as TopicSchemas]
+    const onSend = this.#results.onSend.bind(this.#results)
+    const send = (records: readonly StoredRecord[]): Promise<void> => resend(client, records, { encode, onSend })
+    this.#matches = await runReplay(replay, this.#state as StateWatch, send, () => this.#isCutShort(watchers))
+  }
+
+  #feedBaseline(watchers: Watchers): Promise<void> {
     const { workload, rate } = this.#options
     const { seconds, minRecords, passes, burst, keys } = baseline
     const count = Math.max(Math.max(seconds * rate, minRecords) + burst, passes * kindCount(workload))
-    const isOver = (): boolean => this.#signal.aborted || processes.ended.length > 0
+    const isOver = (): boolean => this.#isCutShort(watchers)
     return this.#feed({ ...workload, keys: Math.min(workload.keys, keys) }, count, burst, isOver)
   }
 
   async #feedWithFaults(watchers: Watchers, plan: FaultPlan): Promise<void> {
     const { nodes, brokers, seed, startMs, patienceMs, workload } = this.#options
-    const { processes, watch } = watchers
+    const { processes, watch, requests } = watchers
+    const { actions, client, dependencies = new Map<string, never>() } = this.#deps
     const [recorder, results, signal] = [this.#recorder, this.#results, this.#signal]
+    const activeAt = (): Millis => (this.seen.destinations.length === 0 ? requests.deliveredAt : results.lastAt)
     const cluster = {
       nodes,
       brokers: brokers.map(({ id }) => id),
@@ -353,14 +317,15 @@ export class ApplicationRun {
       // An application that starts slowly would otherwise be killed before it has processed anything.
       patienceMs: startMs,
       // The application must also have produced a result since `sinceMs`.
-      isHealthy: (sinceMs: Millis) => watch.isWholeSince(sinceMs) && results.lastAt > sinceMs,
+      isHealthy: (sinceMs: Millis) => watch.isWholeSince(sinceMs) && activeAt() > sinceMs,
     }
     const injector = new FaultInjector({ ...this.#deps, application: processes }, cluster, recorder, signal)
     this.#injector = injector
     const schedule = { seed, nodes: nodes.length, partitions: partitionsOf(this.#topics).length }
-    const parts = { recorder, results, signal, injector, actions: this.#deps.actions, until: this.#until.bind(this) }
+    const parts = { recorder, results, signal, injector, actions, dependencies, state: this.#state }
+    const timing = { clock: client.clock, until: this.#until.bind(this), activeAt, startMs, patienceMs }
     let isOver = false
-    const phase = new FaultPhase(plan, { ...watchers, ...parts, schedule, startMs, patienceMs })
+    const phase = new FaultPhase(plan, { ...watchers, ...parts, ...timing, schedule })
     const feeding = this.#feed(
       workload,
       Infinity,
@@ -376,28 +341,37 @@ export class ApplicationRun {
     }
     await feeding
     await processes.startAll()
+    this.#rejection = await this.#requestFeeder?.probe(startMs + patienceMs, () => signal.aborted)
   }
 
   /** Waits until the application is idle or stuck. */
   async #untilIdle(watchers: Watchers, usesGroup: boolean): Promise<Ending> {
-    const { processes, groups, poller, follower, adminClient } = watchers
-    const { faults, startMs } = this.#options
+    const { processes, groups, poller, follower, adminClient, consumption } = watchers
+    const { faults, startMs, patienceMs } = this.#options
     const since = this.#recorder.now()
     let [activeAt, wasRejoining] = [since, false]
     for (; !this.#signal.aborted; await delay(this.#deps.client.clock, 250)) {
       this.#throwIfExited(processes)
+      await this.#state?.poll()
       const now = this.#recorder.now()
-      const isRejoining = usesGroup && !this.#isReading(watchers)
+      const isRejoining = usesGroup && !consumption.isAssigned()
       const isFirstRejoin = wasRejoining && !isRejoining && now - since < startMs + groups.longestSessionMs
       if (isFirstRejoin) activeAt = now
       wasRejoining = isRejoining
-      if (faults === undefined && !usesGroup && now - since > unreadMs && (await this.#isSilent(watchers)))
+      if (faults === undefined && !usesGroup && now - since > unreadMs && (await this.#isSilent(watchers))) {
+        await this.#reportUnread(watchers)
         throw new ApplicationNotReadingError()
+      }
+      const output = this.#completeness(watchers)
+      const isCommitted = this.#requestFeeder === undefined ? consumption.isCommitted() : output !== 'incomplete'
+      // A state that contains the current time never stops changing.
+      const lastChangeAt = isCommitted ? Math.max(since, groups.committedAt) + patienceMs : Infinity
+      const changedAt = Math.min(this.#state?.changedAt ?? 0, lastChangeAt)
       const progress = {
-        output: this.seen.inputs.size < this.#results.sent ? 'incomplete' : completeness(this.seen, faults?.normal),
-        isCommitted: this.#isCommitted(watchers),
+        output,
+        isCommitted,
         isRejoining,
-        quietMs: now - Math.max(activeAt, this.#results.lastAt, groups.committedAt),
+        quietMs: now - Math.max(activeAt, this.#results.lastAt, groups.committedAt, changedAt),
         stagnantMs: now - Math.max(activeAt, this.#results.lastNewAt),
         mayHaveDeadMember: faults !== undefined && now - since < Math.max(startMs, groups.longestSessionMs + 5000),
       } as const
@@ -406,7 +380,7 @@ export class ApplicationRun {
         ? 'stuck'
         : this.#isRepeatOver(now - since, isRejoining)
           ? 'idle'
-          : endingOf(progress, this.#options.patienceMs, faults !== undefined)
+          : endingOf(progress, patienceMs, faults !== undefined)
       if (ending === undefined && this.#phase !== 'blocked') {
         this.#phase = 'waiting'
         continue
@@ -426,16 +400,27 @@ export class ApplicationRun {
     return 'interrupted'
   }
 
+  #completeness({ consumption }: Watchers): Progress['output'] {
+    const { faults } = this.#options
+    const output = this.#results.hasUnreadInput ? 'incomplete' : completeness(this.seen, faults?.normal)
+    if (this.#state === undefined || output === 'incomplete') return output
+    // A state does not show whether it is complete, so after faults it gets as much time as missing output.
+    const awaitsCommit = faults !== undefined && this.seen.commits.size > 0
+    return consumption.isFetched() && !awaitsCommit ? 'plausible' : 'incomplete'
+  }
+
   /** A repeat ends once the application cannot return to any record, because the first run ruled out late output. */
   #isRepeatOver(waitedMs: Millis, isRejoining: boolean): boolean {
     const { isRepeat, faults } = this.#options
-    if (isRepeat !== true || isRejoining || this.seen.inputs.size < this.#results.sent) return false
+    if (isRepeat !== true || isRejoining || this.#results.hasUnreadInput) return false
+    if (this.#state !== undefined || this.#requestFeeder !== undefined) return false
     const quietMs = Math.min(waitedMs, this.#recorder.now() - this.#results.lastAt)
     return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && arePendingFinal(this.seen)
   }
 
   /** Returns whether the application has shown no sign of reading its input. */
   async #isSilent({ groups, adminClient }: Watchers): Promise<boolean> {
+    if (this.#requestFeeder !== undefined || this.seen.deliveries.size > 0) return false
     const hasCommitted = [...this.seen.commits.values()].flat().some(({ t }) => t >= 0)
     if (groups.assigned.size > 0 || hasCommitted || this.#results.linked > 0) return false
     return (await this.#writtenTopics(adminClient)).length === 0
@@ -447,16 +432,15 @@ export class ApplicationRun {
     return grown.filter((name) => !this.#options.workload.topics.includes(name))
   }
 
-  #isCommitted({ groups, follower }: Watchers): boolean {
-    return this.#inputs().every((topicPartition) => {
-      const name = placeName(topicPartition)
-      const committed = Math.max(this.#initialEnds.get(name) ?? 0, groups.committedOf(name) ?? 0)
-      return committed >= follower.positionOf(topicPartition)
-    })
+  async #reportUnread({ groups, requests }: Watchers): Promise<void> {
+    if (this.#requestFeeder !== undefined || this.seen.deliveries.size > 0 || this.#results.linked > 0) return
+    await this.#deps.onUnread?.([...new Set([...groups.ids, ...requests.groups])])
   }
 
-  async #end({ adminClient, poller }: Watchers, ending: Ending): Promise<void> {
-    if (ending !== 'interrupted') await poller?.finish()
+  async #end(watchers: Watchers, ending: Ending, calls: Readonly<Record<string, number>>): Promise<void> {
+    const { adminClient, poller } = watchers
+    if (ending !== 'interrupted')
+      await Promise.all([poller?.finish(), this.#state?.finish(), this.#reportUnread(watchers)])
     const written = ending === 'interrupted' ? [] : await this.#writtenTopics(adminClient)
     const { missed = 0, crashes = 0 } = this.#injector ?? {}
     this.#recorder.add({
@@ -467,6 +451,8 @@ export class ApplicationRun {
       elsewhere: written.filter((name) => !this.#options.out.includes(name)),
       missedFaults: missed,
       crashes,
+      calls,
+      rejection: this.#rejection,
     })
   }
 

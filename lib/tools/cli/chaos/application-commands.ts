@@ -1,25 +1,93 @@
-/** Runs the shell commands of `--result` and `--reset`. */
+/** Runs the user's shell commands, and sends the requests of `--send`. */
 import { exec } from 'node:child_process'
-import { promisify } from 'node:util'
-import { exit, Failure } from '../../common/failure.ts'
+import { messageOf } from '../../../common/errors.ts'
+import type { SendRequest } from '../../chaos/application/request-feeder.ts'
+import type { StateCommand } from '../../chaos/application/state-watch.ts'
+import { parseDocument } from '../../chaos/core/application/json-fields.ts'
+import { idPlaceholder, type MadeRecord } from '../../chaos/core/application/sample.ts'
+import { exit, Failure, systemCode } from '../../common/failure.ts'
+import type { ChaosAppFlags } from './flags.ts'
 
-const timeoutsMs = { '--result': 10_000, '--reset': 120_000 } as const
+const timeoutsMs = {
+  '--result': 10_000,
+  '--state': 30_000,
+  '--check': 30_000,
+  '--send': 15_000,
+  '--reset': 120_000,
+} as const
 
-/** Runs the command of an option, and returns the lines that it printed. Throws Failure. */
-export async function runShellCommand(
-  option: keyof typeof timeoutsMs,
+type CommandOption = keyof typeof timeoutsMs
+
+/** The lowest exit code with which a shell reports that a command could not run, or was killed. */
+const notRun = 126
+
+const linesOf = (text: string): readonly string[] => text.split(/\r?\n/).flatMap((line) => line.trim() || [])
+const textOf = (bytes: Uint8Array | null): string => Buffer.from(bytes ?? []).toString()
+
+/**
+ * Runs the command of an option, and returns the lines that it printed. For `--check`, it returns no lines if the
+ * command succeeds, and at least one if it rejects the state. Throws Failure.
+ */
+export function runShellCommand(
+  option: CommandOption,
   command: string,
   env: NodeJS.ProcessEnv,
+  input = '',
 ): Promise<readonly string[]> {
-  try {
-    const { stdout } = await promisify(exec)(command, { env, maxBuffer: 1 << 30, timeout: timeoutsMs[option] })
-    return stdout.split(/\r?\n/).flatMap((line) => (line.trim() === '' ? [] : [line.trim()]))
-  } catch (error) {
-    const { stderr = '', killed, message } = error as Error & { readonly stderr?: string; readonly killed?: boolean }
-    const outcome = killed === true ? `did not finish within ${timeoutsMs[option] / 1000} s` : 'failed'
-    throw new Failure(exit.failed, `the ${option} command ${outcome}: ${command}`, {
-      advice: stderr.trim() === '' ? message : stderr.trim(),
-      cause: error,
+  return new Promise((resolve, reject) => {
+    const child = exec(command, { env, maxBuffer: 1 << 30, timeout: timeoutsMs[option] }, (error, stdout, stderr) => {
+      if (error === null) return resolve(option === '--check' ? [] : linesOf(stdout))
+      if (option === '--check' && error.killed !== true && (error.code ?? notRun) < notRun)
+        return resolve(linesOf(`${stdout}\n${stderr}`.trim() || `The command exited with code ${error.code}.`))
+      const outcome = error.killed === true ? `did not finish within ${timeoutsMs[option] / 1000} s` : 'failed'
+      const advice = stderr.trim() || error.message
+      reject(new Failure(exit.failed, `the ${option} command ${outcome}: ${command}`, { advice, cause: error }))
+    })
+    // A command does not have to read its input.
+    child.stdin?.on('error', () => undefined).end(input)
+  })
+}
+
+/** Returns the command of `--state` or `--check`, if there is one. */
+export function stateCommand({ state, check }: ChaosAppFlags, env: NodeJS.ProcessEnv): StateCommand | undefined {
+  if (state !== undefined)
+    return { option: '--state', read: async () => (await runShellCommand('--state', state, env)).toSorted() }
+  if (check === undefined) return undefined
+  const asLines = (records: readonly MadeRecord[]): string => records.map(({ value }) => `${textOf(value)}\n`).join('')
+  return { option: '--check', read: (input) => runShellCommand('--check', check, env, asLines(input())) }
+}
+
+/** Returns whether the value of `--send` is a URL rather than a command. */
+export function isUrl(target: string): boolean {
+  return /^https?:\/\//i.test(target)
+}
+
+/** Returns a function that sends a record to the URL or the command of `--send`. */
+export function requestSender(target: string, env: NodeJS.ProcessEnv): SendRequest {
+  if (isUrl(target)) return (record) => post(target, record)
+  return async ({ id, key, value }) => {
+    const variables = { ...env, SAMSA_ID: id, SAMSA_KEY: textOf(key), SAMSA_VALUE: textOf(value) }
+    await runShellCommand('--send', target, variables, `${textOf(value)}\n`).catch((cause: unknown) => {
+      throw new Error(cause instanceof Failure ? cause.advice?.slice(-300) : messageOf(cause), { cause })
     })
   }
+}
+
+async function post(url: string, { id, value, headers: recordHeaders }: MadeRecord): Promise<void> {
+  const headers = new Headers({ 'content-type': parseDocument(textOf(value)) ? 'application/json' : 'text/plain' })
+  for (const header of recordHeaders) headers.set(header.key, textOf(header.value))
+  const response = await fetch(url.replaceAll(idPlaceholder, encodeURIComponent(id)), {
+    method: 'POST',
+    headers,
+    body: Buffer.from(value ?? []),
+    // The page behind a redirect, such as a login form, has not accepted the record.
+    redirect: 'manual',
+    signal: AbortSignal.timeout(timeoutsMs['--send']),
+  }).catch((error: unknown) => {
+    const cause = (error as Error).cause ?? error
+    throw new Error(messageOf(cause) || systemCode(cause), { cause })
+  })
+  // The status counts even if the application is killed before the end of the body.
+  const body = await response.text().catch(() => '')
+  if (!response.ok) throw new Error(`HTTP ${response.status} ${linesOf(body).join(' ').slice(0, 200)}`.trim())
 }

@@ -2,7 +2,9 @@
 import { steps } from '../../../common/request-steps.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
-import { isCrashPoint, isRandomKind, splitPoint, testedKinds } from '../../chaos/core/application/crash-points.ts'
+import { isCallPoint, splitCallPoint } from '../../chaos/core/application/call-points.ts'
+import { requestSource } from '../../chaos/core/application/observation.ts'
+import { actionOf, isCrashPoint, isRandomKind, testedKinds } from '../../chaos/core/application/crash-points.ts'
 import { parseApplicationEvent } from '../../chaos/core/application/events.ts'
 import { possibleKinds } from '../../chaos/core/schedule.ts'
 import { isMissing, readFailure, usageFailure } from '../../common/failure.ts'
@@ -20,7 +22,7 @@ const faultFlags = ['--only', '--baseline', '--faults', '--seconds', '--seed', '
 const repeatSeconds = 20
 
 /** Parses `--only`. Throws Failure. */
-export function parseOnly({ only, faults, nodes }: ChaosAppFlags): FaultPlan['only'] {
+export function parseOnly({ only, faults, nodes }: ChaosAppFlags, dependencies: readonly string[]): FaultPlan['only'] {
   if (only === undefined) return undefined
   if (faults !== undefined) throw usageFailure('--only and --faults cannot be combined.')
   const randomKinds = testedKinds.filter(isRandomKind)
@@ -31,10 +33,13 @@ export function parseOnly({ only, faults, nodes }: ChaosAppFlags): FaultPlan['on
       [
         `A crash point is before-STEP:ACTION or after-STEP:ACTION. The steps are ${steps.join(', ')}.`,
         'The actions are kill, drop, error and rebalance, and at before-produce also stop, outage, abort and failover.',
+        'Other crash points are mid-batch:kill, mid-batch:stop, and those of a dependency, such as after-DATABASE_URL.2:kill.',
         `The random faults are ${randomKinds.join(', ')}.`,
       ].join('\n'),
     )
-  const action = isCrashPoint(fault) ? splitPoint(fault).action : undefined
+  if (isCallPoint(fault) && !dependencies.includes(splitCallPoint(fault).dependency))
+    throw usageFailure(`${only} requires --dependency ${splitCallPoint(fault).dependency}.`)
+  const action = isCrashPoint(fault) ? actionOf(fault) : undefined
   const kind = action === 'stop' ? 'app-stop' : action === 'failover' ? 'isolate' : fault
   if (!canInject(kind)) throw usageFailure(`this system has no signal for ${only}.`)
   if (possibleKinds([kind], nodes).length === 0) throw usageFailure(`${only} needs more than one node.`)
@@ -55,7 +60,11 @@ export async function readBaseline(flags: ChaosAppFlags): Promise<Learned | unde
   if (event?.e !== 'application' || event.normal === undefined || event.profile === undefined)
     throw usageFailure(`${path} is not the history of a run with crash points.`, advice)
   const isSame = (a: readonly string[], b: readonly string[]): boolean => a.join() === b.join()
-  if (!isSame(event.in, flags.in) || !isSame(event.out, out) || event.hasCommand !== (flags.result !== undefined))
+  if (
+    !isSame(event.in, flags.in ?? [requestSource]) ||
+    !isSame(event.out, out) ||
+    event.hasCommand !== (flags.result !== undefined)
+  )
     throw usageFailure(`${path} is the history of a run with another --in, --out or --result.`, advice)
   return { normal: event.normal, profile: event.profile }
 }

@@ -1,15 +1,19 @@
 /** Prints the verdict of `samsa chaos app`, and builds the errors for runs that reach none. */
 import type { ChaosAppFlags } from './flags.ts'
-import type { ApplicationEndedError, ApplicationRun, ApplicationRunOptions } from '../../chaos/application/run.ts'
+import { writeFile } from 'node:fs/promises'
+import type { ApplicationRun } from '../../chaos/application/run.ts'
+import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run-types.ts'
+import { runPage } from '../../chaos/core/application/page.ts'
+import type { NamedDependency } from './application-dependencies.ts'
 import type { SampleProblem } from '../../chaos/core/application/sample.ts'
-import { coverageLines, totalsText } from '../../chaos/core/application/text.ts'
+import { coverageLines, findingLines, greenText, totalsText } from '../../chaos/core/application/text.ts'
 import { type ApplicationVerdict, faultToRepeat } from '../../chaos/core/application/verdict.ts'
 import type { TestedKind } from '../../chaos/core/application/crash-points.ts'
 import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
 import { type Learned, repeatCommand } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
-import { print, styled } from '../shared/output.ts'
+import { print, say, styled } from '../shared/output.ts'
 import { type CommandProcesses, graceMs, maxLogBytes } from './application-processes.ts'
 
 /** The parameters that the runs without and with faults share. */
@@ -22,7 +26,9 @@ export interface Plan {
   /** The behaviour from `--baseline`. */
   readonly learned: Learned | undefined
   readonly options: Omit<ApplicationRunOptions, 'faults' | 'firstSerial' | 'nodes' | 'brokers'>
+  readonly dependencies: readonly NamedDependency[]
   readonly logPath: string
+  readonly pagePath: string
   readonly stop: AbortController
 }
 
@@ -30,10 +36,33 @@ export interface Plan {
 export interface Outcome {
   readonly run: ApplicationRun
   readonly verdict: ApplicationVerdict
-  readonly lines: readonly string[]
   readonly history: string
-  readonly page: string
   readonly processes: CommandProcesses
+  /** The output of `samsa explain group`, if the application has received no record. */
+  readonly explanations: readonly string[]
+  /** Limits of the check that the history does not show. */
+  readonly warnings: readonly string[]
+}
+
+/** Prints a line of progress, unless the output is JSON. */
+export function announce({ flags }: Plan, line: string): void {
+  if (flags.json !== true) say(line)
+}
+
+/** Builds the error for an application that has accepted no request. */
+export function rejectedFailure(
+  { options, flags, logPath }: Plan,
+  rejection: string,
+  { tail }: CommandProcesses,
+): Failure {
+  const advice = [
+    'If it rejects these records, give it valid ones with --sample FILE.',
+    `If it takes longer to start, use --start ${flags.start * 6}.`,
+    tail.trim() === '' ? 'It printed nothing.' : `${lastLines(tail, 8)}\n(from ${logPath})`,
+  ]
+  return new Failure(exit.failed, `${options.name} has accepted no request in ${flags.start} s: ${rejection}`, {
+    advice: advice.join('\n'),
+  })
 }
 
 /** Builds the error for an application that exited although no fault was injected. */
@@ -50,9 +79,14 @@ export function endedFailure(
 }
 
 /** Builds the error for an application that has not read any record. */
-export function unreadFailure({ options, flags, logPath }: Plan, { tail }: CommandProcesses): Failure {
+export function unreadFailure(
+  { options, flags, logPath }: Plan,
+  { tail }: CommandProcesses,
+  explanations: readonly string[],
+): Failure {
   const output = lastLines(tail, 8)
   const advice = [
+    ...explanations,
     'The bootstrap servers are in KAFKA_BROKERS and KAFKA_BOOTSTRAP_SERVERS; use --env to set another variable.',
     `If it takes longer to start, use --start ${flags.start * 6}.`,
     output === '' ? 'It printed nothing.' : `${output}\n(from ${logPath})`,
@@ -65,20 +99,27 @@ export function unreadFailure({ options, flags, logPath }: Plan, { tail }: Comma
 export function obstacleFailure(
   { logPath }: Plan,
   { problem, advice }: SampleProblem,
-  { tail }: CommandProcesses,
+  { processes: { tail }, explanations }: Outcome,
 ): Failure {
   const output = tail.trim() === '' ? '' : `\nLast output of the application, from ${logPath}:\n${lastLines(tail, 3)}`
-  return usageFailure(`${problem}.`, advice + output)
+  return usageFailure(`${problem}.`, [...explanations, advice].join('\n') + output)
 }
 
-/** Prints the verdict, and returns the exit code. */
-export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number {
-  const { flags, seed, logPath } = plan
-  const { verdict, lines, history, page, processes } = outcome
+/** Prints the verdict, writes its page, and returns the exit code. */
+export async function report(plan: Plan, outcome: Outcome): Promise<number> {
+  const { flags, seed, logPath, pagePath: page } = plan
+  const { run, verdict, history, processes, explanations, warnings } = outcome
+  const hadFaults = verdict.begun?.normal !== undefined
+  const lines = [
+    ...findingLines(verdict, run.seen.judged),
+    ...warnings.map((text) => `WARNING  ${text}`),
+    ...explanations,
+  ]
+  await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict)]))
   const { passed, ending } = verdict
   const fault = faultToRepeat(verdict)
   const repeat = fault === undefined ? null : repeatCommand(plan.command, fault, history)
-  if (flags.json === true) print(JSON.stringify({ ...verdict, withFaults: hadFaults, history, page, repeat }))
+  if (flags.json === true) print(JSON.stringify({ ...verdict, withFaults: hadFaults, history, page, repeat, warnings }))
   else {
     print(totalsText(verdict))
     for (const line of lines)
@@ -90,9 +131,11 @@ export function report(plan: Plan, outcome: Outcome, hadFaults: boolean): number
     if (hadFaults && passed && verdict.faults === 0)
       print('No fault was injected. Use a higher --seconds, or other --faults.')
     for (const note of notesOn(plan, processes)) print(note)
-    if (ending === 'interrupted') print('Interrupted: missing output was not checked.')
-    else if (passed)
-      print(`${styled('GREEN', 'green')}  every record produced its expected output ${outcomeText(flags.expect)}.`)
+    if (ending === 'interrupted')
+      print(
+        `Interrupted: ${verdict.begun?.stateOption === undefined ? 'missing output' : 'the final state'} was not checked.`,
+      )
+    else if (passed) print(greenText(verdict).replace(/^GREEN/, styled('GREEN', 'green')))
     if (passed) for (const line of coverageLines(verdict)) print(line)
     if (repeat !== null) print(`     Repeat: ${repeat}`)
     print(
@@ -115,8 +158,4 @@ function notesOn({ options, logPath }: Plan, { hung, printed }: CommandProcesses
 function lastLines(text: string, lines: number): string {
   const last = text.trim().split('\n').slice(-lines)
   return last.map((line) => (line.length > 300 ? `${line.slice(0, 300)}…` : line)).join('\n')
-}
-
-function outcomeText(expect: string): string {
-  return expect === 'exactly-once' ? 'exactly once' : expect === 'at-least-once' ? 'at least once' : 'at most once'
 }

@@ -1,17 +1,13 @@
 /** `samsa chaos app`: tests the user's application, first without faults and then with them. */
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import type { ChaosAppFlags } from './flags.ts'
-import { ApplicationEndedError, ApplicationNotReadingError, ApplicationRun } from '../../chaos/application/run.ts'
+import { type ChaosAppFlags, defaultSeconds } from './flags.ts'
 import { behaviourLines, findObstacle, recordText } from '../../chaos/core/application/baseline.ts'
 import { learn } from '../../chaos/core/application/behaviour.ts'
-import { firstSerial } from '../../chaos/core/application/ids.ts'
 import { coverageLines, findingLines, totalsText } from '../../chaos/core/application/text.ts'
 import { judge } from '../../chaos/core/application/verdict.ts'
 import { parseApplicationEvent } from '../../chaos/core/application/events.ts'
-import { Observation } from '../../chaos/core/application/observation.ts'
-import { runPage } from '../../chaos/core/application/page.ts'
+import { Observation, requestSource } from '../../chaos/core/application/observation.ts'
 import { type Match, parseMatch } from '../../chaos/core/application/match.ts'
 import { defaultSample, maxSampleRecords, type SampleRecord } from '../../chaos/core/application/sample.ts'
 import {
@@ -27,70 +23,116 @@ import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
 import { type Learned, parseOnly, readBaseline } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
-import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
-import { localClientDeps } from '../../local-cluster/node-client.ts'
-import { activeController } from '../../local-cluster/node-targets.ts'
 import { plural } from '../../../common/quantities.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { requireCommand } from '../exec/command-process.ts'
-import { environment, killNodes, registryVariables, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
-import { Watchdog } from '../exec/watchdog.ts'
 import { print, say } from '../shared/output.ts'
 import { terminationSignals } from '../../../platform/signals.ts'
 import { canInject } from '../../local-cluster/application-signals.ts'
-import { runShellCommand } from './application-commands.ts'
-import { CommandProcesses } from './application-processes.ts'
-import { showProgress } from './application-progress.ts'
-import { endedFailure, obstacleFailure, type Outcome, type Plan, report, unreadFailure } from './application-report.ts'
+import { isUrl, runShellCommand } from './application-commands.ts'
+import { parseDependencies, requireReachable } from './application-dependencies.ts'
+import { runOnce, withCluster } from './application-run.ts'
+import { requireReproducible, runStateBaseline, runStateFaults } from './application-state.ts'
+import { announce, obstacleFailure, type Outcome, type Plan, report } from './application-report.ts'
 import { readSchemaFile } from '../../common/schema-files.ts'
 import { readLookupFile, readSampleFile } from './application-sample.ts'
 import { faultsOf } from './fault-words.ts'
-import { chaosActions } from './fault-injection.ts'
-import { eachLine, HistoryFile, historiesPath } from './history-file.ts'
-import { processesOf } from './node-processes.ts'
+import { eachLine, historiesPath } from './history-file.ts'
 
-/** Runs the application twice, and prints the verdict. */
+/** Runs the application without and with faults, and prints the verdict. */
 export async function chaosApplication(command: readonly string[], flags: ChaosAppFlags): Promise<number> {
   const plan = await buildPlan(command, flags)
   const release = stopOnSignal(plan.stop)
   try {
-    if (flags.json !== true && plan.learned === undefined) say(`${plan.options.name} without faults…`)
-    return await withCluster(flags, (cluster) => runTwice(plan, cluster))
+    if (plan.learned === undefined) announce(plan, `${plan.options.name} without faults…`)
+    if ((flags.state ?? flags.check) !== undefined)
+      return await runAll(plan, (faults) =>
+        faults === undefined ? runStateBaseline(plan) : runStateFaults(plan, faults),
+      )
+    // Both runs use one cluster, because an application may keep offsets or state that refer to its topics.
+    return await withCluster(plan, (cluster) =>
+      runAll(plan, async (faults) => {
+        if (faults !== undefined && flags.reset !== undefined)
+          await runShellCommand('--reset', flags.reset, cluster.env)
+        return runOnce(plan, cluster, { faults })
+      }),
+    )
   } finally {
     release()
   }
 }
 
-/** Both runs use one cluster, because an application may keep offsets or state that refer to its topics. */
-async function runTwice(plan: Plan, cluster: UsedCluster): Promise<number> {
-  const { flags, learned } = plan
-  if (learned !== undefined) return runWithFaults(plan, cluster, learned)
-  const clean = await runOnce(plan, cluster, undefined)
-  if (clean.verdict.ending === 'interrupted') return report(plan, clean, false)
+async function runAll(plan: Plan, run: (faults: FaultPlan | undefined) => Promise<Outcome>): Promise<number> {
+  const runWithFaults = async (learned: Learned): Promise<number> => {
+    const faults = planFaults(plan, learned)
+    announce(plan, faultsText(faults, plan.seed))
+    return report(plan, await run(faults))
+  }
+  if (plan.learned !== undefined) return runWithFaults(plan.learned)
+  const clean = await run(undefined)
+  if (clean.verdict.ending === 'interrupted') return report(plan, clean)
   const baseline = clean.run.baseline()
   const obstacle = findObstacle(baseline)
-  if (obstacle !== undefined) throw obstacleFailure(plan, obstacle, clean.processes)
-  if (!clean.verdict.passed) return report(plan, clean, false)
-  if (flags.json !== true) {
-    say(`${totalsText(clean.verdict)} without faults. The first record was ${recordText(baseline.sent[0])}.`)
-    for (const line of behaviourLines(baseline)) say(`  ${line}`)
-  }
-  return runWithFaults(plan, cluster, { normal: baseline.learned.normal, profile: profileOf(baseline.seen) })
+  if (obstacle !== undefined) throw obstacleFailure(plan, obstacle, clean)
+  if (!clean.verdict.passed) return report(plan, clean)
+  announce(plan, `${totalsText(clean.verdict)} without faults. The first record was ${recordText(baseline.sent[0])}.`)
+  for (const line of behaviourLines(baseline)) announce(plan, `  ${line}`)
+  const profile = profileOf(baseline.seen)
+  if (plan.flags.state !== undefined) await requireReproducible(plan, clean, baseline.rows, profile)
+  return runWithFaults({ normal: baseline.learned.normal, profile })
 }
 
-async function runWithFaults(plan: Plan, cluster: UsedCluster, learned: Learned): Promise<number> {
-  const { flags, kinds, seed, only } = plan
-  if (flags.json !== true)
-    say(
-      only === undefined
-        ? `Running for ${flags.seconds} s with faults, seed ${seed}…`
-        : `Repeating ${only} for up to ${flags.seconds} s…`,
+function planFaults({ flags, kinds, seed, only }: Plan, learned: Learned): FaultPlan {
+  return {
+    ...learned,
+    kinds,
+    only,
+    points: only === undefined ? planCrashPoints(learned.profile, kinds, seed) : [only].filter(isCrashPoint),
+    durationMs: 1000 * (flags.seconds ?? defaultSeconds[only === undefined ? 'exhaustive' : 'only']),
+    isExhaustive: flags.seconds === undefined && only === undefined,
+    requiresCoverage: flags.requireCoverage === true,
+    pauseMs: flags.pauseBetween * 1000,
+  }
+}
+
+function faultsText({ only, isExhaustive, points, durationMs }: FaultPlan, seed: number): string {
+  const time = `${durationMs / 1000} s`
+  if (only !== undefined) return `Repeating ${only} for up to ${time}…`
+  return isExhaustive === true
+    ? `Trying ${plural(points.length, 'crash point')}, for at most ${time}, seed ${seed}…`
+    : `Running for ${time} with faults, seed ${seed}…`
+}
+
+/** Throws Failure unless the flags describe one source of input, and something to check. */
+function validateFlags({ in: topics, send, out, result, state, check, reset, dir }: ChaosAppFlags): void {
+  if ((topics === undefined) === (send === undefined))
+    throw usageFailure(
+      'exactly one of --in and --send is required.',
+      'Set --in to the input topic, or --send to a URL or a command that gives the application a record.',
     )
-  if (flags.reset !== undefined) await runShellCommand('--reset', flags.reset, cluster.env)
-  const points = only === undefined ? planCrashPoints(learned.profile, kinds, seed) : [only].filter(isCrashPoint)
-  const times = { durationMs: flags.seconds * 1000, pauseMs: flags.pauseBetween * 1000 }
-  return report(plan, await runOnce(plan, cluster, { kinds, points, only, ...learned, ...times }), true)
+  if (send !== undefined && out === undefined)
+    throw usageFailure('--send requires --out.', 'Set --out to the topic that accepted records must reach.')
+  if (send !== undefined && isUrl(send) && !URL.canParse(send)) throw usageFailure('--send is not a valid URL.')
+  if ((out ?? result ?? state ?? check) === undefined)
+    throw usageFailure(
+      '--out, --result, --state or --check is required.',
+      'Set --out to the output topic, --result to a command that prints the results, or --state to one that prints totals.',
+    )
+  if ((state ?? check) === undefined) return
+  const option = state === undefined ? '--check' : '--state'
+  if (state !== undefined && check !== undefined) throw usageFailure('--state and --check cannot be combined.')
+  if (state !== undefined && send !== undefined)
+    throw usageFailure(
+      '--state and --send cannot be combined, because a failed request may or may not change the state.',
+      'Use --result or --check.',
+    )
+  if (dir !== '') throw usageFailure(`${option} and --dir cannot be combined, because each run needs a new cluster.`)
+  if (reset === undefined)
+    throw usageFailure(
+      `${option} requires --reset, because each run must start with the same state.`,
+      "Set --reset to a command that deletes the application's data, including processed ids and stored offsets.",
+    )
 }
 
 async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Promise<Plan> {
@@ -100,15 +142,21 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
       `--match ${flags.match} is not a key, field or header.`,
       'Use key, a field such as id or order.id, header:NAME, or two of them: id=order.id.',
     )
-  if (flags.out === undefined && flags.result === undefined)
-    throw usageFailure(
-      '--out or --result is required.',
-      'Set --out to the output topic, or --result to a command that prints the results.',
-    )
+  validateFlags(flags)
   requireCommand(command)
-  const only = parseOnly(flags)
+  const dependencies = parseDependencies(flags.dependency ?? [])
+  const only = parseOnly(
+    flags,
+    dependencies.map(({ name }) => name),
+  )
+  await Promise.all(dependencies.map(requireReachable))
   const learned = await readBaseline(flags)
-  const workload = { topics: flags.in, match, sample: await readSample(flags, match), keys: flags.keys }
+  const workload = {
+    topics: flags.in ?? [requestSource],
+    match,
+    sample: await readSample(flags, match),
+    keys: flags.keys,
+  }
   const lookups = new Map<string, readonly SampleRecord[]>()
   for (const [topic, file] of flags.lookup ?? [])
     lookups.set(topic, [...(lookups.get(topic) ?? []), ...(await readLookupFile(file))])
@@ -126,7 +174,9 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
     kinds: parseKinds(flags),
     only,
     learned,
+    dependencies,
     logPath,
+    pagePath: join(folder, `${seed}.html`),
     stop: new AbortController(),
     options: {
       seed,
@@ -190,9 +240,11 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
       })
   })
   const verdict = judge(seen)
+  if (seen.begun?.stateOption !== undefined && seen.compared === undefined && verdict.passed)
+    throw usageFailure(`${path} has no verdict, because its final state was not compared.`)
   const isBaseline =
     seen.begun?.kinds.length === 0 && seen.begun.normal === undefined && verdict.ending !== 'interrupted'
-  if (isBaseline && (verdict.results === 0 || learn(seen).irregularity !== undefined))
+  if (isBaseline && seen.destinations.length > 0 && (verdict.results === 0 || learn(seen).irregularity !== undefined))
     throw usageFailure(
       `${path} is a run without faults from which the application's normal output cannot be learned.`,
       'Its records have no output, or equal records have different numbers of outputs. "samsa chaos app" explains why.',
@@ -206,79 +258,6 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
     ])
       print(line)
   return verdict.passed ? exit.ok : exit.failed
-}
-
-/** The cluster of both runs, and the environment in which commands find it. */
-interface UsedCluster {
-  readonly state: ClusterState
-  readonly env: NodeJS.ProcessEnv
-  readonly watch: (groups: readonly number[]) => void
-}
-
-/** Calls `use` with a temporary cluster, unless `--dir` specifies a cluster. */
-async function withCluster(flags: ChaosAppFlags, use: (cluster: UsedCluster) => Promise<number>): Promise<number> {
-  const useState = (state: ClusterState, watch: UsedCluster['watch']): Promise<number> =>
-    use({ state, env: { ...environment(state.bootstrap, state.dir, flags.env), ...registryVariables(state) }, watch })
-  if (flags.dir !== '') return useState(await requireState(flags.dir), () => undefined)
-  const dir = await mkdtemp(join(tmpdir(), 'samsa-app-'))
-  const watchdog = new Watchdog(dir)
-  try {
-    const state = await startTemporaryCluster(dir, { nodes: flags.nodes, set: flags.set ?? [], timeout: 60 })
-    return await useState(state, (groups) => watchdog.watch(...groups))
-  } finally {
-    await killNodes(dir)
-    await rm(dir, removal)
-    watchdog.dismiss()
-  }
-}
-
-async function runOnce(
-  plan: Plan,
-  { state, env, watch }: UsedCluster,
-  faults: FaultPlan | undefined,
-): Promise<Outcome> {
-  const { flags, options, seed, stop } = plan
-  const { result } = flags
-  const processes = new CommandProcesses(flags.processes, plan.command, env, plan.logPath, watch)
-  const history = await HistoryFile.create(newClusterDir(), seed, new Date())
-  // Applications may deduplicate across runs, so no id is used twice.
-  const serialPath = join(historiesPath(newClusterDir()), 'next-id')
-  const unused = await readFile(serialPath, 'utf8').then(Number, () => undefined)
-  const run = new ApplicationRun(
-    {
-      ...options,
-      faults,
-      firstSerial: firstSerial(Date.now(), unused),
-      nodes: state.nodes.map(({ id }) => id),
-      brokers: state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }])),
-    },
-    {
-      client: localClientDeps(state.dir),
-      actions: chaosActions(state.dir, 30_000),
-      controller: () => activeController(state, 1500).catch(() => undefined),
-      processes: async () => processesOf(await requireState(state.dir)),
-      append: (line) => history.append(line),
-      application: processes,
-      ...(result === undefined ? {} : { results: () => runShellCommand('--result', result, env) }),
-    },
-    stop.signal,
-  )
-  const hide = flags.json === true ? undefined : showProgress(() => run.view(), faults?.durationMs)
-  try {
-    const verdict = await run.run()
-    const lines = findingLines(verdict, run.seen.judged)
-    const page = join(historiesPath(newClusterDir()), `${seed}.html`)
-    await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict)]))
-    return { run, verdict, lines, history: history.path, page, processes }
-  } catch (error) {
-    if (error instanceof ApplicationEndedError) throw endedFailure(plan, error, processes)
-    throw error instanceof ApplicationNotReadingError ? unreadFailure(plan, processes) : error
-  } finally {
-    hide?.()
-    await processes.close()
-    await history.close()
-    await writeFile(serialPath, String(run.unusedSerial))
-  }
 }
 
 /** The first signal ends the run with a verdict. The second exits immediately, and the watchdog cleans up. */

@@ -175,11 +175,19 @@ const declareApplication = (chaos: CliCommand) =>
       'send records to your application, inject faults into it and the cluster, and report lost or duplicate results',
     )
     .argument('<command...>', 'the command that runs the application, after "--"')
-    .requiredOption('--in <topics>', 'input topics of the application', names)
+    .option('--in <topics>', 'input topics of the application', names)
+    .option('--send <target>', 'instead of --in: a URL to POST each record to, or a command that reads one record')
     .option('--out <topics>', 'output topics of the application', names)
     .option(
       '--result <command>',
       'a command that prints the ids of all results, one per line, if they are not in a topic',
+    )
+    .option('--state <command>', 'a command that prints the final state, which must be the same as without faults')
+    .option('--check <command>', 'a command that reads all input records, and fails if the final state is wrong')
+    .option(
+      '--dependency <name=address>',
+      'a database or endpoint to make fail; the application gets a proxy in this environment variable; can be repeated',
+      (text: string, previous: readonly string[] = []): readonly string[] => [...previous, text],
     )
     .option(
       '--match <place>',
@@ -199,10 +207,7 @@ const declareApplication = (chaos: CliCommand) =>
       'records to write to another topic before the application starts; can be repeated',
       keyValue,
     )
-    .option(
-      '--reset <command>',
-      "a command that resets the application's own data between the runs without and with faults",
-    )
+    .option('--reset <command>', "a command that resets the application's own data between runs")
     .option(
       '--ordered',
       'require the output of each key to be in order, even if it is out of order in the run without faults',
@@ -211,10 +216,18 @@ const declareApplication = (chaos: CliCommand) =>
       new Option('--expect <promise>', 'delivery guarantee to check').choices(expectations).default('exactly-once'),
     )
 
+/** The time limit of `chaos app` without `--seconds`, for all faults and for `--only`. */
+export const defaultSeconds = { exhaustive: 600, only: 60 } as const
+
 /** Adds the options that select the faults. */
 const declareApplicationFaults = (chaos: CliCommand) =>
   declareApplication(chaos)
-    .option('--seconds <seconds>', 'how long to inject faults', positiveNumber, 60)
+    .option(
+      '--seconds <seconds>',
+      `how long to inject faults (default: until all crash points were tried, at most ${defaultSeconds.exhaustive})`,
+      positiveNumber,
+    )
+    .option('--require-coverage', 'fail unless all reachable crash points were tried')
     .option(
       '--seed <number>',
       'random seed; the same seed injects the same faults (default: random)',
@@ -268,6 +281,8 @@ export const declareChaosApp = (chaos: CliCommand) =>
       'samsa chaos app --in orders --out invoices -- node billing.js',
       'samsa chaos app --in orders --out invoices --match id=order.id --sample orders.jsonl -- python billing.py',
       'samsa chaos app --in orders --result \'psql -Atc "select id from invoices"\' -- java -jar billing.jar',
+      'samsa chaos app --in payments --state ./balances.sh --reset ./truncate.sh --dependency DATABASE_URL -- ./ledger',
+      'samsa chaos app --send http://localhost:8080/orders --out orders --expect at-least-once -- node api.js',
     )
     .note(
       'The application finds the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS and SPRING_KAFKA_BOOTSTRAP_SERVERS.',

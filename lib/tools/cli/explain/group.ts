@@ -12,16 +12,19 @@ import { withCluster } from '../shared/with-cluster.ts'
 export async function explainGroupCommand(groupId: string, flags: ClientFlags): Promise<void> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const onWatch = (): void => say(`Watching ${groupId} for up to ${duration(maxWatchMs)} …`)
-    const { status, cause, findings } = await assessGroup(cluster, groupId, timeoutMs, onWatch).catch(
-      (error: unknown) => {
-        throw groupFailure(error, groupId)
-      },
-    )
+    const assessment = await assessGroup(cluster, groupId, timeoutMs, onWatch).catch((error: unknown) => {
+      throw groupFailure(error, groupId)
+    })
+    const { status, findings } = assessment
     if (flags.json === true) return printJson({ group: groupId, status, health: findings[0]?.health, findings })
-    const isRepeated = cause === '' || findings.some(({ sentences }) => sentences[0] === cause)
-    const statusLine = `Status: ${statusLabels[status]}.${isRepeated ? '' : ` ${cause}`}`
-    print([...findings.map(findingText), statusLine].join('\n\n'))
+    print(assessmentText(assessment))
   })
+}
+
+/** Formats the findings and the status of a group. */
+export function assessmentText({ status, cause, findings }: Awaited<ReturnType<typeof assessGroup>>): string {
+  const isRepeated = cause === '' || findings.some(({ sentences }) => sentences[0] === cause)
+  return [...findings.map(findingText), `Status: ${statusLabels[status]}.${isRepeated ? '' : ` ${cause}`}`].join('\n\n')
 }
 
 const colors = { unhealthy: 'red', uncertain: 'yellow', healthy: 'green' } as const

@@ -45,6 +45,22 @@ const descriptions = {
     check: 'Look for send errors in the log, and for code that catches or ignores such errors.',
     fix: 'Check the result of every send, and retry or exit instead of committing the offset.',
   },
+  'call-failed': {
+    cause: 'A request to a dependency failed or timed out, and the application went on without it.',
+    check: 'Look for code that catches the error or gives up after a few retries, and then continues.',
+    fix: 'Retry until the request succeeds, or exit without committing the offset.',
+  },
+  'accepted-before-stored': {
+    cause: 'The application accepted the request while its output was only in memory, and then the process went down.',
+    check: 'Look for a response, or a write to a database, that does not wait for the acknowledgement of the send.',
+    fix: 'Respond after the send is acknowledged, or write the output to an outbox in the same database transaction.',
+  },
+  'outbox-skipped': {
+    cause: 'The relay of an outbox moved past an entry that was not stored in the topic.',
+    check:
+      'Look for entries that are marked before their send is acknowledged, and for a cursor that passes uncommitted rows.',
+    fix: 'Select all pending entries, and mark or delete each one after its send is acknowledged.',
+  },
   'client-dropped': {
     cause: 'The client library reported success, but did not retry a part of a batch after a leader change.',
     check: 'KafkaJS 2.2.4 does this if one send has records for several brokers. Compare its response with the batch.',
@@ -78,12 +94,12 @@ const descriptions = {
   dropped: {
     cause: 'The application dropped the record because of an error, or because of its state or the time.',
     check: 'Search the log of the application for the id.',
-    fix: 'Retry or exit after an error. If the record is dropped on purpose, change --sample so that this cannot happen.',
+    fix: 'Retry or exit after an error. If the record is dropped on purpose, change --sample so that this cannot happen, which leaves that case untested.',
   },
   'no-transaction': {
     cause: 'The output and the offset are not committed atomically, so the record was processed again.',
     check: 'Check whether the producer has a transactional.id.',
-    fix: 'Send the output and commit the offset in one transaction. If duplicates are acceptable, use --expect at-least-once.',
+    fix: 'Send the output and commit the offset in one transaction. If duplicates are acceptable, use --expect at-least-once, which does not check for them.',
   },
   'not-idempotent-write': {
     cause: 'The record was processed again, and writing its result a second time added a second result.',
@@ -119,7 +135,7 @@ const descriptions = {
   'application-retry': {
     cause: 'The application or its client library sent the output again, for example from a retry loop or an outbox.',
     check: 'Search the log of the application for retries, and its code for a second send.',
-    fix: 'Send the output in a transaction, and abort the transaction instead of retrying a send. If duplicates are acceptable, use --expect at-least-once.',
+    fix: 'Send the output in a transaction, and abort the transaction instead of retrying a send. If duplicates are acceptable, use --expect at-least-once, which does not check for them.',
   },
   'ignores-commit': {
     cause: 'The consumer resumed before its committed offset.',

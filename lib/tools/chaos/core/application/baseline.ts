@@ -28,27 +28,46 @@ export interface Baseline {
   /** The first records that were sent. */
   readonly sent: readonly MadeRecord[]
   readonly links: ReadonlyMap<string, Links>
+  /** The rows of the final state, if it is checked. */
+  readonly rows: readonly string[]
 }
 
 /** Returns why the outputs of a run with faults could not be judged, or undefined if they can. */
 export function findObstacle(baseline: Baseline): SampleProblem | undefined {
-  const { links, learned } = baseline
+  const { seen, links, learned } = baseline
   const unrelated = [...links].find(([, { linked, unlinked }]) => linked === 0 && unlinked > 0)
   if (unrelated !== undefined) return unrelatedOutput(baseline, ...unrelated)
-  if ([...links.values()].every(({ linked }) => linked === 0)) return noOutput(baseline)
+  const hasNoState = seen.begun?.stateOption === '--state' && baseline.rows.length === 0
+  const hasNoOutput =
+    links.size > 0 ? [...links.values()].every(({ linked }) => linked === 0) : seen.deliveries.size === 0
+  if (hasNoOutput || hasNoState)
+    return noOutput(baseline, hasNoOutput && links.size > 0 ? seen.destinations : ['its state'])
+  const [unused] = Object.entries(seen.judged?.calls ?? {}).find(([, requests]) => requests === 0) ?? []
+  if (unused !== undefined)
+    return {
+      problem: `${seen.begun?.name} sent no request to the proxy for ${unused}, so that dependency cannot be made to fail`,
+      advice: `The application must take the address from the environment variable ${unused}.`,
+    }
   return learned.irregularity === undefined ? undefined : irregularOutput(baseline, learned.irregularity)
 }
+
+const stateAdvice =
+  'If the output combines records, as balances, counters and latest values do, check it with "samsa chaos app --state".'
 
 function unrelatedOutput({ workload, sent, links }: Baseline, destination: string, found: Links): SampleProblem {
   const { match } = workload
   const isCommand = destination === commandDestination
-  const suggestion = suggestMatch(match, sent, found)
+  const candidate = suggestMatch(match, sent, found)
+  // A row for each key is an aggregate. With unique keys it would have one line, however often a record was counted.
+  const suggestion = isCommand && candidate === 'key' ? undefined : candidate
   const advice = [
     `An input record:  ${recordText(sent[0])}`,
     isCommand ? `A printed line:   ${valueText(found.example)}` : `An output record: ${recordText(found.example)}`,
+    stateAdvice,
     ...(suggestion === undefined
-      ? ['Set --match to a field, key or header of the input that the application copies to its output.']
-      : [`Use --match ${suggestion}.`]),
+      ? ['If each record has its own output, set --match to a field, key or header that the application copies to it.']
+      : [`Does each record have its own output? Use --match ${suggestion}.`]),
+    'Note that --match makes that value unique, and only counts outputs, so it cannot detect a wrong total.',
     ...(isCommand ? ['If these lines are from an earlier run, the application has stored nothing in this run.'] : []),
     ...(!isCommand && links.size > 1 ? [`To check only the other output, remove ${destination} from --out.`] : []),
   ]
@@ -77,7 +96,7 @@ function suggestMatch(match: Match, sent: readonly MadeRecord[], { places, examp
   return repeated.find((name) => /(id|number|ref|reference)$/i.test(name)) ?? repeated.find((name) => name === 'key')
 }
 
-function noOutput({ seen, sent }: Baseline): SampleProblem {
+function noOutput({ seen, sent }: Baseline, destinations: readonly string[]): SampleProblem {
   const { elsewhere = [], openTransactions = [] } = seen.judged ?? {}
   const hasCommitted = [...seen.commits.values()].flat().some(({ t }) => t >= 0)
   const advice = [
@@ -92,7 +111,7 @@ function noOutput({ seen, sent }: Baseline): SampleProblem {
     'If it has stored offsets from an earlier run outside Kafka, delete them.',
   ]
   return {
-    problem: `without faults, ${seen.begun?.name} wrote no output to ${seen.destinations.join(', ')} for ${plural(seen.inputs.size, 'record')}, so there is nothing to check`,
+    problem: `without faults, ${seen.begun?.name} wrote no output to ${destinations.join(', ')} for ${plural(seen.inputs.size, 'record')}, so there is nothing to check`,
     advice: advice.join('\n'),
   }
 }
@@ -109,7 +128,8 @@ function irregularOutput({ seen, workload, links }: Baseline, { fewer, more }: I
     'These records differ only in their id and key. Look up both ids in the log of the application to find the reason:',
     `- The application ${isLoss ? 'loses' : 'duplicates'} output even without faults, which is a bug.`,
     '- The output depends on the id, the key, earlier records or chance, as with aggregation, deduplication or sampling.',
-    `  Change --sample, --match or --out so that it does not, or use --expect ${isLoss ? 'at-most-once to check only for duplicates' : 'at-least-once to check only for missing output'}.`,
+    `  ${stateAdvice}`,
+    `  Otherwise, leave that behavior untested: change --sample, --match or --out to avoid it, or use --expect ${isLoss ? 'at-most-once to check only for duplicates' : 'at-least-once to check only for missing output'}.`,
     ...(options.length > 1 && match.output === undefined
       ? [
           `- The output also contains the ids of other records. Specify the field that holds the id of its input: --match ${options.join(' or --match ')}.`,
@@ -135,7 +155,7 @@ export function behaviourLines({ seen, workload, learned, links }: Baseline): re
         .join(' or '),
       kind,
     )
-  const isPlain = seen.destinations.length === 1 && outputs.flat(2).every((number) => number === 1)
+  const isPlain = seen.destinations.length <= 1 && outputs.flat(2).every((number) => number === 1)
   const maxLines = 6
   const lines = [...kinds].map(([text, same]) => `${kindsText(workload, same)} ${text}.`)
   return [

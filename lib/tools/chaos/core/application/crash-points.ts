@@ -2,10 +2,18 @@
 import { type Breakpoint, breakpoints, partsOf, type Step } from '../../../../common/request-steps.ts'
 import { applicationFaultKinds, type FaultKind, faultKinds, noticedKinds } from '../schedule.ts'
 import { SeededRandom } from '../seeded-random.ts'
+import {
+  type CallAction,
+  type CallPoint,
+  describeCallPoint,
+  firstCallPoints,
+  isCallPoint,
+  numberedCallPoints,
+} from './call-points.ts'
 import type { Profile } from './events.ts'
 
 /** The faults of `--faults` that exist only at crash points. */
-export const requestFaultKinds = ['request-drop', 'request-error', 'rebalance'] as const
+export const requestFaultKinds = ['request-drop', 'request-error', 'rebalance', 'dependency'] as const
 
 /** A fault that a run against an application can inject. */
 export type TestedKind = FaultKind | (typeof requestFaultKinds)[number]
@@ -38,7 +46,22 @@ export type Action = keyof typeof actions
 export const commonActions = ['kill', 'drop', 'error', 'rebalance'] as const
 
 /** A breakpoint and an action, such as `after-produce:kill`. */
-export type CrashPoint = `${Breakpoint}:${Action}`
+export type RequestPoint = `${Breakpoint}:${Action}`
+
+/**
+ * The points in the middle of a batch, with the delays after a fetch at which each is tried. They reach work that
+ * sends no request, such as writes to a file, and whose duration is therefore unknown.
+ */
+export const batchDelaysMs = {
+  'mid-batch:stop': [30, 8, 100],
+  'mid-batch:kill': [20, 10, 40, 5, 80, 160, 15, 30, 8, 60],
+} as const
+
+/** A crash point in the middle of a batch. */
+export type BatchPoint = keyof typeof batchDelaysMs
+
+/** A moment in the work of an application, and the fault that is injected there. */
+export type CrashPoint = RequestPoint | BatchPoint | CallPoint
 
 const effects: Readonly<Record<Step, string>> = {
   fetch: 'records were read for a fetch',
@@ -71,6 +94,7 @@ const foremost: readonly CrashPoint[] = [
   'before-produce:failover',
   'before-produce:outage',
   'before-offset-commit:kill',
+  'mid-batch:stop',
   'after-offset-commit:kill',
   'before-acknowledge:kill',
   'after-acknowledge:kill',
@@ -79,26 +103,50 @@ const foremost: readonly CrashPoint[] = [
   'before-end-txn:kill',
   'before-end-txn:rebalance',
   'before-offset-commit:rebalance',
+  'mid-batch:kill',
 ]
 
-/** All crash points. `stop`, `outage`, `abort` and `failover` exist only before a batch is stored. */
-export const crashPoints: readonly CrashPoint[] = [
-  ...new Set([...breakpoints.flatMap((at) => commonActions.map((act) => `${at}:${act}` as const)), ...foremost]),
+/** The points at Kafka requests. `stop`, `outage`, `abort` and `failover` exist only before a batch is stored. */
+export const requestPoints: readonly RequestPoint[] = [
+  ...breakpoints.flatMap((at) => commonActions.map((action) => `${at}:${action}` as const)),
+  ...(['abort', 'failover', 'outage', 'stop'] as const).map((action) => `before-produce:${action}` as const),
 ]
+
+/** Returns whether a string is the name of a crash point at a Kafka request. */
+export function isRequestPoint(text: string): text is RequestPoint {
+  return requestPoints.some((point) => point === text)
+}
+
+/** Returns whether a string is the name of a crash point in the middle of a batch. */
+export function isBatchPoint(text: string): text is BatchPoint {
+  return Object.hasOwn(batchDelaysMs, text)
+}
 
 /** Returns whether a string is the name of a crash point. */
 export function isCrashPoint(text: string): text is CrashPoint {
-  return crashPoints.some((point) => point === text)
+  return isRequestPoint(text) || isBatchPoint(text) || isCallPoint(text)
+}
+
+/** Returns the name of a crash point without its action. */
+export function momentOf(point: string): string {
+  return point.slice(0, point.indexOf(':'))
+}
+
+/** Returns the action of a crash point. */
+export function actionOf(point: CrashPoint): Action | CallAction {
+  return point.slice(point.indexOf(':') + 1) as Action | CallAction
 }
 
 /** Splits a crash point into its parts. */
-export function splitPoint(point: CrashPoint) {
+export function splitPoint(point: RequestPoint) {
   const [breakpoint, action] = point.split(':') as [Breakpoint, Action]
   return { breakpoint, action, ...partsOf(breakpoint) }
 }
 
 /** Describes what happened at a crash point. */
 export function describePoint(point: CrashPoint): string {
+  if (isCallPoint(point)) return describeCallPoint(point)
+  if (isBatchPoint(point)) return `${actions[actionOf(point) as Action].text} shortly after it had fetched a batch`
   const { phase, step, action } = splitPoint(point)
   const moment = phase === 'before' ? `before ${effects[step]}` : `after ${effects[step]}, before the response`
   return `${actions[action].text} ${moment}`
@@ -106,6 +154,7 @@ export function describePoint(point: CrashPoint): string {
 
 /** Returns the action that makes the application take a step that it does not take while it runs undisturbed. */
 export function provocationOf(point: CrashPoint): 'kill' | 'rebalance' | undefined {
+  if (!isRequestPoint(point)) return undefined
   const { step, action } = splitPoint(point)
   if (step !== 'join' && step !== 'sync' && step !== 'init-txn') return undefined
   return step === 'init-txn' || action === 'kill' ? 'kill' : 'rebalance'
@@ -113,25 +162,37 @@ export function provocationOf(point: CrashPoint): 'kill' | 'rebalance' | undefin
 
 /** Returns the crash points of an application in the order in which they are tried. The seed varies the later ones. */
 export function planCrashPoints(
-  { steps, acks }: Profile,
+  { steps, acks, calls = {} }: Profile,
   kinds: readonly TestedKind[],
   seed: number,
 ): readonly CrashPoint[] {
   // The run without faults can be shorter than the interval of automatic commits.
   const commitsOtherwise = steps.includes('txn-offset-commit') || steps.includes('acknowledge')
-  const taken = steps.length === 0 || commitsOtherwise ? steps : [...steps, 'offset-commit']
+  const taken = !steps.includes('fetch') || commitsOtherwise ? steps : [...steps, 'offset-commit']
   const isPossible = (action: Action | undefined): boolean =>
     action === undefined ||
     (actions[action].needs.every((kind) => kinds.includes(kind)) &&
       (action !== 'rebalance' || steps.includes('join')) &&
       (action !== 'abort' || steps.includes('end-txn')) &&
       (action !== 'failover' || acks.includes(1)))
-  const rest = new SeededRandom(seed).shuffled(crashPoints.filter((point) => !foremost.includes(point)))
-  const cost = (point: CrashPoint): number =>
+  const rest = new SeededRandom(seed).shuffled(requestPoints.filter((point) => !foremost.includes(point)))
+  const cost = (point: RequestPoint): number =>
     provocationOf(point) !== undefined ? 2 : Number(!['drop', 'error'].includes(splitPoint(point).action))
   // Without output in Kafka, a kill at the first fetch is the one that precedes the first commit.
-  const first: readonly CrashPoint[] = steps.includes('produce') ? [] : ['after-fetch:kill']
-  return [...new Set([...first, ...foremost, ...rest.sort((a, b) => cost(a) - cost(b))])].filter((point) => {
+  const first = steps.includes('produce') ? 'after-produce:kill' : 'after-fetch:kill'
+  const ordered = new Set<CrashPoint>([
+    first,
+    ...Object.keys(calls).flatMap(firstCallPoints),
+    ...foremost,
+    ...Object.entries(calls).flatMap(([dependency, count]) => numberedCallPoints(dependency, count)),
+    ...rest.sort((a, b) => cost(a) - cost(b)),
+  ])
+  return [...ordered].filter((point) => {
+    if (!isRequestPoint(point)) {
+      const action = actionOf(point)
+      const isSelected = action === 'kill' || action === 'stop' ? isPossible(action) : kinds.includes('dependency')
+      return isSelected && (isCallPoint(point) || steps.includes('fetch'))
+    }
     const { step, action } = splitPoint(point)
     return taken.includes(step) && isPossible(action) && isPossible(provocationOf(point))
   })

@@ -10,8 +10,8 @@ import { isCrashPoint } from './crash-points.ts'
 import type { InputEvent } from './events.ts'
 import type { Reordering } from './key-order.ts'
 import { type Observation, type Output, placeName, recordName, sentAt } from './observation.ts'
-import type { PartitionHistory, Tenure } from './partition-history.ts'
-import { nodeFaultsDuring, type Period, sendFaultsDuring } from './story.ts'
+import { isDown, type PartitionHistory, type Tenure } from './partition-history.ts'
+import { callFaultsDuring, nodeFaultsDuring, type Period, sendFaultsDuring } from './story.ts'
 import { precisionMs } from './windows.ts'
 
 /** The possible causes, and the period that contains the evidence for them. */
@@ -93,6 +93,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     const to = seen.processes.find(({ what, t }) => what === 'started' && t > row.t)?.t ?? row.t
     return conclude({ 'not-durable': 'shown' }, 'dropped', { from, to, moments })
   }
+  if (seen.begun?.sendsRequests === true) return diagnoseLostRequest(subject)
   const commit = partition.commits.find(({ offset }) => offset > input.offset)
   const tenures = partition.tenures.filter((each) => each.to > from && each.from <= (commit?.t ?? Infinity))
   // Attribute the loss to the first owner that started reading after this record, or else to the owner that committed
@@ -128,6 +129,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     'committed-before-stored': shownIf(wasInProgress && !habits.commitsFirst),
     'marked-before-stored':
       previous !== undefined && wasSkippedOnRetry(subject, previous, tenure, hasSkipped ? missing : new Set()),
+    'call-failed': !hasSkipped && callFaultsDuring(seen, dueFrom, dueTo).length > 0,
     'send-failed': wasDisturbed && writesTopics,
     'client-dropped': wasDisturbed && hasNodeFault && writesTopics && !hasSkipped && !wasInProgress,
     'weak-acks': wasDisturbed && sendFaults.length > 0 && habits.hasWeakAcks,
@@ -147,6 +149,21 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
   const isSinceStart = hasSkipped || habits.lastOutputAt < tenure.from
   const start = isSinceStart ? Math.min(from, previous?.down?.t ?? 0) : from
   return conclude(fits, 'dropped', { from: Math.min(start, sendFaults.at(-1)?.healedAt ?? start), to, moments })
+}
+
+/** Diagnoses an accepted request that lacks output. No offsets show how far the application got with it. */
+function diagnoseLostRequest({ seen, habits, input }: Case): Diagnosis {
+  const from = sentAt(input)
+  const to = Math.max(input.t, faultInFlight(seen, input)?.healedAt ?? 0)
+  const hasSendFault = sendFaultsDuring(seen, from, to).length > 0
+  const fits: Fits = {
+    'accepted-before-stored': seen.processes.some((event) => isDown(event) && event.t >= from && event.t <= to),
+    'send-failed': hasSendFault,
+    'weak-acks': hasSendFault && habits.hasWeakAcks,
+    'call-failed': callFaultsDuring(seen, from, to).length > 0,
+    'outbox-skipped': true,
+  }
+  return conclude(fits, 'dropped', { from, to })
 }
 
 /**
@@ -236,6 +253,8 @@ export function diagnoseDoubled(subject: Case, first: Output, second: Output): D
   const hasFault = sendFaultsDuring(seen, first.from - aftermathMs, other.t).length > 0
   // A producer's retry does not survive its process. Otherwise, a handover does not rule it out.
   const isRetry = mayBeRetry && hasFault && !wasRestarted(seen, first.to, second.from)
+  if (seen.begun?.sendsRequests === true)
+    return conclude({ 'not-idempotent': isRetry, 'application-retry': true }, 'application-retry', period)
   // A consumer that seeks back reads a record again without a handover.
   const isRewound = handovers.length === 0 && seen.deliveriesOf(input).some((t, index) => index > 0 && t <= second.to)
   const fits: Fits = {
@@ -300,7 +319,12 @@ export function diagnoseUnfinished({ seen, habits, partition, input }: Case): Di
     'keeps-exiting': shownIf(keepsExiting),
     'open-transaction': open.length > 0,
     'left-group': shownIf(!keepsExiting && hasNoOwner),
-    'began-at-end': !keepsExiting && !hasNoOwner && commit === undefined && sentAt(input) < (tenure?.from ?? 0),
+    'began-at-end':
+      seen.begun?.sendsRequests !== true &&
+      !keepsExiting &&
+      !hasNoOwner &&
+      commit === undefined &&
+      sentAt(input) < (tenure?.from ?? 0),
     blocked: !keepsExiting && !hasNoOwner,
   }
   const moments = [

@@ -3,7 +3,7 @@
  * other runs. Times are milliseconds since the start of the run.
  */
 import type { Millis, NodeId, Offset, Timestamp } from '../../../../common/ids.ts'
-import { integerFrom, isNumber, isText, isTruth, listOf, parseShaped, type Shape } from '../event-shape.ts'
+import { integerFrom, isNumber, isText, isTruth, listOf, objectOf, parseShaped, type Shape } from '../event-shape.ts'
 import { type FaultEvent, faultShapes, type HealedEvent, type TroubleEvent } from '../events.ts'
 
 /** The delivery guarantees that an application can be tested for. */
@@ -32,7 +32,12 @@ export interface Profile {
   readonly commitMs: Millis
   /** The median time from an input to its output. */
   readonly latencyMs: Millis
+  /** The number of requests that one record causes, by dependency. */
+  readonly calls?: Readonly<Record<string, number>>
 }
+
+/** `--state` prints the rows of the state. `--check` prints its problems, so a correct state has no rows. */
+export type StateOption = '--state' | '--check'
 
 /** The start of a run, with the parameters needed to repeat it. */
 export interface ApplicationEvent {
@@ -61,6 +66,14 @@ export interface ApplicationEvent {
   readonly points?: readonly string[]
   /** The fault that the run repeats. Such a run ends as soon as the output is wrong. */
   readonly only?: string | undefined
+  /** Whether the run lasts until all crash points were tried. `seconds` is then only a limit. */
+  readonly isExhaustive?: boolean | undefined
+  /** Whether incomplete coverage fails the run. */
+  readonly requiresCoverage?: boolean | undefined
+  /** Whether the input is sent to the application itself. Its accepted requests are then the input records. */
+  readonly sendsRequests?: boolean
+  /** The option whose command checks the final state. */
+  readonly stateOption?: StateOption | undefined
 }
 
 interface LinkedRecord {
@@ -197,6 +210,23 @@ export interface JudgedEvent {
   readonly elsewhere: readonly string[]
   readonly missedFaults: number
   readonly crashes: number
+  /** The number of requests to each dependency since the first record. */
+  readonly calls?: Readonly<Record<string, number>>
+  /** The last error of an application that has accepted no request since the faults ended. */
+  readonly rejection?: string | undefined
+}
+
+/** The final state was compared with the correct state. This event follows the end of the run. */
+export interface ComparedEvent {
+  readonly e: 'compared'
+  /** The first rows that only the correct state has, and that only the state of this run has. */
+  readonly missing: readonly string[]
+  readonly unexpected: readonly string[]
+  /** The number of such rows, including those that are not listed. */
+  readonly differences: number
+  /** The last time at which the state was seen to be correct, and the next time at which it was compared. */
+  readonly correctAt: Millis
+  readonly wrongAt: Millis
 }
 
 /** A line of the history. */
@@ -218,6 +248,7 @@ export type ApplicationRunEvent =
   | HealedEvent
   | TroubleEvent
   | JudgedEvent
+  | ComparedEvent
 
 const isTextOrNull = (value: unknown): boolean => value === null || isText(value)
 const optional =
@@ -229,11 +260,15 @@ const isBehaviour = (value: unknown): boolean => {
   const { outputs, isOrdered } = value as Readonly<Record<string, unknown>>
   return listOf(listOf(listOf(integerFrom(0))))(outputs) && isTruth(isOrdered)
 }
-const isProfile = (value: unknown): boolean => {
-  if (typeof value !== 'object' || value === null) return false
-  const { steps, acks, commitMs, latencyMs } = value as Readonly<Record<string, unknown>>
-  return listOf(isText)(steps) && listOf(isNumber)(acks) && isNumber(commitMs) && isNumber(latencyMs)
-}
+const isCounts = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && Object.values(value).every(integerFrom(0))
+const isProfile = objectOf({
+  steps: listOf(isText),
+  acks: listOf(isNumber),
+  commitMs: isNumber,
+  latencyMs: isNumber,
+  calls: optional(isCounts),
+})
 const position: Shape = { topic: isText, partition: integerFrom(0, 100_000), offset: integerFrom(0, 2 ** 53) }
 const linkedRecord: Shape = { t: isNumber, id: isText, key: isTextOrNull, ...position }
 const isMember = (value: unknown): boolean => {
@@ -261,6 +296,10 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
     profile: optional(isProfile),
     points: optional(listOf(isText)),
     only: optional(isText),
+    isExhaustive: optional(isTruth),
+    requiresCoverage: optional(isTruth),
+    sendsRequests: optional(isTruth),
+    stateOption: optional((value) => value === '--state' || value === '--check'),
   },
   input: { ...linkedRecord, sent: optional(isNumber), kind: optional(integerFrom(0, 1_000_000)) },
   result: {
@@ -288,6 +327,15 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
     elsewhere: listOf(isText),
     missedFaults: isNumber,
     crashes: isNumber,
+    calls: optional(isCounts),
+    rejection: optional(isText),
+  },
+  compared: {
+    missing: listOf(isText),
+    unexpected: listOf(isText),
+    differences: integerFrom(0),
+    correctAt: isNumber,
+    wrongAt: isNumber,
   },
 }
 

@@ -5,6 +5,7 @@ import type {
   ApplicationEvent,
   ApplicationRunEvent,
   CommitEvent,
+  ComparedEvent,
   DeliveredEvent,
   GoneEvent,
   InputEvent,
@@ -44,6 +45,9 @@ export interface Output {
 /** The name of the destination that the `--result` command reads. */
 export const commandDestination = '--result'
 
+/** The name that stands for the input topic if the input is sent with `--send`. No topic can have this name. */
+export const requestSource = 'accepted requests'
+
 /** How long it can take to notice that a broker has stopped reporting requests. */
 const gapDelayMs: Millis = 3000
 
@@ -54,7 +58,7 @@ export function placeName({ topic, partition }: { readonly topic: string; readon
 
 /** Formats the location of a record as `orders/3 @17`. */
 export function recordName(record: InputEvent | ResultEvent): string {
-  return `${placeName(record)} @${record.offset}`
+  return record.topic === requestSource ? `request ${record.offset + 1}` : `${placeName(record)} @${record.offset}`
 }
 
 /** Returns the earliest time at which the application can have read a record. */
@@ -66,6 +70,7 @@ export function sentAt(input: InputEvent): Millis {
 export class Observation {
   begun: ApplicationEvent | undefined
   judged: JudgedEvent | undefined
+  compared: ComparedEvent | undefined
   /** The input records. Within a partition, they are in offset order. */
   readonly inputs = new Map<string, InputEvent>()
   readonly results = new Map<string, ResultEvent[]>()
@@ -87,7 +92,7 @@ export class Observation {
 
   add(event: ApplicationRunEvent): void {
     // Ignore events after the end of the run, when the application is stopped and its offsets may be deleted.
-    if (this.judged !== undefined) return
+    if (this.judged !== undefined && event.e !== 'compared') return
     switch (event.e) {
       case 'application':
         this.begun = event
@@ -134,6 +139,9 @@ export class Observation {
       }
       case 'judged':
         this.judged = event
+        return
+      case 'compared':
+        this.compared = event
         return
       case 'trouble':
     }

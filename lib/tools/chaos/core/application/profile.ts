@@ -1,5 +1,6 @@
 /** Learns from the run without faults which steps an application takes, and at what pace. */
 import type { Millis } from '../../../../common/ids.ts'
+import { callsPerRecord } from './call-points.ts'
 import type { Profile } from './events.ts'
 import { type Observation, sentAt } from './observation.ts'
 
@@ -22,11 +23,13 @@ export function profileOf(seen: Observation): Profile {
   const steps = [...new Set(seen.steps.map(({ step }) => step))]
   const commitMs =
     longestGapMs < maxMeasuredMs ? longestGapMs : steps.includes('acknowledge') ? maxMeasuredMs : autoCommitMs
+  const calls = Object.entries(seen.judged?.calls ?? {})
   return {
     steps,
     acks: [...new Set(seen.steps.flatMap(({ step, acks }) => (step === 'produce' ? [acks] : [])))],
     commitMs: Math.round(commitMs),
     latencyMs: Math.round(latencies[latencies.length >> 1] ?? 0),
+    calls: Object.fromEntries(calls.map(([name, requests]) => [name, callsPerRecord(requests, inputs.length)])),
   }
 }
 

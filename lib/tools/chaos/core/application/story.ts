@@ -1,6 +1,7 @@
 /** Builds the timeline of a record. It states only what was observed; diagnosis.ts draws the conclusions. */
 import { nodeNames } from '../../../../common/enumeration.ts'
 import type { Millis } from '../../../../common/ids.ts'
+import { isCallPoint } from './call-points.ts'
 import { isCrashPoint } from './crash-points.ts'
 import type { InputEvent, ProcessEvent } from './events.ts'
 import { type Observation, type Output, recordName, type SeenFault, sentAt } from './observation.ts'
@@ -48,6 +49,9 @@ export function storyOf(
   const gap = { t: events[maxEvents / 2]?.t ?? 0, text: `(${omitted} events are omitted)` }
   return [
     { t: sentAt(input), text: `the record was sent (${recordName(input)})` },
+    ...(seen.begun?.sendsRequests === true
+      ? [{ t: input.t, text: 'the application had accepted it, or written output for it' }]
+      : []),
     ...seen.deliveriesOf(input).slice(0, maxOutputs).map(deliveryMoment),
     ...seen.outputsOf(input).slice(0, maxOutputs).map(outputMoment),
     ...commit.filter(({ t }) => t <= to),
@@ -69,6 +73,13 @@ export function sendFaultsDuring(seen: Observation, from: Millis, to: Millis): r
     ({ t, healedAt, kind }) => /-produce:(drop|error|outage|abort|failover)$/.test(kind) && t <= to && healedAt >= from,
   )
   return [...nodeFaultsDuring(seen, from, to), ...atProduce].sort(byTime)
+}
+
+/** Returns the faults in a period that can make a request to a dependency fail. */
+export function callFaultsDuring(seen: Observation, from: Millis, to: Millis): readonly SeenFault[] {
+  return seen.faults.filter(
+    ({ t, healedAt, kind }) => isCallPoint(kind) && /:(drop|outage|delay)$/.test(kind) && t <= to && healedAt >= from,
+  )
 }
 
 function deliveryMoment(t: Millis, index: number): Moment {

@@ -1,7 +1,7 @@
 /** Formats the verdict on an application, for terminals and for the messages of failed tests. */
 import { count, duration, plural } from '../../../../common/quantities.ts'
 import { advice } from './advice.ts'
-import { crashPoints, isCrashPoint, splitPoint } from './crash-points.ts'
+import { actionOf, isCrashPoint, isRequestPoint, momentOf, requestPoints } from './crash-points.ts'
 import type { JudgedEvent } from './events.ts'
 import { commandDestination } from './observation.ts'
 import type { ApplicationVerdict, Finding } from './verdict.ts'
@@ -12,14 +12,33 @@ const maxFindings = 3
 /** Formats the numbers of inputs, results and faults as one line. */
 export function totalsText(verdict: ApplicationVerdict): string {
   const { begun, ending, inputs, results, faults, longestPauseMs } = verdict
-  const hasCommand = begun === undefined || begun.out.length === 0 || begun.hasCommand === true
+  const hasCommand = begun === undefined || (begun.hasCommand ?? begun.out.length === 0)
   const out = [...(begun?.out ?? []), ...(hasCommand ? ['results'] : [])].join(', ')
-  const totals = `${begun?.in.join(', ') ?? 'records'} ${count(inputs)} → ${out} ${count(results)}`
+  const totals = `${begun?.in.join(', ') ?? 'records'} ${count(inputs)} → ${out === '' ? 'state' : `${out} ${count(results)}`}`
   if (faults === 0) return totals
   // The --result command is only polled, so its results have no exact times.
   const pause = longestPauseMs === 0 ? '' : `, longest pause ${hasCommand ? 'about ' : ''}${duration(longestPauseMs)}`
-  const time = ending === 'interrupted' || begun?.only !== undefined ? '' : ` in ${begun?.seconds ?? '?'} s`
-  return `${totals}      ${plural(faults, 'fault')}${time}${pause}`
+  const seconds = begun?.isExhaustive === true ? Math.ceil(verdict.faultsMs / 1000) : begun?.seconds
+  const time = ending === 'interrupted' || begun?.only !== undefined ? '' : ` in ${seconds ?? '?'} s`
+  const coverage = verdict.crashPoints.isComplete ? '' : ', incomplete coverage'
+  return `${totals}      ${plural(faults, 'fault')}${time}${pause}${coverage}`
+}
+
+/** Formats the first line of a verdict that has passed: what was checked, and what was not. */
+export function greenText(verdict: ApplicationVerdict): string {
+  const { out = [], hasCommand, sendsRequests, stateOption, expect = '' } = verdict.begun ?? {}
+  const claims = [
+    (out.length > 0 || hasCommand !== false) &&
+      `every ${sendsRequests === true ? 'accepted request' : 'record'} produced its expected output ${expect.replaceAll('-', ' ')}`,
+    stateOption === '--state' && 'the final state is the same as without faults',
+    stateOption === '--check' && 'the final state passed --check',
+  ]
+  return `GREEN  ${claims.filter(Boolean).join(', and ')}${verdict.crashPoints.isComplete ? '' : `, but ${gapText(verdict)}`}.`
+}
+
+function gapText({ crashPoints: { tried, unreached, untried } }: ApplicationVerdict): string {
+  const total = tried.length + unreached.length + untried.length
+  return total === 0 ? 'the run tried no crash point' : `the run tried only ${tried.length} of ${total} crash points`
 }
 
 /** Formats a number of outputs, as in `2 records in invoices`. */
@@ -39,7 +58,20 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
       : [...observationLines(verdict, finding), ...faultLines(finding), ...diagnosisLines(finding)]
     return [`RED  ${headline(verdict, finding)}`, ...details.map((line) => `     ${line}`)]
   })
-  const { crashes = 0, missedFaults = 0 } = judged ?? {}
+  const { crashes = 0, missedFaults = 0, rejection, ending } = judged ?? {}
+  const problems = [
+    ...lines,
+    ...stateLines(verdict),
+    ...(rejection === undefined
+      ? []
+      : [`RED  ${verdict.begun?.name} no longer accepted requests after the faults had ended: ${rejection}`]),
+  ]
+  const lacksCoverage = verdict.begun?.requiresCoverage === true && !verdict.crashPoints.isComplete
+  if (lacksCoverage && problems.length === 0 && ending !== 'interrupted')
+    problems.push(
+      `RED  No problem was found, but ${gapText(verdict)}, and --require-coverage is set.`,
+      ...coverageLines(verdict),
+    )
   const notes = [
     findings.length > maxFindings && `--json shows ${plural(findings.length - maxFindings, 'more finding')}.`,
     rerouted > 0 &&
@@ -47,7 +79,30 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
     crashes > 0 && `The run failed because of the cluster: ${plural(crashes, 'node')} exited unexpectedly.`,
     missedFaults > 0 && `The run is incomplete, because ${plural(missedFaults, 'fault')} could not be injected.`,
   ]
-  return [...lines, ...warningLines(verdict), ...notes.filter((note) => note !== false)]
+  return [...problems, ...warningLines(verdict), ...notes.filter((note) => note !== false)]
+}
+
+function stateLines({ state, begun, ending }: ApplicationVerdict): readonly string[] {
+  if (state === null) return []
+  const isCheck = begun?.stateOption === '--check'
+  const details = [
+    ...state.rows.map(({ text, isMissing, faults }) => {
+      const side = isCheck ? '' : isMissing ? 'without faults:  ' : 'with faults:     '
+      return `${side}${text}${faults.length === 0 ? '' : `      (faults near its records: ${faults.join(', ')})`}`
+    }),
+    ...(state.others === 0 ? [] : [`${plural(state.others, 'more line')} omitted.`]),
+    ...(state.faults.length === 0 ? [] : ['The state was first seen to be wrong after:']),
+    ...state.faults.map(({ t, kind, what }) => momentText(t, isCrashPoint(kind) ? `${kind} (${what})` : what)),
+    ...(ending === 'stuck' ? [`${begun?.name} stopped making progress before it had committed all records.`] : []),
+  ]
+  return [
+    `RED  The final state ${isCheck ? 'failed --check' : 'differs from the state that the same input gives without faults'}.`,
+    ...details.map((line) => `     ${line}`),
+  ]
+}
+
+function momentText(t: number, text: string): string {
+  return `${(t / 1000).toFixed(1).padStart(6)} s  ${text}`
 }
 
 function warningLines({ lossWindow }: ApplicationVerdict): readonly string[] {
@@ -77,20 +132,27 @@ export function coverageLines({
   return [
     ...section(`Crash points tried (${tried.length} of ${total}):`, tried),
     ...section('Not reached, because the application did not take the step:', unreached),
-    ...section('Not reached in time; use a higher --seconds or another --seed:', untried),
+    ...section(
+      `Not reached in time; ${begun?.isExhaustive === true ? 'set a longer time with --seconds' : 'omit --seconds to try them all'}:`,
+      untried,
+    ),
+    ...(begun?.hasCommand === true && begun.stateOption === undefined
+      ? ['The lines of --result were only counted. Use --state to check their values too.']
+      : []),
   ].map((line) => `     ${line}`)
 }
 
 /** Formats crash points with one line for each action. */
 function pointLines(points: readonly string[]): readonly string[] {
-  const ordered = crashPoints.filter((point) => points.includes(point)).map(splitPoint)
-  return [...new Set(crashPoints.map((point) => splitPoint(point).action))].flatMap((action) => {
-    const same = ordered.filter((point) => point.action === action)
-    const names = [...new Set(same.map(({ step }) => step))].map((step) => {
-      const phases = same.filter((point) => point.step === step).map(({ phase }) => phase)
-      return `${phases.join('/')}-${step}`
+  const others = points.filter(isCrashPoint).filter((point) => !isRequestPoint(point))
+  const ordered = [...requestPoints.filter((point) => points.includes(point)), ...others]
+  return [...new Set([...requestPoints, ...others].map(actionOf))].flatMap((action) => {
+    const moments = ordered.filter((point) => actionOf(point) === action).map(momentOf)
+    const names = moments.map((moment) => {
+      const step = moment.replace(/^(before|after)-/, '')
+      return moments.includes(`before-${step}`) && moments.includes(`after-${step}`) ? `before/after-${step}` : moment
     })
-    return names.length === 0 ? [] : [`  ${action.padEnd(10)} ${names.join(', ')}`]
+    return names.length === 0 ? [] : [`  ${action.padEnd(10)} ${[...new Set(names)].join(', ')}`]
   })
 }
 
@@ -115,7 +177,7 @@ function observationLines({ begun }: ApplicationVerdict, { id, counts, story }: 
   )
   return [
     `Observed${outputs.length === 0 ? ':' : `: ${begun?.match ?? 'record'} ${id} has ${outputs.join(', and ')}.`}`,
-    ...story.map(({ t, text }) => `${(t / 1000).toFixed(1).padStart(6)} s  ${text}`),
+    ...story.map(({ t, text }) => momentText(t, text)),
   ]
 }
 

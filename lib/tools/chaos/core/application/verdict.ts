@@ -4,7 +4,7 @@ import { addTo } from '../../../../common/lists.ts'
 import type { Cause } from './advice.ts'
 import { faultInFlight, faultOfDuplicate } from './attribution.ts'
 import { compare, countOutputs, learn } from './behaviour.ts'
-import { isCrashPoint } from './crash-points.ts'
+import { isCrashPoint, isRequestPoint, momentOf, splitPoint } from './crash-points.ts'
 import {
   type Case,
   diagnoseDoubled,
@@ -18,6 +18,7 @@ import type { ApplicationEvent, Behaviour, Ending, InputEvent, OutputCounts } fr
 import { findReordered } from './key-order.ts'
 import { type Observation, placeName, recordName, type SeenFault } from './observation.ts'
 import { firstUnprocessed, partitionHistories } from './partition-history.ts'
+import { findWrongState, type StateFinding } from './state.ts'
 import { type Moment, storyOf } from './story.ts'
 import { findLossWindow, type LossWindow } from './windows.ts'
 
@@ -51,6 +52,8 @@ export interface Coverage {
   readonly unreached: readonly string[]
   /** The run had no time left for these points. */
   readonly untried: readonly string[]
+  /** Whether all points were tried, except for those at steps that the application never takes. */
+  readonly isComplete: boolean
 }
 
 /** The verdict on a run. */
@@ -59,11 +62,15 @@ export interface ApplicationVerdict {
   readonly begun: ApplicationEvent | undefined
   readonly ending: Ending | undefined
   readonly findings: readonly Finding[]
+  /** The differences of the final state, if it was checked and is wrong. */
+  readonly state: StateFinding | null
   readonly inputs: number
   readonly results: number
   /** The number of records with output in a destination where they have none without faults. */
   readonly rerouted: number
   readonly faults: number
+  /** The time from the start of the first fault to the start of the last one. */
+  readonly faultsMs: Millis
   /** The longest time between two results, or before the first one. */
   readonly longestPauseMs: Millis
   readonly crashPoints: Coverage
@@ -89,30 +96,39 @@ export function judge(seen: Observation): ApplicationVerdict {
   const { begun, judged } = seen
   const normal = begun?.normal ?? (begun?.kinds.length === 0 ? learn(seen).normal : undefined)
   const { problems, results, rerouted } = findProblems(seen, normal)
+  const [state = null, crashPoints] = [findWrongState(seen), coverageOf(seen)]
+  const isCorrect = problems.length === 0 && state === null && judged?.rejection === undefined
+  const lacksCoverage = begun?.requiresCoverage === true && !crashPoints.isComplete && judged?.ending !== 'interrupted'
   return {
-    passed: problems.length === 0 && judged !== undefined && judged.crashes + judged.missedFaults === 0,
+    passed: isCorrect && !lacksCoverage && judged !== undefined && judged.crashes + judged.missedFaults === 0,
     begun,
     ending: judged?.ending,
     findings: summarize(problems),
+    state,
     inputs: seen.inputs.size,
     results,
     rerouted,
     faults: seen.faults.length,
+    faultsMs: Math.round((seen.faults.at(-1)?.t ?? 0) - (seen.faults[0]?.t ?? 0)),
     longestPauseMs: longestPause(seen),
-    crashPoints: coverageOf(seen),
+    crashPoints,
     lossWindow: problems.some(({ kind }) => kind === 'missing') ? null : (findLossWindow(seen) ?? null),
   }
 }
 
-function coverageOf({ begun, points }: Observation): Coverage {
+function coverageOf({ begun, points, steps }: Observation): Coverage {
   const outcomeOf = (name: string): keyof Coverage => {
     if (points.some(({ point, isReached }) => point === name && isReached)) return 'tried'
     // A run skips the other actions at a breakpoint that the application has not reached.
-    const isMissed = points.some(({ point, isReached }) => !isReached && point.split(':')[0] === name.split(':')[0])
+    const isMissed = points.some(({ point, isReached }) => !isReached && momentOf(point) === momentOf(name))
     return isMissed ? 'unreached' : 'untried'
   }
   const having = (outcome: keyof Coverage) => (begun?.points ?? []).filter((name) => outcomeOf(name) === outcome)
-  return { tried: having('tried'), unreached: having('unreached'), untried: having('untried') }
+  const [tried, unreached, untried] = [having('tried'), having('unreached'), having('untried')]
+  const taken = new Set([...(begun?.profile?.steps ?? []), ...steps.map(({ step }) => step)])
+  const isReachable = (point: string): boolean => !isRequestPoint(point) || taken.has(splitPoint(point).step)
+  const isComplete = untried.length === 0 && !unreached.some(isReachable) && begun?.profile?.steps.length !== 0
+  return { tried, unreached, untried, isComplete }
 }
 
 function findProblems(seen: Observation, normal: Behaviour | undefined) {
@@ -242,7 +258,7 @@ function longestPause(seen: Observation): Millis {
 }
 
 /** Returns the fault that reproduces a failed run best, which is a crash point if there is one. */
-export function faultToRepeat({ findings }: ApplicationVerdict): string | undefined {
-  const kinds = findings.flatMap(({ fault }) => fault?.kind ?? [])
+export function faultToRepeat({ findings, state }: ApplicationVerdict): string | undefined {
+  const kinds = [...findings.flatMap(({ fault }) => fault ?? []), ...(state?.faults ?? [])].map(({ kind }) => kind)
   return kinds.find(isCrashPoint) ?? kinds[0]
 }

@@ -1,32 +1,13 @@
 /** Injects the fault of a crash point: holds a request of the application, and acts while the request waits. */
 import type { Millis } from '../../../common/ids.ts'
 import { type Release, retriableErrors } from '../../../common/request-steps.ts'
-import { type CrashPoint, describePoint, provocationOf, splitPoint } from '../core/application/crash-points.ts'
+import { describePoint, provocationOf, type RequestPoint, splitPoint } from '../core/application/crash-points.ts'
 import type { Profile } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, isExposed } from '../core/application/windows.ts'
-import type { ChaosActions } from '../deps.ts'
-import type { FaultInjector } from '../fault-injector.ts'
-import type { GroupWatch } from './group-watch.ts'
-import type { WatchedProcesses } from './processes.ts'
-import type { ApplicationRecorder } from './recorder.ts'
-import type { HeldRequest, RequestWatch } from './request-watch.ts'
-
-/** The parts of a run that crash points use. */
-export interface CrashPointDeps {
-  readonly requests: RequestWatch
-  readonly processes: WatchedProcesses
-  readonly groups: GroupWatch
-  readonly recorder: ApplicationRecorder
-  readonly injector: FaultInjector
-  readonly actions: ChaosActions
-  /** Waits for a condition, for at most `limitMs`, or until the run is interrupted. */
-  readonly until: (condition: () => boolean, limitMs: Millis) => Promise<void>
-}
-
-/** How long a step is awaited, which exceeds the default interval of automatic commits. */
-const reachMs: Millis = 6500
+import { type Attempt, type CrashPointDeps, HeldRequests, shutdownMs } from './attempt.ts'
+import type { HeldRequest } from './request-watch.ts'
 
 /** How long a kill after a commit waits for a commit that is ahead of the output, before it takes any commit. */
 const aimMs: Millis = 1000
@@ -37,45 +18,35 @@ const aimMs: Millis = 1000
  */
 const outage = { minMs: 6500, maxMs: 12_000, attempts: 6 } as const
 
-/** How long a request is held while the application shuts down. */
-const shutdownMs: Millis = 1500
-
 /** How long a removed member may take to rejoin. It finds out with its next heartbeat, by default within 3 s. */
 const rejoinMs: Millis = 4000
 
-/** One attempt to inject the fault of a crash point. */
-export class CrashPointAttempt {
-  readonly #point: CrashPoint
+/** One attempt to inject the fault of a crash point at a Kafka request. */
+export class RequestAttempt implements Attempt {
+  readonly #point: RequestPoint
   readonly #profile: Profile
   readonly #deps: CrashPointDeps
   readonly #armedAt: Millis
-  #held: HeldRequest[] = []
+  readonly #held = new HeldRequests<HeldRequest>()
   /** Chooses the response to further requests at the breakpoint. Undefined while they are held. */
   #respond: ((request: HeldRequest) => Release) | undefined
-  #onFirst: () => void = () => undefined
 
-  constructor(point: CrashPoint, profile: Profile, deps: CrashPointDeps) {
+  constructor(point: RequestPoint, profile: Profile, deps: CrashPointDeps) {
     this.#point = point
     this.#profile = profile
     this.#deps = deps
     this.#armedAt = deps.recorder.now()
   }
 
-  /** Sets the breakpoint. */
   arm(): Promise<void> {
     return this.#deps.requests.arm(splitPoint(this.#point).breakpoint, (request) => {
       const release = this.#respond?.(request) ?? (this.#accepts(request) ? undefined : 'continue')
       if (release !== undefined) return request.release(release)
-      this.#held.push(request)
-      this.#onFirst()
+      this.#held.add(request)
     })
   }
 
-  /**
-   * Injects the fault, and returns false if the application does not reach the breakpoint. `startMs` is the time that
-   * the application may take to start, and `extraMs` extends the wait for the breakpoint.
-   */
-  async run(startMs: Millis, extraMs: Millis): Promise<boolean> {
+  async run(limitMs: Millis): Promise<boolean> {
     const { injector, requests } = this.#deps
     const provocation = provocationOf(this.#point)
     const during = (work: () => Promise<void>): Promise<void> =>
@@ -84,14 +55,14 @@ export class CrashPointAttempt {
     const act = async (): Promise<void> => request && this.#act(request)
     try {
       if (provocation === undefined) {
-        request = await this.#reach(extraMs)
+        request = await this.#held.first(this.#deps, limitMs)
         if (request !== undefined) await during(act)
         return request !== undefined
       }
       // The provocation is a part of the fault, because it can also cause a loss or a duplicate.
       await during(async () => {
         await (provocation === 'kill' ? this.#restart('kill') : this.#deps.processes.removeAllMembers())
-        request = await this.#reach(startMs)
+        request = await this.#held.first(this.#deps, limitMs)
         await act()
       })
       return request !== undefined
@@ -104,23 +75,13 @@ export class CrashPointAttempt {
   #accepts(request: HeldRequest): boolean {
     const { action } = splitPoint(this.#point)
     // While a process goes down, none of its requests may pass the breakpoint.
-    if (this.#held.length > 0) return action === 'kill' || action === 'stop'
+    if (this.#held.all.length > 0) return action === 'kill' || action === 'stop'
     if (action === 'failover') return request.acks === 1
     if (action === 'abort') return request.transactionalId !== null
     const { recorder } = this.#deps
     if (this.#point !== 'after-offset-commit:kill' || recorder.now() - this.#armedAt > aimMs) return true
     const offsets = new Map(request.partitions.map((partition) => [placeName(partition), partition.offset]))
     return isExposed(recorder.seen, this.#armedAt, (name) => offsets.get(name))
-  }
-
-  async #reach(extraMs: Millis): Promise<HeldRequest | undefined> {
-    const limitMs = Math.max(reachMs, 3 * this.#profile.latencyMs) + extraMs
-    // Polling alone would delay a kill, while the application's other threads finish their work.
-    const first = new Promise<void>((resolve) => (this.#onFirst = resolve))
-    let isOver = false
-    await Promise.race([first, this.#deps.until(() => isOver || this.#held.length > 0, limitMs)])
-    isOver = true
-    return this.#held[0]
   }
 
   async #act(request: HeldRequest): Promise<void> {
@@ -154,7 +115,7 @@ export class CrashPointAttempt {
   /** Releases the held requests, and lets further requests continue. */
   #release(release: Release): void {
     this.#respond = () => 'continue'
-    for (const request of this.#held.splice(0)) request.release(release)
+    for (const request of this.#held.all.splice(0)) request.release(release)
   }
 
   #isExposed(): boolean {
@@ -188,12 +149,10 @@ export class CrashPointAttempt {
     await until(() => hasGivenUp() || isLongEnough(), outage.maxMs)
   }
 
-  /** Restarts all processes, because a request does not show which process has sent it. */
   async #restart(how: 'kill' | 'stop', request?: HeldRequest): Promise<void> {
     const { processes } = this.#deps
-    const instances = Array.from({ length: processes.count }, (_, index) => index + 1)
-    await Promise.all(instances.map((instance) => processes[how](instance)))
-    if (request === undefined) for (const stale of this.#held.splice(0)) stale.release('drop')
+    await processes.endAll(how)
+    if (request === undefined) for (const stale of this.#held.all.splice(0)) stale.release('drop')
     else {
       this.#release('drop')
       await this.#deps.requests.disarm()

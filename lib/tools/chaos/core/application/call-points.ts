@@ -1,0 +1,63 @@
+/** Crash points at the requests that an application sends to a dependency, such as a database or an HTTP endpoint. */
+import type { Phase } from '../../../../common/request-steps.ts'
+
+/** The fault at a request to a dependency. */
+export type CallAction = 'kill' | 'stop' | 'drop' | 'outage' | 'delay'
+
+/** A crash point such as `after-DATABASE_URL.2:kill`. Requests are numbered from the arrival of new input. */
+export type CallPoint = `${Phase}-${string}.${number}:${CallAction}`
+
+const pattern = /^(before|after)-(\w+)\.([1-9]\d{0,3}):(kill|stop|drop|outage|delay)$/
+
+/** The highest request number that a run plans. */
+const maxCalls = 12
+
+/** The number of requests that a batch is assumed to add to those of its records, such as BEGIN and COMMIT. */
+const batchCalls = 3
+
+/** Returns whether a string is the name of a crash point at a dependency. */
+export function isCallPoint(text: string): text is CallPoint {
+  return pattern.test(text)
+}
+
+/** Splits a crash point into its parts. */
+export function splitCallPoint(point: CallPoint) {
+  const [, phase, dependency = '', number, action] = pattern.exec(point) ?? []
+  return { phase: phase as Phase, dependency, number: Number(number), action: action as CallAction }
+}
+
+/** Estimates how many requests a single record causes, from the totals of a run. */
+export function callsPerRecord(requests: number, records: number): number {
+  const mean = requests / Math.max(1, records)
+  const isUnbatched = mean > 0.5 && Math.abs(mean - Math.round(mean)) < 0.05
+  return Math.min(maxCalls, isUnbatched ? Math.round(mean) : Math.ceil(mean) + batchCalls)
+}
+
+/** Returns the points that expose the most common mistakes. */
+export function firstCallPoints(dependency: string): readonly CallPoint[] {
+  const call = `${dependency}.1` as const
+  return [`before-${call}:kill`, `before-${call}:outage`, `before-${call}:stop`, `after-${call}:delay`]
+}
+
+/** Returns the points around each of the requests that a record causes. */
+export function numberedCallPoints(dependency: string, calls: number): readonly CallPoint[] {
+  const names = Array.from({ length: calls }, (_, index) => `${dependency}.${index + 1}` as const)
+  return [
+    ...names.flatMap((call) => [`after-${call}:kill`, `after-${call}:drop`, `before-${call}:drop`] as const),
+    ...names.flatMap((call) => [`before-${call}:kill`, `before-${call}:delay`] as const),
+  ]
+}
+
+const actionTexts: Readonly<Record<CallAction, string>> = {
+  kill: 'the application was killed',
+  stop: 'the application was asked to stop',
+  drop: 'the connection was cut',
+  outage: 'all connections were cut, and new ones refused,',
+  delay: 'the connection stalled',
+}
+
+/** Describes what happened at a crash point. */
+export function describeCallPoint(point: CallPoint): string {
+  const { phase, dependency, number, action } = splitCallPoint(point)
+  return `${actionTexts[action]} ${phase} request ${number} reached ${dependency}${phase === 'after' ? ', before the response' : ''}`
+}

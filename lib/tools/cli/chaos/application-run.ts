@@ -1,0 +1,121 @@
+/** Connects one run of `samsa chaos app` to its cluster, the application's processes, the proxies and the history. */
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { assessGroup } from '../../../client/explain/explain-group.ts'
+import { messageOf } from '../../../common/errors.ts'
+import { ApplicationRun } from '../../chaos/application/run.ts'
+import { ApplicationEndedError, ApplicationNotAcceptingError, ApplicationNotReadingError, type ApplicationRunOptions } from '../../chaos/application/run-types.ts'
+import { firstSerial } from '../../chaos/core/application/ids.ts'
+import type { Dependency } from '../../chaos/deps.ts'
+import { newClusterDir } from '../../local-cluster/cluster-files.ts'
+import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
+import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
+import { activeController } from '../../local-cluster/node-targets.ts'
+import { environment, killNodes, registryVariables, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
+import { Watchdog } from '../exec/watchdog.ts'
+import { assessmentText } from '../explain/group.ts'
+import { requestSender, runShellCommand, stateCommand } from './application-commands.ts'
+import { withProxies } from './application-dependencies.ts'
+import { CommandProcesses } from './application-processes.ts'
+import { showProgress } from './application-progress.ts'
+import { endedFailure, type Outcome, type Plan, rejectedFailure, unreadFailure } from './application-report.ts'
+import { chaosActions } from './fault-injection.ts'
+import { HistoryFile, historiesPath } from './history-file.ts'
+import { processesOf } from './node-processes.ts'
+
+/** The faults of a run, or the input that it replays without faults. */
+export type RunKind = Pick<ApplicationRunOptions, 'faults' | 'replay'>
+
+/** A cluster and the proxies of the dependencies. */
+export interface UsedCluster {
+  readonly state: ClusterState
+  /** The environment of the user's commands, which reach the dependencies directly. */
+  readonly env: NodeJS.ProcessEnv
+  readonly applicationEnv: NodeJS.ProcessEnv
+  readonly proxies: ReadonlyMap<string, Dependency>
+  readonly watch: (groups: readonly number[]) => void
+}
+
+/** Calls `use` with a temporary cluster, unless `--dir` specifies a cluster. */
+export async function withCluster<T>({ flags, dependencies }: Plan, use: (cluster: UsedCluster) => Promise<T>): Promise<T> {
+  const useState = (state: ClusterState, watch: UsedCluster['watch']): Promise<T> => {
+    const direct = Object.fromEntries(dependencies.map(({ name, text }) => [name, text]))
+    const env = { ...environment(state.bootstrap, state.dir, flags.env), ...registryVariables(state), ...direct }
+    return withProxies(dependencies, (proxies, variables) => use({ state, env, applicationEnv: { ...env, ...variables }, proxies, watch }))
+  }
+  if (flags.dir !== '') return useState(await requireState(flags.dir), () => undefined)
+  const dir = await mkdtemp(join(tmpdir(), 'samsa-app-'))
+  const watchdog = new Watchdog(dir)
+  try {
+    const state = await startTemporaryCluster(dir, { nodes: flags.nodes, set: flags.set ?? [], timeout: 60 })
+    return await useState(state, (groups) => watchdog.watch(...groups))
+  } finally {
+    await killNodes(dir)
+    await rm(dir, removal)
+    watchdog.dismiss()
+  }
+}
+
+/** Runs the application once. Throws Failure. */
+export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay }: RunKind): Promise<Outcome> {
+  const { state, env, applicationEnv, proxies, watch } = cluster
+  const { flags, options, seed, stop } = plan
+  const { result, send } = flags
+  let explanations: readonly string[] = []
+  const processes = new CommandProcesses(flags.processes, plan.command, applicationEnv, plan.logPath, watch)
+  const history = await HistoryFile.create(newClusterDir(), seed, new Date())
+  // Applications may deduplicate across runs, so no id is used twice.
+  const serialPath = join(historiesPath(newClusterDir()), 'next-id')
+  const unused = await readFile(serialPath, 'utf8').then(Number, () => undefined)
+  const run = new ApplicationRun(
+    {
+      ...options,
+      faults,
+      replay,
+      firstSerial: firstSerial(Date.now(), unused),
+      nodes: state.nodes.map(({ id }) => id),
+      brokers: state.nodes.flatMap(({ id, host, port }) => (port === null ? [] : [{ id, host, port }])),
+    },
+    {
+      client: localClientDeps(state.dir),
+      actions: chaosActions(state.dir, 30_000),
+      controller: () => activeController(state, 1500).catch(() => undefined),
+      processes: async () => processesOf(await requireState(state.dir)),
+      append: (line) => history.append(line),
+      application: processes,
+      dependencies: proxies,
+      state: stateCommand(flags, env),
+      send: send === undefined ? undefined : requestSender(send, env),
+      onUnread: async (groupIds) => void (explanations = await explainGroups(state, groupIds)),
+      ...(result === undefined ? {} : { results: () => runShellCommand('--result', result, env) }),
+    },
+    stop.signal,
+  )
+  const hide = flags.json === true ? undefined : showProgress(() => run.view(), faults)
+  try {
+    const verdict = await run.run()
+    return { run, verdict, history: history.path, processes, explanations, warnings: [] }
+  } catch (error) {
+    if (error instanceof ApplicationEndedError) throw endedFailure(plan, error, processes)
+    if (error instanceof ApplicationNotAcceptingError) throw rejectedFailure(plan, error.message, processes)
+    throw error instanceof ApplicationNotReadingError ? unreadFailure(plan, processes, explanations) : error
+  } finally {
+    hide?.()
+    await processes.close()
+    await history.close()
+    await writeFile(serialPath, String(run.unusedSerial))
+  }
+}
+
+/** The limits for the number of groups that are explained, and for each request. */
+const [maxExplained, explainMs] = [3, 10_000]
+
+function explainGroups({ nodes }: ClusterState, groupIds: readonly string[]): Promise<readonly string[]> {
+  const explain = async (groupId: string): Promise<string> => {
+    const assessing = queryNodes(nodes, explainMs, (cluster) => assessGroup(cluster, groupId, explainMs, () => undefined))
+    const text = await assessing.then(assessmentText, messageOf)
+    return `The application received no records. "samsa explain group ${groupId}" reports:\n${text.replaceAll(/^(?=.)/gm, '  ')}`
+  }
+  return Promise.all(groupIds.slice(0, maxExplained).map(explain))
+}

@@ -1,0 +1,73 @@
+/**
+ * A TCP proxy in front of a dependency of the application. It knows no protocol: a request is the data that a client
+ * sends until the server responds.
+ */
+import { once } from 'node:events'
+import { connect, createServer, type Socket } from 'node:net'
+import { Transform } from 'node:stream'
+import type { Address } from '../../../common/address.ts'
+import type { Phase } from '../../../common/request-steps.ts'
+import type { Dependency, HeldCall } from '../../chaos/deps.ts'
+
+const socketOptions = { allowHalfOpen: true, noDelay: true } as const
+
+/** Forwards the connections to `address` to `target`. It refuses them until `listen` is called. */
+export class DependencyProxy implements Dependency {
+  readonly #address: Address
+  readonly #target: Address
+  readonly #server = createServer(socketOptions, (client) => this.#accept(client))
+  /** The function that cuts each open connection. */
+  readonly #cuts = new Set<() => void>()
+  #trap: { readonly phase: Phase; readonly onHeld: (call: HeldCall) => void } | undefined
+  requests = 0
+
+  constructor(address: Address, target: Address) {
+    this.#address = address
+    this.#target = target
+  }
+
+  arm(phase: Phase, onHeld: (call: HeldCall) => void): void {
+    this.#trap = { phase, onHeld }
+  }
+
+  disarm(): void {
+    this.#trap = undefined
+  }
+
+  async listen(): Promise<void> {
+    await once(this.#server.listen(this.#address), 'listening')
+  }
+
+  async refuse(): Promise<void> {
+    const closed = new Promise((resolve) => this.#server.close(resolve))
+    for (const cut of this.#cuts) cut()
+    await closed
+  }
+
+  #accept(client: Socket): void {
+    const server = connect({ ...this.#target, ...socketOptions })
+    const cut = (): void => {
+      this.#cuts.delete(cut)
+      client.destroy()
+      server.destroy()
+    }
+    this.#cuts.add(cut)
+    // A greeting of the server is not a response.
+    let turn: Phase = 'after'
+    const gate = (phase: Phase): Transform =>
+      new Transform({
+        transform: (chunk: Buffer, _encoding, forward) => {
+          if (turn === phase) return forward(null, chunk)
+          turn = phase
+          if (phase === 'before') this.requests++
+          if (this.#trap?.phase !== phase) return forward(null, chunk)
+          this.#trap.onHeld({ release: (how) => (how === 'drop' ? cut() : forward(null, chunk)) })
+        },
+      })
+    // A socket that closes normally may leave data that the other one still has to write.
+    for (const socket of [client, server])
+      socket.on('error', cut).on('close', () => client.closed && server.closed && cut())
+    client.pipe(gate('before')).pipe(server)
+    server.pipe(gate('after')).pipe(client)
+  }
+}
