@@ -99,8 +99,9 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
     ['offsets.topic.replication.factor', replicas],
     ['transaction.state.log.replication.factor', replicas],
     ['transaction.state.log.min.isr', inSync],
-    // Kafka's default waits 3 s for more members, which would delay the first read of every group.
-    ['group.initial.rebalance.delay.ms', '0'],
+    // Kafka's default waits 3 s for more members, which would delay the first read of every group. Without any
+    // delay, kafka-python can finish its first join before it has its topic's metadata, and then hang.
+    ['group.initial.rebalance.delay.ms', '250'],
     ['chaos.enabled', 'true'],
     ...(node.httpPort === null
       ? []

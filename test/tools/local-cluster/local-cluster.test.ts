@@ -156,7 +156,7 @@ t.test('generates a valid properties file for each node', (t) => {
     'offsets.topic.replication.factor': '3',
     'transaction.state.log.replication.factor': '3',
     'transaction.state.log.min.isr': '2',
-    'group.initial.rebalance.delay.ms': '0',
+    'group.initial.rebalance.delay.ms': '250',
     'chaos.enabled': 'false',
     'num.partitions': '6',
     'broker.rack': ' a\\b',
