@@ -20,18 +20,20 @@ jobs:
       matrix:
         include:
           - { os: ubuntu-24.04, platform: linux-x64 }
-          - { os: ubuntu-24.04-arm, platform: linux-arm64 }
+          - { os: ubuntu-24.04-arm, platform: linux-arm64, optional: true }
           - { os: macos-15, platform: darwin-arm64 }
-          - { os: macos-15-intel, platform: darwin-x64 }
+          - { os: macos-15-intel, platform: darwin-x64, optional: true }
           - { os: windows-2025, platform: win32-x64 }
     runs-on: ${{ matrix.os }}
+    # Single executables have known problems on the optional platforms. A build that fails its test is not uploaded.
+    continue-on-error: ${{ matrix.optional == true }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
         with:
           node-version: 22
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: '3.12'
       - run: npm ci --ignore-scripts
@@ -45,7 +47,7 @@ jobs:
           version=$(node -p "require('./package.json').version")
           cd dist/package
           tar -czf "samsa-$version-${{ matrix.platform }}.tar.gz" LICENSES.txt samsa${{ runner.os == 'Windows' && '.exe' || '' }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: executable-${{ matrix.platform }}
           path: |
@@ -58,14 +60,14 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
         with:
           node-version: 22
       - name: Check that the tag matches package.json
         if: github.ref_type == 'tag'
         run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: executable-*
           path: release
@@ -73,7 +75,7 @@ jobs:
       - run: npm pack --pack-destination release
       - run: sha256sum samsa-* >SHA256SUMS
         working-directory: release
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: release
           path: release

@@ -1,14 +1,13 @@
 /** Provides `import()` to the command. A script that was loaded from V8's code cache has no module loader. */
 'use strict'
 
-const { createRequire, register } = require('module')
+const { createRequire, register, registerHooks } = require('module')
 const { pathToFileURL } = require('url')
 
+const parentURL = pathToFileURL(__filename).href
+
 /** A module hook that resolves `samsa` and its subpaths to this installation. */
-const hook = `
-export const resolve = (name, context, next) =>
-  next(name, /^samsa($|\\/)/.test(name) ? { ...context, parentURL: ${JSON.stringify(pathToFileURL(__filename))} } : context)
-`
+const resolve = (name, context, next) => next(name, /^samsa($|\/)/.test(name) ? { ...context, parentURL } : context)
 let isRegistered = false
 
 function hasOwnSamsa(url) {
@@ -20,11 +19,17 @@ function hasOwnSamsa(url) {
   }
 }
 
+/** Node.js 26 deprecates `register`, and Node.js 20 has no `registerHooks`. Bun and Deno may lack both. */
+function registerResolve() {
+  if (registerHooks !== undefined) return registerHooks({ resolve })
+  const source = `const parentURL = ${JSON.stringify(parentURL)}; export const resolve = ${resolve.toString()}`
+  return register?.(`data:text/javascript,${encodeURIComponent(source)}`)
+}
+
 /** A user's ES module may import `samsa` even if its project has not installed the package. */
 module.exports = (name) => {
   if (!isRegistered && name.startsWith('file:') && !hasOwnSamsa(name)) {
-    // Bun and Deno may lack module hooks.
-    register?.(`data:text/javascript,${encodeURIComponent(hook)}`)
+    registerResolve()
     isRegistered = true
   }
   return import(name)

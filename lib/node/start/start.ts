@@ -14,6 +14,7 @@ import type { Quorum } from '../quorum/types.ts'
 import { UnknownFormatError } from '../quorum/record-codec.ts'
 import type { PeerDeps } from '../rpc/deps.ts'
 import { peerListenerName } from '../server/apis/shared/configs.ts'
+import { loadCodecs } from '../../protocol/records/codecs.ts'
 import { MemoryDisk } from '../../../storage/memory-disk.ts'
 import { openStore } from '../../../storage/open.ts'
 import { StorageError, type Store } from '../../../storage/types.ts'
@@ -213,6 +214,9 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
 async function openNodeStore(context: NodeContext): Promise<Store> {
   const { config, settings, clock, logger, fail, faults, storage = 'disk' } = context
   if (typeof storage === 'object' && !(storage instanceof MemoryDisk)) return storage
+  // If the address space is limited, zstd must get its share before the store's optional CRC acceleration does. The
+  // broker reports a failure when it starts.
+  if (storage === 'disk' && config['process.roles'].includes('broker')) await loadCodecs().catch(() => undefined)
   return openStore({
     clock,
     logger,
