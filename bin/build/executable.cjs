@@ -42,7 +42,7 @@ function writeRuntime(path) {
   // The executable must contain the flag's name only once, so the asset has it in reverse.
   const flag = `${[...getAsset('reversedFlag', 'utf8')].reverse().join('')}:`
   bytes.write('0', bytes.indexOf(flag) + flag.length)
-  fs.writeFileSync(path, bytes, { mode: 0o700 })
+  fs.writeFileSync(path, bytes, { mode: 0o755 })
   // macOS does not run a program whose signature no longer matches.
   if (process.platform === 'darwin')
     require('node:child_process').execFileSync('/usr/bin/codesign', ['--force', '--sign', '-', path], { stdio: 'pipe' })
@@ -63,6 +63,8 @@ function unpack(folder) {
       fs.writeFileSync(join(staging, name), bytes, { mode: 0o644 })
     }
     writeRuntime(join(staging, runtimeName))
+    // Other users may run the files that root has unpacked, if they can enter the cache folder.
+    fs.chmodSync(staging, 0o755)
     fs.renameSync(staging, folder)
   } catch (error) {
     // If the folder exists, another process was faster.
@@ -76,7 +78,7 @@ function unpack(folder) {
  * Returns the name of a file that is missing or truncated, as after a power loss. An empty script is valid JavaScript,
  * so a command would do nothing and report success.
  */
-function findDamagedFile(folder) {
+function findIncompleteFile(folder) {
   const sizeOf = (name) => fs.statSync(`${folder}/${name}`, { throwIfNoEntry: false })?.size
   // On macOS, the size of the runtime depends on its signature.
   if (!sizeOf(runtimeName)) return runtimeName
@@ -91,8 +93,9 @@ function install() {
   requirePrivate(cache)
   if (!fs.existsSync(folder)) unpack(folder)
   requirePrivate(folder)
-  const damaged = findDamagedFile(folder)
-  if (damaged !== undefined) throw new Error(`${folder} is incomplete (${damaged} is damaged), and must be deleted`)
+  const file = findIncompleteFile(folder)
+  if (file !== undefined)
+    throw new Error(`${folder} is incomplete (${file} is missing or truncated), and must be deleted`)
   try {
     fs.accessSync(join(folder, runtimeName), fs.constants.X_OK)
   } catch {

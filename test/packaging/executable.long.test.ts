@@ -52,7 +52,7 @@ async function cache(t: Test, { user, wheel }: Context): Promise<void> {
     [version, version, version, version],
     'several processes can unpack concurrently',
   )
-  assertMatch(t, await user.run('stat -c %a .cache/samsa/*'), '700')
+  assertMatch(t, await user.run('stat -c %a .cache/samsa .cache/samsa/* .cache/samsa/*/node'), '700\n755\n755')
   assertMatch(t, await user.run('cat .cache/samsa/*/LICENSES.txt'), /The LevelDB Authors[^]*Node\.js[^]*\nsnappy /)
 
   const problems = {
@@ -60,8 +60,8 @@ async function cache(t: Test, { user, wheel }: Context): Promise<void> {
     'every user may write': 'mkdir -m 777 open; SAMSA_CACHE_DIR=open',
     // On a file system that is mounted with noexec, the same system call fails with the same error.
     noexec: 'cp -r .cache/samsa copy; chmod -x copy/*/node; SAMSA_CACHE_DIR=copy',
-    'samsa.js is damaged': 'truncate -s 0 copy/*/dist/bin/samsa.js; SAMSA_CACHE_DIR=copy',
-    'samsa.cjs is damaged': 'truncate -s 20 copy/*/bin/samsa.cjs; SAMSA_CACHE_DIR=copy',
+    'samsa.js is missing or truncated': 'truncate -s 0 copy/*/dist/bin/samsa.js; SAMSA_CACHE_DIR=copy',
+    'samsa.cjs is missing or truncated': 'truncate -s 20 copy/*/bin/samsa.cjs; SAMSA_CACHE_DIR=copy',
     'is incomplete': 'rm copy/*/node; SAMSA_CACHE_DIR=copy',
   }
   for (const [reason, script] of Object.entries(problems))
@@ -132,7 +132,7 @@ async function pytest(t: Test, { user, wheel }: Context): Promise<void> {
   user.write('test_manual.py', example('python', '## The pytest fixture'))
   await user.run(`${python} -m venv venv; venv/bin/pip install --no-compile ${wheel} -r requirements.txt`)
   const summary = await user.run(`PATH=${user.withoutSamsa} venv/bin/pytest -n 2 --basetemp base test_*.py`)
-  assertMatch(t, summary, containing('= 7 passed'))
+  assertMatch(t, summary, containing('= 8 passed'))
   t.strictSame(await leftovers(user), [])
 }
 
@@ -164,21 +164,33 @@ async function runProject({ folder, user }: Context, command: string, files: Rec
     writeFileSync(join(cwd, name), text)
   }
   const env = { ...process.env, PATH: user.path, SAMSA_CACHE_DIR: join(folder, 'cache'), GOFLAGS: '-mod=mod' }
-  return runChild('samsa', ['exec', '--', ...command.split(' ')], { cwd, env })
+  const result = await runChild('samsa', ['exec', '--', ...command.split(' ')], {
+    cwd,
+    env: { ...env, TMPDIR: user.temporary },
+  })
+  if (result.code === 0) await until('no cluster is left', async () => (await leftovers(user)).length === 0, 60_000)
+  return result
 }
 
 async function java(t: Test, context: Context): Promise<void> {
   const result = await runProject(context, 'mvn --batch-mode test', {
     'pom.xml': readFileSync('test/packaging/pom.xml', 'utf8'),
     'src/test/java/OrdersTest.java': example('testing-examples', '## Java'),
+    'src/test/java/samsa/SamsaCluster.java': readFileSync('docs/fixtures/SamsaCluster.java', 'utf8'),
+    'src/test/java/SamsaClusterTest.java': readFileSync('test/packaging/SamsaClusterTest.java', 'utf8'),
+    'src/test/java/FailoverTest.java': example('junit-and-go', '## JUnit 5'),
+    'src/test/java/shop/ShopTest.java': example('junit-and-go', '## Replace Testcontainers in Spring Boot'),
   })
-  assertMatch(t, result, { code: 0, stdout: containing('Tests run: 1, Failures: 0, Errors: 0, Skipped: 0') })
+  assertMatch(t, result, { code: 0, stdout: containing('Tests run: 5, Failures: 0, Errors: 0, Skipped: 0') })
 }
 
 async function go(t: Test, context: Context): Promise<void> {
   const result = await runProject(context, 'go test ./...', {
     'go.mod': 'module orders\n\nrequire github.com/twmb/franz-go v1.22.2\n',
     'orders_test.go': example('testing-examples', '## Go'),
+    'failover_test.go': example('junit-and-go', '## Go'),
+    'samsatest/samsatest.go': readFileSync('docs/fixtures/samsatest.go', 'utf8'),
+    'samsatest/samsatest_test.go': readFileSync('test/packaging/samsatest_test.go', 'utf8'),
   })
-  assertMatch(t, result, { code: 0, stdout: /^ok\s+orders/ })
+  assertMatch(t, result, { code: 0, stdout: /^ok\s+orders\s.*\nok\s+orders\/samsatest/ })
 }

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import sys
 import tempfile
 from collections.abc import Mapping
 from contextlib import ExitStack
@@ -15,17 +14,7 @@ __all__ = ["Cluster", "SamsaError"]
 
 Configs = Mapping[str, Union[str, int, float, bool]]
 
-# "samsa exec" runs this program, and removes the cluster when it exits. It exits at a line of input or at the end of
-# its input, so the cluster also ends when its owner is killed.
-_HOLDER = """
-import json, os, sys
-names = "SAMSA_BOOTSTRAP", "SAMSA_DIR", "SCHEMA_REGISTRY_URL", "SCHEMA_REGISTRY_URLS"
-try:
-    os.write(1, json.dumps({name: os.environ.get(name, "") for name in names}).encode() + b"\\n")
-except OSError:
-    sys.exit()
-sys.stdin.readline()
-"""
+_SECURITY_CONFIGS = "security.protocol", "sasl.mechanism", "sasl.username", "sasl.password", "ssl.ca.location"
 
 
 class SamsaError(Exception):
@@ -41,14 +30,20 @@ class Cluster:
 
     #: The value for a client's ``bootstrap.servers``.
     bootstrap_servers: str
+    #: The address and, for a secure cluster, the credentials, with the config names of confluent-kafka.
+    client_config: dict[str, str]
     #: The URL of the schema registry on the first node.
     schema_registry_url: str
     #: The URLs of the schema registry on all nodes, for tests that kill nodes.
     schema_registry_urls: list[str]
 
-    def __init__(self, nodes: int = 1, *, config: Configs | None = None, timeout: float = 60) -> None:
+    def __init__(
+        self, nodes: int = 1, *, config: Configs | None = None, secure: bool = False, timeout: float = 60
+    ) -> None:
         """``config`` has broker configs. ``timeout`` is the number of seconds that the nodes may take to start."""
         self._flags = ["--nodes", str(nodes), "--timeout", str(timeout), *_repeated("--set", config)]
+        if secure:
+            self._flags.append("--secure")
         self._executable = _find_executable()
         self._cleanup = ExitStack()
         self._directory: str | None = None
@@ -57,29 +52,25 @@ class Cluster:
         if self._directory is not None:
             raise SamsaError("The cluster is already running.")
         with ExitStack() as cleanup:
-            errors = cleanup.enter_context(tempfile.TemporaryFile())
-            process = subprocess.Popen(
-                [self._executable, "exec", *self._flags, "--", sys.executable, "-I", "-S", "-c", _HOLDER],
+            self._errors = cleanup.enter_context(tempfile.TemporaryFile())
+            self._process = subprocess.Popen(
+                [self._executable, "fixture", *self._flags],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
-                stderr=errors,
+                stderr=self._errors,
                 env=_environment(),
-                # Ctrl-C must not stop the nodes before the tests have closed their clients.
-                start_new_session=True,
             )
             # Closing the input would not be enough, because a forked process may have inherited it.
-            cleanup.callback(process.communicate, b"\n")
-            assert process.stdout is not None
-            line = process.stdout.readline()
-            if not line:
-                exit_code = process.wait()
-                errors.seek(0)
-                raise SamsaError(errors.read().decode(errors="replace").strip(), exit_code)
-            variables = json.loads(line)
+            cleanup.callback(self._process.communicate, b"stop\n")
+            variables = dict(line.split("=", 1) for line in iter(self._read_line, ""))
             self._cleanup = cleanup.pop_all()
         self.bootstrap_servers = variables["SAMSA_BOOTSTRAP"]
-        self.schema_registry_url = variables["SCHEMA_REGISTRY_URL"]
-        self.schema_registry_urls = variables["SCHEMA_REGISTRY_URLS"].split(",")
+        self.client_config = {"bootstrap.servers": self.bootstrap_servers}
+        for key in _SECURITY_CONFIGS:
+            if value := variables.get("KAFKA_" + key.upper().replace(".", "_")):
+                self.client_config[key] = value
+        self.schema_registry_url = variables.get("SCHEMA_REGISTRY_URL", "")
+        self.schema_registry_urls = variables.get("SCHEMA_REGISTRY_URLS", "").split(",")
         self._directory = variables["SAMSA_DIR"]
         return self
 
@@ -111,10 +102,17 @@ class Cluster:
         """Starts a node that is down, by default all such nodes, and waits until it is ready."""
         self.run("chaos", "start", str(node))
 
+    def reset(self) -> None:
+        """Deletes all data and ends all faults. The addresses and credentials stay the same."""
+        self._require_directory()
+        assert self._process.stdin is not None
+        if self._process.poll() is None:
+            self._process.stdin.write(b"reset\n")
+            self._process.stdin.flush()
+        self._read_line()
+
     def run(self, *arguments: str, input: str = "") -> Any:
         """Runs a ``samsa`` command with ``--json``, and returns its parsed output: a list for ``consume``."""
-        if self._directory is None:
-            raise SamsaError('The cluster is not running. Use it in a "with" block.')
         # The words after "--" belong to another program.
         end = arguments.index("--") if "--" in arguments else len(arguments)
         # "samsa exec" has no output of its own, so it has no --json.
@@ -124,12 +122,26 @@ class Cluster:
             input=input,
             capture_output=True,
             encoding="utf-8",
-            env={**_environment(), "SAMSA_DIR": self._directory},
+            env={**_environment(), "SAMSA_DIR": self._require_directory()},
         )
         if result.returncode != 0:
             raise SamsaError(result.stderr.strip() or result.stdout.strip(), result.returncode)
         documents = [json.loads(line) for line in result.stdout.split("\n") if line]
         return documents[0] if len(documents) == 1 and arguments[0] not in ("consume", "sql", "logs") else documents
+
+    def _require_directory(self) -> str:
+        if self._directory is None:
+            raise SamsaError('The cluster is not running. Use it in a "with" block.')
+        return self._directory
+
+    def _read_line(self) -> str:
+        """Returns the next line of ``samsa fixture``, or raises the error with which it has exited."""
+        assert self._process.stdout is not None
+        if line := self._process.stdout.readline():
+            return line.decode().rstrip("\r\n")
+        exit_code = self._process.wait()
+        self._errors.seek(0)
+        raise SamsaError(self._errors.read().decode(errors="replace").strip(), exit_code)
 
 
 def _repeated(flag: str, configs: Configs | None) -> list[str]:

@@ -14,6 +14,7 @@ _NODES_HELP = "number of nodes of the samsa fixture"
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("samsa_nodes", _NODES_HELP, default="3")
     parser.addini("samsa_config", "broker configs of the samsa fixture, one KEY=VALUE per line", type="linelist")
+    parser.addini("samsa_secure", "whether the samsa fixture requires TLS and a password", type="bool", default=False)
 
 
 def pytest_load_initial_conftests(early_config: pytest.Config, parser: pytest.Parser) -> None:
@@ -48,4 +49,4 @@ def _configured_cluster(pytestconfig: pytest.Config) -> Cluster:
         if not separator:
             raise pytest.UsageError(f'Each line of samsa_config must be KEY=VALUE, not "{line}".')
         config[key.strip()] = value.strip()
-    return Cluster(int(nodes), config=config)
+    return Cluster(int(nodes), config=config, secure=pytestconfig.getini("samsa_secure"))

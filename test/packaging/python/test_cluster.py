@@ -14,7 +14,7 @@ from samsa import Cluster, SamsaError
 
 
 def read(cluster, topic, count):
-    consumer = Consumer({"bootstrap.servers": cluster.bootstrap_servers, "group.id": "g", "auto.offset.reset": "earliest"})
+    consumer = Consumer({**cluster.client_config, "group.id": "g", "auto.offset.reset": "earliest"})
     consumer.subscribe([topic])
     values, deadline = [], time.monotonic() + 60
     while len(values) < count and time.monotonic() < deadline:
@@ -73,6 +73,20 @@ def test_a_cluster_ignores_other_clusters_and_ends_with_its_block(monkeypatch):
         socket.create_connection((host, int(port)))
     with pytest.raises(SamsaError, match="not running"):
         cluster.kill(1)
+
+
+def test_a_secure_cluster_keeps_its_address_and_credentials_across_a_reset():
+    with Cluster(nodes=3, secure=True) as cluster:
+        assert cluster.client_config["security.protocol"] == "SASL_SSL"
+        cluster.create_topic("orders")
+        cluster.run("produce", "orders", input='{"value": "old"}\n')
+        assert read(cluster, "orders", 1) == ["old"]
+        cluster.kill(2)
+
+        cluster.reset()
+        cluster.create_topic("orders", replication_factor=3)
+        cluster.run("produce", "orders", input='{"value": "new"}\n')
+        assert read(cluster, "orders", 1) == ["new"]
 
 
 def test_a_failed_start_reports_the_reason():

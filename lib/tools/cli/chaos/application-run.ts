@@ -5,14 +5,20 @@ import { join } from 'node:path'
 import { assessGroup } from '../../../client/explain/explain-group.ts'
 import { messageOf } from '../../../common/errors.ts'
 import { ApplicationRun } from '../../chaos/application/run.ts'
-import { ApplicationEndedError, ApplicationNotAcceptingError, ApplicationNotReadingError, type ApplicationRunOptions } from '../../chaos/application/run-types.ts'
+import {
+  ApplicationEndedError,
+  ApplicationNotAcceptingError,
+  ApplicationNotReadingError,
+  type ApplicationRunOptions,
+} from '../../chaos/application/run-types.ts'
 import { firstSerial } from '../../chaos/core/application/ids.ts'
 import type { Dependency } from '../../chaos/deps.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
-import { environment, killNodes, registryVariables, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
+import { clusterVariables } from '../exec/cluster-variables.ts'
+import { killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { Watchdog } from '../exec/watchdog.ts'
 import { assessmentText } from '../explain/group.ts'
 import { requestSender, runShellCommand, stateCommand } from './application-commands.ts'
@@ -38,11 +44,16 @@ export interface UsedCluster {
 }
 
 /** Calls `use` with a temporary cluster, unless `--dir` specifies a cluster. */
-export async function withCluster<T>({ flags, dependencies }: Plan, use: (cluster: UsedCluster) => Promise<T>): Promise<T> {
-  const useState = (state: ClusterState, watch: UsedCluster['watch']): Promise<T> => {
+export async function withCluster<T>(
+  { flags, dependencies }: Plan,
+  use: (cluster: UsedCluster) => Promise<T>,
+): Promise<T> {
+  const useState = async (state: ClusterState, watch: UsedCluster['watch']): Promise<T> => {
     const direct = Object.fromEntries(dependencies.map(({ name, text }) => [name, text]))
-    const env = { ...environment(state.bootstrap, state.dir, flags.env), ...registryVariables(state), ...direct }
-    return withProxies(dependencies, (proxies, variables) => use({ state, env, applicationEnv: { ...env, ...variables }, proxies, watch }))
+    const env = { ...process.env, ...(await clusterVariables(state, flags.env)), ...direct }
+    return withProxies(dependencies, (proxies, variables) =>
+      use({ state, env, applicationEnv: { ...env, ...variables }, proxies, watch }),
+    )
   }
   if (flags.dir !== '') return useState(await requireState(flags.dir), () => undefined)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-app-'))
@@ -113,7 +124,9 @@ const [maxExplained, explainMs] = [3, 10_000]
 
 function explainGroups({ nodes }: ClusterState, groupIds: readonly string[]): Promise<readonly string[]> {
   const explain = async (groupId: string): Promise<string> => {
-    const assessing = queryNodes(nodes, explainMs, (cluster) => assessGroup(cluster, groupId, explainMs, () => undefined))
+    const assessing = queryNodes(nodes, explainMs, (cluster) =>
+      assessGroup(cluster, groupId, explainMs, () => undefined),
+    )
     const text = await assessing.then(assessmentText, messageOf)
     return `The application received no records. "samsa explain group ${groupId}" reports:\n${text.replaceAll(/^(?=.)/gm, '  ')}`
   }

@@ -1,9 +1,13 @@
-/** Registers `samsa exec`. */
+/** Registers `samsa exec` and `samsa fixture`. */
 import type { CliCommand, SamsaCommand } from '../shared/base-command.ts'
-import { declareExec } from './flags.ts'
+import { declareExec, declareFixture } from './flags.ts'
 
 export function addExec(program: CliCommand): void {
   declareExec(program).handler(async () => (await import('./exec.ts')).exec)
+}
+
+export function addFixture(program: CliCommand): void {
+  declareFixture(program).handler(async () => (await import('./fixture.ts')).fixture)
 }
 
 /** Inserts "--" before the command that `exec` runs, if it is missing, so that samsa does not parse its options. */

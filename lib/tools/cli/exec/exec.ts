@@ -12,15 +12,9 @@ import { nodeFaults } from '../chaos/fault-words.ts'
 import { say } from '../shared/output.ts'
 import { quoteForShell } from '../../../platform/shell.ts'
 import { exitWithSignal } from '../../../platform/signals.ts'
+import { clusterVariables } from './cluster-variables.ts'
 import { type CommandEnding, requireCommand, runCommand } from './command-process.ts'
-import {
-  emptyFolder,
-  environment,
-  killNodes,
-  registryVariables,
-  removal,
-  startTemporaryCluster,
-} from './temporary-cluster.ts'
+import { emptyFolder, killNodes, removal, startTemporaryCluster, topicCreator } from './temporary-cluster.ts'
 import { Watchdog } from './watchdog.ts'
 
 /** Starts the cluster and creates its topics, runs the command, and returns the command's exit code. */
@@ -28,20 +22,18 @@ export async function exec(command: readonly string[], flags: ExecFlags): Promis
   rejectReservedKeys(flags.set ?? [])
   requireCommand(command)
   if (flags.faults !== undefined) nodeFaults(flags.faults, flags.nodes ?? 1)
-  const applyTopics =
-    flags.topics === undefined ? undefined : await (await import('../topic/apply.ts')).prepareTopics(flags.topics)
+  const createTopics = await topicCreator(flags.topics, flags.timeout)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-exec-'))
   const watchdog = new Watchdog(dir)
   let ending: CommandEnding | undefined
   let keepsLogs = true
   try {
     const state = await startTemporaryCluster(dir, flags)
-    const { bootstrap } = state
     keepsLogs = false
-    const outcome = (await applyTopics?.({ bootstrap, dir, timeout: flags.timeout })) ?? exit.ok
+    const outcome = await createTopics(state)
     if (outcome !== exit.ok) return outcome
     const faults = flags.faults === undefined ? undefined : await startFaults(state, flags)
-    const variables = { ...environment(bootstrap, dir, flags.env), ...registryVariables(state) }
+    const variables = { ...process.env, ...(await clusterVariables(state, flags.env)) }
     ending = await runCommand(command, variables, (target) => watchdog.watch(target))
     watchdog.watch()
     await faults?.report()

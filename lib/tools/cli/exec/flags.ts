@@ -4,16 +4,33 @@ import { configEntry } from '../shared/config-units.ts'
 import { integer } from '../../common/values.ts'
 import { positiveNumber, variableNames } from '../shared/parsers.ts'
 
-export const declareExec = (program: CliCommand) =>
+/** Declares a command with the options of a temporary cluster. */
+const declareTemporary = (program: CliCommand, name: string) =>
   program
-    .command('exec')
+    .command(name)
+    .option('--nodes <count>', 'number of nodes (default: 1)', integer(1, 99))
+    .option('--topics <file>', 'create these topics first, as "samsa topic apply FILE" does')
+    .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option('--secure', 'enable TLS and authentication; the credentials are in KAFKA_SASL_USERNAME and other variables')
+    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 60)
+
+export const declareFixture = (program: CliCommand) =>
+  declareTemporary(program, 'fixture')
+    .summary('run a temporary cluster for a test fixture')
+    .description('run a temporary cluster until standard input is closed, for the fixture of a test framework')
+    .note(
+      'This command prints the variables of "samsa exec" as NAME=VALUE lines, followed by an empty line. The input line "reset" deletes all data and is answered with "ok". The input line "stop" deletes the cluster.',
+    )
+    .examples('samsa fixture --nodes 3')
+
+export type FixtureFlags = FlagsOf<typeof declareFixture>
+
+export const declareExec = (program: CliCommand) =>
+  declareTemporary(program, 'exec')
     .summary('run tests against a temporary cluster')
     .description('run a command, such as a test suite, against a temporary cluster that is deleted afterwards')
     .argument('<command...>', 'the command with its arguments, after "--"')
-    .option('--nodes <count>', 'number of nodes (default: 1)', integer(1, 99))
     .option('--from <name>', 'start from a cluster saved with "samsa save"')
-    .option('--topics <file>', 'create these topics first, as "samsa topic apply FILE" does')
-    .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
     .option(
       '--env <name>',
       'additional environment variable to set to the bootstrap address; can be repeated',
@@ -25,7 +42,6 @@ export const declareExec = (program: CliCommand) =>
       'random seed; the same seed injects the same faults (default: random)',
       integer(0, 0xffffffff),
     )
-    .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 60)
     .note(
       'The command receives the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS and SAMSA_BOOTSTRAP, and the address of the schema registry in SCHEMA_REGISTRY_URL. Any samsa commands that it runs use the temporary cluster. "samsa exec" exits with the command\'s exit code.',
     )

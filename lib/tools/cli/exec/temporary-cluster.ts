@@ -1,14 +1,15 @@
 /** Starts and removes the cluster of `samsa exec`, which uses a temporary directory and free ports. */
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { usageFailure } from '../../common/failure.ts'
+import { exit, usageFailure } from '../../common/failure.ts'
+import { clientConfigPath } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
 import { separateOn } from '../up/copied-cluster.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { killNode, startNodes } from '../../local-cluster/launch.ts'
 import { newCluster, settingsOf } from '../up/new-cluster.ts'
 import { onOtherPorts, withHttpPorts } from '../../local-cluster/node-ports.ts'
-import { configsOf, testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
+import { testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
 import { tryListen } from '../../local-cluster/port-search.ts'
 
 /** Options of the temporary cluster. */
@@ -17,28 +18,9 @@ export interface TemporaryClusterFlags {
   /** The name of a saved cluster. */
   readonly from?: string
   readonly set?: readonly (readonly [string, string])[]
+  readonly secure?: true
   /** The startup timeout in seconds. */
   readonly timeout: number
-}
-
-/** Environment variables for the bootstrap address that clients and frameworks read. */
-const addressVariables = [
-  'KAFKA_BROKERS',
-  'KAFKA_BOOTSTRAP_SERVERS',
-  'SPRING_KAFKA_BOOTSTRAP_SERVERS',
-  'SAMSA_BOOTSTRAP',
-]
-
-/** Builds the environment of the command. `more` lists additional variables to set to the bootstrap address. */
-export function environment(bootstrap: string, dir: string, more: readonly string[] = []): NodeJS.ProcessEnv {
-  const addresses = [...addressVariables, ...more].map((name) => [name, bootstrap] as const)
-  return { ...process.env, ...Object.fromEntries(addresses), SAMSA_DIR: dir }
-}
-
-/** Returns the variables with the URL of the schema registry: of the first node, and of all nodes. */
-export function registryVariables(state: ClusterState): NodeJS.ProcessEnv {
-  const urls = state.nodes.flatMap((node) => configsOf(state, node).get('samsa.http.listener') || [])
-  return urls.length === 0 ? {} : { SCHEMA_REGISTRY_URL: urls[0], SCHEMA_REGISTRY_URLS: urls.join() }
 }
 
 /**
@@ -52,6 +34,7 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
     const planned =
       flags.from === undefined ? await emptyCluster(dir, flags) : await copyOfSaved(flags.from, dir, flags)
     if (flags.set !== undefined) await validateConfigs(planned)
+    if (planned.secure === true) await (await import('../up/prepare-security.ts')).prepareSecurity(planned)
     const ids = planned.nodes.map(({ id }) => id)
     const state = await withDirectoryLock(dir, async () => startNodes(await withHttpPorts(planned, ids, 'any'), ids))
     try {
@@ -67,8 +50,19 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
   }
 }
 
-function emptyCluster(dir: string, { nodes = 1, set = [] }: TemporaryClusterFlags): Promise<ClusterState> {
-  return newCluster(dir, { dir, nodes, port: 0, set: [...testSettings, ...set] })
+/** Reads the file of `--topics`, and returns a function that creates its topics and returns an exit code. */
+export async function topicCreator(
+  file: string | undefined,
+  timeout: number,
+): Promise<(state: ClusterState) => Promise<number>> {
+  if (file === undefined) return () => Promise.resolve(exit.ok)
+  const apply = await (await import('../topic/apply.ts')).prepareTopics(file)
+  return ({ bootstrap, dir, secure }) =>
+    apply({ bootstrap, dir, timeout, ...(secure && { commandConfig: clientConfigPath(dir, 'admin') }) })
+}
+
+function emptyCluster(dir: string, { nodes = 1, set = [], secure }: TemporaryClusterFlags): Promise<ClusterState> {
+  return newCluster(dir, { dir, nodes, port: 0, set: [...testSettings, ...set], ...(secure && { secure }) })
 }
 
 async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
@@ -76,6 +70,8 @@ async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFla
   const copy = await copySaved(name, dir)
   if ((flags.nodes ?? copy.nodes.length) !== copy.nodes.length)
     throw usageFailure(`"${name}" has ${copy.nodes.length} nodes, not ${flags.nodes}.`, 'Omit --nodes.')
+  if (flags.secure === true && copy.secure !== true)
+    throw usageFailure(`"${name}" was created without --secure.`, 'Omit --secure.')
   const settings = [settingsOf({ dir, set: testSettings }), copy.settings, settingsOf({ dir, ...flags })].flat()
   return separateOn(await onOtherPorts(dir, copy.nodes, 0), { ...copy, settings })
 }

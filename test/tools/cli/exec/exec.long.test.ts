@@ -109,3 +109,20 @@ samsa consume t --from beginning --exit-at-end`,
   t.equal(child.stdout(), 'one\ntwo\n')
   t.strictSame(await readdir(folder), [])
 })
+
+t.test('--secure gives the command the credentials of the user "app", and rejects clients without any', async (t) => {
+  const elsewhere = await temporaryFolder()
+  t.teardown(() => removeFolder(elsewhere))
+  const topics = join(elsewhere, 'topics.yaml')
+  await writeFile(topics, 'topics: { t: { partitions: 1 } }\n')
+  const child = await startExec(
+    ['--secure', '--topics', topics],
+    `set -e
+echo "$KAFKA_SASL_USERNAME" | samsa produce t --command-config "$KAFKA_CLIENT_PROPERTIES" >&2
+samsa consume t --from beginning --exit-at-end
+unset SAMSA_COMMAND_CONFIG SAMSA_DIR
+samsa topic list --timeout 1 || echo rejected`,
+  )
+  assertMatch(t, await child.ended, { code: 0 }, child.stderr())
+  t.equal(child.stdout(), 'app\nrejected\n')
+})
