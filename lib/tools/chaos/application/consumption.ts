@@ -1,4 +1,4 @@
-/** Tells how far an application has read its input, from its group, its commits and its fetches. */
+/** Reports how far an application has read its input, from its group, its commits and its fetches. */
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'

@@ -10,7 +10,7 @@ type Encode = (topic: string, record: SampleRecord) => SampleRecord
 
 /**
  * A factor for the rate. Records that become due at a `held` factor are held back, and then sent in one burst. At the
- * pace `single`, records are far enough apart that each is a batch of its own.
+ * pace `single`, records are far enough apart that each is a separate batch.
  */
 export type Pace = number | { readonly held: number } | 'single'
 

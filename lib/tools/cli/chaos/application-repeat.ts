@@ -33,7 +33,7 @@ export function parseOnly({ only, faults, nodes }: ChaosAppFlags, dependencies: 
       [
         `A crash point is before-STEP:ACTION or after-STEP:ACTION. The steps are ${steps.join(', ')}.`,
         'The actions are kill, drop, error and rebalance, and at before-produce also stop, outage, abort and failover.',
-        'Other crash points are mid-batch:kill, mid-batch:stop, and those of a dependency, such as after-DATABASE_URL.2:kill.',
+        'Other crash points are mid-batch:kill, mid-batch:stop, and the points of a dependency, such as after-DATABASE_URL.2:kill.',
         `The random faults are ${randomKinds.join(', ')}.`,
       ].join('\n'),
     )

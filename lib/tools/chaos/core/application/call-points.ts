@@ -12,7 +12,7 @@ const pattern = /^(before|after)-(\w+)\.([1-9]\d{0,3}):(kill|stop|drop|outage|de
 /** The highest request number that a run plans. */
 const maxCalls = 12
 
-/** The number of requests that a batch is assumed to add to those of its records, such as BEGIN and COMMIT. */
+/** The number of extra requests that are assumed for each batch, such as BEGIN and COMMIT. */
 const batchCalls = 3
 
 /** Returns whether a string is the name of a crash point at a dependency. */
