@@ -11,10 +11,10 @@ import {
   writev,
   writevSync,
 } from 'node:fs'
-import { mkdir, readdir, stat } from 'node:fs/promises'
+import { mkdir, readdir, stat, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { removePath, renamePath, syncDirectory } from '../../lib/platform/files.ts'
-import { forEachLimited } from './concurrency.ts'
+import { forEachLimited } from '../../lib/io/concurrency.ts'
 import type { FileFolder, FolderEntry, GrowingFile } from './folder.ts'
 
 const maxOpenFiles = 64
@@ -71,7 +71,10 @@ export class DiskFolder implements FileFolder {
   remove(name: string): Promise<void> {
     // Close the files first, because Windows cannot delete a folder that has open files.
     const path = this.#retire(name)
-    return removePath(path).finally(() => this.#retire(name))
+    // For a file, `unlink` takes one call in the thread pool instead of three.
+    return unlink(path)
+      .catch(() => removePath(path))
+      .finally(() => this.#retire(name))
   }
 
   async rename(name: string, newName: string): Promise<GrowingFile> {

@@ -10,7 +10,7 @@ import type { Clock } from '../../lib/common/deps.ts'
  * Limits for synchronous writes. The kernel may throttle a write that is large or that is issued while a lot of data is
  * unsynced.
  */
-const directBytes = 1 << 20
+const directBytes = 256 << 10
 const directUnsyncedBytes = 64 << 20
 
 /** The duration above which a write is considered slow. Even a fast write may take several ms on busy cores. */

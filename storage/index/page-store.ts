@@ -111,6 +111,19 @@ class LevelCache<T> {
     }
   }
 
+  /** Reads several records into the cache with one call. It leaves a corrupt record for `fetch` to report. */
+  async fetchAhead(log: IndexedLog, summaries: readonly Summary[]): Promise<void> {
+    const missing = summaries.filter((summary) => this.peek(log, summary) === undefined)
+    const names = missing.map((summary) => this.#nameOf(log, summary))
+    const keys = missing.map(({ firstOffset }) => tableKey(this.#level.table, log.number, firstOffset))
+    try {
+      for (const [i, value] of (await this.#database.getMany(keys)).entries())
+        this.#keep(names[i] as string, this.#decode(log, missing[i] as Summary, keys[i] as Buffer, value))
+    } catch (error) {
+      if (!isCorruption(error)) throw error
+    }
+  }
+
   /** Returns a record, and blocks the event loop if it is not in memory. */
   load(log: IndexedLog, summary: Summary): T {
     const cached = this.peek(log, summary)
@@ -196,7 +209,7 @@ export class PageStore {
     matches?: (summary: Summary) => boolean,
   ): Promise<void> {
     const { index } = log
-    for (let offset = from; ;) {
+    for (let offset = from, visited = 0; ;) {
       const { version } = index
       const group = index.closed.groupAfter(offset, matches)
       if (group === undefined) return void (matches?.(index.tail) === false || visit(index.tail, offset))
@@ -204,6 +217,13 @@ export class PageStore {
       if (directory === undefined || version !== index.version) continue
       const summary = firstAfter(directory, offset, matches)
       if (summary !== undefined) {
+        // A long walk reads ahead, but by no more pages than it has already visited.
+        const ahead = Math.min(visited++, this.sizes.cachedPages >> 2)
+        if (ahead > 1 && matches === undefined && this.pages.peek(log, summary) === undefined) {
+          const first = directory.indexOf(summary)
+          await this.pages.fetchAhead(log, directory.slice(first, first + ahead))
+          if (version !== index.version) continue
+        }
         const page = this.pages.peek(log, summary) ?? (await this.pages.fetch(log, summary))
         if (page === undefined || version !== index.version) continue
         if (!visit(page, offset)) return

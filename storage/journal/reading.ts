@@ -5,7 +5,7 @@ import { storageError } from '../leveldb/database.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
-import { forEachLimited } from '../disk/concurrency.ts'
+import { forEachLimited } from '../../lib/io/concurrency.ts'
 import type { Address } from '../index/index-page.ts'
 import type { FileIdentity } from '../segments/catalogue.ts'
 

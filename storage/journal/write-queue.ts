@@ -29,6 +29,8 @@ export interface NewBatch {
 
 /** The approximate maximum size of the entries in one write. */
 const groupBytes = 1 << 20
+/** Direct writes are spread over several files, so their group must be larger to combine the batches of each file. */
+const groupDirectBytes = 8 << 20
 
 interface Group {
   readonly position: Position
@@ -139,7 +141,12 @@ export class WriteQueue {
     const bytes = headerBytes + entry.value.length
     let group = this.#groups.at(-1)
     const isWriting = this.#writing && this.#groups.length === 1
-    if (group === undefined || isWriting || group.bytes >= groupBytes) {
+    if (
+      group === undefined ||
+      isWriting ||
+      group.bytes - group.directBytes >= groupBytes ||
+      group.directBytes >= groupDirectBytes
+    ) {
       group = {
         position,
         entries: [],

@@ -32,7 +32,7 @@ export class Maintenance {
   readonly undrained = new Set<StoredLog>()
   /** The drain, or undefined until `startDrain` is called. */
   drain: Drain | undefined
-  /** The value of `Journal.writtenBytes` at which the next checkpoint is due. It is Infinity during a checkpoint. */
+  /** The value of `Journal.replayCost` at which the next checkpoint is due. It is Infinity during a checkpoint. */
   checkpointAt: number
   #format3: { readonly live: LiveBytes; readonly reclaimer: Reclaimer } | undefined
   #checkpoint: Promise<void> | undefined
@@ -101,13 +101,14 @@ export class Maintenance {
     await this.checkpoint()
     // The deleted batches may be in the journal, and a full disk cannot wait for the next drain.
     if (this.#parts.isFull()) await this.drain?.drainAll()
+    else this.drain?.batchesDeleted()
   }
 
   /** Saves all logs to the index, including everything appended before the call. */
   async checkpoint(): Promise<void> {
     while (this.#checkpoint !== undefined) await this.#checkpoint
     const { journal, queue, checkpointBytes } = this.#parts
-    const nextAt = journal.writtenBytes + queue.unstoredBytes + checkpointBytes
+    const nextAt = journal.replayCost + queue.unstoredBytes + checkpointBytes
     this.checkpointAt = Infinity
     this.#checkpoint = this.#runCheckpoint()
     try {

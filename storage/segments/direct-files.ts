@@ -2,7 +2,7 @@
  * Writes batches directly to their segment files. The journal writes a reference after each batch, and includes these
  * files in its flushes, so a direct write has the same order and durability as any journal entry.
  */
-import { forEachLimited } from '../disk/concurrency.ts'
+import { forEachLimited } from '../../lib/io/concurrency.ts'
 import type { FileIdentity } from './catalogue.ts'
 import { concurrentSyncs, isMissing, type SegmentFolder } from './segment-folder.ts'
 
@@ -12,6 +12,9 @@ export interface DirectWrite {
   readonly fileOffset: number
   readonly batches: Buffer[]
 }
+
+/** A write to the page cache is short, so it may queue for a thread instead of for a turn of the event loop. */
+const concurrentWrites = 8
 
 /** The files that have received direct writes. */
 export class DirectFiles {
@@ -30,7 +33,7 @@ export class DirectFiles {
 
   /** Performs all writes, like `GrowingFile.write`. After a failure, none of them is still in flight. */
   write(writes: readonly DirectWrite[], now: boolean): Promise<void> | undefined {
-    if (!now) return forEachLimited(writes, concurrentSyncs, async (write) => this.#write(write, false))
+    if (!now) return forEachLimited(writes, concurrentWrites, async (write) => this.#write(write, false))
     for (let i = 0; i < writes.length; i++) {
       const writing = this.#write(writes[i] as DirectWrite, true)
       if (writing !== undefined) return writing.then(() => this.write(writes.slice(i + 1), false))

@@ -1,6 +1,6 @@
 /** One round of the drain: copies batches to segment files in bounded steps, each of which serves many logs. */
 import type { Offset } from '../../lib/common/ids.ts'
-import { forEachLimited } from '../disk/concurrency.ts'
+import { forEachLimited } from '../../lib/io/concurrency.ts'
 import type { SpaceReserve } from '../disk/disk-reserve.ts'
 import type { PageStore } from '../index/page-store.ts'
 import { storageError } from '../leveldb/database.ts'

@@ -47,6 +47,8 @@ export class Drain {
   #isDue = false
   /** True if the last round has freed nothing. Only the timer starts the next one then. */
   #isBackingOff = false
+  /** True if deletions may have left journal files unused. */
+  #hasDeletions = false
   #running: Promise<void> | undefined
   /** The smallest size that the journal has had. It is exempt from the limit, so a migration does not block appends. */
   #backlogBytes: number
@@ -78,6 +80,13 @@ export class Drain {
     if (this.#hasWork) this.#running ??= this.#run()
   }
 
+  /** Deletes the journal files that have only deleted batches, without waiting for the next round. */
+  batchesDeleted(): void {
+    const [first, second] = this.#parts.journal.files
+    this.#hasDeletions = first !== undefined && second !== undefined && first.end <= this.#oldestUsedPosition()
+    this.wake()
+  }
+
   /** Drains the whole journal and rewrites the stale files. Resolves when the drain is idle. */
   async drainAll(): Promise<void> {
     this.#timer?.cancel()
@@ -94,7 +103,8 @@ export class Drain {
   }
 
   get #hasWork(): boolean {
-    return !this.#parts.isStopped() && (this.#isDue || (!this.#isBackingOff && this.#journalBytes >= this.#startBytes))
+    if (this.#parts.isStopped()) return false
+    return this.#isDue || this.#hasDeletions || (!this.#isBackingOff && this.#journalBytes >= this.#startBytes)
   }
 
   async #run(): Promise<void> {
@@ -117,6 +127,11 @@ export class Drain {
 
   async #round(): Promise<StorageError | undefined> {
     const { journal, queue } = this.#parts
+    if (this.#hasDeletions) {
+      this.#hasDeletions = false
+      this.#isBackingOff = !(await this.#releaseJournal())
+      return this.problem
+    }
     const rewritesStale = this.#isDue
     this.#isDue = false
     const last = await this.#lastFileOfRound()
@@ -127,7 +142,6 @@ export class Drain {
     if (this.#parts.isStopped()) return problem
     this.#isBackingOff = !(await this.#releaseJournal())
     this.#isDue ||= rewritesStale && !isWholeJournal && !this.#isBackingOff
-    this.#backlogBytes = Math.min(this.#backlogBytes, this.#journalBytes)
     return problem
   }
 
@@ -171,6 +185,7 @@ export class Drain {
     const unused = journal.files.slice(0, -1).filter((file) => file.end <= end)
     await journal.remove(unused)
     if (journal.hasOlder && oldest >= firstPosition) await journal.removeOlder()
+    this.#backlogBytes = Math.min(this.#backlogBytes, this.#journalBytes)
     return unused.length > 0
   }
 

@@ -1,6 +1,6 @@
 /** The `segments` folder of a store, which has a subfolder for each log that has files. */
 import type { Offset, TopicId, TopicPartition } from '../../lib/common/ids.ts'
-import { forEachLimited, Semaphore } from '../disk/concurrency.ts'
+import { forEachLimited, Semaphore } from '../../lib/io/concurrency.ts'
 import type { FileFolder, GrowingFile } from '../disk/folder.ts'
 import { storageError } from '../leveldb/database.ts'
 import type { LogNumber } from '../leveldb/keys.ts'

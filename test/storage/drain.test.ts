@@ -228,3 +228,12 @@ t.test('a journal that has used up its positions rejects appends, and keeps its 
   t.equal((await readAll(await store.logs.open(partition(1)))).length, 6)
   await store.close()
 })
+
+t.test('journal files that have only deleted batches are removed without a drain', async (t) => {
+  const { store, log, other } = await countingStore(t, { journalFileBytes: 5000, limits: { drainDelayMs: 1e9 } })
+  await fill([log], 50, 1000)
+  await fill([other], 1)
+  await log.deleteTo(50)
+  await until('the journal has shrunk', () => store.layout().journalBytes < 10_000, 30_000)
+  t.strictSame([store.layout().segmentBytes, (await readAll(other)).length], [0, 1])
+})
