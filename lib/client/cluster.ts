@@ -230,9 +230,18 @@ export class Cluster {
   async broker(id: NodeId, purpose: Purpose = 'main'): Promise<Connection> {
     if (!this.#brokers.has(id)) await this.metadata([])
     const info = this.#brokers.get(id)
-    if (info === undefined) throw this.#notListed(id)
+    if (info === undefined) {
+      this.#markLedStale(id)
+      throw this.#notListed(id)
+    }
     const open = this.#open.get(`${purpose} ${formatAddress(info)}`)
     return open?.isOpen === true ? open : this.#whileListed(info, this.#connectTo(info, purpose))
+  }
+
+  /** Makes callers that retry find the new leaders of a broker's partitions. */
+  #markLedStale(id: NodeId): void {
+    for (const [name, { info }] of this.#topics)
+      if (info.partitions.some(({ leader }) => leader === id)) this.markStale(name)
   }
 
   async #connectTo(info: BrokerInfo, purpose: Purpose): Promise<Connection> {
