@@ -210,6 +210,14 @@ export function setProducer(batch: Buffer, id: ProducerId, epoch: number, sequen
   batch.writeInt32BE(sequence, 53)
 }
 
+/** Removes the producer and the transactional flag, and updates the CRC. */
+export function clearProducer(batch: Buffer): void {
+  if (producerId(batch) === -1 && !isTransactional(batch)) return
+  setProducer(batch, -1, -1, -1)
+  batch.writeInt16BE(attributes(batch) & ~batchFlags.transactional, attributesAt)
+  rewriteCrc(batch)
+}
+
 /** Sequence number of the last record, or -1; wraps from 2³¹ - 1 to 0. */
 export function lastSequence(batch: Buffer): number {
   return readHeader(batch).lastSequence

@@ -193,6 +193,12 @@ export const topicConfigs = {
     'For internal topics only: automatically add replicas if there are fewer than configured. A reassignment that changes the replication factor sets this to false.',
     { hidden: true },
   ),
+  'samsa.restoring': define(
+    'string',
+    '',
+    'Set by "samsa restore" until a backup is completely restored. The topic then rejects producers, and has no retention or compaction.',
+    { hidden: true },
+  ),
   'segment.bytes': define(
     'int',
     '1073741824',

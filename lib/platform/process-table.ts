@@ -1,6 +1,6 @@
 /** Reads what the operating system knows about processes: from /proc on Linux, and from `ps` on other Unix systems. */
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, readlinkSync } from 'node:fs'
 import { readdir, readFile, readlink } from 'node:fs/promises'
 import { isLinux, isWindows } from './system.ts'
 
@@ -142,5 +142,14 @@ export function openFilesLimit(): number {
     const { userLimits } = process.report.getReport() as { userLimits?: { open_files?: { soft?: number | string } } }
     const soft = userLimits?.open_files?.soft
     return typeof soft === 'number' ? soft : Infinity
+  }
+}
+
+/** Identifies the namespace of this process's id. The result is empty on systems without such namespaces. */
+export function processNamespace(): string {
+  try {
+    return readlinkSync('/proc/self/ns/pid')
+  } catch {
+    return ''
   }
 }

@@ -1,10 +1,10 @@
 /**
  * `node dist-test/bench/moving.bench.js --megabytes 1000`: dumps a topic from one node and restores it on another,
- * through a file and through a pipe, and compares the records.
+ * through a file, a backup and a pipe, and compares the records.
  *
  *   --from, --to   use existing clusters instead of new nodes
  *   --folder       where to write the dump file
- *   --steps fill,batches,json,pipe,compare
+ *   --steps fill,batches,backup,json,pipe,compare
  */
 import { createHash } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
@@ -20,7 +20,7 @@ const { values: options } = parseArgs({
     megabytes: { type: 'string', default: '1000' },
     from: { type: 'string' },
     to: { type: 'string' },
-    steps: { type: 'string', default: 'fill,batches,json,pipe,compare' },
+    steps: { type: 'string', default: 'fill,batches,backup,json,pipe,compare' },
     folder: { type: 'string' },
   },
 })
@@ -104,6 +104,11 @@ const steps = options.steps.split(',')
 if (steps.includes('fill')) await fill()
 for (const step of steps) {
   const restore = `--bootstrap ${to} --rename ${topic}=${step}`
+  if (step === 'backup') {
+    await run('backup', `samsa backup ${file}.backups --full --bootstrap ${from}`)
+    await run('backup without changes', `samsa backup ${file}.backups --bootstrap ${from}`)
+    await run('restore', `samsa restore ${file}.backups ${restore}`)
+  }
   if (step === 'pipe')
     await run('dump | restore', `samsa dump ${topic} --format batches --bootstrap ${from} | samsa restore ${restore}`)
   if (step === 'batches' || step === 'json') {
@@ -115,7 +120,7 @@ for (const step of steps) {
 if (steps.includes('compare')) {
   await using admin = new Admin({ bootstrapServers: to })
   const wanted = await digest(from, topic)
-  for (const copy of (await admin.listTopics()).filter((each) => ['batches', 'json', 'pipe'].includes(each)))
+  for (const copy of (await admin.listTopics()).filter((each) => ['batches', 'backup', 'json', 'pipe'].includes(each)))
     console.log(`${copy}: ${(await digest(to, copy)) === wanted ? 'equal digests' : 'OTHER RECORDS'}`)
 }
 process.exit()

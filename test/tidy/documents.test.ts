@@ -66,7 +66,8 @@ function commandFault(words: readonly string[]): string | undefined {
       const own = command.options.flatMap(({ long, short }) => [long, short])
       const known = [...own, '--help', '-h', ...(command === program ? ['--version', '--all'] : [])]
       if (!known.includes(flag) && !/^-\d/.test(flag)) return `${command.name()} has no ${flag}`
-    } else if (command.commands.length > 0) return `${command.name()} has no command ${word}`
+    } else if (command._defaultCommandName) command = command._findCommand(command._defaultCommandName)
+    else if (command.commands.length > 0) return `${command.name()} has no command ${word}`
   }
   return undefined
 }

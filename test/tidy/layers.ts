@@ -107,6 +107,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/types.ts',
   ],
   'lib/tools/chaos': ['lib/common', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
+  'lib/tools/backup': ['lib/common', 'lib/io', 'lib/platform', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
   'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/web/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql', 'lib/platform/sandbox.ts'],
@@ -192,6 +193,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/reassign',
     'lib/tools/topics-file',
     'lib/tools/local-cluster',
+    'lib/tools/backup',
     'lib/tools/mirror',
     'lib/tools/redrive',
     'lib/tools/connect',
@@ -250,6 +252,7 @@ export const realWorldFolders: readonly string[] = [
   'lib/platform',
   'lib/node/start',
   'lib/tools/common', // reads standard input
+  'lib/tools/backup',
   'lib/tools/cli',
   'lib/tools/local-cluster',
   'lib/tools/testing',
@@ -268,6 +271,7 @@ export const pureExceptions: Readonly<Record<string, { readonly modules: readonl
 
 /** For each package, the only folders outside test/ that may import it. */
 export const packageHomes: Readonly<Record<string, readonly string[]>> = {
+  '@bradenmacdonald/s3-lite-client': ['lib/tools/backup/stores'],
   'cross-spawn': ['lib/platform'],
   level: ['storage'],
   'memory-level': ['storage'],

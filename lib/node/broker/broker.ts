@@ -9,6 +9,8 @@ import { createShard } from '../coordinator/groups/shard.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload } from '../rpc/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
+import { Backups } from './backup/backups.ts'
+import { restoreRecords } from './backup/restore-records.ts'
 import { type CleanupOptions, startCleanup } from './cleanup/cleanup.ts'
 import { CodecQueue, type CodecThread } from './codecs/codec-queue.ts'
 import { fetch, type FetchDeps } from './fetch/fetch.ts'
@@ -187,7 +189,9 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   reporter.schedule()
   for (const coordinator of coordinators) coordinator.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
-  const cleanup = options.cleanup && startCleanup(options.cleanup, { partitions: replicas, clock: agingClock, logger })
+  const backups = new Backups({ replicas, groups, transactions, leadership: contact, logs, clock })
+  const cleanupDeps = { partitions: replicas, backups, clock: agingClock, logger }
+  const cleanup = options.cleanup && startCleanup(options.cleanup, cleanupDeps)
   return {
     ...requests,
     writeMarkers: write,
@@ -195,6 +199,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     transactions,
     share,
     inspection: inspectLogs(replicas, logs, shared.stalls),
+    backups,
     leadership: contact,
     respondToPoll: (payload) => respondToPoll(payload, (topicPartition) => replicas.get(topicPartition)?.replica?.role),
     stopCoordinating,
@@ -203,7 +208,8 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
       closed = true
       unsubscribe()
       stopCoordinating()
-      for (const part of [contact, expiry, reporter, shared.isrChanges, shared.ticks, shared.stalls]) part.close()
+      for (const part of [backups, contact, expiry, reporter, shared.isrChanges, shared.ticks, shared.stalls])
+        part.close()
       await cleanup?.close()
       await replicas.close()
       for (const part of [shared.resignations, shared.epochRaises, shared.flushes]) part.close()
@@ -290,7 +296,10 @@ function recoveryDeps(
   return { brokerId: nodeId, brokerEpoch, quorum: recovery, logs, clock, logger }
 }
 
-type ClientRequests = Omit<Broker, 'writeMarkers' | 'groups' | 'transactions' | 'share' | 'inspection' | 'close'>
+type ClientRequests = Omit<
+  Broker,
+  'writeMarkers' | 'groups' | 'transactions' | 'share' | 'inspection' | 'backups' | 'close'
+>
 
 function clientRequests(
   options: BrokerOptions,
@@ -321,6 +330,7 @@ function clientRequests(
     endOffsetForEpoch: (topicPartition, leaderEpoch, currentLeaderEpoch) =>
       endOffsetForEpoch(replicas, topicPartition, leaderEpoch, currentLeaderEpoch),
     deleteRecords: (topicPartition, offset, timeoutMs) => deleteRecords(replicas, topicPartition, offset, timeoutMs),
+    restoreRecords: (request) => restoreRecords({ replicas, logs, clock }, request),
     nextProducerId: () => producerIds.next(),
     replicaSizes: () =>
       [...replicas.all()].map(({ topicPartition, sizeBytes, offsetLag }) => ({ topicPartition, sizeBytes, offsetLag })),

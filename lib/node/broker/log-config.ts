@@ -43,6 +43,8 @@ export interface LogConfig {
   readonly minCleanableDirtyRatio: number
   /** `delete.retention.ms`: how long tombstones and transaction markers are retained after the first compaction. */
   readonly deleteRetentionMs: Millis
+  /** `samsa.restoring`: the only restore that may append to the topic, or undefined for a normal topic. */
+  readonly restoreId?: string | undefined
 }
 
 /**

@@ -353,16 +353,16 @@ export class Partition implements ReplicaOwner {
     const before = this.config
     this.config = config
     this.#replica?.log.setSegmentLimits(segmentLimitsOf(config))
-    const ofReplication = ['minInSyncReplicas', 'compacted', 'flushMessages', 'flushMs'] as const
+    const ofReplication = ['minInSyncReplicas', 'compacted', 'flushMessages', 'flushMs', 'restoreId'] as const
     if (ofReplication.some((name) => config[name] !== before[name]))
       this.#replica?.configure(this.#replicationOptions())
   }
 
   #replicationOptions(): ReplicationOptions {
-    const { minInSyncReplicas, flushMessages, compacted: isCompacted } = this.config
+    const { minInSyncReplicas, flushMessages, compacted: isCompacted, restoreId } = this.config
     const { lagMs, isrRetryMs } = this.#deps.replication
     // With a spread, V8 gives each partition's options their own hidden class, and discards the compiled write path.
-    return { lagMs, isrRetryMs, minInSyncReplicas, flushMessages, isCompacted }
+    return { lagMs, isrRetryMs, minInSyncReplicas, flushMessages, isCompacted, isRestoring: restoreId !== undefined }
   }
 
   // Produce

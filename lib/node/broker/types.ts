@@ -11,6 +11,7 @@ import type { LocalShareGroups } from './share/types.ts'
 import type { JoinMode } from './transactions/joins.ts'
 import type { WriteMarkers } from './transactions/types.ts'
 import type { LocalTransactionCoordinator } from './transactions/transaction-coordinator.ts'
+import type { Backups } from './backup/backups.ts'
 
 /** One partition of a Produce request. */
 export interface ProducePartition {
@@ -183,5 +184,18 @@ export interface Broker {
   readonly transactions: LocalTransactionCoordinator
   readonly share: LocalShareGroups
   readonly inspection: LogInspection
+  readonly backups: Pick<Backups, 'begin' | 'cutOf'>
+  /** Resolves with the log end offset once it is replicated. Rejects with ApiError. */
+  restoreRecords(request: RestoreRequest): Promise<Offset>
   close(): Promise<void>
+}
+
+/** Batches of a backup. The schema of RestoreRecords explains the fields. */
+export interface RestoreRequest extends TopicPartition {
+  readonly restoreId: string
+  readonly timeoutMs: Millis
+  readonly previousEndOffset: Offset
+  readonly batches: Buffer
+  readonly startOffset: Offset
+  readonly endOffset: Offset
 }

@@ -218,7 +218,7 @@ function checkPosition(
     const isCopying = lastFetchedEpoch < 0 || role.followers.get(from)?.emptyInEpoch === brokerEpoch
     // If the follower's log ends before tombstones or markers that compaction has removed here, the follower would keep
     // deleted values and aborted records. It must start over, unless it is already copying this log from the start.
-    return fetchOffset >= purgedTo || isCopying
+    return fetchOffset >= purgedTo || isCopying || state.options.isRestoring === true
       ? 'agrees'
       : { kind: 'outOfRange', logStartOffset, missedTombstones: true }
   }

@@ -18,6 +18,8 @@ export interface ReplicationOptions {
   readonly flushMessages: number
   /** `cleanup.policy` includes compact: committed records may have been compacted, here or at the leader. */
   readonly isCompacted: boolean
+  /** True while a backup is restored. The log then has gaps, but has never had tombstones in them. */
+  readonly isRestoring?: boolean
   /** The backoff before retrying an ISR change that was rejected or got no response. */
   readonly isrRetryMs: Millis
 }

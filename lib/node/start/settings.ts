@@ -115,6 +115,7 @@ function logConfig(config: TopicConfig, broker: BrokerConfig): LogConfig {
     maxCompactionLagMs: config['max.compaction.lag.ms'],
     minCleanableDirtyRatio: config['min.cleanable.dirty.ratio'],
     deleteRetentionMs: config['delete.retention.ms'],
+    restoreId: config['samsa.restoring'] || undefined,
   }
 }
 

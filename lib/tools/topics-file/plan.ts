@@ -149,15 +149,16 @@ function configSteps({ name: topic, configs }: TopicSpec, state: TopicState, pru
 }
 
 /** Configs that reassignments or the cluster manage. They are neither exported nor pruned. */
-const operational = [
+export const operationalConfigs = [
   'leader.replication.throttled.replicas',
   'follower.replication.throttled.replicas',
   'samsa.raise.replicas',
+  'samsa.restoring',
 ]
 
 /** The configs that are set on the topic itself. */
 export function ownConfigs({ configs }: TopicState): readonly ConfigEntry[] {
-  return configs.filter(({ name, source }) => source === 'topic' && !operational.includes(name))
+  return configs.filter(({ name, source }) => source === 'topic' && !operationalConfigs.includes(name))
 }
 
 function isCompacted({ configs }: TopicSpec, state: TopicState): boolean {

@@ -30,6 +30,7 @@ const pages: Readonly<Record<string, PageRun>> = {
       'sleep 20; samsa storage dump prices/0': 'samsa storage dump prices/0',
     },
   },
+  'docs/backup.md': {},
   'docs/testing-your-app.md': {
     files: {
       'package.json': '{ "scripts": { "test": "samsa topic list" } }',

@@ -29,6 +29,7 @@ export interface CleanerSettings {
 /** Dependencies of the cleaner. */
 export interface CleanerDeps {
   readonly partitions: { all(): Iterable<Partition> }
+  readonly backups?: { suspendsCleanup(partition: Partition): boolean }
   readonly clock: Clock
   readonly logger: Logger
   readonly random: Random
@@ -78,6 +79,8 @@ export class Cleaner {
     for (const partition of this.#deps.partitions.all()) {
       const { config, replica } = partition
       if (!config.compacted || replica === undefined || replica.log.isDamaged || this.#unreadable.has(replica)) continue
+      // A round that is already running may finish, because it has only the keys below the cut of any new backup.
+      if (this.#deps.backups?.suspendsCleanup(partition) === true) continue
       const { log } = replica
       const { segments, cleanedTo } = log
       const plan = planCleaning(

@@ -18,6 +18,7 @@ export interface CleanupOptions {
 /** Dependencies of retention and compaction. */
 export interface CleanupDeps {
   readonly partitions: { all(): Iterable<Partition> }
+  readonly backups?: { suspendsCleanup(partition: Partition): boolean }
   readonly clock: AgingClock
   readonly logger: Logger
 }

@@ -12,6 +12,7 @@ import { planDeletion } from './retention-rules.ts'
 /** Dependencies of retention. */
 export interface RetentionDeps {
   readonly partitions: { all(): Iterable<Partition> }
+  readonly backups?: { suspendsCleanup(partition: Partition): boolean }
   readonly clock: AgingClock
   readonly logger: Logger
 }
@@ -73,6 +74,7 @@ export class Retention {
     const { config, replica, highWatermark } = partition
     const log = replica?.log
     if (log === undefined || partition.role !== 'leader' || !config.deletes) return
+    if (this.#deps.backups?.suspendsCleanup(partition) === true) return
     const { retentionMs, retentionBytes, segmentMs } = config
     if (retentionMs < 0 && retentionBytes < 0) return
     const { clock } = this.#deps

@@ -178,7 +178,15 @@ export async function deleteRecords(
   if (typeof partition === 'string') return { error: partition, logStartOffset: -1 }
   if (isInternalTopic(partition.topicName)) return { error: 'INVALID_TOPIC_EXCEPTION', logStartOffset: -1 }
   if (!partition.config.deletes) return { error: 'POLICY_VIOLATION', logStartOffset: -1 }
-  const to = offset === -1 ? partition.highWatermark : offset
+  return raiseLogStart(partition, offset === -1 ? partition.highWatermark : offset, timeoutMs)
+}
+
+/** Deletes the records below `to` on the leader, and waits until the in-sync replicas have done the same. */
+export async function raiseLogStart(
+  partition: Partition,
+  to: Offset,
+  timeoutMs: Millis,
+): Promise<{ readonly error: ErrorName; readonly logStartOffset: Offset }> {
   if (to < 0 || to > partition.highWatermark) return { error: 'OFFSET_OUT_OF_RANGE', logStartOffset: -1 }
   const { log } = partition
   if (to > log.logStartOffset) {

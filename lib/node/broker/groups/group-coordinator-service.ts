@@ -195,6 +195,11 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     return Promise.resolve({ error, groups })
   }
 
+  /** See `CoordinatorService.serves`. */
+  serves(index: number): boolean {
+    return this.#service.serves(index)
+  }
+
   partitionOf(groupId: string): number | undefined {
     return this.#service.partitionOf(groupId)
   }

@@ -41,7 +41,8 @@ export function appendFault(
   return nextOffset === endOffset ? undefined : `batches end at ${nextOffset}, expected ${endOffset}`
 }
 
-function batchFault(batch: Buffer, header: recordBatch.BatchHeader): string | undefined {
+/** Returns a description of what is wrong with the format or the checksum of a batch, if anything. */
+export function batchFault(batch: Buffer, header: recordBatch.BatchHeader): string | undefined {
   const { sizeBytes: bytes, magic, baseOffset: base, lastOffsetDelta: delta } = header
   if (bytes !== batch.length) return `batch of ${batch.length} bytes has a length field of ${bytes}`
   if (magic !== recordBatch.currentMagic) return `unsupported batch magic ${magic}`

@@ -67,6 +67,10 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     return this.#state.kind === 'loading'
   }
 
+  get isServing(): boolean {
+    return this.#state.kind === 'serving'
+  }
+
   get #serving(): ServingShard<T> | undefined {
     return this.#state.kind === 'serving' ? this.#state.serving : undefined
   }

@@ -177,6 +177,12 @@ export class CoordinatorService<T extends ShardTypes> {
     return { error, listed }
   }
 
+  /** Whether the shard of a partition is loaded, so that `list` includes its contents. */
+  serves(index: number): boolean {
+    this.#partitions[index]?.checkLeadership()
+    return this.#partitions[index]?.isServing === true
+  }
+
   /** Returns the partition that stores `key`, or undefined if the topic does not exist yet. */
   partitionOf(key: string): number | undefined {
     const count = this.#image.topicsByName.get(this.#options.topic)?.partitions.length

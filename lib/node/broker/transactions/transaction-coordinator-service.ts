@@ -24,6 +24,7 @@ import { type Payload, PeerError } from '../../rpc/types.ts'
 import type { LogStore } from '../../../../storage/types.ts'
 import { CoordinatorService, type FindPartition } from '../shards/coordinator-service.ts'
 import type { Partition } from '../partition.ts'
+import { CommitGate } from './commit-gate.ts'
 import { MarkerSender, type PendingMarkers } from './marker-sender.ts'
 import { MessageOrder } from './message-order.ts'
 import { Participants } from './participants.ts'
@@ -71,6 +72,7 @@ const retryMs: Millis = 100
 
 /** The transaction coordinator, which lives from the start of the broker until `close`. */
 export class TransactionCoordinatorService implements LocalTransactionCoordinator {
+  readonly commits: CommitGate
   readonly #deps: TransactionCoordinatorDeps
   readonly #service: CoordinatorService<TransactionShardTypes>
   readonly #markers: MarkerSender
@@ -84,6 +86,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   constructor(options: TransactionCoordinatorOptions, deps: TransactionCoordinatorDeps, image: MetadataImage) {
     const { nodeId, logs, clock, logger, find } = deps
     this.#deps = deps
+    this.commits = new CommitGate(clock)
     this.#startedMs = clock.now()
     this.#image = image
     this.#service = new CoordinatorService<TransactionShardTypes>(
@@ -147,7 +150,12 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
 
   // Requests
 
-  async handle(request: TransactionRequest): Promise<TransactionResponse> {
+  handle(request: TransactionRequest): Promise<TransactionResponse> {
+    const isCommit = request.kind === 'endTransaction' && request.outcome === 'commit'
+    return isCommit ? this.commits.pass(() => this.#handle(request)) : this.#handle(request)
+  }
+
+  async #handle(request: TransactionRequest): Promise<TransactionResponse> {
     const { transactionalId } = request
     if (Buffer.byteLength(transactionalId) > maxIdBytes)
       throw new ApiError('INVALID_REQUEST', `a transactional id must not exceed ${maxIdBytes} bytes`)
@@ -160,6 +168,11 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
 
   list(): { readonly error: ErrorName; readonly listed: readonly ListedTransaction[] } {
     return this.#service.list()
+  }
+
+  /** See `CoordinatorService.serves`. */
+  serves(index: number): boolean {
+    return this.#service.serves(index)
   }
 
   coordinatorOf(transactionalId: string): { readonly error: ErrorName; readonly nodeId: NodeId } {

@@ -83,6 +83,11 @@ import { describeStoreApi } from './10009-describe-store.ts'
 import { describeTrafficApi } from './10010-describe-traffic.ts'
 import { schemaRegistryApi } from './10020-schema-registry.ts'
 import { interceptRequestsApi } from './10030-intercept-requests.ts'
+import { backupCutApi } from './10040-backup-cut.ts'
+import { backupReadApi } from './10041-backup-read.ts'
+import { backupMetadataApi } from './10042-backup-metadata.ts'
+import { restoreRecordsApi } from './10043-restore-records.ts'
+import { restoreCredentialApi } from './10044-restore-credential.ts'
 
 type HandlerName = `${ApiName}Api`
 type CreateHandler = (services: Services) => ApiHandler
@@ -171,6 +176,11 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   describeTrafficApi,
   schemaRegistryApi,
   interceptRequestsApi,
+  backupCutApi,
+  backupReadApi,
+  backupMetadataApi,
+  restoreRecordsApi,
+  restoreCredentialApi,
 }
 
 /** A handler for each API in schemas/index.ts. */

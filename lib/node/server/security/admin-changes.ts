@@ -23,6 +23,8 @@ import { unregisterBroker } from '../../../protocol/schemas/64-unregister-broker
 import { addRaftVoter } from '../../../protocol/schemas/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../../protocol/schemas/81-remove-raft-voter.ts'
 import { resourceTypeCode } from '../apis/shared/config-resources.ts'
+import { backupMetadata } from '../../../protocol/schemas/10042-backup-metadata.ts'
+import { restoreCredential } from '../../../protocol/schemas/10044-restore-credential.ts'
 
 /** Describes the changes that a request made, if any. `response` is undefined if the whole request failed. */
 type Describe = (request: unknown, response: unknown) => readonly string[]
@@ -80,6 +82,9 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   auditEntry(unregisterBroker, ({ brokerId }) => [`broker ${brokerId}`]),
   auditEntry(addRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
   auditEntry(removeRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
+  // This request changes nothing, but it exports the credentials.
+  auditEntry(backupMetadata, () => ['export']),
+  auditEntry(restoreCredential, ({ user }) => [`set ${user}`]),
 ])
 
 function auditEntry<A extends ApiSchema>(

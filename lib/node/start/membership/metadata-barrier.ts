@@ -28,6 +28,7 @@ const describingApis: ReadonlySet<string> = new Set([
   'ListConfigResources',
   'DescribeTopicPartitions',
   'DescribePartitionHistory',
+  'BackupMetadata',
 ])
 
 interface BarrierDeps {

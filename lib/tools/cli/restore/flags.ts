@@ -1,20 +1,36 @@
 /** Declares the arguments and flags of `samsa restore`, and their parsed types. */
+import { integer } from '../../common/values.ts'
+import { s3Help } from '../backup/flags.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { recordMapHelp } from '../shared/help.ts'
-import { keyValue } from '../shared/parsers.ts'
+import { keyValue, names } from '../shared/parsers.ts'
 
 export const declareRestore = (program: CliCommand) =>
   program
     .command('restore')
-    .description('import the topics, records and group offsets of a dump')
-    .argument('[file]', 'a file written by "samsa dump"; "-" is standard input', '-')
-    .option('--append', 'allow writing to topics that already contain records')
+    .description('load a backup or a dump into a running cluster')
+    .argument('[file]', 'a location of "samsa backup", or a file written by "samsa dump"; "-" is standard input', '-')
+    .option('--append', 'for a dump: allow writing to topics that already contain records')
     .option('-c, --config <key=value>', 'override a config for all restored topics; can be repeated', configEntry)
     .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
     .option('--map <file>', recordMapHelp)
+    .option('--backup <id>', 'the backup to restore (default: the newest)', integer(1))
+    .option('--topic <names>', 'for a backup: restore only these topics and their group offsets', names)
+    .option('--skip-groups', 'for a backup: restore no group offsets')
+    .option(
+      '--offset-gap <count>',
+      'for a backup: skip this many offsets at the end of each partition',
+      integer(0, 1e12),
+    )
     .dryRunOption()
     .clientOptions()
-    .examples('samsa restore shop.jsonl.gz', "samsa restore shop.jsonl.gz --rename '*=test-*' --config retention.ms=-1")
+    .note(s3Help)
+    .examples(
+      'samsa restore s3://backups/shop',
+      'samsa restore /var/backups/samsa --backup 12 --topic orders',
+      'samsa restore shop.jsonl.gz',
+      "samsa restore shop.jsonl.gz --rename '*=test-*' --config retention.ms=-1",
+    )
 
 export type RestoreFlags = FlagsOf<typeof declareRestore>

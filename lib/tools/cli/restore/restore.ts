@@ -1,4 +1,5 @@
 /** `samsa restore`: creates the topics of a dump, writes its records, and commits the offsets of its groups. */
+import { stat } from 'node:fs/promises'
 import type { RestoreFlags } from './flags.ts'
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
@@ -20,8 +21,17 @@ import { joinedTopics, renaming, requireRenamed } from '../shared/renames.ts'
 import { showPreview } from '../shared/dry-run.ts'
 import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
 
-/** Restores a dump, and returns the exit code. */
-export async function restore(file: string, flags: RestoreFlags): Promise<number> {
+/** Restores a backup or a dump, and returns the exit code. */
+export async function restore(source: string, flags: RestoreFlags): Promise<number | void> {
+  const stats = source === '-' ? undefined : await stat(source).catch(() => undefined)
+  const needsBackup = (flags.backup ?? flags.topic ?? flags.skipGroups ?? flags.offsetGap) !== undefined
+  if (stats?.isDirectory() ?? (needsBackup || source.includes('://')))
+    return (await import('./from-backup.ts')).restoreFromBackup(source, flags)
+  if (needsBackup) throw usageFailure('--backup, --topic, --skip-groups and --offset-gap need a backup, not a dump.')
+  return restoreDump(source, flags)
+}
+
+async function restoreDump(file: string, flags: RestoreFlags): Promise<number> {
   if (file === '-' && process.stdin.isTTY)
     throw usageFailure('no dump file was specified.', 'Pass a file name, or pipe a dump to standard input.')
   const change = await loadRecordMap(flags.map)

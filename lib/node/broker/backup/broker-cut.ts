@@ -1,0 +1,123 @@
+/** One broker's part of a backup's cut, in the steps that docs/backup.md describes. All methods throw ApiError. */
+import { maxCommitPauseMs } from '../../../common/backup.ts'
+import type { Clock } from '../../../common/deps.ts'
+import { ApiError } from '../../../common/errors.ts'
+import type { Millis, TopicId, TopicPartition } from '../../../common/ids.ts'
+import { isInternalTopic } from '../../../config/internal-topics.ts'
+import { offsetsTopic } from '../groups/group-coordinator.ts'
+import type { GroupCoordinatorService } from '../groups/group-coordinator-service.ts'
+import type { LeadershipChecks } from '../leadership/leadership-checks.ts'
+import type { LocalReplicas } from '../local-replicas.ts'
+import type { Partition } from '../partition.ts'
+import type { CommitPause } from '../transactions/commit-gate.ts'
+import { transactionsTopic } from '../transactions/transaction-coordinator.ts'
+import type { TransactionCoordinatorService } from '../transactions/transaction-coordinator-service.ts'
+import { type CutPosition, type CutRecords, PartitionCut } from './partition-cut.ts'
+
+/** Dependencies of a cut. */
+export interface CutDeps {
+  readonly replicas: LocalReplicas
+  readonly groups: Pick<GroupCoordinatorService, 'serves'>
+  readonly transactions: Pick<TransactionCoordinatorService, 'serves' | 'list' | 'commits'>
+  readonly leadership: Pick<LeadershipChecks, 'confirm'>
+  readonly clock: Clock
+}
+
+const confirmationMs: Millis = 2000
+const markerPollMs: Millis = 3
+
+/** The state of a cut, from its first step until `close`. */
+export class BrokerCut {
+  readonly #deps: CutDeps
+  /** The coordinators' partitions that this broker has led at the first step. */
+  readonly coordinated: readonly PartitionCut[]
+  /** The partitions that are not completely read yet. */
+  readonly unread = new Map<Partition, PartitionCut>()
+  #pause: CommitPause | undefined
+
+  constructor(deps: CutDeps) {
+    this.#deps = deps
+    this.coordinated = this.#cutLed(({ topicName }) => isInternalTopic(topicName))
+  }
+
+  #cutLed(matches: (partition: Partition) => boolean): readonly PartitionCut[] {
+    const led = [...this.#deps.replicas.all()].filter(
+      (partition) => matches(partition) && partition.servingError('leader', 'wait') === 'NONE',
+    )
+    return led.map((partition) => new PartitionCut(partition))
+  }
+
+  /** Checks that the coordinators list everything that their partitions store. */
+  requireCoordinators(): void {
+    const { groups, transactions } = this.#deps
+    for (const { partition } of this.coordinated) {
+      const coordinator = { [offsetsTopic]: groups, [transactionsTopic]: transactions }[partition.topicName]
+      if (coordinator?.serves(partition.topicPartition.partition) === false)
+        throw new ApiError('COORDINATOR_LOAD_IN_PROGRESS', `${partition.name} is not loaded`)
+    }
+  }
+
+  /** Delays new commits, and waits until the markers of all decided commits are replicated. */
+  async pause(limitMs: Millis): Promise<void> {
+    const { transactions, clock } = this.#deps
+    this.#pause ??= transactions.commits.pause(Math.max(1, Math.min(limitMs, maxCommitPauseMs)))
+    if (this.#pause === undefined) throw new ApiError('CONCURRENT_TRANSACTIONS', 'another backup has paused commits')
+    const isCommitting = (): boolean =>
+      transactions.commits.inFlight > 0 || transactions.list().listed.some(({ state }) => state === 'PrepareCommit')
+    while (this.#pause.isActive() && isCommitting())
+      await new Promise<void>((resolve) => clock.after(markerPollMs, resolve))
+    this.#requirePause()
+    this.requireCoordinators()
+  }
+
+  #requirePause(): void {
+    if (this.#pause?.isActive() !== true)
+      throw new ApiError('REQUEST_TIMED_OUT', 'the pause of transaction commits has reached its time limit')
+  }
+
+  cutTopics(topicIds: ReadonlySet<TopicId>): readonly PartitionCut[] {
+    this.#requirePause()
+    const cuts = this.#cutLed(({ topicPartition }) => topicIds.has(topicPartition.topicId))
+    for (const cut of cuts) this.unread.set(cut.partition, cut)
+    return cuts
+  }
+
+  /** Resumes the commits, and checks that the cut is valid. */
+  async finish(): Promise<void> {
+    this.#requirePause()
+    this.#pause?.end()
+    await this.confirmLeadership()
+  }
+
+  /** Checks that no partition has had another leader since it was cut. That leader could have committed records. */
+  async confirmLeadership(): Promise<void> {
+    const confirmations = [...this.coordinated, ...this.unread.values()].map(async ({ partition, leaderEpoch }) => {
+      if ((await this.#deps.leadership.confirm(partition, leaderEpoch, confirmationMs)) !== 'NONE')
+        throw new ApiError('NOT_LEADER_OR_FOLLOWER', `the replicas of ${partition.name} did not confirm its leader`)
+    })
+    await Promise.all(confirmations)
+  }
+
+  /** Reads from a partition. Retention and compaction resume there as soon as its last record has been read. */
+  async read(position: TopicPartition & CutPosition, maxBytes: number): Promise<CutRecords & { isLast: boolean }> {
+    const partition = this.#deps.replicas.get(position)
+    const cut = partition && this.unread.get(partition)
+    if (cut === undefined) throw new ApiError('NOT_LEADER_OR_FOLLOWER', 'a partition was moved or deleted')
+    const records = await cut.read(position, maxBytes)
+    // A compaction may have started if the cut has expired during the read.
+    if (!this.unread.has(cut.partition)) throw cutExpired()
+    const isLast = records.nextOffset >= cut.endOffset
+    if (isLast) this.unread.delete(cut.partition)
+    return { ...records, isLast }
+  }
+
+  close(): void {
+    this.#pause?.end()
+    this.unread.clear()
+  }
+}
+
+/** Creates the error for a request that needs a cut. */
+export function cutExpired(): ApiError {
+  return new ApiError('FETCH_SESSION_ID_NOT_FOUND', 'the connection has no cut, or its cut has expired')
+}

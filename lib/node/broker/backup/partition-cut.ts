@@ -1,0 +1,98 @@
+/** The committed records that a partition had at one moment, which a backup reads while the partition keeps growing. */
+import { release } from '../../../common/buffer-pool.ts'
+import { idOfEpoch } from '../../../common/epoch-ids.ts'
+import { ApiError } from '../../../common/errors.ts'
+import type { LeaderEpoch, Offset, ProducerId } from '../../../common/ids.ts'
+import * as recordBatch from '../../../common/record-batch.ts'
+import { StorageError } from '../../../../storage/types.ts'
+import { AbortedBatches } from '../cleanup/aborted-batches.ts'
+import type { Partition } from '../partition.ts'
+
+/** The position of a backup in a partition. The schema of BackupRead explains the fields. */
+export interface CutPosition {
+  readonly offset: Offset
+  readonly continuesAt: Offset
+  readonly history: string
+}
+
+/** The result of a read. The caller gets a reference to each batch. */
+export interface CutRecords {
+  readonly batches: readonly Buffer[]
+  readonly nextOffset: Offset
+  readonly history: string
+  /** The size of the batches that were read, including those that were left out. */
+  readonly readBytes: number
+}
+
+/** The cut of one partition. It is valid only within its leader epoch, because other replicas keep compacting. */
+export class PartitionCut {
+  readonly partition: Partition
+  readonly leaderEpoch: LeaderEpoch
+  readonly startOffset: Offset
+  readonly stableOffset: Offset
+  readonly endOffset: Offset
+  /** The first offset of each transaction that was open at the cut. */
+  readonly #open = new Map<ProducerId, Offset>()
+
+  /** Commits must be paused, so that every marker above the high watermark is an abort marker. Throws ApiError. */
+  constructor(partition: Partition) {
+    if (!partition.isEndKnown) throw new ApiError('OFFSET_NOT_AVAILABLE', `${partition.name} has a new leader`)
+    const { log } = partition
+    this.partition = partition
+    this.leaderEpoch = partition.leaderEpoch
+    this.startOffset = log.logStartOffset
+    this.stableOffset = partition.lastStableOffset
+    this.endOffset = partition.highWatermark
+    for (const [producerId, firstOffset] of log.producers.openTransactions) this.#open.set(producerId, firstOffset)
+    for (const { producerId, firstOffset } of log.transactions.abortedBetween(this.endOffset, this.endOffset))
+      this.#open.set(producerId, firstOffset)
+  }
+
+  /** Reads at least one batch, unless `offset` is the end of the cut. Throws ApiError. */
+  async read(position: CutPosition, maxBytes: number): Promise<CutRecords> {
+    const { offset } = position
+    this.#check(position)
+    if (offset === this.endOffset) return { batches: [], nextOffset: offset, history: '', readBytes: 0 }
+    const { log, name } = this.partition
+    const endOffset = offset < this.stableOffset ? this.stableOffset : this.endOffset
+    const slice = await log.read(offset, { maxBytes, endOffset, atLeastOne: true }).catch((error: unknown) => {
+      if (!(error instanceof StorageError)) throw error
+      this.#check(position)
+      this.partition.report(error, 'could not read a batch')
+      throw new ApiError('KAFKA_STORAGE_ERROR', `${name} cannot be read: ${error.message}`)
+    })
+    this.#check(position)
+    const nextOffset = slice.batches.length === 0 ? endOffset : slice.nextOffset
+    const aborted = new AbortedBatches(log, nextOffset, offset)
+    const batches: Buffer[] = []
+    for (const batch of slice.batches) {
+      if (this.#hasSettledRecords(batch) && !aborted.has(batch)) batches.push(batch)
+      else release(batch)
+    }
+    return { batches, nextOffset, history: this.#historyBelow(nextOffset), readBytes: slice.sizeBytes }
+  }
+
+  #hasSettledRecords(batch: Buffer): boolean {
+    if (recordBatch.isControl(batch) || recordBatch.recordCount(batch) === 0) return false
+    return recordBatch.baseOffset(batch) < (this.#open.get(recordBatch.producerId(batch)) ?? Infinity)
+  }
+
+  #check({ offset, continuesAt, history }: CutPosition): void {
+    const { partition } = this
+    const error = partition.servingError('leader', 'now', this.leaderEpoch)
+    if (error !== 'NONE') throw new ApiError(error, `${partition.name} has a new leader, or was deleted`)
+    // If a later tombstone was removed, the backup would keep the value that the tombstone has deleted.
+    const isBroken = continuesAt > this.stableOffset || partition.log.purgedTo > continuesAt
+    if (offset > this.endOffset || (continuesAt >= 0 && (isBroken || history !== this.#historyBelow(continuesAt))))
+      throw new ApiError('OFFSET_OUT_OF_RANGE', `${partition.name} does not continue the records of the backup`)
+    if (offset < Math.min(partition.log.logStartOffset, this.endOffset))
+      throw new ApiError('OFFSET_NOT_AVAILABLE', `records of ${partition.name} were deleted`)
+  }
+
+  /** Two logs have the same records below an offset if the same leader wrote the last one (ADR 6). */
+  #historyBelow(offset: Offset): string {
+    const { entries, ids } = this.partition.log.epochs
+    const epoch = entries.findLast(({ startOffset }) => startOffset < offset)?.epoch ?? -1
+    return `${epoch}.${idOfEpoch(ids, epoch)}`
+  }
+}

@@ -1,0 +1,38 @@
+/** BackupRead (10041), version 0, a Samsa extension. Reads the partitions of a cut, one after another. */
+import { ApiError, errorCode } from '../../../common/errors.ts'
+import type { ResponseInput } from '../../../protocol/schema.ts'
+import { backupRead } from '../../../protocol/schemas/10041-backup-read.ts'
+import { type ApiHandler, defineApi, type Services } from '../handler.ts'
+import { requireCluster } from '../security/authorization.ts'
+
+/** Larger reads would delay other requests. */
+const maxResponseBytes = 1 << 20
+const maxPartitions = 1000
+
+export function backupReadApi({ broker }: Services): ApiHandler {
+  return defineApi({
+    schema: backupRead,
+    async handle(request, context) {
+      requireCluster(context, 'alter')
+      const cut = broker.backups.cutOf(context.signal)
+      const partitions: ResponseInput<typeof backupRead>['partitions'][number][] = []
+      const held: (readonly Buffer[])[] = []
+      let room = maxResponseBytes
+      for (const position of request.partitions.slice(0, maxPartitions)) {
+        try {
+          const { readBytes, isLast, ...records } = await cut.read(position, room)
+          partitions.push({ errorCode: 0, ...records })
+          held.push(records.batches)
+          room -= readBytes
+          if (!isLast || room <= 0) break
+        } catch (error) {
+          if (!(error instanceof ApiError)) throw error
+          partitions.push({ errorCode: errorCode(error.error), errorMessage: error.message, batches: [] })
+        }
+      }
+      context.releaseWhenSent?.(held.flat())
+      return { errorCode: 0, partitions }
+    },
+    errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage, partitions: [] }),
+  })
+}

@@ -1,0 +1,99 @@
+/** Copies the records below one cut. A partition that fails keeps its progress, and does not stop the others. */
+import type { Connection } from '../../client/connection.ts'
+import { checkCode, isTransient } from '../../client/errors.ts'
+import { cutExpiryMs } from '../../common/backup.ts'
+import { errorName } from '../../common/errors.ts'
+import { partitionKey } from '../../common/ids.ts'
+import { forEachLimited } from '../../io/concurrency.ts'
+import { backupRead } from '../../protocol/schemas/10041-backup-read.ts'
+import { type Cut, type CutPartition, reasonOf, savedTopics } from './cut.ts'
+import type { ExtentWriter } from './extents.ts'
+import { type SavedTopic, sizeOf } from './manifest.ts'
+import { PartitionCopy } from './partition-copy.ts'
+
+const concurrentBrokers = 3
+const maxPartitionsPerRead = 512
+
+/** Called after each read. The next read waits for the result. */
+type Copied = (records: number, bytes: number) => Promise<void>
+
+/** One attempt to complete a backup. */
+export class CopyRound {
+  readonly #cut: Cut
+  readonly #writer: ExtentWriter
+  readonly #topics: readonly (Omit<SavedTopic, 'partitions'> & { readonly copies: readonly PartitionCopy[] })[]
+  /** An estimate of the bytes to copy. */
+  readonly expectedBytes: number
+  #obstacle: string | undefined
+
+  constructor(cut: Cut, earlier: readonly SavedTopic[], writer: ExtentWriter) {
+    const earlierById = new Map(earlier.map(({ topicId, partitions }) => [topicId, partitions]))
+    this.#cut = cut
+    this.#writer = writer
+    this.#topics = savedTopics(cut.metadata).map(({ name, topicId, replicas, configs, leaders }) => {
+      const copies = leaders.map((_, partition) => {
+        const offsets = cut.partitions.get(partitionKey({ topicId, partition })) as CutPartition
+        return new PartitionCopy(`${name}/${partition}`, offsets, earlierById.get(topicId)?.[partition])
+      })
+      return { name, topicId, replicas, configs, copies }
+    })
+    this.expectedBytes = this.#topics
+      .flatMap(({ copies }) => copies)
+      .reduce((sum, copy) => sum + Math.max(0, copy.cut.sizeBytes - sizeOf(copy.saved.extents).bytes), 0)
+  }
+
+  /** The records that were passed to the writer so far. */
+  get topics(): readonly SavedTopic[] {
+    return this.#topics.map(({ copies, ...topic }) => ({ ...topic, partitions: copies.map(({ saved }) => saved) }))
+  }
+
+  /** Returns undefined if all records were copied, and otherwise the reason why a new cut is needed. */
+  async run(copied: Copied): Promise<string | undefined> {
+    const { connections } = this.#cut
+    // If a renewal fails, so does the next read.
+    const renew = (): void => connections.forEach((connection) => void read(connection, []).catch(() => undefined))
+    const renewals = setInterval(renew, cutExpiryMs / 4)
+    try {
+      await forEachLimited(connections, concurrentBrokers, (connection) =>
+        this.#copyFrom(connection, copied).catch((error: unknown) => {
+          if (!isTransient(error)) throw error
+          this.#obstacle ??= reasonOf(error)
+        }),
+      )
+    } finally {
+      clearInterval(renewals)
+      for (const connection of connections) connection.close()
+    }
+    return this.#obstacle
+  }
+
+  async #copyFrom(connection: Connection, copied: Copied): Promise<void> {
+    const queue = this.#topics.flatMap(({ copies }) => copies.filter(({ cut }) => cut.connection === connection))
+    // Small partitions come first, so that their retention resumes soon.
+    queue.sort((a, b) => a.cut.sizeBytes - b.cut.sizeBytes)
+    let count = maxPartitionsPerRead
+    while (queue.length > 0) {
+      await this.#writer.room()
+      const results = await read(connection, queue.slice(0, count))
+      count = Math.min(2 * results.length, maxPartitionsPerRead)
+      for (const [index, copy] of queue.splice(0, results.length).entries()) {
+        const result = results[index] as (typeof results)[number]
+        const error = errorName(result.errorCode)
+        if (error === 'NONE') await copied(copy.add(result, this.#writer), result.batches.length)
+        else if (error === 'OFFSET_OUT_OF_RANGE' && copy.position.continuesAt >= 0) copy.restart()
+        else {
+          this.#obstacle ??= result.errorMessage ?? error
+          continue
+        }
+        if (!copy.isDone) queue.unshift(copy)
+      }
+    }
+  }
+}
+
+async function read(connection: Connection, copies: readonly PartitionCopy[]) {
+  const partitions = copies.map(({ position }) => position)
+  const response = await connection.request(backupRead, { partitions }, { unadvertised: true })
+  checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'alter' })
+  return response.partitions
+}

@@ -1,0 +1,165 @@
+/** Chooses the offsets of a backup, so that no transaction is split and no group is ahead of the records. */
+import type { Cluster } from '../../client/cluster.ts'
+import type { Connection } from '../../client/connection.ts'
+import { checkCode, ClientError, isTransient, ResponseError } from '../../client/errors.ts'
+import { type ExportedMetadata, type ExportedTopic, maxCommitPauseMs, restoringConfig } from '../../common/backup.ts'
+import { type Millis, partitionKey } from '../../common/ids.ts'
+import { schemasTopic } from '../../common/topic-names.ts'
+import type { RequestInput, ResponseOf } from '../../protocol/schema.ts'
+import { backupCut, cutSteps } from '../../protocol/schemas/10040-backup-cut.ts'
+import { backupMetadata } from '../../protocol/schemas/10042-backup-metadata.ts'
+import { exit, Failure, failureOf } from '../common/failure.ts'
+import type { SavedOffset } from './manifest.ts'
+
+type StepResponse = ResponseOf<typeof backupCut>
+
+/** The offsets of a partition in a cut, and the only connection that can read it. */
+export type CutPartition = StepResponse['partitions'][number] & { readonly connection: Connection }
+
+/** A consistent state of a cluster. Its brokers keep the records for as long as the connections are in use. */
+export interface Cut {
+  readonly time: string
+  readonly metadata: ExportedMetadata
+  readonly connections: readonly Connection[]
+  /** The partitions by `partitionKey`. */
+  readonly partitions: ReadonlyMap<string, CutPartition>
+  readonly consumerOffsets: readonly SavedOffset[]
+  readonly shareOffsets: readonly SavedOffset[]
+}
+
+const firstPauseLimitMs: Millis = 250
+/** The limit doubles after it was reached this often. A single timeout more likely means that a node has failed. */
+const timeoutsPerLimit = 3
+
+/** Returns the topics whose records belong in a backup. */
+export function savedTopics({ topics }: ExportedMetadata): readonly ExportedTopic[] {
+  return topics.filter(({ isInternal, configs }) => !isInternal && !configs[restoringConfig])
+}
+
+/** Reads all metadata of a cluster. Throws Failure, ResponseError and ClientError. */
+export async function exportMetadata(cluster: Cluster, timeoutMs: Millis): Promise<ExportedMetadata> {
+  try {
+    return await cluster.retry(timeoutMs, async () => metadataFrom(await cluster.anyBroker()))
+  } catch (error) {
+    if (!(error instanceof ClientError) || error.kind !== 'closed') throw error
+    throw failureOf(error).with({
+      advice: 'Backups need Samsa 0.4.0 or later on all nodes. "samsa dump" works with any cluster.',
+    })
+  }
+}
+
+async function metadataFrom(connection: Connection): Promise<ExportedMetadata> {
+  const { errorCode, errorMessage, document } = await connection.request(backupMetadata, {}, { unadvertised: true })
+  checkCode(errorCode, connection.address, errorMessage, { operation: 'alter' })
+  return JSON.parse(document.toString()) as ExportedMetadata
+}
+
+/** Describes why a request has failed, in the broker's words if possible. */
+export function reasonOf(error: unknown): string {
+  const reason = error instanceof ResponseError && error.detail !== null ? error.detail : failureOf(error).message
+  return reason.replace(/\.$/, '')
+}
+
+/** Takes the cuts of one backup. */
+export class Cutter {
+  readonly #cluster: Cluster
+  #timeouts = 0
+  /** An upper bound for the longest pause of commits, including those of failed attempts. */
+  longestPauseMs: Millis = 0
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster
+  }
+
+  /** Retries while leaders or topics change. Throws Failure, ResponseError and ClientError. */
+  async take(timeoutMs: Millis): Promise<Cut> {
+    try {
+      return await this.#cluster.retry(timeoutMs, () => this.#attempt(), isTransient)
+    } catch (error) {
+      if (!isTransient(error)) throw error
+      throw new Failure(exit.unreachable, `cannot choose consistent offsets: ${reasonOf(error)}.`, {
+        advice: 'Every partition needs a leader, and transactions must be able to end. "samsa explain" finds causes.',
+      })
+    }
+  }
+
+  async #attempt(): Promise<Cut> {
+    const before = await this.#cluster.tryBrokers(metadataFrom)
+    requireAll(before.topics, ({ leaders }, partition) => leaders[partition] !== -1, 'has no leader')
+    const leaders = new Set(before.topics.flatMap((topic) => topic.leaders))
+    const connections = await Promise.all(Array.from(leaders, (id) => this.#cluster.broker(id, 'fetch')))
+    const partitions = new Map<string, CutPartition>()
+    const step: Step = async (name, fields) => {
+      const requests = connections.map(async (connection) => {
+        const input = { step: cutSteps.indexOf(name), ...fields }
+        const sent = connection.request(backupCut, input, { unadvertised: true })
+        const response = await this.#cluster.awaitWhileListed(connection, sent)
+        checkCode(response.errorCode, connection.address, response.errorMessage, { operation: 'alter' })
+        for (const partition of response.partitions)
+          partitions.set(partitionKey(partition), { ...partition, connection })
+        return response.offsets
+      })
+      return (await Promise.all(requests)).flat()
+    }
+    try {
+      const shareOffsets = await step('begin')
+      const time = new Date().toISOString()
+      const consumerOffsets = await this.#whilePaused(step, savedTopics(before))
+      const metadata = await this.#cluster.tryBrokers(metadataFrom)
+      const needed = [...savedTopics(metadata), ...metadata.topics.filter(({ isInternal }) => isInternal)]
+      requireAll(
+        needed,
+        ({ topicId }, partition) => partitions.has(partitionKey({ topicId, partition })),
+        'is new, or has a new leader',
+      )
+      return { time, metadata, connections, partitions, consumerOffsets, shareOffsets }
+    } catch (error) {
+      // Closing a connection ends its pause.
+      for (const connection of connections) connection.close()
+      throw error
+    }
+  }
+
+  /** Positions are read before the records that they refer to, and records before their schemas. */
+  async #whilePaused(step: Step, topics: readonly ExportedTopic[]): Promise<readonly SavedOffset[]> {
+    const pauseLimitMs = Math.min(
+      firstPauseLimitMs * 2 ** Math.floor(this.#timeouts / timeoutsPerLimit),
+      maxCommitPauseMs,
+    )
+    const rankOf = (name: string): number => (/offset/i.test(name) ? 0 : name === schemasTopic ? 2 : 1)
+    const began = performance.now()
+    try {
+      await step('pause', { pauseLimitMs })
+      const offsets = await step('groups')
+      for (const rank of [0, 1, 2]) {
+        const topicIds = topics.filter(({ name }) => rankOf(name) === rank).map(({ topicId }) => topicId)
+        if (topicIds.length > 0) await step('partitions', { topicIds })
+      }
+      await step('finish')
+      return offsets
+    } catch (error) {
+      if (error instanceof ResponseError && error.error === 'REQUEST_TIMED_OUT') this.#timeouts++
+      throw error
+    } finally {
+      this.longestPauseMs = Math.max(this.longestPauseMs, Math.min(performance.now() - began, pauseLimitMs))
+    }
+  }
+}
+
+/** Performs a step on all brokers, and returns the group offsets of their responses. */
+type Step = (
+  name: (typeof cutSteps)[number],
+  fields?: Omit<RequestInput<typeof backupCut>, 'step'>,
+) => Promise<readonly SavedOffset[]>
+
+/** Throws a retriable error for the first partition that fails a test. */
+function requireAll(
+  topics: readonly ExportedTopic[],
+  test: (topic: ExportedTopic, partition: number) => boolean,
+  problem: string,
+): void {
+  for (const topic of topics) {
+    const partition = topic.leaders.findIndex((_, index) => !test(topic, index))
+    if (partition !== -1) throw new ResponseError('LEADER_NOT_AVAILABLE', '', `${topic.name}/${partition} ${problem}`)
+  }
+}

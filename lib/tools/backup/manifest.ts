@@ -1,0 +1,135 @@
+/**
+ * The manifest of a backup, which names every byte that a restore needs. A backup exists once its manifest does, and
+ * does not depend on other manifests. The files are gzipped JSON, so gzip's checksum covers them.
+ */
+import { gunzipSync, gzipSync } from 'node:zlib'
+import type { ExportedSettings } from '../../common/backup.ts'
+import type { Offset, TopicId } from '../../common/ids.ts'
+import { exit, Failure } from '../common/failure.ts'
+import type { ByteRange, ObjectStore } from './stores/object-store.ts'
+
+/** Consecutive batches of one partition, in a data object. */
+export interface Extent extends ByteRange {
+  readonly object: string
+  readonly crc32c: number
+  readonly records: number
+  /** The offset after the last batch. */
+  readonly endOffset: Offset
+}
+
+/** The committed records of a partition that a later backup can continue. */
+export interface CopiedRecords {
+  readonly extents: readonly Extent[]
+  /** The offset up to which the log was copied. No transaction was open there. */
+  readonly copiedTo: Offset
+  /** Identifies the leader that wrote the record before `copiedTo`. */
+  readonly history: string
+}
+
+/** A partition at the time of a backup. */
+export interface SavedPartition extends CopiedRecords {
+  readonly startOffset: Offset
+  readonly endOffset: Offset
+  /** The records after `copiedTo`. They lack those of open transactions, so the next backup copies this range again. */
+  readonly tail: readonly Extent[]
+}
+
+/** A topic at the time of a backup. */
+export interface SavedTopic {
+  readonly name: string
+  readonly topicId: TopicId
+  readonly replicas: number
+  readonly configs: Readonly<Record<string, string>>
+  readonly partitions: readonly SavedPartition[]
+}
+
+/** The position of a group in a partition. */
+export interface SavedOffset {
+  readonly groupId: string
+  readonly topic: string
+  readonly partition: number
+  readonly offset: Offset
+  readonly metadata: string
+}
+
+/** The records that a run has stored so far. An interrupted run leaves this file for the next one. */
+export interface Checkpoint {
+  readonly format: 1
+  readonly clusterId: string
+  /** The number of the backup. */
+  readonly id: number
+  readonly topics: readonly SavedTopic[]
+}
+
+/** A complete backup. */
+export interface Manifest extends Checkpoint {
+  /** The time of the cut. */
+  readonly time: string
+  readonly consumerOffsets: readonly SavedOffset[]
+  readonly shareOffsets: readonly SavedOffset[]
+  readonly settings: ExportedSettings
+}
+
+export const checkpointName = 'backups/unfinished.json.gz'
+
+/** Matches the names of data objects. */
+export const dataName = /^data\/[0-9a-f]{32}$/
+
+export function manifestName(id: number): string {
+  return `backups/${String(id).padStart(6, '0')}.json.gz`
+}
+
+/** Returns the numbers of the complete backups, in ascending order. */
+export async function listBackupIds(store: ObjectStore): Promise<readonly number[]> {
+  const ids = (await store.list('backups')).flatMap(({ name }) => /^backups\/(\d{6,})\.json\.gz$/.exec(name)?.[1] ?? [])
+  return ids.map(Number).sort((a, b) => a - b)
+}
+
+/** Like `listBackupIds`, but throws Failure if there is no backup, or if backup `wanted` does not exist. */
+export async function requireBackupIds(store: ObjectStore, wanted?: number): Promise<readonly number[]> {
+  const ids = await listBackupIds(store)
+  if (ids.length === 0) throw new Failure(exit.notFound, `there is no complete backup in ${store.location}.`)
+  if (wanted === undefined) return ids
+  if (ids.includes(wanted)) return [wanted]
+  throw new Failure(exit.notFound, `there is no backup ${wanted} in ${store.location}.`, {
+    advice: '"samsa backup list" shows the backups.',
+  })
+}
+
+export function encodeManifest(manifest: Checkpoint): readonly Buffer[] {
+  return [gzipSync(JSON.stringify(manifest), { level: 1 })]
+}
+
+/** Reads a manifest or a checkpoint. Returns undefined if it is missing or corrupt. Throws Failure. */
+export async function readIfIntact<T extends Checkpoint>(store: ObjectStore, name: string): Promise<T | undefined> {
+  const bytes = await store.get(name)
+  let document: T
+  try {
+    document = JSON.parse(gunzipSync(bytes ?? '').toString()) as T
+    if (!(document.format > 1))
+      return extentsOf(document).every(({ object }) => dataName.test(object)) ? document : undefined
+  } catch {
+    return undefined
+  }
+  throw new Failure(exit.failed, `${name} in ${store.location} was written by a newer version of Samsa.`)
+}
+
+/** Reads the manifest of a backup. Throws Failure. */
+export async function readManifest(store: ObjectStore, id: number): Promise<Manifest> {
+  const manifest = await readIfIntact<Manifest>(store, manifestName(id))
+  if (manifest !== undefined) return manifest
+  throw new Failure(exit.failed, `${manifestName(id)} in ${store.location} is corrupt, so backup ${id} is unusable.`, {
+    advice: 'Replace that file with an intact copy, or delete it. Other backups do not depend on it.',
+  })
+}
+
+/** Returns all extents of a backup. */
+export function extentsOf({ topics }: Pick<Checkpoint, 'topics'>): readonly Extent[] {
+  return topics.flatMap(({ partitions }) => partitions.flatMap(({ extents, tail }) => [...extents, ...tail]))
+}
+
+/** Returns the total size of extents. */
+export function sizeOf(extents: readonly Extent[]): { readonly records: number; readonly bytes: number } {
+  const sum = (field: 'records' | 'bytes'): number => extents.reduce((total, extent) => total + extent[field], 0)
+  return { records: sum('records'), bytes: sum('bytes') }
+}

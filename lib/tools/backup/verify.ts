@@ -1,0 +1,48 @@
+/** Reads everything that backups refer to, and compares it with their checksums. */
+import { forEachLimited } from '../../io/concurrency.ts'
+import { type ExtentFault, readExtent } from './extents.ts'
+import { type Extent, manifestName, readIfIntact, sizeOf } from './manifest.ts'
+import type { Reporter } from './reporter.ts'
+import type { ObjectStore } from './stores/object-store.ts'
+
+/** An object that keeps backups from being restored. */
+export interface BackupFault {
+  readonly object: string
+  readonly fault: ExtentFault
+  /** The affected partition, or null if the object is a manifest. */
+  readonly partition: string | null
+  readonly backups: readonly number[]
+}
+
+const concurrentReads = 4
+
+/** Reads each extent once, however many backups share it. Throws Failure if the store cannot be read. */
+export async function verifyBackups(
+  store: ObjectStore,
+  ids: readonly number[],
+  { progress }: Reporter,
+): Promise<{ readonly bytes: number; readonly faults: readonly BackupFault[] }> {
+  const faults: BackupFault[] = []
+  const uses = new Map<string, Extent & { readonly partition: string; readonly backups: number[] }>()
+  for (const id of ids) {
+    const manifest = await readIfIntact(store, manifestName(id))
+    if (manifest === undefined)
+      faults.push({ object: manifestName(id), fault: 'corrupt', partition: null, backups: [id] })
+    for (const { name, partitions } of manifest?.topics ?? [])
+      for (const [index, { extents, tail }] of partitions.entries())
+        for (const extent of [...extents, ...tail]) {
+          const key = `${extent.object} ${extent.position}`
+          if (!uses.has(key)) uses.set(key, { ...extent, partition: `${name}/${index}`, backups: [] })
+          uses.get(key)?.backups.push(id)
+        }
+  }
+  const tally = { records: 0, bytes: 0, expectedBytes: sizeOf([...uses.values()]).bytes }
+  await forEachLimited([...uses.values()], concurrentReads, async ({ partition, backups, ...extent }) => {
+    const result = await readExtent(store, extent)
+    if (typeof result === 'string') faults.push({ object: extent.object, fault: result, partition, backups })
+    tally.records += extent.records
+    tally.bytes += extent.bytes
+    progress(tally)
+  })
+  return { bytes: tally.bytes, faults }
+}

@@ -1,0 +1,104 @@
+/** `samsa backup`: creates, lists, verifies and prunes backups. */
+import { bytes, duration, plural, ranges } from '../../../common/quantities.ts'
+import { createBackup } from '../../backup/create.ts'
+import {
+  extentsOf,
+  listBackupIds,
+  type Manifest,
+  manifestName,
+  readIfIntact,
+  requireBackupIds,
+  sizeOf,
+} from '../../backup/manifest.ts'
+import { planPruning, pruneBackups } from '../../backup/prune.ts'
+import { verifyBackups } from '../../backup/verify.ts'
+import { exit, usageFailure } from '../../common/failure.ts'
+import { showPreview } from '../shared/dry-run.ts'
+import { print, printJson, say, table } from '../shared/output.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import type { CreateFlags, ListFlags, PruneFlags, VerifyFlags } from './flags.ts'
+import { withLocation } from './location.ts'
+
+const checkpointMs = 10_000
+
+function summaryOf(manifest: Manifest) {
+  const { id, time, clusterId, consumerOffsets, shareOffsets } = manifest
+  const topics = manifest.topics.map(({ name }) => name).sort()
+  const groups = [...new Set([...consumerOffsets, ...shareOffsets].map(({ groupId }) => groupId))].sort()
+  return { id, time, clusterId, topics, groups, ...sizeOf(extentsOf(manifest)) }
+}
+
+export async function backupCreate(location: string, flags: CreateFlags): Promise<void> {
+  const startedAt = performance.now()
+  const { manifest, copiedBytes, longestPauseMs } = await withLocation(location, flags, (store, reporter) =>
+    withCluster(flags, (cluster, timeoutMs) =>
+      createBackup({ cluster, store, timeoutMs, isFull: flags.full === true, checkpointMs, ...reporter }),
+    ),
+  )
+  const summary = summaryOf(manifest)
+  if (flags.json === true) return printJson({ ...summary, copiedBytes, commitPauseMs: Math.ceil(longestPauseMs) })
+  print(
+    `Created backup ${summary.id} in ${location}: ${plural(summary.topics.length, 'topic')}, ${plural(summary.groups.length, 'group')}, ${bytes(summary.bytes)}.`,
+  )
+  say(`Copied ${bytes(copiedBytes)} in ${duration(performance.now() - startedAt)}.`)
+}
+
+export function backupList(location: string, flags: ListFlags): Promise<number> {
+  return withLocation(location, flags, async (store, { warn }) => {
+    const ids = await listBackupIds(store)
+    const backups = []
+    for (const id of ids) {
+      const manifest = await readIfIntact<Manifest>(store, manifestName(id))
+      if (manifest === undefined) warn(`${manifestName(id)} is corrupt, so backup ${id} is unusable.`)
+      else backups.push(summaryOf(manifest))
+    }
+    const rows = backups.map(({ id, time, topics, groups, ...size }) => [
+      id,
+      time,
+      topics.length,
+      groups.length,
+      size.records,
+      bytes(size.bytes),
+    ])
+    if (flags.json === true) printJson(backups)
+    else if (ids.length === 0) say(`There are no backups in ${location}.`)
+    else print(table(['ID', 'TIME', 'TOPICS', 'GROUPS', 'RECORDS', 'SIZE'], rows))
+    return backups.length === ids.length ? exit.ok : exit.failed
+  })
+}
+
+export async function backupVerify(location: string, flags: VerifyFlags): Promise<number> {
+  const result = await withLocation(location, flags, async (store, reporter) => {
+    const ids = await requireBackupIds(store, flags.backup)
+    const verified = await verifyBackups(store, ids, reporter)
+    return { intact: ids.filter((id) => !verified.faults.some(({ backups }) => backups.includes(id))), ...verified }
+  })
+  const { intact, faults } = result
+  if (flags.json === true) printJson(result)
+  else if (faults.length === 0) print(`Verified ${plural(intact.length, 'backup')} with ${bytes(result.bytes)}.`)
+  else {
+    const rows = faults.map(({ object, fault, partition, backups }) => [
+      object,
+      fault,
+      partition ?? 'all',
+      ranges(backups),
+    ])
+    print(table(['OBJECT', 'FAULT', 'PARTITION', 'BACKUPS'], rows))
+    say(`Intact backups: ${ranges(intact) || 'none'}. "samsa backup --full" creates one that reuses no object.`)
+  }
+  return faults.length === 0 ? exit.ok : exit.failed
+}
+
+export async function backupPrune(location: string, flags: PruneFlags): Promise<void> {
+  const { keep, keepWithin } = flags
+  if (keep === undefined && keepWithin === undefined) throw usageFailure('specify --keep, --keep-within, or both.')
+  const rule = { count: keep ?? 1, since: keepWithin === undefined ? Infinity : Date.now() - keepWithin }
+  const plan = await withLocation(location, flags, (store, reporter) =>
+    flags.dryRun === true ? planPruning(store, rule) : pruneBackups(store, rule, reporter),
+  )
+  const json = { ...plan, objects: plan.objects.length }
+  const text = `${plural(plan.deleted.length, 'backup')} and ${bytes(plan.bytes)}. Remaining backups: ${ranges(plan.kept)}.`
+  if (flags.dryRun === true) showPreview({ json, would: [`delete ${text}`], notChecked: [] }, flags)
+  else if (flags.json === true) printJson(json)
+  else print(`Deleted ${text}`)
+}

@@ -1,0 +1,54 @@
+/** Declares the arguments and flags of `samsa backup`, and their parsed types. */
+import { durationMs, integer } from '../../common/values.ts'
+import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+import { positiveNumber } from '../shared/parsers.ts'
+
+const locationHelp = 'a folder, or s3://BUCKET/PREFIX'
+
+/** The help for S3 locations. */
+export const s3Help =
+  'An S3 location uses AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_REGION. For a store other than AWS, set AWS_ENDPOINT_URL.'
+
+export const declareCreate = (backup: CliCommand) =>
+  backup
+    .command('create', { isDefault: true })
+    .description('back up a running cluster, copying only what the location lacks (the default)')
+    .argument('<location>', locationHelp)
+    .option('--full', 'copy all records again')
+    .clientOptions()
+    .note(s3Help)
+    .examples('samsa backup /var/backups/samsa', 'samsa backup s3://backups/shop')
+
+const onLocation = (backup: CliCommand, name: string, description: string) =>
+  backup
+    .command(name)
+    .description(description)
+    .argument('<location>', locationHelp)
+    .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
+    .option('--json', 'print JSON')
+    .option('--verbose', 'on failure, show details')
+    .note(s3Help)
+
+export const declareList = (backup: CliCommand) =>
+  onLocation(backup, 'list', 'list the backups in a location').examples('samsa backup list /var/backups/samsa')
+
+export const declareVerify = (backup: CliCommand) =>
+  onLocation(backup, 'verify', 'read all backups, and name every missing or corrupt object')
+    .option('--backup <id>', 'verify only this backup', integer(1))
+    .examples('samsa backup verify s3://backups/shop')
+
+export const declarePrune = (backup: CliCommand) =>
+  onLocation(backup, 'prune', 'delete old backups, and the data that only they need')
+    .option('--keep <count>', 'keep this many of the newest backups', integer(1))
+    .option(
+      '--keep-within <duration>',
+      'keep all backups of this period, such as 30d, and always the newest',
+      durationMs,
+    )
+    .dryRunOption()
+    .examples('samsa backup prune /var/backups/samsa --keep 7')
+
+export type CreateFlags = FlagsOf<typeof declareCreate>
+export type ListFlags = FlagsOf<typeof declareList>
+export type VerifyFlags = FlagsOf<typeof declareVerify>
+export type PruneFlags = FlagsOf<typeof declarePrune>
