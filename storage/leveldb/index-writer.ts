@@ -54,8 +54,8 @@ export interface Manifest {
   readonly untoldLoss?: boolean
   /** Distinguishes the original files of the directory from copies of them. Earlier releases did not write it. */
   readonly fileId?: string | undefined
-  /** Like `fileId`, for the journal's folder, which a restore in place may replace. */
-  readonly journalFolder?: { readonly fileId: string; readonly ino: number; readonly birthtimeMs: number } | undefined
+  /** Like `fileId`, for the journal file that is being appended to, which a restore in place must replace. */
+  readonly journalFile?: { readonly name: string; readonly ino: number; readonly birthtimeMs: number } | undefined
   /** Earlier releases did not write it. */
   readonly lineage?: Lineage
   /** Absent until the node's first startup. Earlier releases did not write it. */

@@ -2,42 +2,51 @@
  * Detects data directories that were copied while a node was running on them. Epoch ids reveal such a copy only after
  * its vote has helped to elect a leader that lacks committed entries. This check prevents that loss.
  */
-import type { Stats } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { IndexWriter } from '../leveldb/index-writer.ts'
+import type { Clock, Timer } from '../../lib/common/deps.ts'
+import type { IndexWriter, Manifest } from '../leveldb/index-writer.ts'
+import { formatFile } from '../disk/data-directory.ts'
+import type { Journal } from '../journal/journal.ts'
 
 /** The properties of a directory's files that a copy does not preserve. */
 export interface DirectoryFiles {
   /** See `Manifest.fileId`. */
   readonly fileId: string
-  readonly journalFolder: Pick<Stats, 'ino' | 'birthtimeMs' | 'ctimeMs'>
-  /** Whether the newest journal file was created after its last modification, as `rsync -a` and `tar` leave it. */
-  readonly isJournalRestored: boolean
+  /** Whether another file has taken the place of `Manifest.journalFile`, as after a restore with `rsync -a`. */
+  readonly isReplaced: boolean
 }
 
-/** The tolerance for file systems with coarse timestamps. */
-const timestampSlackMs = 2000
+/** The delay before a new journal file is recorded, which limits the index writes of a busy store. */
+const recordDelayMs = 1000
 
 /** Inspects the files of a directory. Returns undefined if they cannot be accessed. */
-export async function inspectFiles(
-  formatFile: string,
-  journalFolder: string,
-  newestJournal: string | undefined,
-): Promise<DirectoryFiles | undefined> {
-  const [format, folder, newest] = await Promise.all(
-    [formatFile, journalFolder, join(journalFolder, newestJournal ?? '')].map((path) =>
-      stat(path).catch(() => undefined),
-    ),
-  )
-  if (format === undefined || folder === undefined || newest === undefined) return undefined
+export async function inspectFiles(directory: string, saved?: Manifest['journalFile']): Promise<DirectoryFiles | undefined> {
+  const format = await stat(join(directory, formatFile)).catch(() => undefined)
+  const found = saved && (await statJournalFile(directory, saved.name))
+  // Where Node.js cannot read birth times, it reports the time of the last change instead.
+  const hasOtherBirthtime = found?.birthtimeMs !== saved?.birthtimeMs && found?.birthtimeMs !== found?.ctimeMs
+  const isReplaced = found !== undefined && (found.ino !== saved?.ino || hasOtherBirthtime)
   // File systems reuse the inode numbers of deleted files, and some have no birth time, so neither is enough alone.
-  const fileId = `${format.ino}:${format.birthtimeMs}`
-  return {
-    fileId,
-    journalFolder: folder,
-    isJournalRestored: newest.birthtimeMs > newest.mtimeMs + timestampSlackMs,
+  return format && { fileId: `${format.ino}:${format.birthtimeMs}`, isReplaced }
+}
+
+const statJournalFile = (directory: string, name: string) => stat(join(directory, 'journal', name)).catch(() => undefined)
+
+/** Keeps `Manifest.journalFile` up to date. Returns a function that stops the updates. */
+export async function recordJournalFiles(directory: string, journal: Journal, writer: IndexWriter, clock: Clock): Promise<() => void> {
+  let timer: Timer | undefined
+  const record = async (): Promise<void> => {
+    timer = undefined
+    const name = journal.files.at(-1)?.name ?? ''
+    const file = await statJournalFile(directory, name)
+    const journalFile = file && { name, ino: file.ino, birthtimeMs: file.birthtimeMs }
+    await writer.commit([], (manifest) => ({ ...manifest, journalFile }))
   }
+  await record()
+  // The writer reports a failed commit itself.
+  journal.onNewFile = () => (timer ??= clock.after(recordDelayMs, () => void record().catch(() => undefined)))
+  return () => timer?.cancel()
 }
 
 /**
@@ -50,18 +59,13 @@ export async function detectLiveCopy(
   closedCleanly: boolean,
 ): Promise<void> {
   if (files === undefined) return
-  const { fileId, journalFolder, isJournalRestored } = files
-  const { ino, birthtimeMs, ctimeMs } = journalFolder
-  const { fileId: previous, journalFolder: saved } = writer.manifest
+  const { fileId, isReplaced } = files
+  const { fileId: previous } = writer.manifest
   const isMoved = previous !== undefined && previous !== fileId
-  // An earlier release updates only `fileId` when the directory is moved. Where Node.js cannot read birth times, it
-  // reports the time of the last change instead.
-  const isReplaced =
-    saved?.fileId === fileId && (saved.ino !== ino || (saved.birthtimeMs !== birthtimeMs && birthtimeMs !== ctimeMs))
-  const isLiveCopy = !closedCleanly && (isMoved || isReplaced || isJournalRestored)
-  if (!isLiveCopy && !isReplaced && saved?.fileId === fileId && !isMoved) return
+  const isLiveCopy = !closedCleanly && (isMoved || isReplaced)
+  if (!isLiveCopy && previous === fileId) return
   await writer.commit([], (before) => {
-    const manifest = { ...before, fileId, journalFolder: { fileId, ino, birthtimeMs } }
+    const manifest = { ...before, fileId }
     const { history } = manifest
     if (!isLiveCopy || history === undefined) return manifest
     return { ...manifest, untoldLoss: true, history: { ...history, suspicion: history.suspicion ?? 'copied' } }
@@ -75,9 +79,9 @@ export async function detectLiveCopy(
 export async function changeFormatFile(
   writer: IndexWriter,
   change: () => Promise<void>,
-  inspect: () => Promise<DirectoryFiles | undefined>,
+  directory: string,
 ): Promise<void> {
-  await writer.commit([], (manifest) => ({ ...manifest, fileId: undefined, journalFolder: undefined }))
+  await writer.commit([], (manifest) => ({ ...manifest, fileId: undefined }))
   await change()
-  await detectLiveCopy(writer, await inspect(), true)
+  await detectLiveCopy(writer, await inspectFiles(directory), true)
 }

@@ -1,5 +1,5 @@
 /** A copy of a directory that was not closed is treated as having lost data. */
-import { cpSync, readdirSync, renameSync, utimesSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { emptyHistory } from '../../lib/node/start/disk/history-rules.ts'
@@ -34,13 +34,29 @@ for (const tool of ['cp', 'rsync'])
     copy(tool, `${tool}-backup`)
     await store.close()
     const [journal, index] = ['journal', 'index'].map((name) => join(root, tool, name))
-    // rsync keeps the folders, and sets the modification times of the files that it replaces.
+    // rsync keeps the folders, and replaces the files that have changed.
     const removed = tool === 'cp' ? [journal] : readdirSync(journal).map((name) => join(journal, name))
     for (const [i, path] of [index, ...removed].entries()) renameSync(path, join(root, `${tool}-old-${i}`))
     for (const name of ['journal', 'index'])
       cpSync(join(root, `${tool}-backup`, name), join(root, tool, name), { recursive: true })
-    const backedUpAt = new Date(Date.now() - 60_000)
-    if (tool === 'rsync')
-      for (const name of readdirSync(journal)) utimesSync(join(journal, name), backedUpAt, backedUpAt)
     t.strictSame(await stateOf(tool), { keptLogs: false, suspicion: 'copied' })
   })
+
+t.test('modification times do not make the directory of a killed process look copied', async (t) => {
+  const directory = join(root, 'clock')
+  const store = await openTestStore(directory, { flushesBeforeAck: true })
+  await store.saveHistory(emptyHistory)
+  copy('clock', 'clock-killed')
+  await store.close()
+  // Undo the clean shutdown, but keep the identities of the journal files.
+  rmSync(join(directory, 'index'), { recursive: true })
+  renameSync(join(root, 'clock-killed', 'index'), join(directory, 'index'))
+  for (const name of readdirSync(join(directory, 'journal'))) {
+    const path = join(directory, 'journal', name)
+    writeFileSync(path, readFileSync(join(root, 'clock-killed', 'journal', name)))
+    utimesSync(path, 0, 0)
+  }
+  const reopened = await openTestStore(directory, { flushesBeforeAck: true })
+  await reopened.close()
+  t.strictSame([reopened.closedCleanly, reopened.history.suspicion], [false, null])
+})

@@ -225,7 +225,7 @@ function localReplicas(
 ): LocalReplicas {
   const options = { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, deps }
   return new LocalReplicas(
-    { ...options, provenRemoved: (strays) => provenRemoved(recovery, nodeId, strays, rejoinedAt) },
+    { ...options, provenRemoved: (strays, scope) => provenRemoved(recovery, nodeId, strays, { ...scope, from: Math.max(scope.from, rejoinedAt) }) },
     quorum.image,
   )
 }

@@ -7,6 +7,7 @@ import {
   type BrokerEpoch,
   type LeaderEpoch,
   type NodeId,
+  type Offset,
   partitionKey,
   type TopicId,
   type TopicPartition,
@@ -25,6 +26,7 @@ import { type LogStore, StorageError } from '../../../storage/types.ts'
 import type { LogConfig } from './log-config.ts'
 import { Partition, type PartitionDeps, type ReplicaChoice } from './partition.ts'
 import { type QuarantinedLog, quarantinedLogs } from './recovery/quarantined-logs.ts'
+import type { RemovalScope } from './recovery/quarantine.ts'
 
 /** The options and dependencies of `LocalReplicas`. */
 export interface LocalReplicasOptions {
@@ -37,13 +39,10 @@ export interface LocalReplicasOptions {
   readonly rackAware: boolean
   readonly logger: Logger
   /** Returns the subset of the given logs whose removal is recorded in the metadata log. */
-  readonly provenRemoved: (strays: readonly TopicPartition[]) => Promise<readonly TopicPartition[]>
+  readonly provenRemoved: (strays: readonly TopicPartition[], scope: RemovalScope) => Promise<readonly TopicPartition[]>
   /** Returns the effective configs of a topic. */
   readonly configOf: (topicName: string, image: MetadataImage) => LogConfig
 }
-
-/** How to dispose of the log of a replica that is no longer in the metadata. */
-type Disposal = 'delete' | 'quarantine'
 
 /** All partitions of this node, by topic and index. */
 export class LocalReplicas {
@@ -71,13 +70,13 @@ export class LocalReplicas {
    */
   async start(): Promise<void> {
     const { logs, logger } = this.#options
-    for (const topic of this.#image.topicsById.values()) this.#applyTopic(topic, 'quarantine')
+    for (const topic of this.#image.topicsById.values()) this.#applyTopic(topic)
     // An image without this process's registration may be older than the logs, so do not delete any.
     const { nodeId, ownBrokerEpoch } = this.#options
     if (this.#image.brokers.get(nodeId)?.brokerEpoch !== ownBrokerEpoch) return this.settled()
     const isStray = (topicPartition: TopicPartition): boolean => this.get(topicPartition) === undefined
     const strays = logs.partitions().filter(isStray)
-    const removed = await this.#options.provenRemoved(strays)
+    const removed = await this.#options.provenRemoved(strays, { from: 0, wereAssigned: false })
     for (const topicPartition of removed) {
       // The replica may have been moved back in the meantime.
       if (!isStray(topicPartition)) continue
@@ -109,21 +108,23 @@ export class LocalReplicas {
 
   /** Applies a metadata change; logs are opened in the background. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
+    const appliedEnd = this.#image.endOffset
     this.#image = image
     if (delta.brokers.size > 0) this.#cluster = clusterView(image, this.#options.ownBrokerEpoch)
     // One delta may contain several changes. An ISR must not be evaluated against a lower `min.insync.replicas` than
     // the one it was decided under, so an increase is applied before the other changes and a decrease after them.
     if (delta.configs.size > 0)
       this.#applyConfigs(delta.configs, (before, after) => after.minInSyncReplicas > before.minInSyncReplicas)
-    const disposal = delta.isSnapshot === true ? 'quarantine' : 'delete'
     // Apply deletions first, because under an earlier release a retried request may have recreated a topic with the
     // same id.
-    for (const topic of delta.deletedTopics) this.#dropTopic(topic.topicId, disposal)
-    for (const topicId of delta.topics) {
+    const deleted = delta.deletedTopics.flatMap(({ topicId }) => this.#removeTopic(topicId))
+    // A topic that is missing from a snapshot may have been lost rather than deleted.
+    for (const partition of deleted) this.#drop(partition, () => Promise.resolve(delta.isSnapshot !== true))
+    const moved = [...delta.topics].flatMap((topicId) => {
       const topic = image.topicsById.get(topicId)
-      if (topic === undefined) this.#dropTopic(topicId, disposal)
-      else this.#applyTopic(topic, disposal)
-    }
+      return topic === undefined ? this.#removeTopic(topicId) : this.#applyTopic(topic)
+    })
+    this.#dropMoved(moved, appliedEnd)
     if (delta.configs.size > 0) this.#applyConfigs(delta.configs, () => true)
     if (delta.brokers.size > 0) this.#applyBrokers(delta.brokers.has(this.#options.nodeId))
   }
@@ -137,14 +138,16 @@ export class LocalReplicas {
     }
   }
 
-  #applyTopic(topic: TopicImage, disposal: Disposal): void {
+  /** Returns the partitions that are no longer assigned to this node. */
+  #applyTopic(topic: TopicImage): readonly Partition[] {
+    const moved: Partition[] = []
     const local = this.#byTopic.get(topic.topicId) ?? []
     let config: LogConfig | undefined
     for (const image of topic.partitions) {
       let partition = local[image.partition]
       if (!image.replicas.includes(this.#options.nodeId)) {
         local[image.partition] = undefined
-        if (partition !== undefined) this.#drop(partition, disposal)
+        if (partition !== undefined) moved.push(partition)
         continue
       }
       if (partition === undefined) {
@@ -163,6 +166,7 @@ export class LocalReplicas {
       }
     }
     if (local.length > 0) this.#byTopic.set(topic.topicId, local)
+    return moved
   }
 
   #open(partition: Partition): void {
@@ -185,19 +189,33 @@ export class LocalReplicas {
     partition.online(log)
   }
 
-  #dropTopic(topicId: TopicId, disposal: Disposal): void {
+  #removeTopic(topicId: TopicId): readonly Partition[] {
     const local = this.#byTopic.get(topicId) ?? []
     // Remove the topic first, because waiting clients look the partition up again when it closes.
     this.#byTopic.delete(topicId)
-    for (const partition of local) if (partition !== undefined) this.#drop(partition, disposal)
+    return local.filter((partition) => partition !== undefined)
   }
 
-  #drop(partition: Partition, disposal: Disposal): void {
+  /** Drops replicas that were moved away after `appliedEnd`. They share one scan of the metadata log. */
+  #dropMoved(moved: readonly Partition[], appliedEnd: Offset): void {
+    const { nodeId, provenRemoved } = this.#options
+    // Earlier elections cannot have lost the records of a replica that was in sync after them.
+    const from = moved.every(({ image }) => image?.isr.includes(nodeId)) ? appliedEnd : 0
+    const logs = moved.map(({ topicPartition }) => topicPartition)
+    let removed: Promise<readonly TopicPartition[]> | undefined
+    for (const partition of moved)
+      this.#drop(partition, async () => {
+        removed ??= provenRemoved(logs, { from, wereAssigned: true })
+        return (await removed).includes(partition.topicPartition)
+      })
+  }
+
+  #drop(partition: Partition, mayDelete: () => Promise<boolean>): void {
     partition.close()
     this.#unopened.delete(partition)
     this.#options.deps.highWatermarks.remove(partition)
     const key = partitionKey(partition.topicPartition)
-    const deleted = this.#dispose(partition, disposal)
+    const deleted = this.#dispose(partition, mayDelete)
     this.#deletions.set(key, deleted)
     this.#inBackground(
       deleted.then(() => {
@@ -206,14 +224,13 @@ export class LocalReplicas {
     )
   }
 
-  async #dispose(partition: Partition, disposal: Disposal): Promise<void> {
+  async #dispose(partition: Partition, mayDelete: () => Promise<boolean>): Promise<void> {
     const { logs, logger } = this.#options
     await this.#opening.get(partition)
     await partition.idle()
-    if (disposal === 'quarantine')
-      return this.#reportQuarantine({ partition: partition.name, topicId: partition.topicPartition.topicId })
     try {
-      await logs.delete(partition.topicPartition)
+      if (await mayDelete()) await logs.delete(partition.topicPartition)
+      else this.#reportQuarantine({ partition: partition.name, topicId: partition.topicPartition.topicId })
     } catch (error) {
       logger.error(
         { partition: partition.name, err: error },

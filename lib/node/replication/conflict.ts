@@ -41,8 +41,6 @@ export interface FollowerLog {
    * a high watermark is saved only periodically.
    */
   readonly isOtherHistory?: boolean
-  /** True unless the follower has seen every leader since the first removed record hand over to a running replica. */
-  readonly mayBeInterrupted?: (from: Offset) => boolean
 }
 
 /** Returns the offset of the first record in an epoch above `epoch`, or the end of the log. */
@@ -68,9 +66,7 @@ export function conflictOf(follower: FollowerLog, result: TruncatingResult): Con
   const replaceableIn = leader !== undefined && leader.highWatermark <= from ? leader.partitionEpoch : undefined
   if (isCommitted) return { from, isCommitted, replaceableIn }
   const isSuspect = leader !== undefined && replaceableIn !== undefined && continuesLeader(log, result, leader)
-  if (isSuspect) return { from, isCommitted, replaceableIn }
-  const isDoubtful = firstMissing < log.logEndOffset && follower.mayBeInterrupted?.(from) === true
-  return isDoubtful ? { from, isCommitted, replaceableIn: undefined } : undefined
+  return isSuspect ? { from, isCommitted, replaceableIn } : undefined
 }
 
 function conflictOfHistories(log: GuardedLog, result: TruncatingResult): Conflict | undefined {

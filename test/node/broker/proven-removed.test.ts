@@ -1,4 +1,4 @@
-/** Tests which stray logs a starting broker may delete. */
+/** Tests which stray logs a broker may delete. */
 import t from 'tap'
 import { provenRemoved } from '../../../lib/node/broker/recovery/quarantine.ts'
 
@@ -6,11 +6,11 @@ const stray = { topicId: 'a', partition: 0 }
 const created = (replicas) => ({ type: 'partition', ...stray, replicas, isr: replicas })
 const changed = (fields) => ({ type: 'partitionChange', ...stray, ...fields })
 
-async function isDeleted(records, since = 0) {
-  async function* history() {
-    for (const [offset, record] of records.entries()) yield { offset, records: [record] }
+async function isDeleted(records, from = 0, wereAssigned = false) {
+  async function* history(start) {
+    for (const [offset, record] of records.entries()) if (offset >= start) yield { offset, records: [record] }
   }
-  return (await provenRemoved({ history }, 4, [stray], since)).length === 1
+  return (await provenRemoved({ history }, 4, [stray], { from, wereAssigned })).length === 1
 }
 
 t.test('a log is deleted only after a move that took a complete replica from this node', async (t) => {
@@ -25,4 +25,12 @@ t.test('a removal from before the node has rejoined a restored cluster deletes n
   const records = [created([4]), { type: 'removeTopic', topicId: 'a' }]
   t.equal(await isDeleted(records, 1), true)
   t.equal(await isDeleted(records, 2), false)
+})
+
+t.test('a running broker keeps the log of a replica that was moved after an unclean election', async (t) => {
+  const move = changed({ replicas: [1] })
+  const unclean = [changed({ leader: 1, isr: [1], election: 'unclean' }), move]
+  t.equal(await isDeleted([move], 0, true), true)
+  t.equal(await isDeleted(unclean, 0, true), false)
+  t.equal(await isDeleted([move, changed({ replicas: [4, 1] }), ...unclean], 0, true), false, 'the last move counts')
 })

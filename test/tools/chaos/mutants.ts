@@ -225,7 +225,7 @@ const outdatedDiskTrusted: ProgramMutant = {
   otherEdits: [
     {
       file: 'storage/recovery/live-copy.ts',
-      find: '!closedCleanly && (isMoved || isReplaced || isJournalRestored)',
+      find: '!closedCleanly && (isMoved || isReplaced)',
       replace: 'false',
     },
     {

@@ -2,7 +2,6 @@
  * Resolves conflicts between the logs of this node's followers and their leaders. Committed records are discarded only
  * after an election that the metadata log records as unclean. Otherwise the leader is replaced. If the leader has
  * already committed other records at the same offsets, it stays the leader, and the follower's records are quarantined.
- * So are records above the follower's high watermark, if a restore may be the reason why the leader lacks them.
  */
 import { ApiError } from '../../../common/errors.ts'
 import type { BrokerEpoch, NodeId } from '../../../common/ids.ts'
@@ -11,7 +10,7 @@ import { isCorruption, type LogStore } from '../../../../storage/types.ts'
 import { ElectionHistory } from './election-history.ts'
 import { quarantineRecords } from './quarantine.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'
-import { epochBefore, type GuardedReplica, type LeaderConflict, type Resolution } from './truncation-guard.ts'
+import { type GuardedReplica, type LeaderConflict, type Resolution } from './truncation-guard.ts'
 
 /** Dependencies of conflict resolution. */
 export interface LogConflictDeps {
@@ -56,7 +55,7 @@ export class LogConflicts {
     const { logger } = this.#deps
     const { topicPartition, log } = replica
     const fields = fieldsOf(replica, conflict)
-    const { lastUnclean, lastInterruption } = await this.#elections.of(topicPartition)
+    const lastUnclean = await this.#elections.lastUnclean(topicPartition)
     const wasUnclean = lastUnclean > (log.epochs.latest ?? -1)
     // An unclean election gives up only the records of the history in which it was held.
     if (wasUnclean && !conflict.isOtherHistory) {
@@ -70,8 +69,7 @@ export class LogConflicts {
     if (hasLost && deposed.leaderEpoch === conflict.leaderEpoch) return 'refetch'
     if (conflict.replaceableIn !== undefined && !hasLost && !wasUnclean)
       if ((await this.#challenge(replica, conflict, conflict.replaceableIn)) === 'refetch') return 'refetch'
-    // A saved high watermark lags, so records above it may have been acknowledged as well.
-    if (conflict.isCommitted || lastInterruption > epochBefore(log, conflict.from))
+    if (conflict.isCommitted)
       await this.#quarantine(replica, conflict)
     return 'truncate'
   }
@@ -86,14 +84,7 @@ export class LogConflicts {
     })
     if (copy === undefined) return
     const quarantined = { ...fields, quarantined: `${copy.topicId}/${copy.partition}` }
-    const advice = 'they were quarantined, see "samsa storage quarantine list"'
-    if (conflict.isCommitted)
-      logger.error(quarantined, `the leader is missing committed records and cannot be replaced: ${advice}`)
-    else
-      logger.warn(
-        quarantined,
-        `the leader is missing records that were acknowledged only if its disk was restored from a backup: ${advice}`,
-      )
+    logger.error(quarantined, 'the leader is missing committed records and cannot be replaced: they were quarantined, see "samsa storage quarantine list"')
   }
 
   async #challenge(replica: GuardedReplica, conflict: LeaderConflict, partitionEpoch: number): Promise<Resolution> {

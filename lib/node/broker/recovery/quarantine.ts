@@ -48,35 +48,43 @@ export async function quarantineRecords(logs: LogStore, source: PartitionLog, fr
   return copy.topicPartition
 }
 
+/** The part of the metadata log that can prove a removal. */
+export interface RemovalScope {
+  /** The first offset to read. */
+  readonly from: Offset
+  /** True if the caller has seen the replicas assigned to this node, so that the log need not show it. */
+  readonly wereAssigned: boolean
+}
+
 /**
  * Returns the logs whose topic was deleted, or whose replica was moved away, according to the metadata log. A move
  * counts only if it took the replica from this node, and only if the new replicas have copied a leader that had all its
- * records. After a restore, the log may have records that the restored cluster has never seen, so only removals at or
- * after the offset `since` count.
+ * records.
  */
 export async function provenRemoved(
   quorum: Pick<RecoveryQuorum, 'history'>,
   nodeId: NodeId,
   strays: readonly TopicPartition[],
-  since: Offset,
+  { from, wereAssigned }: RemovalScope,
 ): Promise<readonly TopicPartition[]> {
   const topicIds = new Set(strays.flatMap(({ topicId }) => (conflictTopicOf(topicId) === undefined ? topicId : [])))
   if (topicIds.size === 0) return []
-  const removedAt = new Map<string, Offset>()
-  const assigned = new Set<string>()
+  const removed = new Set<string>()
+  const assigned = new Set(wereAssigned ? strays.map(partitionKey) : [])
   const doubtful = new Set<string>()
-  for await (const { offset, records } of quorum.history(0)) {
+  for await (const { records } of quorum.history(from)) {
     for (const record of records) {
-      if (record.type === 'removeTopic' && topicIds.has(record.topicId)) removedAt.set(record.topicId, offset)
+      if (record.type === 'removeTopic' && topicIds.has(record.topicId)) removed.add(record.topicId)
       if ((record.type !== 'partition' && record.type !== 'partitionChange') || !topicIds.has(record.topicId)) continue
       const key = partitionKey(record)
       const election = record.type === 'partitionChange' ? record.election : undefined
       if (election === 'lastKnown' || election === 'unclean') doubtful.add(key)
       if (record.isr?.includes(nodeId) === true) doubtful.delete(key)
       if (record.replicas?.includes(nodeId) === true || record.isr?.includes(nodeId) === true) assigned.add(key)
-      if (record.replicas?.includes(nodeId) === false && assigned.delete(key) && !doubtful.has(key))
-        removedAt.set(key, offset)
+      if (record.replicas?.includes(nodeId) !== false || !assigned.delete(key)) continue
+      if (doubtful.has(key)) removed.delete(key)
+      else removed.add(key)
     }
   }
-  return strays.filter((stray) => (removedAt.get(stray.topicId) ?? removedAt.get(partitionKey(stray)) ?? -1) >= since)
+  return strays.filter((stray) => removed.has(stray.topicId) || removed.has(partitionKey(stray)))
 }
