@@ -370,8 +370,6 @@ export interface Store {
   saveHistory(history: DirectoryHistory): Promise<void>
   readonly logs: LogStore
   readonly metadata: MetadataStore
-  /** Empties the metadata log and deletes its snapshot. The vote is kept. */
-  discardMetadata(): Promise<void>
   /** Whether the last process closed the store; false after a kill or a crash. */
   readonly closedCleanly: boolean
   /**

@@ -12,16 +12,6 @@ export interface VoterRun {
   readonly incarnationId: Uuid
 }
 
-/** The discovery that the cluster's metadata log does not continue this directory's. */
-export interface Fork {
-  /** The controller that has revealed the fork. It is the first node to ask for the new log. */
-  readonly leader: { readonly id: NodeId; readonly directoryId: DirectoryId; readonly address: string }
-  /** `detected`: the old log is still in use. `quarantined`: the node has yet to catch up with the new log. */
-  readonly state: 'detected' | 'quarantined' | 'rejoined'
-  /** The end offset of the new log when the node rejoined. */
-  readonly rejoinedAt?: Offset
-}
-
 /** The history of a data directory. It is stored as JSON, so its keys are part of the disk format. */
 export interface DirectoryHistory {
   /** The number of the latest run. It increases with every startup. */
@@ -41,8 +31,8 @@ export interface DirectoryHistory {
   readonly suspicion: 'copied' | 'outdated' | null
   /** True if this directory has been in the committed voter set. Earlier releases omit this key. */
   readonly wasVoter?: boolean
-  /** The latest fork, if there was one. Earlier releases ignore this key. */
-  readonly fork?: Fork
+  /** The metadata offset at which version 0.3.0 rejoined another history. Earlier removals do not apply to its logs. */
+  readonly fork?: { readonly rejoinedAt?: Offset }
   /** The latest run of each other voter that this node has been connected to. */
   readonly voterRuns: readonly VoterRun[]
 }

@@ -153,15 +153,6 @@ export class StoredMetadata implements MetadataStore {
     if (start > onDisk.start) this.#deleteBelow(onDisk.start, Math.min(start, onDisk.end))
   }
 
-  /** See `Store.discardMetadata`. */
-  async discard(): Promise<void> {
-    const { start, end, snapshot } = this.#writer.manifest.metadata
-    const operations = deletions(start, end)
-    if (snapshot !== null) operations.push({ type: 'del', key: tableKey(table.metadataSnapshot, snapshot.endOffset) })
-    const lineage = { epochs: [], committedEnd: 0, endOffset: 0 }
-    await this.#commit(operations, { start: 0, end: 0, snapshot: null }, undefined, lineage)
-  }
-
   async read(from: Offset, maxBytes: number): Promise<readonly MetadataEntry[]> {
     const manifest = this.#metadata
     try {

@@ -30,7 +30,6 @@ import type { ControllerContact, PartitionDeps } from './partition.ts'
 import { activeProducers } from './produce/active-producers.ts'
 import { ProduceService } from './produce/produce.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
-import { EpochRaises } from './recovery/epoch-raises.ts'
 import { type LogConflictDeps, LogConflicts } from './recovery/log-conflicts.ts'
 import { LogReporter } from './recovery/log-reporter.ts'
 import { provenRemoved } from './recovery/quarantine.ts'
@@ -58,9 +57,7 @@ export interface BrokerOptions {
   readonly brokerEpoch: BrokerEpoch
   /** The id of the leader epochs that this process leads. */
   readonly epochId: EpochId
-  /** True if the logs were written under metadata that a restore has discarded. */
-  readonly isOtherHistory?: boolean
-  /** The metadata offset at which the node last rejoined the cluster after such a restore. */
+  /** See `DirectoryHistory.fork`. */
   readonly rejoinedAt?: Offset
   /** The maximum size of a Fetch response: the smaller of `fetch.max.bytes` and `samsa.fetch.response.bytes`. */
   readonly fetchMaxBytes: number
@@ -103,6 +100,7 @@ export interface BrokerDeps {
   readonly logger: Logger
   /** Called when the state of a replica is in doubt. Nothing may be acknowledged afterwards, and the node must exit. */
   readonly onFailure: (error: Error) => void
+  readonly onFork: PartitionDeps['onFork']
   /** Sends requests about transactions to other brokers; undefined for a single broker. */
   readonly askNode?: AskNode | undefined
   readonly share: ShareNodeDeps
@@ -212,7 +210,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
         part.close()
       await cleanup?.close()
       await replicas.close()
-      for (const part of [shared.resignations, shared.epochRaises, shared.flushes]) part.close()
+      for (const part of [shared.resignations, shared.flushes]) part.close()
       await shared.highWatermarks.close()
     },
   }
@@ -261,7 +259,6 @@ function replicaDeps(
 ): PartitionDeps & {
   readonly isrChanges: IsrChanges
   readonly resignations: Resignations
-  readonly epochRaises: EpochRaises
 } {
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
   const { quorum, logs, clock, logger, onFailure, createReplicator } = deps
@@ -273,7 +270,7 @@ function replicaDeps(
     logger,
     onFailure,
     epochId: options.epochId,
-    isOtherHistory: options.isOtherHistory ?? false,
+    onFork: deps.onFork,
     limits: options.replicationLimits ?? defaultReplicationLimits,
     controllerContact,
     flushes: new FlushScheduler(logs, clock),
@@ -284,7 +281,6 @@ function replicaDeps(
     stalls: new StalledReplicas({ clock, logger, replicator }),
     replication: { lagMs, isrRetryMs },
     resignations: new Resignations(recoveryDeps(options, deps)),
-    epochRaises: new EpochRaises(recoveryDeps(options, deps)),
     resolveConflict: new LogConflicts(recoveryDeps(options, deps)).resolve,
   }
 }

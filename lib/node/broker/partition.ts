@@ -29,7 +29,6 @@ export interface PartitionDeps extends ReplicaDeps {
   readonly logger: Logger
   readonly highWatermarks: HighWatermarkCheckpoint
   readonly resignations: Pick<Resignations, 'add'>
-  readonly epochRaises: { add(partition: Partition): void }
   readonly controllerContact: ControllerContact
   readonly replication: Omit<ReplicationOptions, 'minInSyncReplicas' | 'flushMessages' | 'isCompacted'>
 }
@@ -240,7 +239,6 @@ export class Partition implements ReplicaOwner {
     this.#state = 'online'
     if (this.#image !== undefined && this.#cluster !== undefined)
       this.#replica.applyAssignment(this.#image, this.#cluster)
-    if (this.#replica.state.isAhead) this.#deps.epochRaises.add(this)
     this.#callWhenOpened()
   }
 

@@ -3,6 +3,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import { registeredBroker } from './brokers.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
+import { generationSize } from '../../common/generations.ts'
 
 /** Size of a block, as in Kafka. */
 const producerIdBlock = 1000
@@ -26,7 +27,7 @@ export function allocateProducerIds(
   registeredBroker(image, brokerId, brokerEpoch)
   const millis = Math.floor(now - firstTimestamp)
   const byTime = image.epoch > 1 && millis < maxMillis ? millis * producerIdBlock : 0
-  const first = Math.max(image.nextProducerId, (image.epoch - 1) * producerIdsPerEpoch, byTime)
+  const first = Math.max(image.nextProducerId, ((image.epoch % generationSize) - 1) * producerIdsPerEpoch, byTime)
   return {
     records: [{ type: 'producerIds', brokerId, nextProducerId: first + producerIdBlock }],
     atomic: true,

@@ -18,7 +18,6 @@ import { updateFeatures } from './features.ts'
 import { allocateProducerIds } from './allocate-producer-ids.ts'
 import { raiseReplicas } from './raise-replicas.ts'
 import type { ControllerResponse, ControllerResponses, DecidedRequest } from './requests.ts'
-import { raiseLeaderEpochs } from './raise-leader-epochs.ts'
 import { resignReplicas } from './resign-replicas.ts'
 
 /** Computes the decision for `request`, without side effects. Throws ApiError if the whole request is rejected. */
@@ -72,8 +71,6 @@ function decideKind(
       return challengeLeader(image, request, inputs)
     case 'resignReplicas':
       return resignReplicas(image, request, inputs)
-    case 'raiseLeaderEpochs':
-      return raiseLeaderEpochs(image, request)
     case 'updateFeatures':
       return updateFeatures(image, request, inputs)
     case 'createAcls':

@@ -4,20 +4,25 @@ import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { MetadataRecord, MetadataVoter } from '../metadata/records.ts'
 import { imageOf } from '../metadata/replay.ts'
 import { snapshotRecords } from '../metadata/snapshot.ts'
+import { generationSize } from '../../common/generations.ts'
 
 /**
  * The lost voters may have committed changes that the survivor never received. Every counter therefore skips more
  * values than those voters can plausibly have used, so that no value is used twice and the old quorum is fenced.
  */
-const gaps = { epoch: 100_000, offset: 100_000_000, partitionEpoch: 100_000, producerIds: 100_000_000 } as const
+const gaps = { partitionEpoch: 100_000, producerIds: 100_000_000 } as const
+
+/** Returns the first epoch and offset of the next generation, which is at least half a generation above `counters`. */
+export function nextGenerationStart(counters: readonly number[]): number {
+  return (Math.round(Math.max(...counters) / generationSize) + 1) * generationSize
+}
 
 /**
  * Returns the recovered metadata. All brokers are fenced, and no replica is considered complete, because the survivor's
- * ISRs may be out of date. The controller then elects leaders by comparing logs. `epoch` is the survivor's current Raft
- * epoch.
+ * ISRs may be out of date. The controller then elects leaders by comparing logs. `start` is the result of
+ * `nextGenerationStart`.
  */
-export function recoveredImage(image: MetadataImage, voter: MetadataVoter, epoch: number): MetadataImage {
-  const endOffset = image.endOffset + gaps.offset
+export function recoveredImage(image: MetadataImage, voter: MetadataVoter, start: number): MetadataImage {
   const records: MetadataRecord[] = [...snapshotRecords(image)].map((record) => {
     switch (record.type) {
       case 'registerBroker':
@@ -26,7 +31,7 @@ export function recoveredImage(image: MetadataImage, voter: MetadataVoter, epoch
         return {
           ...record,
           leader: -1,
-          leaderEpoch: record.leaderEpoch + gaps.partitionEpoch,
+          leaderEpoch: start,
           partitionEpoch: record.partitionEpoch + gaps.partitionEpoch,
           isr: [],
           elr: [],
@@ -37,10 +42,10 @@ export function recoveredImage(image: MetadataImage, voter: MetadataVoter, epoch
     }
   })
   records.push(
-    { type: 'voters', voters: [voter], offset: endOffset - 1 },
+    { type: 'voters', voters: [voter], offset: start - 1 },
     { type: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId + gaps.producerIds },
   )
-  return imageOf(records, endOffset, Math.max(epoch, image.epoch) + gaps.epoch)
+  return imageOf(records, start, start)
 }
 
 /** Returns the replicas that had all acknowledged records according to the metadata. */

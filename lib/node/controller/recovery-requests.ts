@@ -54,6 +54,5 @@ export const recoveryApis = {
   challengeLeader: call(42, { ...broker, challenge: [3, leaderChallenge] }, { failed: [1, failed] }),
   /** Removes the broker's replicas from the ISR and ELR of each partition that another complete replica can lead. */
   resignReplicas: call(45, { ...broker, replicas: [3, list(resignation)] }, {}),
-  /** Raises the leader epochs of the broker's partitions to at least the given values. */
-  raiseLeaderEpochs: call(60, { ...broker, partitions: [3, list(message(partitionInEpoch))] }, {}),
+  // Number 60 is reserved: version 0.3.0 uses it to raise leader epochs.
 }

@@ -336,6 +336,8 @@ function isQuorumRequest(request: ControllerRequest): request is QuorumRequest {
     case 'updateVoter':
     case 'transferLeadership':
     case 'countChanges':
+    case 'reportFork':
+    case 'listForks':
       return true
     default:
       return false

@@ -6,6 +6,8 @@ import { message, oneOf, optional, type Type, uint32, uint64 } from '../../commo
 import { itemErrorType } from '../controller/item-error.ts'
 import { controllerApis, type ControllerRequest, type ControllerResponses } from '../controller/requests.ts'
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
+import type { History } from './fork-proof.ts'
+import { lineageEpochs } from './raft-codec.ts'
 
 type Kind = ControllerRequest['kind']
 
@@ -39,14 +41,16 @@ export const requestCodec = messageCodec(
      * Identifies the request within the sending process, and is the same in all its retries. Earlier releases omit it.
      */
     number: [2, optional(uint64)],
+    /** The end of the sender's lineage. Earlier releases omit it. */
+    history: [3, optional(message({ epochs: [1, lineageEpochs], committedEnd: [2, uint64] }))],
     /** The request, or undefined if its kind was added by a later release. */
     request: optional(oneOf('kind', bodies) as Type<ControllerRequest>),
   }),
 )
 
-/** Encodes a request, its timeout, and its number. */
-export function encodeRequest(request: ControllerRequest, timeoutMs: Millis, number?: number): Uint8Array {
-  return requestCodec.encode({ timeoutMs: Math.ceil(timeoutMs), number, request })
+/** Encodes a request, its timeout, its number, and the sender's history. */
+export function encodeRequest(request: ControllerRequest, timeoutMs: Millis, number?: number, history?: History): Uint8Array {
+  return requestCodec.encode({ timeoutMs: Math.ceil(timeoutMs), number, history, request })
 }
 
 /** Decodes a request; undefined if this release does not know its kind. Throws MalformedMessageError. */
@@ -54,6 +58,7 @@ export function decodeRequest(bytes: Uint8Array): {
   readonly request: ControllerRequest | undefined
   readonly timeoutMs: Millis
   readonly number: number | undefined
+  readonly history: History | undefined
 } {
   return requestCodec.decode(bytes)
 }

@@ -1,15 +1,12 @@
-/**
- * Tracks the ids of the metadata log's epochs, and detects a leader whose log does not continue this replica's
- * committed entries. Raft alone rules that out, but not if a majority of the voters is restored from backups.
- */
-import { type EpochId, idOfEpoch, isOtherHistory } from '../../common/epoch-ids.ts'
+/** Tracks the epochs of the metadata log with their ids, including those that a snapshot has replaced. */
+import { type EpochId, idOfEpoch } from '../../common/epoch-ids.ts'
 import type { Epoch, Offset } from '../../common/ids.ts'
 import type { Log } from '../../../raft/log.ts'
-import type { FetchResult } from '../../../raft/messages.ts'
 import type { Lineage, LineageEpoch, MetadataStore } from '../../../storage/types.ts'
+import type { History } from './fork-proof.ts'
 
-/** The number of epochs to keep. The lineage is part of every write, and of every response that truncates a log. */
-const maxEpochs = 64
+/** The number of epochs to keep. The lineage is part of every write, and of every message in an election. */
+const maxEpochs = 256
 
 /** Whether a release that does not know lineages was the last to write the log. */
 export function isWrittenByEarlierRelease({ lineage, endOffset }: MetadataStore): boolean {
@@ -32,8 +29,11 @@ export class LogLineage {
     this.#update([])
   }
 
-  get epochs(): readonly LineageEpoch[] {
-    return this.#epochs
+  /** The lineage from the epoch of the last committed entry, which is enough for frequent messages. */
+  get recent(): History {
+    const committedEnd = this.#committedEnd
+    const first = this.#epochs.findLastIndex(({ startOffset }) => startOffset < committedEnd)
+    return { epochs: this.#epochs.slice(Math.max(0, first)), committedEnd }
   }
 
   /** The lineage to store with the log in its current state. */
@@ -54,21 +54,6 @@ export class LogLineage {
   snapshotInstalled(ofLeader: readonly LineageEpoch[]): void {
     this.#epochs = ofLeader
     this.#update([])
-  }
-
-  /** Whether a leader's response, which has the leader's lineage, proves that its log belongs to another history. */
-  isForked(ofLeader: readonly LineageEpoch[], result: FetchResult): boolean {
-    const [oldest] = ofLeader
-    if (oldest === undefined || (result.kind !== 'diverging' && result.kind !== 'snapshot')) return false
-    if (this.#epochs.some(({ epoch, id }) => isOtherHistory(ofLeader, epoch, id))) return true
-    const committedEnd = this.#committedEnd
-    if (result.kind === 'diverging')
-      return this.#log.truncationOffset({ epoch: result.epoch, offset: result.endOffset }) < committedEnd
-    const committedEpoch = this.#log.epochs.epochAt(committedEnd - 1)
-    if (committedEnd === 0 || (committedEpoch < oldest.epoch && oldest.startOffset > 0)) return false
-    // After an upgrade, the oldest epoch appears to begin at the log start, although it may have begun earlier.
-    if (committedEnd <= oldest.startOffset) return committedEpoch > oldest.epoch
-    return ofLeader.findLast(({ startOffset }) => startOffset < committedEnd)?.epoch !== committedEpoch
   }
 
   #update(known: readonly { readonly epoch: Epoch; readonly id: EpochId }[]): void {

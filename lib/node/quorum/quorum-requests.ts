@@ -1,6 +1,6 @@
 /**
  * Handles the requests that need the quorum leader but not the metadata image: describing the quorum, voter changes,
- * leadership transfer, and accounting for controller mutation quotas.
+ * leadership transfer, fork reports, and accounting for controller mutation quotas.
  */
 import { pause } from './pause.ts'
 import { unreachable } from '../../common/assert.ts'
@@ -20,6 +20,10 @@ const retryMs: Millis = 20
 /** A longer time between two checks means that this process was suspended. */
 const maxGapMs: Millis = 80
 
+/** The interval at which a node that stays out repeats its report. */
+export const forkReportMs: Millis = 1000
+const maxForks = 100
+
 /** Connects to the address of a new voter, and resolves with the reason to reject the voter, if there is one. */
 export type VoterCheck = (voter: Voter, timeoutMs: Millis) => Promise<string | undefined>
 
@@ -32,6 +36,7 @@ export class QuorumRequests {
   readonly #checkVoter: VoterCheck
   /** The time at which each replica last had all committed entries, keyed by `replicaName`. */
   readonly #caughtUp = new Map<string, Timestamp>()
+  #forks: readonly { readonly nodeId: NodeId; readonly message: string; readonly expiresAt: Millis }[] = []
 
   constructor(
     nodeId: NodeId,
@@ -69,6 +74,14 @@ export class QuorumRequests {
         return this.#transfer(request.id, deadline)
       case 'countChanges':
         return answered(this.#changeQuotas.count(request, this.#clock.monotonic()))
+      case 'reportFork': {
+        const { brokerId: nodeId, message } = request
+        const others = this.#forks.filter((fork) => fork.nodeId !== nodeId).slice(-maxForks)
+        this.#forks = [...others, { nodeId, message, expiresAt: this.#clock.monotonic() + 3 * forkReportMs }]
+        return answered({})
+      }
+      case 'listForks':
+        return answered({ forks: this.#forks.filter(({ expiresAt }) => expiresAt > this.#clock.monotonic()) })
       default:
         return unreachable(request)
     }

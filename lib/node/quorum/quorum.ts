@@ -27,6 +27,7 @@ import type { MetadataReplica } from './replica-types.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
 import { outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
+import { lacksCommitted } from './fork-proof.ts'
 
 /** Options that are fixed at startup. */
 export interface QuorumOptions {
@@ -331,7 +332,7 @@ export class ClusterQuorum implements NodeQuorum {
     const response = requestWithRetries(
       this.#deps,
       target,
-      { header: encodeRequest(pending.request, withMargin(left), pending.number), attachments: [] },
+      { header: encodeRequest(pending.request, withMargin(left), pending.number, replica.lineage.recent), attachments: [] },
       left,
       () => (pending.mayHaveApplied = true),
     )
@@ -421,7 +422,10 @@ export class ClusterQuorum implements NodeQuorum {
 
   /** Handles a request from another node, which believes that this node is the active controller. */
   async #handleRequest(from: PeerIdentity, { header }: Payload): Promise<Payload> {
-    const { request, timeoutMs, number } = decodeRequest(header)
+    const { request, timeoutMs, number, history } = decodeRequest(header)
+    // A controller that lacks the sender's committed entries has been replaced, or belongs to another history.
+    if (history !== undefined && lacksCommitted(this.#deps.replica.lineage.stored, history))
+      return { header: encodeOutcome(request?.kind, { kind: 'notActive' }), attachments: [] }
     const outcome: RequestOutcome =
       request === undefined
         ? unknownKind
@@ -482,7 +486,7 @@ function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest): boolea
     case 'reportLogs':
     case 'challengeLeader':
     case 'resignReplicas':
-    case 'raiseLeaderEpochs':
+    case 'reportFork':
       return request.brokerId === nodeId
     case 'fenceBroker':
     case 'balanceLeaders':

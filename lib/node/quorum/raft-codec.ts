@@ -38,11 +38,13 @@ export type Attachment =
 export interface EpochIds {
   /** In a fetch request, the id of the epoch of its position. */
   readonly positionId: EpochId
-  /** In a response, the leader's lineage, or the part of it that has the attached entries. */
+  /** The sender's lineage, or its last epochs. Version 0.3.0 sends it only in the responses of a leader. */
   readonly lineage: readonly LineageEpoch[]
+  /** The end of the sender's committed entries. Version 0.3.0 does not send it. */
+  readonly committedEnd: Offset | undefined
 }
 
-const noEpochIds: EpochIds = { positionId: unknownEpochId, lineage: [] }
+const noEpochIds: EpochIds = { positionId: unknownEpochId, lineage: [], committedEnd: undefined }
 
 /** A decoded message. */
 export interface ReceivedMessage extends EpochIds {
@@ -145,6 +147,9 @@ const body = oneOf('type', {
   ],
 })
 
+/** The epochs of a lineage. */
+export const lineageEpochs = list(message({ epoch: [1, epoch], startOffset: [2, offset], id: [3, uint64] }))
+
 const raftMessage = message({
   /** The receiver. The id is negative if only its address is known; the directory is empty if unknown. */
   toId: [1, sint32],
@@ -152,7 +157,8 @@ const raftMessage = message({
   /** The sender's epoch. */
   epoch: [3, epoch],
   positionId: [4, uint64],
-  lineage: [5, list(message({ epoch: [1, epoch], startOffset: [2, offset], id: [3, uint64] }))],
+  lineage: [5, lineageEpochs],
+  committedEnd: [6, optional(offset)],
   body,
 })
 

@@ -2,7 +2,6 @@
  * Receives Raft messages: decodes and validates them before the core handles them, caches fetched entries, and
  * downloads snapshots.
  */
-import { isOtherHistory } from '../../common/epoch-ids.ts'
 import type { Uuid } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -26,6 +25,8 @@ import type { LogLineage } from './lineage.ts'
 import { decodeMessage, type ReceivedMessage } from './raft-codec.ts'
 import { decodeSnapshot, type Pause } from './snapshot-codec.ts'
 import { SnapshotDownload } from './snapshot-download.ts'
+import { forkProof, lacksCommitted } from './fork-proof.ts'
+import type { ReplicaDeps } from './replica-options.ts'
 
 /** The maximum snapshot size. */
 const maxSnapshotBytes = 512 << 20
@@ -61,8 +62,7 @@ export interface RaftReceiverDeps {
   /** Passes a message to the core, which may install the downloaded snapshot. */
   readonly step: (delivery: Delivery) => void
   readonly send: (envelope: Envelope) => void
-  /** Called when the log of `leader` belongs to another history. */
-  readonly onFork: (leader: Voter) => void
+  readonly onFork: ReplicaDeps['onFork']
   readonly onFailure: (error: unknown) => void
 }
 
@@ -102,20 +102,25 @@ export class RaftReceiver {
    * Keeps messages between two histories from the core, which compares logs only by epoch and offset. Returns true if
    * the message was such a message.
    */
-  #handleOtherHistory(from: ReplicaKey, { message, positionId, lineage: ofLeader }: ReceivedMessage): boolean {
-    const { raft, self, lineage, send, onFork } = this.#deps
-    if (message.type === 'fetchRequest' && raft.role.kind === 'leader' && message.epoch === raft.epoch) {
-      const { epoch, position } = message
-      if (!isOtherHistory(lineage.epochs, position.epoch, positionId)) return false
+  #handleOtherHistory(from: ReplicaKey, { message, positionId, lineage, committedEnd }: ReceivedMessage): boolean {
+    const { raft, self, send, onFork } = this.#deps
+    const { role, epoch } = raft
+    const leader = 'leader' in message && message.leader?.id === from.id ? message.leader : undefined
+    const isLegacyFetch = message.type === 'fetchRequest' && committedEnd === undefined
+    const proof = forkProof(this.#deps.lineage.stored, {
+      epochs: isLegacyFetch ? [{ epoch: message.position.epoch, startOffset: 0, id: positionId }] : lineage,
+      // A leader must have all entries that were committed up to its epoch.
+      committedEnd: leader !== undefined && message.epoch >= epoch ? Infinity : (committedEnd ?? 0),
+    })
+    if (proof === undefined) return false
+    this.#logDropped(from, `the sender has another history: ${proof}`)
+    if (role.kind === 'leader' && (message.type === 'fetchRequest' || message.type === 'voteRequest')) {
       const result = { kind: 'diverging', epoch: 0, endOffset: 0 } as const
-      send({ to: from, message: { type: 'fetchResponse', epoch, leader: self, position, result } })
-      return true
+      send({ to: from, message: { type: 'fetchResponse', epoch, leader: self, position: message.position, result } })
     }
-    if (message.type !== 'fetchResponse' || message.epoch < raft.epoch || message.leader?.id !== from.id) return false
-    const { offset, epoch } = raft.log.position
-    const isCurrent = message.position.offset === offset && message.position.epoch === epoch
-    if (!isCurrent || !lineage.isForked(ofLeader, message.result)) return false
-    onFork(message.leader)
+    const isEstablished = (committedEnd ?? Infinity) > (lineage.at(-1)?.startOffset ?? 0)
+    const hasOwnLeader = role.kind === 'leader' || (role.kind === 'follower' && role.leader.id !== from.id)
+    if (!hasOwnLeader) onFork(`compared with node ${from.id}, ${proof}`, isEstablished ? leader : undefined)
     return true
   }
 
@@ -154,6 +159,9 @@ export class RaftReceiver {
   }
 
   #receive(from: ReplicaKey, { message, attached, lineage }: ReceivedMessage): void {
+    // After a restore, a log with a later epoch can lack committed entries. It then competes as an empty log.
+    if (message.type === 'voteRequest' && lacksCommitted({ epochs: lineage, endOffset: message.position.offset }, this.#deps.lineage.stored))
+      return this.#deps.step({ from, message: { ...message, position: { offset: 0, epoch: 0 } }, lineage })
     if (message.type === 'fetchResponse' && message.result.kind === 'entries' && attached.kind === 'entries') {
       this.#cacheEntries(message, message.result.entries, attached.bytes)
     }

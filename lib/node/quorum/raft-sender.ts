@@ -61,14 +61,14 @@ export class RaftSender {
     this.#deps.peers.send({ nodeId: to.id, address: this.#address(to) }, 'raft', payload)
   }
 
-  #epochIds(message: Message): EpochIds | undefined {
-    const { epochs } = this.#deps.lineage
-    if (message.type === 'fetchRequest') return { positionId: idOfEpoch(epochs, message.position.epoch), lineage: [] }
-    if (message.type !== 'fetchResponse' && message.type !== 'fetchSnapshotResponse') return undefined
-    const { result } = message
-    if (result.kind === 'notLeader' || result.kind === 'notFound') return undefined
-    const first = result.kind === 'entries' ? (result.entries.epochs[0]?.epoch ?? Infinity) : 0
-    return { positionId: unknownEpochId, lineage: epochs.filter(({ epoch }) => epoch >= first) }
+  #epochIds(message: Message): EpochIds {
+    const { raft, lineage } = this.#deps
+    const isFetch = message.type === 'fetchRequest'
+    const { epochs, committedEnd } = isFetch && raft.role.kind === 'follower' ? lineage.recent : lineage.stored
+    const result = message.type === 'fetchResponse' ? message.result : undefined
+    const first = result?.kind === 'entries' ? (result.entries.epochs[0]?.epoch ?? Infinity) : 0
+    const positionId = isFetch ? idOfEpoch(epochs, message.position.epoch) : unknownEpochId
+    return { positionId, lineage: epochs.filter(({ epoch }) => epoch >= first), committedEnd }
   }
 
   /** Returns the address to connect to. An observer has none, because it connects to this node instead. */

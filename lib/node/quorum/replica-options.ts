@@ -77,8 +77,8 @@ export interface ReplicaDeps {
   readonly logger: Logger
   /** Whether the disk is full, in which case writes are considered stalled sooner. */
   readonly isDiskFull?: () => boolean
-  /** Called once when the replica has stopped, because the log of `leader` belongs to another history. */
-  readonly onFork: (leader: Voter) => void
+  /** Called when a peer has another history. If the peer is an established `leader`, the replica has stopped. */
+  readonly onFork: (proof: string, leader: Voter | undefined) => void
   /** Called once when the replica has failed and stopped. */
   readonly onFailure: (error: Error) => void
 }

@@ -7,6 +7,7 @@ import type { RaftStatus } from '../../../raft/raft.ts'
 import type { ReplicaKey, Voter } from '../../../raft/replica.ts'
 import type { PeerIdentity, Payload } from '../rpc/types.ts'
 import type { HistoryEntry, MetadataListener } from './types.ts'
+import type { LogLineage } from './lineage.ts'
 
 /** An entry to append. */
 export interface ProposedEntry {
@@ -31,6 +32,7 @@ export interface MetadataReplica {
   status(): RaftStatus
   /** The reason why the current disk write is stalled, or undefined. A stalled replica cannot vote or lead. */
   readonly stall: 'full' | 'slow' | undefined
+  readonly lineage: Pick<LogLineage, 'stored' | 'recent'>
   readonly isDiskFull: boolean
   /** The length of a tick, for `silentTicks`. */
   readonly tickMs: number

@@ -60,7 +60,7 @@ class Replica implements MetadataReplica {
   readonly #checksInvariants: boolean
   readonly #raft: Raft
   readonly #cache: EntryCache
-  readonly #lineage: LogLineage
+  readonly lineage: LogLineage
   readonly #loader: MetadataLoader
   readonly #snapshots: Snapshots
   readonly #sender: RaftSender
@@ -88,7 +88,7 @@ class Replica implements MetadataReplica {
     const onFailure = (error: unknown): void => this.#fail(error)
     this.#self = self
     this.#epochId = options.epochId
-    this.#lineage = lineage
+    this.lineage = lineage
     this.#deps = deps
     this.#checksInvariants = options.checksInvariants ?? false
     this.#raft = raft
@@ -123,7 +123,7 @@ class Replica implements MetadataReplica {
       pause: this.#pause,
       step: (delivery) => this.#step(delivery),
       send: (envelope) => this.#sender.send(envelope),
-      onFork: (leader) => this.#forked(leader),
+      onFork: (proof, leader) => this.#forked(proof, leader),
     })
     this.#tickedMs = clock.monotonic()
     // A single voter elects itself immediately.
@@ -278,10 +278,9 @@ class Replica implements MetadataReplica {
     this.#deps.onFailure(error instanceof Error ? error : new Error(String(error)))
   }
 
-  #forked(leader: Voter): void {
-    this.#state = 'failed'
-    this.#stop('the metadata log belongs to another history')
-    this.#deps.onFork(leader)
+  #forked(proof: string, leader: Voter | undefined): void {
+    if (leader !== undefined) void this.close()
+    this.#deps.onFork(proof, leader)
   }
 
   #step({ from, message, lineage, downloaded }: Delivery): void {
@@ -289,10 +288,10 @@ class Replica implements MetadataReplica {
       const before = this.#raft.log.snapshot
       this.#raft.step(from, message)
       if (downloaded === undefined || this.#raft.log.snapshot === before) {
-        if (this.#raft.role.kind !== 'leader') this.#lineage.logChanged(lineage)
+        if (this.#raft.role.kind !== 'leader') this.lineage.logChanged(lineage)
         return
       }
-      this.#lineage.snapshotInstalled(lineage)
+      this.lineage.snapshotInstalled(lineage)
       const { snapshot, image } = downloaded
       this.#writer.installed(snapshot)
       this.#loader.install(image)
@@ -395,7 +394,7 @@ class Replica implements MetadataReplica {
     const now = this.#deps.clock.now()
     if (this.#encoded.epoch !== epoch) {
       this.#encoded = { epoch, voterSet: epochStartOffset }
-      this.#lineage.logChanged([{ epoch, id: this.#epochId }])
+      this.lineage.logChanged([{ epoch, id: this.#epochId }])
       const bytes = offset === epochStartOffset ? encodeVoters(voters, now) : encodeRecords([{ type: 'noOp' }], now)
       this.#cache.put(epochStartOffset, { epoch, bytes, replayed: undefined })
     }

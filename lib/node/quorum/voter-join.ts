@@ -11,6 +11,7 @@ import type { ControllerRequest } from '../controller/requests.ts'
 import { isVoter, type Voter } from '../../../raft/replica.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { NodeQuorum } from './quorum.ts'
+import { generationOf } from '../../common/generations.ts'
 
 /** The settings of one controller. */
 export interface JoinOptions {
@@ -51,6 +52,8 @@ export class VoterJoin {
    * does not rejoin. The local log is no evidence, because a restored backup lists voters that were replaced since.
    */
   #wasVoter = false
+  /** The epoch of the previous image, and whether this directory was a voter then. */
+  #before: { readonly epoch: number; readonly isVoter: boolean }
   #isRestored = false
   #hasLoggedRemoval = false
   #busy = false
@@ -65,7 +68,8 @@ export class VoterJoin {
     this.#clock = deps.clock
     this.#logger = deps.logger
     this.#history = deps.votingHistory
-    this.#subscriptions = [quorum.onStatus(() => this.#check()), quorum.subscribe(() => this.#imageChanged())]
+    this.#subscriptions = [quorum.onStatus(() => this.#check()), quorum.subscribe((_, image) => this.#rejoinAfterRecovery(image)), quorum.subscribe(() => this.#imageChanged())]
+    this.#before = { epoch: quorum.image.epoch, isVoter: quorum.raftStatus().isVoter }
     this.#imageChanged()
     this.#check()
   }
@@ -100,6 +104,16 @@ export class VoterJoin {
       )
     this.#hasLoggedRemoval = true
     return undefined
+  }
+
+  #rejoinAfterRecovery({ epoch, voters }: MetadataImage): void {
+    // A recovery removes all other voters, but unlike an operator's removal it is not meant to last.
+    if (generationOf(epoch) > generationOf(this.#before.epoch) && this.#before.isVoter) {
+      this.#wasVoter = false
+      this.#history.setWasVoter(false)
+      this.#check()
+    }
+    this.#before = { epoch, isVoter: isVoter(voters.voters, this.#options.self) }
   }
 
   #imageChanged(): void {

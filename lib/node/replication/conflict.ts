@@ -41,6 +41,8 @@ export interface FollowerLog {
    * a high watermark is saved only periodically.
    */
   readonly isOtherHistory?: boolean
+  /** True if the log ends before a recovery. Groups have resumed from the leader's log, so that log must stay. */
+  readonly isEarlierGeneration?: boolean
 }
 
 /** Returns the offset of the first record in an epoch above `epoch`, or the end of the log. */
@@ -62,6 +64,7 @@ export function conflictOf(follower: FollowerLog, result: TruncatingResult): Con
   const from = Math.max(to, log.logStartOffset)
   if (from >= log.logEndOffset) return undefined
   const firstMissing = firstMissingOffset(log, result, from)
+  if (follower.isEarlierGeneration === true) return firstMissing < log.logEndOffset ? unreplaceable(from) : undefined
   const isCommitted = firstMissing < highWatermark
   const replaceableIn = leader !== undefined && leader.highWatermark <= from ? leader.partitionEpoch : undefined
   if (isCommitted) return { from, isCommitted, replaceableIn }
@@ -71,11 +74,10 @@ export function conflictOf(follower: FollowerLog, result: TruncatingResult): Con
 
 function conflictOfHistories(log: GuardedLog, result: TruncatingResult): Conflict | undefined {
   const from = Math.max(result.kind === 'diverging' ? truncationFor(log, result).to : 0, log.logStartOffset)
-  if (from >= log.logEndOffset) return undefined
-  const { leader } = result
-  const isReplaceable = leader !== undefined && leader.highWatermark <= from
-  return { from, isCommitted: true, replaceableIn: isReplaceable ? leader.partitionEpoch : undefined }
+  return from < log.logEndOffset ? unreplaceable(from) : undefined
 }
+
+const unreplaceable = (from: Offset): Conflict => ({ from, isCommitted: true, replaceableIn: undefined })
 
 /**
  * Returns the first offset that the leader is really missing, skipping offsets that compaction has removed from either

@@ -96,8 +96,8 @@ export class PartitionReplica {
     state.partitionEpoch = assignment.partitionEpoch
     state.replicas = assignment.replicas
     state.establishedReplicas = assignment.replicas.length - (assignment.addingReplicas?.length ?? 0)
-    const lastEpoch = state.log.epochs.latest ?? -1
-    state.isAhead = state.isAhead ? lastEpoch >= assignment.leaderEpoch : lastEpoch > assignment.leaderEpoch
+    // Only metadata that includes the registration of this process is certain to be as recent as the log.
+    state.isAhead ||= isRegistered(state) && (state.log.epochs.latest ?? -1) > assignment.leaderEpoch
     const effects: Effect[] = []
     const { role } = state
     const kind = roleIn(state, assignment)
@@ -285,9 +285,13 @@ export class PartitionReplica {
   }
 }
 
-function roleIn({ self, cluster, isAhead }: State, { leader, replicas }: Assignment): Role['kind'] {
-  const { ownBrokerEpoch, brokers } = cluster
-  if (isAhead || ownBrokerEpoch < 0 || brokers.get(self)?.brokerEpoch !== ownBrokerEpoch) return 'idle'
+function isRegistered({ self, cluster: { ownBrokerEpoch, brokers } }: State): boolean {
+  return ownBrokerEpoch >= 0 && brokers.get(self)?.brokerEpoch === ownBrokerEpoch
+}
+
+function roleIn(state: State, { leader, replicas }: Assignment): Role['kind'] {
+  const { self } = state
+  if (state.isAhead || !isRegistered(state)) return 'idle'
   if (leader === self) return 'leader'
   return leader < 0 || !replicas.includes(self) ? 'idle' : 'follower'
 }

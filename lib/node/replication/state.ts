@@ -110,10 +110,7 @@ export interface State {
    */
   establishedReplicas: number
   cluster: ClusterView
-  /**
-   * True from the discovery that the log has a later leader epoch than the metadata, which was therefore restored from
-   * a backup, until the metadata has passed that epoch. To lead that same epoch would mix two histories under one id.
-   */
+  /** True once the log has had a later leader epoch than the metadata, which therefore has another history. */
   isAhead: boolean
   /** The truncation effect that the caller has not confirmed yet, if any. */
   truncating: 'truncate' | 'reset' | undefined

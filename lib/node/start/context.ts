@@ -30,6 +30,8 @@ export interface NodeContext extends NodeOptions {
   /** The injected faults, or undefined unless chaos.enabled is set. */
   readonly faults: NodeFaults | undefined
   readonly shutdown: ShutdownStack
+  /** Closes the listeners after `shutdown`. A node that stays out keeps its HTTP and peer listeners. */
+  readonly ports: ShutdownStack
   /**
    * Handles a fatal error. Closes all connections, because nothing may be acknowledged afterwards, and calls
    * `onFailure`.

@@ -27,6 +27,8 @@ export interface NodeParts {
   readonly certificates?: CertificateExpiry
   readonly store?: Store
   readonly directoryCheck?: { readonly advice: string | undefined }
+  /** The reason why the node stays out of its cluster, with the operator's choices. */
+  readonly fork?: string
   readonly registration?: BrokerRegistration
   readonly broker?: NodeBroker
   /** The endpoints at which this node serves clients. */
@@ -92,7 +94,12 @@ export class LocalNodeView implements LocalNode {
     )
   }
 
+  fork(): string | undefined {
+    return this.#parts.fork
+  }
+
   unreadyReason(): string | undefined {
+    if (this.#parts.fork !== undefined) return this.#parts.fork
     const { quorum, store, registration, broker, isServing } = this.#parts
     if (quorum === undefined || store === undefined)
       return ['The node is starting.', this.#parts.directoryCheck?.advice].filter(Boolean).join(' ')
@@ -115,6 +122,7 @@ export class LocalNodeView implements LocalNode {
 
   async stopVerdict(): Promise<StopVerdict> {
     const { quorum } = this.#parts
+    if (this.#parts.fork !== undefined) return { reasons: [], warnings: [] }
     if (quorum === undefined) return { reasons: ['The node is starting.'], warnings: [] }
     const { ownStopVerdict } = await import('./restart-checks.ts')
     return ownStopVerdict(this.nodeId, quorum, this.#config, this.#clock)

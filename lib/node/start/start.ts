@@ -28,7 +28,6 @@ import {
 } from './config-warnings.ts'
 import type { BrokerContext, NodeContext, NodeStorage } from './context.ts'
 import { beginRun } from './disk/directory-check.ts'
-import { quarantineForkedMetadata } from './disk/metadata-quarantine.ts'
 import { contactVoters } from './disk/voter-contact.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
 import { originOf } from './membership/cluster-bootstrap.ts'
@@ -43,44 +42,42 @@ import { PeerRouter } from './listeners/peer-router.ts'
 import { systemClock, systemRandom } from '../../common/system-deps.ts'
 import { quorumSettings } from './settings.ts'
 import { awaitQuorum } from './membership/quorum-wait.ts'
-import { RestartNeeded, withRestarts } from './restart.ts'
 import { ShutdownStack } from './shutdown-stack.ts'
 import { openPartitions, registerBroker, serveClients } from './start-broker.ts'
 import { systemRefusal } from './process/system-refusal.ts'
 import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedEarly } from './types.ts'
 import { upgradeStoreWhenFinalized } from './disk/store-upgrade.ts'
+import { stayOut } from './disk/stay-out.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
 
 /**
  * Starts a node. Resolves once it has joined its cluster and, if it is a broker, is serving clients. On failure it
- * leaves nothing running and rejects, with a StartError if an operator can fix the problem.
+ * leaves nothing running and rejects, with a StartError if an operator can fix the problem. The startup of a
+ * node that stays out of its cluster lasts until `options.stop` aborts it.
  */
-export function startNode(options: NodeOptions): Promise<RunningNode> {
+export async function startNode(options: NodeOptions): Promise<RunningNode> {
   // Samsa's own test runner sets this variable.
   if (process.env['SAMSA_POISON_BUFFERS'] === '1') poisonReleasedBuffers()
-  return withRestarts(options, startRun)
-}
-
-async function startRun(options: NodeOptions, restart: () => void): Promise<RunningNode> {
-  const { dataDir } = quorumSettings(options.config)
-  let onFork = (): void => undefined
-  const forked = new Promise<void>((given) => (onFork = given))
   const shutdown = new ShutdownStack(options.clock ?? systemClock, options.logger)
+  const ports = new ShutdownStack(options.clock ?? systemClock, options.logger)
+  const { dataDir } = quorumSettings(options.config)
   try {
-    const context = await bindPorts(options, shutdown)
-    const node = await Promise.race([runPhases(context, onFork), rejectOnAbort(options.stop), forked])
-    if (node === undefined) throw new RestartNeeded()
-    void forked.then(() => (shutdown.hasBegun ? undefined : restart()))
-    return node
+    const context = await bindPorts(options, shutdown, ports)
+    const aborted = rejectOnAbort(options.stop)
+    return await Promise.race([runPhases(context), aborted]).catch((error: unknown) => {
+      if (context.view.parts.fork === undefined) throw error
+      return aborted
+    })
   } catch (error) {
-    await (error instanceof RestartNeeded ? shutdown.kill() : shutdown.run())
+    await shutdown.run()
+    await ports.run()
     throw startError(error, dataDir)
   }
 }
 
-async function runPhases(context: NodeContext, onFork: () => void): Promise<RunningNode> {
+async function runPhases(context: NodeContext): Promise<RunningNode> {
   const { clock, logger, listeners, shutdown } = context
   const timed = async <T>(phase: string, result: Promise<T>): Promise<T> => {
     const startedAt = clock.monotonic()
@@ -90,7 +87,7 @@ async function runPhases(context: NodeContext, onFork: () => void): Promise<Runn
     return result
   }
   const storage = await timed('openStorage', openStorage(context))
-  const membership = await timed('joinQuorum', joinQuorum(context, storage, onFork))
+  const membership = await timed('joinQuorum', joinQuorum(context, storage))
   context.view.add({ store: storage.store, quorum: membership.quorum })
   storage.store.startDrain((topicId) => membership.quorum.image.topicsById.get(topicId)?.name)
   upgradeStoreWhenFinalized(storage.store, membership.quorum, context)
@@ -105,14 +102,14 @@ async function runPhases(context: NodeContext, onFork: () => void): Promise<Runn
   return runningNode(context, storage, membership.quorum)
 }
 
-async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise<NodeContext> {
+async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: ShutdownStack): Promise<NodeContext> {
   const { config, logger, random = systemRandom } = options
   const settings = quorumSettings(config)
   const faults = config['chaos.enabled'] ? new NodeFaults(random) : undefined
   const { clock: ownClock = systemClock } = options
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger }) : undefined
-  shutdown.push(() => listeners?.cut())
+  ports.push(() => listeners?.cut())
   const view = new LocalNodeView(options, clock)
   const peerDeps: PeerDeps = {
     clock,
@@ -123,10 +120,10 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
     ...(faults === undefined ? {} : { faults }),
   }
   const peers = await bindPeers(config, peerDeps, options.limits?.peers)
-  shutdown.push(() => peers.stop())
+  ports.push(() => peers.stop())
   view.add({ endpoints: listeners?.endpoints ?? [] })
   const http = await bindHttp(config, view, { clock, random, logger })
-  shutdown.push(() => http?.stop())
+  ports.push(() => http?.stop())
   await watchCertificates(config, view, shutdown, { clock, logger })
   const registry = await bindHttp(config, view, { clock, random, logger }, 'samsa.schema.registry.listener')
   shutdown.push(() => registry?.stop())
@@ -151,6 +148,7 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack): Promise
     http: http?.endpoint,
     faults,
     shutdown,
+    ports,
     fail,
   }
 }
@@ -174,7 +172,6 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
   // Check before opening the store, so that a rejected startup does not leave a directory behind.
   if (!existsSync(settings.dataDir)) checkNewNode(config)
   const store = await shutdown.opening(openNodeStore(context), (opened) => opened.close())
-  await quarantineForkedMetadata(store, logger)
   const isNew = !isFormatted(store)
   if (isNew) checkNewNode(config)
   reportConfig(config, logger)
@@ -206,7 +203,7 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
   const origin = isNew && initialVoters.length === 0 ? originOf(identity) : undefined
   const directoryCheck = await beginRun(
     { ...settings, identity, incarnationId: context.incarnationId, origin },
-    { store, logger, fail: context.fail },
+    { store, logger, fail: context.fail, staysOut: () => context.view.parts.fork !== undefined },
   )
   return { store, identity, directoryCheck }
 }
@@ -238,7 +235,6 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
 async function joinQuorum(
   context: NodeContext,
   { store, identity, directoryCheck }: NodeStorage,
-  onFork: () => void,
 ): Promise<Pick<BrokerContext, 'quorum' | 'peerRouter'>> {
   const { config, settings, peers, clock, random, logger, fail, shutdown, incarnationId } = context
   const { nodeId, isController, bootstrap } = settings
@@ -249,7 +245,7 @@ async function joinQuorum(
       isController,
       clusterId,
       epochId: epochIdOf(incarnationId),
-      initialVoters: directoryCheck.initialVoters,
+      initialVoters: identity.initialVoters,
       bootstrap,
       config,
     },
@@ -261,7 +257,7 @@ async function joinQuorum(
       logger,
       isDiskFull: () => store.logs.state === 'full',
       onFailure: fail,
-      onFork: (leader) => void directoryCheck.forked(leader).then(onFork),
+      onFork: (proof, leader) => (leader === undefined ? directoryCheck.forked(proof) : stayOut(context, proof, leader)),
       askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
       votingHistory: directoryCheck,
     },
@@ -279,13 +275,13 @@ async function joinQuorum(
   shutdown.push(callVotersWhileLeaderless(quorum, peers, clock))
   // A node that has joined the cluster keeps running, even if another process later connects with its id.
   await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger, () => directoryCheck.advice), rejected])
-  directoryCheck.joined(quorum.image)
+  directoryCheck.joined()
   shutdown.pushHandover(() => quorum.resign(resignMs))
   return { quorum, peerRouter }
 }
 
 function runningNode(context: NodeContext, { identity: { clusterId } }: NodeStorage, quorum: Quorum): RunningNode {
-  const { config, settings, listeners, peers, faults, logger, shutdown } = context
+  const { config, settings, listeners, peers, faults, logger, shutdown, ports } = context
   const [endpoint] = listeners?.endpoints ?? []
   const node = {
     nodeId: settings.nodeId,
@@ -304,9 +300,9 @@ function runningNode(context: NodeContext, { identity: { clusterId } }: NodeStor
   const kill = (): Promise<void> => {
     listeners?.cut()
     peers.cut()
-    return shutdown.kill()
+    return shutdown.kill().then(() => ports.run())
   }
-  return { ...node, quorum, faults, stop: () => shutdown.run(), kill }
+  return { ...node, quorum, faults, stop: () => shutdown.run().then(() => ports.run()), kill }
 }
 
 /** Returns the peer address as host:port, or an empty string without a peer listener. */

@@ -72,6 +72,8 @@ export interface ChaosNews {
 /** The information that is available only when the server runs inside a node. */
 export interface LocalNode {
   readonly nodeId: NodeId
+  /** Returns why the node stays out of its cluster, if it does. */
+  fork(): string | undefined
   /** Returns why the node cannot serve clients, or undefined if it is ready. */
   unreadyReason(): string | undefined
   /** Resolves with what the node has not caught up with, or with undefined if it is ready and in sync. */

@@ -11,13 +11,8 @@ const pageBytes = 1 << 20
 /** Separates a topic id from the description of the quarantined records. Topic ids do not contain it. */
 const separator = '~'
 
-/** The name that takes the place of the topic id in a quarantined metadata log. */
+/** The name that takes the place of the topic id in a metadata log that version 0.3.0 has quarantined. */
 export const metadataLogName = 'metadata'
-
-/** Returns the id under which the metadata log of a node's run is quarantined. */
-export function quarantinedMetadataId(endOffset: Offset, runNumber: number): TopicId {
-  return `${metadataLogName}${separator}0-${endOffset}-r${runNumber}`
-}
 
 /**
  * Returns the topic whose conflicting records a quarantined log holds, or undefined if it is the whole log of a

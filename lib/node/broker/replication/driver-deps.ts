@@ -40,8 +40,6 @@ export interface ReplicaDeps {
   readonly nodeId: NodeId
   /** The id of the epochs that this process leads. */
   readonly epochId: EpochId
-  /** True if the logs were written under metadata that a restore has discarded. */
-  readonly isOtherHistory: boolean
   readonly limits: ReplicationLimits
   readonly logs: LogStore
   readonly clock: Clock
@@ -51,6 +49,8 @@ export interface ReplicaDeps {
   readonly replicator: Replicator
   readonly isrChanges: Pick<IsrChanges, 'request'>
   readonly resolveConflict: ResolveConflict
+  /** Called when a log proves that this node has another history than the metadata. */
+  readonly onFork: (proof: string) => void
   /** Called when the state of a replica or its log is in doubt. The node must exit. */
   readonly onFailure: (error: Error) => void
 }

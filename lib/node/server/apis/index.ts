@@ -81,6 +81,7 @@ import { describeQuarantineApi } from './10007-describe-quarantine.ts'
 import { describeStalledReplicasApi } from './10008-describe-stalled-replicas.ts'
 import { describeStoreApi } from './10009-describe-store.ts'
 import { describeTrafficApi } from './10010-describe-traffic.ts'
+import { describeForksApi } from './10017-describe-forks.ts'
 import { schemaRegistryApi } from './10020-schema-registry.ts'
 import { interceptRequestsApi } from './10030-intercept-requests.ts'
 import { backupCutApi } from './10040-backup-cut.ts'
@@ -174,6 +175,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   describeStalledReplicasApi,
   describeStoreApi,
   describeTrafficApi,
+  describeForksApi,
   schemaRegistryApi,
   interceptRequestsApi,
   backupCutApi,

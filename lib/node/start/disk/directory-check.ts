@@ -12,7 +12,7 @@ import { storedImage } from '../../quorum/stored-image.ts'
 import type { VotingHistory } from '../../quorum/voter-join.ts'
 import type { HistoryCheck, PeerHistory } from '../../rpc/peer-history.ts'
 import type { PeerIdentity } from '../../rpc/types.ts'
-import { isVoter, type Voter } from '../../../../raft/replica.ts'
+import { isVoter } from '../../../../raft/replica.ts'
 import type { DirectoryHistory, VoterRun } from '../../../../storage/metadata/directory-history.ts'
 import type { Identity, Store } from '../../../../storage/types.ts'
 import { StartError } from '../types.ts'
@@ -34,6 +34,7 @@ export interface DirectoryCheckDeps {
   readonly logger: Logger
   /** Stops the node. */
   readonly fail: (error: Error) => void
+  readonly staysOut: () => boolean
 }
 
 type CheckedQuorum = Pick<NodeQuorum, 'raftStatus' | 'onStatus' | 'markUnverified'>
@@ -70,46 +71,34 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   #quorum: CheckedQuorum | undefined
   #hasJoined = false
   #wasDistrusted = false
-  /** True if this run began with the metadata log in the quarantine. The partition logs are from the same history. */
-  readonly isRejoining: boolean
+  #forkProof: string | undefined
 
   constructor(node: CheckedNode, deps: DirectoryCheckDeps, history: DirectoryHistory) {
     this.#node = node
     this.#deps = deps
     this.#history = history
-    this.isRejoining = history.fork?.state === 'quarantined'
   }
 
-  /**
-   * The voters that apply until the log has a voter set. After a fork, these are not the initial voters, because a
-   * node that has bootstrapped the cluster alone would elect itself with its empty log.
-   */
-  get initialVoters(): readonly Voter[] {
-    const { fork } = this.#history
-    return fork === undefined ? this.#node.identity.initialVoters : [fork.leader]
-  }
-
-  /** See `Fork.rejoinedAt`. It is 0 if there was no fork. */
+  /** See `DirectoryHistory.fork`. It is 0 if there was no fork. */
   get rejoinedAt(): Offset {
     return this.#history.fork?.rejoinedAt ?? 0
   }
 
-  /** Explains why this node's vote does not count, and what an operator can do. Undefined if the vote counts. */
+  /** Explains why this directory may keep the voters from electing a leader, and what an operator can do. */
   get advice(): string | undefined {
+    const recover = 'stop all nodes, and run "samsa quorum recover" on the directory whose history you want to keep.'
+    if (this.#forkProof !== undefined)
+      return `The nodes have different histories: ${this.#forkProof}. If the voters elect no leader, ${recover}`
     const { suspicion } = this.#history
     if (suspicion === null || this.#quorum?.raftStatus().isVoter !== true) return undefined
     const waiting = 'The data directory may lack acknowledged changes, so an election needs all voters.'
-    if (suspicion === 'outdated') return `${waiting} Start the other voters.`
+    if (suspicion === 'outdated') return `${waiting} Start the other voters. If they elect no leader, ${recover}`
     return `${waiting} Start the other voters. If the directory was moved or copied after its node had exited, stop this node and run "samsa storage trust --data ${this.#node.dataDir}".`
   }
 
-  /** Records that the log of `leader` belongs to another history. The node must then restart. */
-  async forked(leader: Voter): Promise<void> {
-    this.#deps.logger.warn(
-      { dataDir: this.#node.dataDir, leaderId: leader.id },
-      'the cluster was restored to a state that lacks metadata which this node has: quarantining the metadata log of this node, and rejoining. See "samsa storage quarantine list"',
-    )
-    await this.#save({ ...this.#history, fork: { leader, state: 'detected' } })
+  /** Records that a peer which is not the leader has another history. */
+  forked(proof: string): void {
+    this.#forkProof = proof
   }
 
   /**
@@ -127,13 +116,10 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
 
   /**
    * Records that the node has caught up with the active controller. If a peer reports an unknown run of this node after
-   * that, the run must belong to a clone.
+   * that, the run must belong to a clone or to a history that the cluster has left.
    */
-  joined({ endOffset }: MetadataImage): void {
+  joined(): void {
     this.#hasJoined = true
-    const { fork } = this.#history
-    if (fork?.state === 'quarantined')
-      void this.#save({ ...this.#history, fork: { ...fork, state: 'rejoined', rejoinedAt: endOffset } })
   }
 
   /** Whether the broker's last registration came from another directory, which may have had more records. */
@@ -164,7 +150,9 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   }
 
   own(): PeerHistory {
-    const { runNumber, origin, voterRuns } = this.#history
+    const { runNumber, origin } = this.#history
+    // A voter that is reported as outdated would wait for the vote of this node.
+    const voterRuns = this.#deps.staysOut() ? [] : this.#history.voterRuns
     return { runNumber: this.#node.isController ? runNumber : 0, origin: origin ?? undefined, voterRuns }
   }
 
@@ -174,11 +162,12 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
       return `nodes ${nodeId} and ${peer.nodeId} belong to two clusters that were both bootstrapped with the id ${clusterId}; one of them started with empty controller disks`
     const seen = voterRuns.find((run) => run.nodeId === nodeId && run.directoryId === directoryId)
     const isOutdated = seen !== undefined && isUnknownRun(this.#history, seen)
+    if (this.#deps.staysOut()) return undefined
     if (this.#isOnlyVoter) return isOutdated || this.#history.suspicion === 'outdated' ? this.#stop(peer) : undefined
-    if (isOutdated && !this.#hasJoined) {
-      this.#distrust('outdated')
-      void this.#save({ ...supersede(this.#history, seen.runNumber), suspicion: 'outdated' })
-    }
+    if (!isOutdated) return undefined
+    if (!this.#hasJoined) this.#distrust('outdated')
+    const suspicion = this.#hasJoined ? this.#history.suspicion : 'outdated'
+    void this.#save({ ...supersede(this.#history, seen.runNumber), suspicion })
     return undefined
   }
 
@@ -204,9 +193,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   #distrust(suspicion: 'copied' | 'outdated'): void {
     this.#wasDistrusted = true
     this.#quorum?.markUnverified()
-    const cause = this.isRejoining
-      ? 'the metadata log has been quarantined'
-      : suspicion === 'copied'
+    const cause = suspicion === 'copied'
         ? 'the data directory was copied while a node was running on it, or after a crash'
         : 'the data directory is an older copy or a replacement: another node has been in contact with this node since the directory was last used'
     this.#deps.logger.warn(

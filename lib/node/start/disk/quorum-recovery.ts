@@ -1,15 +1,17 @@
-/** Recovers a cluster that has lost the majority of its voters, from the data directory of a stopped node. */
+/** Starts a new generation of a cluster from the data directory of a stopped node. */
 import type { NodeId, Offset, Timestamp, Uuid } from '../../../common/ids.ts'
-import { lastCompleteReplicas, recoveredImage } from '../../controller/forced-recovery.ts'
+import { lastCompleteReplicas, nextGenerationStart, recoveredImage } from '../../controller/forced-recovery.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { MetadataVoter } from '../../metadata/records.ts'
 import { decodeEntry } from '../../quorum/record-codec.ts'
 import { encodeSnapshot } from '../../quorum/snapshot-codec.ts'
 import { storedImage } from '../../quorum/stored-image.ts'
-import type { Identity, Store } from '../../../../storage/types.ts'
+import type { Identity, Lineage, Store } from '../../../../storage/types.ts'
 import { isFormatted } from '../membership/identity.ts'
 import { StartError } from '../types.ts'
 import { emptyHistory, supersede } from './history-rules.ts'
+import type { EpochId } from '../../../common/epoch-ids.ts'
+import { forkProof } from '../../quorum/fork-proof.ts'
 
 /** A partition for which the surviving node may be missing acknowledged records. */
 export interface PartitionAtRisk {
@@ -49,9 +51,9 @@ export interface QuorumRecovery {
 
 /**
  * Plans a recovery that makes the node of `store` the only voter, with the metadata in `source`, which is usually the
- * same store. Throws StartError if the stores are not suitable.
+ * same store. `epochId` identifies the generation. Throws StartError if the stores are not suitable.
  */
-export async function planRecovery(store: Store, source: Store): Promise<QuorumRecovery> {
+export async function planRecovery(store: Store, source: Store, epochId: EpochId): Promise<QuorumRecovery> {
   const [identity, sourceIdentity] = [identityOf(store), identityOf(source)]
   const { clusterId, nodeId, directoryId } = identity
   if (sourceIdentity.clusterId !== clusterId)
@@ -63,6 +65,7 @@ export async function planRecovery(store: Store, source: Store): Promise<QuorumR
       `the directory of node ${sourceIdentity.nodeId} has no metadata.\n` +
         '  Use the directory of a node that ran in the cluster. For a replaced controller, pass one with --metadata-from.',
     )
+  const lineage = recoveredLineage(store, source, epochId)
   const partitions = [...image.topicsById.values()].flatMap(({ name, partitions: all }) =>
     all.map((partition) => ({
       topic: name,
@@ -87,7 +90,24 @@ export async function planRecovery(store: Store, source: Store): Promise<QuorumR
   }
   // The address may be outdated or empty. The voter updates it when it starts.
   const voter = { id: nodeId, directoryId, address: voters.find(({ id }) => id === nodeId)?.address ?? '' }
-  return { plan, execute: () => writeQuorum(store, source, image, voter) }
+  return { plan, execute: () => writeQuorum(store, source, image, voter, lineage) }
+}
+
+/** Continues the lineage of `source` with an epoch that covers everything after its committed entries. */
+function recoveredLineage(store: Store, source: Store, epochId: EpochId): Lineage {
+  const start = nextGenerationStart([store, source].flatMap(({ metadata }) => [metadata.endOffset, metadata.quorumState?.epoch ?? 0]))
+  if (start >= 2 ** 31)
+    throw new StartError('the cluster has no epochs left for another recovery.\n  Restore a backup or a dump into a new cluster.')
+  const { epochs = [], committedEnd = 0 } = source.metadata.lineage ?? {}
+  const earlier = epochs.map((epoch) => ({ ...epoch, startOffset: Math.min(epoch.startOffset, committedEnd) }))
+  const first = { epoch: start, startOffset: committedEnd, id: epochId }
+  const lineage = { epochs: [...earlier, first], committedEnd: start, endOffset: start }
+  const proof = forkProof(lineage, store.metadata.lineage ?? lineage)
+  if (proof === undefined || store.logs.partitions().length === 0) return lineage
+  throw new StartError(
+    `the records in the directory belong to another history than the metadata: ${proof}.\n` +
+      '  Set the directory aside, and recover into a new one with --node-id.',
+  )
 }
 
 function hasOwnLogs({ brokers }: MetadataImage, { nodeId, directoryId }: Identity): boolean {
@@ -106,18 +126,17 @@ async function lastChange({ metadata }: Store): Promise<Timestamp> {
 
 /**
  * The new log begins with a snapshot far beyond the end of every other node's log. Each of those nodes replaces its
- * metadata with that snapshot when it connects, regardless of what the old quorum had committed.
+ * metadata with that snapshot when it connects, unless its history has forked from `lineage`.
  */
-async function writeQuorum(store: Store, source: Store, image: MetadataImage, voter: MetadataVoter): Promise<void> {
-  const epoch = Math.max(...[store, source].map(({ metadata }) => metadata.quorumState?.epoch ?? 0))
-  const recovered = recoveredImage(image, voter, epoch)
+async function writeQuorum(store: Store, source: Store, image: MetadataImage, voter: MetadataVoter, lineage: Lineage): Promise<void> {
+  const recovered = recoveredImage(image, voter, lineage.endOffset)
   const bytes = await encodeSnapshot(recovered, () => Promise.resolve())
   await store.metadata.write({
     quorumState: { epoch: recovered.epoch, votedFor: undefined, votedForDirectory: undefined, recovering: false },
     install: { endOffset: recovered.endOffset, epoch: recovered.epoch, bytes },
     truncateTo: undefined,
     append: [],
-    lineage: { epochs: [], committedEnd: recovered.endOffset, endOffset: recovered.endOffset },
+    lineage,
   })
   // Other nodes may have seen later runs of this node. The operator has declared this directory to be the current one.
   const { fork: _, ...history } = store.history ?? {

@@ -13,7 +13,8 @@ import { type QuarantinedLog, quarantinedLogs } from '../../broker/recovery/quar
 import { planRecovery, type QuorumRecovery } from './quorum-recovery.ts'
 import { StartError } from '../types.ts'
 import { silentLogger } from '../process/logger.ts'
-import { systemClock } from '../../../common/system-deps.ts'
+import { systemClock, systemRandom } from '../../../common/system-deps.ts'
+import { epochIdOf } from '../../../common/epoch-ids.ts'
 
 const formatFile = 'samsa-format'
 const pageBytes = 1 << 20
@@ -57,11 +58,20 @@ export async function isNodeDirectory(directory: string): Promise<boolean> {
   )
 }
 
+/** Formats a new directory for a node of the cluster of `source`. Without a directory, the store is in memory. */
+export async function createStoppedNode(directory: string | undefined, nodeId: NodeId, source: StoppedNode): Promise<StoppedNode> {
+  const node = await openStoppedNode(directory)
+  const clusterId = source.store.identity?.clusterId ?? ''
+  await node.store.saveIdentity({ clusterId, nodeId, directoryId: systemRandom.uuid(), initialVoters: [] })
+  return { ...node, nodeId }
+}
+
 /** Opens a data directory. Throws StorageError, which has the kind `locked` while the node is running. */
-export async function openStoppedNode(directory: string): Promise<StoppedNode> {
+export async function openStoppedNode(directory: string | undefined): Promise<StoppedNode> {
   const store = await openStore({
     directory,
     defersDrain: true,
+    format: 3,
     clock: systemClock,
     logger: silentLogger,
     onFailure: () => undefined,
@@ -138,7 +148,7 @@ function repairs(store: Store): Omit<StoppedNode, 'nodeId' | 'logs' | 'read' | '
       if (history?.suspicion === 'copied') await store.saveHistory({ ...history, suspicion: null })
       return history?.suspicion ?? null
     },
-    planRecovery: (source) => planRecovery(store, source.store),
+    planRecovery: (source) => planRecovery(store, source.store, epochIdOf(systemRandom.uuid())),
   }
 }
 

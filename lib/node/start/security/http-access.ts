@@ -69,6 +69,7 @@ function restricted(
     })
   return {
     nodeId: view.nodeId,
+    fork: () => view.fork(),
     unreadyReason: () => view.unreadyReason(),
     outOfSyncReason: () => view.outOfSyncReason(),
     stopVerdict: () => view.stopVerdict(),

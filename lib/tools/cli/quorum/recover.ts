@@ -1,23 +1,43 @@
-/** `samsa quorum recover`: makes a stopped node the only voter, after the majority of the voters has been lost. */
+/** `samsa quorum recover`: makes a stopped node the only voter, after a restore or the loss of the majority. */
 import { nodeNames } from '../../../common/enumeration.ts'
 import { plural } from '../../../common/quantities.ts'
 import type { RecoveryPlan } from '../../../node/start/disk/quorum-recovery.ts'
-import type { StoppedNode } from '../../../node/start/disk/stopped-node.ts'
+import { createStoppedNode, isNodeDirectory, type StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import type { RecoverFlags } from './flags.ts'
 import { print, printJson, table } from '../shared/output.ts'
 import { isoTime } from '../shared/time.ts'
 import { withStoppedNode } from '../shared/stopped-directory.ts'
+import { messageOf } from '../../../common/errors.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
 
 const maxListedPartitions = 20
 
 /** Prints the recovery plan, and executes it if --execute is given. */
 export async function quorumRecover(flags: RecoverFlags): Promise<void> {
-  const { data, metadataFrom } = flags
+  const { data, metadataFrom, nodeId } = flags
+  if (nodeId !== undefined) return recoverIntoNewDirectory(nodeId, flags)
   await withStoppedNode(data, (node) =>
     metadataFrom === undefined
       ? recover(node, node, flags)
       : withStoppedNode(metadataFrom, (source) => recover(node, source, flags)),
   )
+}
+
+async function recoverIntoNewDirectory(nodeId: number, flags: RecoverFlags): Promise<void> {
+  const { data, metadataFrom, execute } = flags
+  if (metadataFrom === undefined) throw usageFailure('--node-id needs --metadata-from.')
+  if (await isNodeDirectory(data))
+    throw new Failure(exit.conflict, `directory "${data}" already has the data of a node.`, {
+      advice: 'Specify a new directory, or omit --node-id.',
+    })
+  await withStoppedNode(metadataFrom, async (source) => {
+    // Reject an unsuitable source before the directory is created.
+    await source.planRecovery(source)
+    const node = await createStoppedNode(execute === true ? data : undefined, nodeId, source).catch((cause: unknown) => {
+      throw new Failure(exit.failed, `cannot create the directory "${data}": ${messageOf(cause)}`, { cause })
+    })
+    await recover(node, source, flags).finally(() => node.close())
+  })
 }
 
 async function recover(node: StoppedNode, source: StoppedNode, flags: RecoverFlags): Promise<void> {
@@ -69,9 +89,10 @@ function confirmation({ nodeId }: RecoveryPlan): string[] {
 function nextSteps({ nodeId }: RecoveryPlan): string[] {
   return [
     'The quorum was recovered. Next steps:',
-    `1. Start node ${nodeId} with the controller role, and all brokers that still have their disks.`,
-    '2. Start the lost nodes with empty directories. They copy the records and the metadata.',
+    `1. Start node ${nodeId} with the controller role, and then all other nodes that still have their disks.`,
+    '2. Start the lost nodes, and any node that stays out because it has another history, with empty directories.',
     '3. Check the voters with "samsa quorum describe", and add missing ones with "samsa quorum add-voter".',
+    '4. Restart the clients. The brokers repair group offsets, transactions and schema ids themselves.',
     'While a partition has fewer than min.insync.replicas replicas, it rejects acks=all and may hold back its newest records.',
   ]
 }

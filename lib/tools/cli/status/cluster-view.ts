@@ -16,6 +16,7 @@ import { findProcesses, type ProcessInfo } from '../../local-cluster/processes.t
 import { clientOf, queryNodes } from '../../local-cluster/node-client.ts'
 import { acceptsConnections, downState, metadataOf } from '../../local-cluster/readiness.ts'
 import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
+import { type ForkEntry, listForks } from '../../../client/admin/forks.ts'
 
 /**
  * The state of a node. `running`: the node responds. `unresponsive`: the process exists but does not respond (yet).
@@ -66,6 +67,8 @@ export interface ClusterView {
   readonly ignoringAcls: readonly number[]
   /** The quarantined logs of the brokers that have responded. */
   readonly quarantine: readonly QuarantineEntry[]
+  /** The nodes that stay out, because they have another history. */
+  readonly forks: readonly ForkEntry[]
   /** The stores of the brokers that have responded. */
   readonly stores: readonly StoreEntry[]
   readonly nodes: readonly NodeView[]
@@ -84,12 +87,13 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     .filter(({ node, condition }) => condition === 'running' && node.port !== null)
     .map(({ node }) => node)
   const faults = await activeFaults({ ...state, nodes: responsive }, timeoutMs)
-  const [results, disks, ignoringAcls, quarantine, stores] = await Promise.all([
+  const [results, disks, ignoringAcls, quarantine, stores, forks] = await Promise.all([
     queryCluster(upToDateFirst(responsive, faults), timeoutMs),
     queryFullDisks(state.nodes, Math.min(timeoutMs, 2000)),
     nodesIgnoringAcls(responsive, timeoutMs),
     responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, listQuarantine).catch(() => []),
     responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, describeStores).catch(() => []),
+    responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, listForks).catch(() => []),
   ])
   const { quorum } = results
   return {
@@ -102,6 +106,7 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     lackingTopics: results.lacking ?? null,
     ignoringAcls,
     quarantine,
+    forks,
     stores,
     nodes: probes.map(({ node, process, condition }) => ({
       ...toNodeEntry(node),

@@ -16,6 +16,7 @@ import { metadataLag, quorumReplicas, type QuorumSummary, summaryOf } from './cl
 import type { StatusFlags } from './flags.ts'
 import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
 import { storeNotes } from './store-notes.ts'
+import { type ForkEntry, listForks } from '../../../client/admin/forks.ts'
 
 /** A node. null means unknown or not applicable. */
 interface RemoteNode {
@@ -41,6 +42,8 @@ interface RemoteView {
   readonly partitions: PartitionSummary | null
   /** The quarantined logs of the brokers that have responded. They do not make the cluster unhealthy. */
   readonly quarantine: readonly QuarantineEntry[]
+  /** The nodes that stay out, because they have another history. */
+  readonly forks: readonly ForkEntry[]
   /** The stores of the brokers that have responded. */
   readonly stores: readonly StoreEntry[]
   readonly nodes: readonly RemoteNode[]
@@ -87,9 +90,11 @@ async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<R
       }
     })
   const partitions = isCurrent ? await summarizePartitions(cluster, topics, timeoutMs) : null
+  const forks = isCurrent ? await listForks(cluster).catch(() => []) : []
   const problems = [
     ...(health.kind === 'noLeader' ? [noControllerText(health.reason)] : []),
-    ...nodes.flatMap(nodeProblems),
+    ...forks.map(({ message }) => message),
+    ...nodes.filter(({ id }) => !forks.some(({ nodeId }) => nodeId === id)).flatMap(nodeProblems),
     ...(isCurrent ? await fullDisks(cluster) : []).map((id) => `The disk of node ${id} is full.`),
     ...(partitions === null ? [] : partitionProblems(partitions)),
   ]
@@ -101,6 +106,7 @@ async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<R
     quorum: health.kind === 'active' ? summaryOf(health.quorum) : null,
     partitions,
     quarantine: await listQuarantine(cluster).catch(() => []),
+    forks,
     stores: await describeStores(cluster).catch(() => []),
     nodes,
   }

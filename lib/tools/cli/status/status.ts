@@ -46,6 +46,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
     print(`Data: ${[...counts, ...problemsOf(partitions)].join(', ')}`)
   }
   if (durability !== null) print(`Durability: ${durabilityLine(durability)}`)
+  for (const { message } of view.forks) print(styled(message, 'red'))
   for (const warning of warningsOf(view)) print(warning)
   print('')
   print(fittingTable(spareColumns, columns, nodes.map(row), wide === true ? Infinity : terminalWidth()))

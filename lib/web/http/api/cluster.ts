@@ -10,6 +10,7 @@ import type { Fault } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { ChaosNews, HttpOptions } from '../types.ts'
+import { listForks } from '../../../client/admin/forks.ts'
 
 /** The timeout for querying a node's injected faults. */
 const faultsMs = 300
@@ -97,10 +98,15 @@ async function fetchFaults(cluster: Cluster, id: NodeId): Promise<readonly Fault
   return Promise.race([describeFaults(cluster, id).catch(() => []), cluster.delay(faultsMs).then(() => [])])
 }
 
-/** Creates the `/cluster` and `/quarantine` routes. */
+/** Creates the `/cluster`, `/forks` and `/quarantine` routes. */
 export function clusterRoutes(options: HttpOptions, kafka: Kafka): Hono {
   const routes = new Hono()
   routes.get('/cluster', async (context) => context.json(await clusterView(options, kafka)))
   routes.get('/quarantine', async (context) => context.json({ logs: await listQuarantine(kafka.cluster) }))
+  routes.get('/forks', async (context) => {
+    // A node that stays out serves no clients, so its own web UI cannot ask it.
+    const [nodeId, message] = [options.node?.nodeId, options.node?.fork()]
+    return context.json({ forks: message === undefined ? await listForks(kafka.cluster) : [{ nodeId, message }] })
+  })
   return routes
 }

@@ -11,6 +11,7 @@ import { Icon } from '../parts/icon.tsx'
 import { Card, Empty, Loading, Stat, View } from '../parts/layout.tsx'
 import { bytes, count, plural } from '../parts/text.ts'
 import { TopicState } from '../parts/topic-state.tsx'
+import { ForkBanner } from '../parts/fork-banner.tsx'
 import { QuarantineBanner } from '../parts/quarantine-banner.tsx'
 import { Waiting } from '../parts/waiting.tsx'
 import { linkTo } from '../route.ts'
@@ -29,6 +30,7 @@ export function OverviewView() {
   return (
     <View title="Overview" summary={picture.cluster?.clusterId && `Cluster ${picture.cluster.clusterId}`}>
       {picture.cluster === undefined ? <Waiting /> : <Verdict groups={groups.data} />}
+      <ForkBanner />
       <QuarantineBanner />
       <Stats picture={picture} traffic={traffic} groups={groups.data} />
       <Charts traffic={traffic} />
