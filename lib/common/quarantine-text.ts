@@ -9,8 +9,7 @@ const reasons: Readonly<Record<string, string>> = {
 }
 
 /** The next step for an operator. */
-export const quarantineAdvice =
-  'To export or remove them, stop the node and run "samsa storage quarantine list --data DIR".'
+export const quarantineAdvice = 'To export or remove them, start with "samsa storage quarantine list".'
 
 /** Describes why a log is quarantined. */
 export function quarantineReason(reason: string): string {

@@ -21,7 +21,10 @@ export interface DirectoryFiles {
 const recordDelayMs = 1000
 
 /** Inspects the files of a directory. Returns undefined if they cannot be accessed. */
-export async function inspectFiles(directory: string, saved?: Manifest['journalFile']): Promise<DirectoryFiles | undefined> {
+export async function inspectFiles(
+  directory: string,
+  saved?: Manifest['journalFile'],
+): Promise<DirectoryFiles | undefined> {
   const format = await stat(join(directory, formatFile)).catch(() => undefined)
   const found = saved && (await statJournalFile(directory, saved.name))
   // Where Node.js cannot read birth times, it reports the time of the last change instead.
@@ -31,10 +34,16 @@ export async function inspectFiles(directory: string, saved?: Manifest['journalF
   return format && { fileId: `${format.ino}:${format.birthtimeMs}`, isReplaced }
 }
 
-const statJournalFile = (directory: string, name: string) => stat(join(directory, 'journal', name)).catch(() => undefined)
+const statJournalFile = (directory: string, name: string) =>
+  stat(join(directory, 'journal', name)).catch(() => undefined)
 
 /** Keeps `Manifest.journalFile` up to date. Returns a function that stops the updates. */
-export async function recordJournalFiles(directory: string, journal: Journal, writer: IndexWriter, clock: Clock): Promise<() => void> {
+export async function recordJournalFiles(
+  directory: string,
+  journal: Journal,
+  writer: IndexWriter,
+  clock: Clock,
+): Promise<() => void> {
   let timer: Timer | undefined
   const record = async (): Promise<void> => {
     timer = undefined

@@ -11,6 +11,9 @@ export interface ForkEntry {
 
 /** Queries all brokers, because some may be cut off from the active controller or run an earlier release. */
 export async function listForks(cluster: Cluster): Promise<readonly ForkEntry[]> {
-  const forks = await askEveryBroker(cluster, async (connection) => (await connection.request(describeForks, {}, optionalRequest)).forks)
+  const forks = await askEveryBroker(
+    cluster,
+    async (connection) => (await connection.request(describeForks, {}, optionalRequest)).forks,
+  )
   return [...new Map(forks.map((fork) => [fork.nodeId, fork])).values()].sort((a, b) => a.nodeId - b.nodeId)
 }

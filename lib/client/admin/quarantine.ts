@@ -1,7 +1,9 @@
-/** Lists the logs that brokers keep but do not serve, such as records that a restore has discarded. */
+/** Lists and removes the logs that brokers keep but do not serve, such as records that a restore has discarded. */
 import { describeQuarantine } from '../../protocol/schemas/10007-describe-quarantine.ts'
 import type { Cluster } from '../cluster.ts'
 import { askEveryBroker, optionalRequest } from './every-broker.ts'
+import { removeQuarantine } from '../../protocol/schemas/10018-remove-quarantine.ts'
+import { checkCode } from '../errors.ts'
 
 /** A quarantined log of one broker. */
 export interface QuarantineEntry {
@@ -14,6 +16,8 @@ export interface QuarantineEntry {
   readonly startOffset: number
   readonly endOffset: number
   readonly sizeBytes: number
+  /** The timestamp of the newest record, or -1. */
+  readonly maxTimestamp: number
 }
 
 /** Queries all brokers. It skips those that do not respond or do not support the request, which only Samsa does. */
@@ -22,4 +26,19 @@ export function listQuarantine(cluster: Cluster): Promise<readonly QuarantineEnt
     const { logs } = await connection.request(describeQuarantine, {}, optionalRequest)
     return logs.map((log) => ({ broker, ...log }))
   })
+}
+
+/** Lists the quarantined logs of one broker. Throws if the broker does not respond or rejects the request. */
+export async function quarantineOf(cluster: Cluster, broker: number): Promise<readonly QuarantineEntry[]> {
+  const connection = await cluster.broker(broker, 'spare')
+  const { errorCode, errorMessage, logs } = await connection.request(describeQuarantine, {}, { unadvertised: true })
+  checkCode(errorCode, connection.address, errorMessage)
+  return logs.map((log) => ({ broker, ...log }))
+}
+
+/** Deletes quarantined logs of one broker permanently. */
+export async function removeQuarantined(cluster: Cluster, broker: number, ids: readonly string[]): Promise<void> {
+  const connection = await cluster.broker(broker, 'spare')
+  const { errorCode, errorMessage } = await connection.request(removeQuarantine, { ids }, { unadvertised: true })
+  checkCode(errorCode, connection.address, errorMessage)
 }

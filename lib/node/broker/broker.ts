@@ -18,7 +18,11 @@ import { FetchWaits } from './fetch/fetch-wait.ts'
 import type { FindPartition } from './shards/coordinator-service.ts'
 import { deleteRecords, endOffsetForEpoch, listOffset } from './fetch/offsets.ts'
 import { consumerProtocol } from './groups/consumer-protocol.ts'
-import { GroupCoordinatorService, type GroupCoordinatorOptions } from './groups/group-coordinator-service.ts'
+import {
+  type GroupCoordinatorDeps,
+  GroupCoordinatorService,
+  type GroupCoordinatorOptions,
+} from './groups/group-coordinator-service.ts'
 import { createMatchTopics } from './groups/match-topics.ts'
 import { respondToPoll } from './leadership/follower-polls.ts'
 import { type BrokerSession, LeadershipChecks } from './leadership/leadership-checks.ts'
@@ -49,6 +53,8 @@ import type { AskNode, TransactionCoordinatorOptions } from './transactions/tran
 import { TransactionCoordinatorService } from './transactions/transaction-coordinator-service.ts'
 import { writeMarkers } from './transactions/write-markers.ts'
 import type { Broker } from './types.ts'
+import { OrphanedTransactions } from './repair/orphaned-transactions.ts'
+import { RepairQueries } from './repair/repair-queries.ts'
 
 /** Options that are fixed at startup. */
 export interface BrokerOptions {
@@ -110,6 +116,8 @@ export interface BrokerDeps {
   readonly createReplicator?: ((findReplica: FindReplica) => Replicator) | undefined
   /** Polls the followers on other brokers; undefined for a single broker. */
   readonly askFollowers?: AskNode | undefined
+  /** Sends the queries that follow a recovery; undefined for a single broker. */
+  readonly askForRepair?: AskNode | undefined
   /** The session with the controller. By default, it never expires. */
   readonly session?: BrokerSession | undefined
   /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
@@ -145,6 +153,7 @@ export interface NodeBroker extends Broker {
   /** Handles a transaction request from another broker. Rejects if the request is invalid. */
   handlePeerRequest(payload: Payload): Promise<Payload>
   readonly share: ShareService
+  readonly repair: Pick<RepairQueries, 'respond'>
 }
 
 /** Opens the logs of this node's replicas, deletes the logs of removed replicas, and follows metadata changes. */
@@ -169,22 +178,24 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   const participation: Participation = deps.participation ?? { join: (...request) => transactions.join(...request) }
   const { verifiesTransactions: verifies = () => true } = options
   const joins = new TransactionJoins({ replicas, clock, participation, verifies })
-  const groups = groupCoordinator(options, deps, replicas, joins, contact)
+  const repair: RepairQueries = repairQueries(options, deps, replicas, () => transactions)
+  const groups = groupCoordinator(options, deps, replicas, { joins, leadership: contact, repair })
   const codecs = new CodecQueue(deps)
   const requests = clientRequests(options, deps, replicas, joins, codecs)
   const write: WriteMarkers = (markers) => writeMarkers({ replicas, logs, groups }, markers)
   const transactions = transactionCoordinator(options, deps, replicas, requests.nextProducerId, write)
-  const shareDeps = { ...options, ...deps, ...deps.share, replicas, codecs, groups, produce: requests.produce }
+  const shareDeps = { ...options, ...deps, ...deps.share, replicas, codecs, groups, repair, produce: requests.produce }
   const share = new ShareService(options.share, shareDeps, quorum.image)
+  const checks = [reporter, new OrphanedTransactions({ ...deps, replicas, queries: repair, writeMarkers: write })]
   const coordinators = [groups, transactions, share]
   const stopCoordinating = (): void => coordinators.forEach((coordinator) => coordinator.close())
   const unsubscribe = quorum.subscribe((delta, image) => {
     replicas.apply(delta, image)
-    if (delta.topics.size > 0) reporter.schedule()
+    if (delta.topics.size > 0) for (const check of checks) check.schedule()
     for (const coordinator of coordinators) coordinator.apply(delta, image)
   })
   await replicas.start()
-  reporter.schedule()
+  for (const check of checks) check.schedule()
   for (const coordinator of coordinators) coordinator.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
   const backups = new Backups({ replicas, groups, transactions, leadership: contact, logs, clock })
@@ -196,6 +207,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     groups,
     transactions,
     share,
+    repair,
     inspection: inspectLogs(replicas, logs, shared.stalls),
     backups,
     leadership: contact,
@@ -206,7 +218,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
       closed = true
       unsubscribe()
       stopCoordinating()
-      for (const part of [backups, contact, expiry, reporter, shared.isrChanges, shared.ticks, shared.stalls])
+      for (const part of [backups, contact, expiry, ...checks, shared.isrChanges, shared.ticks, shared.stalls])
         part.close()
       await cleanup?.close()
       await replicas.close()
@@ -223,9 +235,23 @@ function localReplicas(
 ): LocalReplicas {
   const options = { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, deps }
   return new LocalReplicas(
-    { ...options, provenRemoved: (strays, scope) => provenRemoved(recovery, nodeId, strays, { ...scope, from: Math.max(scope.from, rejoinedAt) }) },
+    {
+      ...options,
+      provenRemoved: (strays, scope) =>
+        provenRemoved(recovery, nodeId, strays, { ...scope, from: Math.max(scope.from, rejoinedAt) }),
+    },
     quorum.image,
   )
+}
+
+function repairQueries(
+  { nodeId }: BrokerOptions,
+  { quorum, askForRepair: askNode }: BrokerDeps,
+  replicas: LocalReplicas,
+  transactions: () => TransactionCoordinatorService,
+): RepairQueries {
+  const openProducers = (partition: number) => transactions().openProducers(partition)
+  return new RepairQueries({ nodeId, image: () => quorum.image, replicas, openProducers, askNode })
 }
 
 function agingBy(clock: Clock): AgingClock {
@@ -337,14 +363,13 @@ function groupCoordinator(
   { groups }: BrokerOptions,
   { quorum, logs, clock, logger }: BrokerDeps,
   replicas: LocalReplicas,
-  joins: TransactionJoins,
-  leadership: LeadershipChecks,
+  services: Pick<GroupCoordinatorDeps, 'joins' | 'leadership' | 'repair'>,
 ): GroupCoordinatorService {
   const core = { protocol: consumerProtocol, matchTopics: createMatchTopics(() => clock.monotonic()) }
   const find: FindPartition = (topicPartition) => replicas.get(topicPartition)
   return new GroupCoordinatorService(
     groups,
-    { logs, clock, logger, find, joins, leadership, makeShard: () => createShard(core) },
+    { logs, clock, logger, find, ...services, makeShard: () => createShard(core) },
     quorum.image,
   )
 }

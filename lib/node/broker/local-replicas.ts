@@ -2,7 +2,7 @@
  * Manages the partitions that the metadata assigns to this node. It opens their logs, forwards changes of metadata and
  * configs to them, and deletes or quarantines the logs of removed replicas (see recovery/quarantine.ts).
  */
-import type { ErrorName } from '../../common/errors.ts'
+import { ApiError, type ErrorName, messageOf } from '../../common/errors.ts'
 import {
   type BrokerEpoch,
   type LeaderEpoch,
@@ -99,6 +99,32 @@ export class LocalReplicas {
     const disposing = new Set(this.#deletions.keys())
     const logs = await quarantinedLogs(this.#options.logs, this.#options.nodeId, this.#image)
     return logs.filter((log) => log.endOffset > log.startOffset && !disposing.has(partitionKey(log.topicPartition)))
+  }
+
+  /** See `LogInspection.removeQuarantined`. */
+  async removeQuarantined(ids: readonly string[]): Promise<void> {
+    const { nodeId, logs, logger } = this.#options
+    const strays = logs
+      .partitions()
+      .filter((log) => this.get(log) === undefined && !this.#deletions.has(partitionKey(log)))
+    const byId = new Map(strays.map((log) => [`${log.topicId}/${log.partition}`, log]))
+    const selected = [...new Set(ids)].map((id) => {
+      const log = byId.get(id)
+      if (log !== undefined) return log
+      throw new ApiError('UNKNOWN_TOPIC_OR_PARTITION', `Node ${nodeId} has no quarantined log "${id.slice(0, 100)}".`)
+    })
+    logger.warn({ ids }, 'deleting quarantined logs on request')
+    const deletions = selected.map((log) => {
+      const deleted = logs.delete(log)
+      this.#trackDeletion(
+        log,
+        deleted.catch(() => undefined),
+      )
+      return deleted
+    })
+    await Promise.all(deletions).catch((error: unknown) => {
+      throw new ApiError('KAFKA_STORAGE_ERROR', messageOf(error))
+    })
   }
 
   /** Resolves when no log is being opened or deleted. */
@@ -214,8 +240,11 @@ export class LocalReplicas {
     partition.close()
     this.#unopened.delete(partition)
     this.#options.deps.highWatermarks.remove(partition)
-    const key = partitionKey(partition.topicPartition)
-    const deleted = this.#dispose(partition, mayDelete)
+    this.#trackDeletion(partition.topicPartition, this.#dispose(partition, mayDelete))
+  }
+
+  #trackDeletion(topicPartition: TopicPartition, deleted: Promise<void>): void {
+    const key = partitionKey(topicPartition)
     this.#deletions.set(key, deleted)
     this.#inBackground(
       deleted.then(() => {

@@ -40,6 +40,8 @@ export interface LogInspection {
   ): Promise<{ readonly bytes: number; readonly faults: readonly LogFault[] } | InspectionFailure>
   /** Lists the quarantined logs that have records. Throws StorageError. */
   quarantined(): Promise<readonly QuarantinedLog[]>
+  /** Deletes quarantined logs, whose ids have the form TOPIC_ID/PARTITION. Throws ApiError. */
+  removeQuarantined(ids: readonly string[]): Promise<void>
   /** Lists the followers of this node's leaders that are behind and not advancing. */
   stalledReplicas(): readonly StalledReplica[]
 }
@@ -48,6 +50,7 @@ export interface LogInspection {
 export function inspectLogs(replicas: LocalReplicas, logs: LogStore, stalls: StalledReplicas): LogInspection {
   return {
     quarantined: () => replicas.quarantined(),
+    removeQuarantined: (ids) => replicas.removeQuarantined(ids),
     stalledReplicas: () => stalls.all,
     async read(topicPartition, from, maxBytes) {
       const partition = replicas.find(topicPartition, 'anyReplica')

@@ -77,8 +77,9 @@ export interface ShardResult<T extends ShardTypes> {
 export interface CoordinatorShard<T extends ShardTypes> {
   /**
    * Applies a record from the log, before `loaded`. `producerId` is set if the record is from a transactional batch.
+   * `inheritedFrom` is the record's generation, if the cluster has been recovered since.
    */
-  replay(record: T['record'], offset: Offset, producerId?: ProducerId): void
+  replay(record: T['record'], offset: Offset, producerId?: ProducerId, inheritedFrom?: number): void
   /** Applies a transaction marker, before or after `loaded`. Shards without transactional records omit this method. */
   endTransaction?(producerId: ProducerId, outcome: TransactionOutcome): void
   /** Called once the log has been replayed. */

@@ -49,7 +49,12 @@ export const requestCodec = messageCodec(
 )
 
 /** Encodes a request, its timeout, its number, and the sender's history. */
-export function encodeRequest(request: ControllerRequest, timeoutMs: Millis, number?: number, history?: History): Uint8Array {
+export function encodeRequest(
+  request: ControllerRequest,
+  timeoutMs: Millis,
+  number?: number,
+  history?: History,
+): Uint8Array {
   return requestCodec.encode({ timeoutMs: Math.ceil(timeoutMs), number, history, request })
 }
 

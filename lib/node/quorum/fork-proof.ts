@@ -30,7 +30,9 @@ function contradiction(a: History, b: History): string | undefined {
       return 'the two quorums were recovered separately'
     if (startOffset >= Math.min(a.committedEnd, b.committedEnd, a.epochs[i + 1]?.startOffset ?? Infinity)) continue
     // Before the start of a lineage, only an upper bound for the epoch is known.
-    const other = committed.findLast((start) => start.startOffset <= startOffset)?.epoch ?? Math.min(epoch, committed[0]?.epoch ?? epoch)
+    const other =
+      committed.findLast((start) => start.startOffset <= startOffset)?.epoch ??
+      Math.min(epoch, committed[0]?.epoch ?? epoch)
     // A recovery skips offsets, which the previous generation may have used.
     if (other !== epoch && generationOf(other) === generation)
       return `different metadata was committed at offset ${startOffset}`

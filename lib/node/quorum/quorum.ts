@@ -332,7 +332,10 @@ export class ClusterQuorum implements NodeQuorum {
     const response = requestWithRetries(
       this.#deps,
       target,
-      { header: encodeRequest(pending.request, withMargin(left), pending.number, replica.lineage.recent), attachments: [] },
+      {
+        header: encodeRequest(pending.request, withMargin(left), pending.number, replica.lineage.recent),
+        attachments: [],
+      },
       left,
       () => (pending.mayHaveApplied = true),
     )

@@ -160,7 +160,10 @@ export class RaftReceiver {
 
   #receive(from: ReplicaKey, { message, attached, lineage }: ReceivedMessage): void {
     // After a restore, a log with a later epoch can lack committed entries. It then competes as an empty log.
-    if (message.type === 'voteRequest' && lacksCommitted({ epochs: lineage, endOffset: message.position.offset }, this.#deps.lineage.stored))
+    if (
+      message.type === 'voteRequest' &&
+      lacksCommitted({ epochs: lineage, endOffset: message.position.offset }, this.#deps.lineage.stored)
+    )
       return this.#deps.step({ from, message: { ...message, position: { offset: 0, epoch: 0 } }, lineage })
     if (message.type === 'fetchResponse' && message.result.kind === 'entries' && attached.kind === 'entries') {
       this.#cacheEntries(message, message.result.entries, attached.bytes)

@@ -68,7 +68,11 @@ export class VoterJoin {
     this.#clock = deps.clock
     this.#logger = deps.logger
     this.#history = deps.votingHistory
-    this.#subscriptions = [quorum.onStatus(() => this.#check()), quorum.subscribe((_, image) => this.#rejoinAfterRecovery(image)), quorum.subscribe(() => this.#imageChanged())]
+    this.#subscriptions = [
+      quorum.onStatus(() => this.#check()),
+      quorum.subscribe((_, image) => this.#rejoinAfterRecovery(image)),
+      quorum.subscribe(() => this.#imageChanged()),
+    ]
     this.#before = { epoch: quorum.image.epoch, isVoter: quorum.raftStatus().isVoter }
     this.#imageChanged()
     this.#check()

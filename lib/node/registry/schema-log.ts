@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import type { Clock, Logger } from '../../common/deps.ts'
 import { ApiError, type ErrorName, messageOf } from '../../common/errors.ts'
 import type { LeaderEpoch, Millis, Offset, TopicPartition } from '../../common/ids.ts'
-import { codecOf, isControl, nextOffset } from '../../common/record-batch.ts'
+import { codecOf, isControl, nextOffset, partitionLeaderEpoch } from '../../common/record-batch.ts'
 import { schemasTopic } from '../../common/topic-names.ts'
 import { buildBatch } from '../../protocol/records/batch-builder.ts'
 import { eachRecord, type LogRecord } from '../../protocol/records/batch-reader.ts'
@@ -13,6 +13,8 @@ import { specialTimestamps } from '../broker/fetch/offsets.ts'
 import type { Broker } from '../broker/types.ts'
 import { Catalog } from './catalog.ts'
 import type { StoredRecord } from './records.ts'
+import { generationOf } from '../../common/generations.ts'
+import { skipIdRecords } from './setting-routes.ts'
 
 /**
  * The header that marks this registry's records. Its value is the topic's id, so records that a mirror copies from
@@ -38,6 +40,10 @@ export class SchemaLog {
   readonly leaderEpoch: LeaderEpoch
   readonly #deps: SchemaLogDeps
   #position: Offset = 0
+  /** The generation whose ids the catalog has. */
+  #generation = 0
+  /** The records that skip ids after a recovery. The catalog has them already, and the next append stores them. */
+  #skips: readonly StoredRecord[] = []
   #reading: Promise<unknown> = Promise.resolve()
 
   constructor(topicPartition: TopicPartition, leaderEpoch: LeaderEpoch, deps: SchemaLogDeps) {
@@ -53,7 +59,7 @@ export class SchemaLog {
 
   /** Applies all committed records. It fails until a new leader knows which records its predecessor committed. */
   catchUp(): Promise<void> {
-    const done = this.#reading.then(() => this.#readToEnd())
+    const done = this.#reading.then(() => this.#readToEnd()).then(() => this.#skipLostIds())
     this.#reading = done.catch(() => undefined)
     return done
   }
@@ -65,7 +71,7 @@ export class SchemaLog {
   async append(records: readonly StoredRecord[], position: Offset): Promise<void> {
     const timestamp = this.#deps.clock.now()
     const batch = buildBatch(
-      records.map(({ key, value }) => ({
+      [...this.#skips, ...records].map(({ key, value }) => ({
         key: Buffer.from(key),
         value: value === null ? null : Buffer.from(value),
         headers: [{ key: ownHeader, value: Buffer.from(this.topicPartition.topicId) }],
@@ -80,6 +86,15 @@ export class SchemaLog {
       partitions,
     })
     requireSuccess(result?.error, result?.message)
+  }
+
+  /** Skips the ids that an earlier generation may have assigned in records that this log lacks. */
+  #skipLostIds(): void {
+    if (this.#generation >= generationOf(this.leaderEpoch)) return
+    const { state } = this.catalog
+    this.#generation = generationOf(this.leaderEpoch)
+    this.#skips = skipIdRecords(state.highestIds)
+    for (const record of this.#skips) state.apply(record)
   }
 
   async #offset(timestamp: number): Promise<Offset> {
@@ -129,6 +144,8 @@ export class SchemaLog {
     for (const record of isControl(batch) ? [] : eachRecord(batch))
       if (record.offset >= this.#position) this.#apply(record)
     this.#position = nextOffset(batch)
+    this.#generation = generationOf(partitionLeaderEpoch(batch))
+    this.#skips = []
   }
 
   #apply({ offset, key, value, headers }: LogRecord): void {

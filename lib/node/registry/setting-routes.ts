@@ -2,7 +2,14 @@
 import * as v from 'valibot'
 import { compatibilityLevels } from '../../schema/level-names.ts'
 import { RegistryError } from './errors.ts'
-import { type Attributes, highestIdRecord, type SettingKind, settingRecord, tombstones } from './records.ts'
+import {
+  type Attributes,
+  highestIdRecord,
+  type SettingKind,
+  settingRecord,
+  type StoredRecord,
+  tombstones,
+} from './records.ts'
 import { type Call, maxInt32, type Outcome, respond, type Route } from './request.ts'
 import { configOf, modeOf, modes, requireWritable, settingFields } from './settings.ts'
 import { contextOf, defaultContext, globalScope, splitSubject } from './subjects.ts'
@@ -118,11 +125,19 @@ function takeOver(call: Call): Outcome {
   if (given !== null && !/^\d{1,7}$/.test(given))
     throw new RegistryError('badRequest', 'The parameter "skipIds" must be a whole number below 10,000,000.')
   const skippedIds = given !== null ? Number(given) : hasForeignOwner ? defaultSkippedIds : 0
-  const records = [...new Map([[defaultContext, 0], ...highestIds])].map(([context, id]) =>
-    highestIdRecord(context, Math.min(id + skippedIds, maxInt32)),
-  )
+  const records = skipIdRecords(highestIds, skippedIds)
   const isWritten = (hasForeignOwner || skippedIds > 0) && !call.flag('dryRun')
   return { ...respond({ changed: hasForeignOwner, skippedIds }, isWritten ? records : []), takesOver: true }
+}
+
+/** Returns the records that skip `count` ids in every context. */
+export function skipIdRecords(
+  highestIds: ReadonlyMap<string, number>,
+  count = defaultSkippedIds,
+): readonly StoredRecord[] {
+  return [...new Map([[defaultContext, 0], ...highestIds])].map(([context, id]) =>
+    highestIdRecord(context, Math.min(id + count, maxInt32)),
+  )
 }
 
 const routes: Readonly<Record<string, Route>> = {

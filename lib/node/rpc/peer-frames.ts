@@ -35,6 +35,7 @@ const serviceNumbers: Readonly<Record<PeerService, number>> = {
   transaction: 4,
   share: 5,
   leadership: 6,
+  repair: 7,
 }
 const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),

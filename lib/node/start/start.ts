@@ -257,7 +257,8 @@ async function joinQuorum(
       logger,
       isDiskFull: () => store.logs.state === 'full',
       onFailure: fail,
-      onFork: (proof, leader) => (leader === undefined ? directoryCheck.forked(proof) : stayOut(context, proof, leader)),
+      onFork: (proof, leader) =>
+        leader === undefined ? directoryCheck.forked(proof) : stayOut(context, proof, leader),
       askIntroduction: (address, timeoutMs) => peers.askIntroduction(address, timeoutMs),
       votingHistory: directoryCheck,
     },

@@ -17,6 +17,7 @@ export const describeQuarantine = api(10007, 'DescribeQuarantine', '0', '0+', {
       startOffset: int64('0+'),
       endOffset: int64('0+'),
       sizeBytes: int64('0+'),
+      maxTimestamp: int64('0+', { default: -1, tag: 0 }),
     }),
   },
 })

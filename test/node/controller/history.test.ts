@@ -47,7 +47,6 @@ function isIdempotent(request: DecidedRequest): boolean {
     case 'compareLogs':
     case 'challengeLeader':
     case 'resignReplicas':
-    case 'raiseLeaderEpochs':
     case 'createAcls':
     case 'deleteAcls':
     case 'alterQuotas':

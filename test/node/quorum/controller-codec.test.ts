@@ -138,11 +138,8 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     })),
   }),
   compareLogs: () => ({}),
-  raiseLeaderEpochs: () => ({
-    brokerId: 2,
-    brokerEpoch: 17,
-    partitions: [{ topicId: 'topic', partition: 3, leaderEpoch: 9 }],
-  }),
+  reportFork: () => ({ brokerId: 2, message: text() }),
+  listForks: () => ({}),
   resignReplicas: () => ({
     brokerId: 2,
     brokerEpoch: 17,
@@ -207,7 +204,8 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
   compareLogs: () => ({}),
   challengeLeader: () => ({ failed: failed() }),
   resignReplicas: () => ({}),
-  raiseLeaderEpochs: () => ({}),
+  reportFork: () => ({}),
+  listForks: () => ({ forks: list(() => ({ nodeId: 2, message: text() })) }),
   updateFeatures: () => ({ features: list(() => ({ name: text(), failed: failed() })) }),
   describeQuorum: () => ({
     leaderId: int(),

@@ -27,6 +27,8 @@ import { groupFormat } from './group-format.ts'
 import { hasStorableTexts } from './request-limits.ts'
 import { ImageTopics } from './topics-view.ts'
 import type { TransactionJoins } from '../transactions/joins.ts'
+import { limitInheritedOffsets } from '../repair/inherited-offsets.ts'
+import type { RepairQueries } from '../repair/repair-queries.ts'
 
 /** Options that are fixed at startup. */
 export interface GroupCoordinatorOptions {
@@ -46,6 +48,7 @@ export interface GroupCoordinatorDeps {
   readonly makeShard: () => Shard
   readonly find: FindPartition
   readonly leadership: Pick<LeadershipChecks, 'confirm'>
+  readonly repair: Pick<RepairQueries, 'recoveryOffsets'>
   /** Adds partitions to transactions. It is undefined if transactions are not available. */
   readonly joins: TransactionJoins | undefined
 }
@@ -146,7 +149,15 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
     if (!hasStorableTexts(request))
       throw new ApiError('UNKNOWN_SERVER_ERROR', 'a string in the request is longer than 32767 bytes')
     const handle = () => this.#service.handle(request.groupId, request, caller, signal)
-    if (request.kind === 'offsetFetch' && request.requireStable) return await this.#confirmed(request.groupId, handle)
+    if (request.kind === 'offsetFetch') {
+      const response = await (request.requireStable ? this.#confirmed(request.groupId, handle) : handle())
+      return await limitInheritedOffsets(
+        request,
+        response as GroupResponse<'offsetFetch'>,
+        this.#image,
+        this.#deps.repair,
+      )
+    }
     return await (request.kind === 'txnOffsetCommit' ? this.#inTransaction(request, handle) : handle())
   }
 

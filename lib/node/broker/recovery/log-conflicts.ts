@@ -69,8 +69,7 @@ export class LogConflicts {
     if (hasLost && deposed.leaderEpoch === conflict.leaderEpoch) return 'refetch'
     if (conflict.replaceableIn !== undefined && !hasLost && !wasUnclean)
       if ((await this.#challenge(replica, conflict, conflict.replaceableIn)) === 'refetch') return 'refetch'
-    if (conflict.isCommitted)
-      await this.#quarantine(replica, conflict)
+    if (conflict.isCommitted) await this.#quarantine(replica, conflict)
     return 'truncate'
   }
 
@@ -84,7 +83,10 @@ export class LogConflicts {
     })
     if (copy === undefined) return
     const quarantined = { ...fields, quarantined: `${copy.topicId}/${copy.partition}` }
-    logger.error(quarantined, 'the leader is missing committed records and cannot be replaced: they were quarantined, see "samsa storage quarantine list"')
+    logger.error(
+      quarantined,
+      'the leader is missing committed records and cannot be replaced: they were quarantined, see "samsa storage quarantine list"',
+    )
   }
 
   async #challenge(replica: GuardedReplica, conflict: LeaderConflict, partitionEpoch: number): Promise<Resolution> {

@@ -13,6 +13,7 @@ import { isCorruption } from '../../../../storage/types.ts'
 import type { Partition } from '../partition.ts'
 import { type Load, loadShard } from './load-shard.ts'
 import { type ServingDeps, ServingShard, type ShardOwner } from './serving-shard.ts'
+import { generationOf } from '../../../common/generations.ts'
 
 /** The dependencies that all partitions of a coordinator share. */
 export interface CoordinatorPartitionDeps<T extends ShardTypes> extends ServingDeps<T> {
@@ -85,8 +86,9 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     return this.#serving?.nextDeadlineMs
   }
 
-  list(): readonly T['listed'][] {
-    return this.#serving?.list() ?? []
+  /** Returns undefined unless the shard is loaded. */
+  list(): readonly T['listed'][] | undefined {
+    return this.#serving?.list()
   }
 
   /** Loads or drops the shard if this replica has become leader or follower, or if its log has changed. */
@@ -158,7 +160,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
 
   #startLoading(): void {
     this.#unload('NOT_COORDINATOR')
-    const load: Load = { cancelled: false }
+    const load: Load = { cancelled: false, generation: generationOf(this.partition.leaderEpoch) }
     this.#state = { kind: 'loading', leaderEpoch: this.partition.leaderEpoch, load }
     void this.#load(this.partition.leaderEpoch, load)
   }

@@ -172,7 +172,7 @@ export class CoordinatorService<T extends ShardTypes> {
       if (partition === undefined) continue
       partition.checkLeadership()
       if (partition.isLoading) error = 'COORDINATOR_LOAD_IN_PROGRESS'
-      for (const item of partition.list()) listed.push(item)
+      for (const item of partition.list() ?? []) listed.push(item)
     }
     return { error, listed }
   }
@@ -181,6 +181,12 @@ export class CoordinatorService<T extends ShardTypes> {
   serves(index: number): boolean {
     this.#partitions[index]?.checkLeadership()
     return this.#partitions[index]?.isServing === true
+  }
+
+  /** Lists the contents of one shard, or returns undefined unless it is loaded here. */
+  listShard(index: number): readonly T['listed'][] | undefined {
+    this.#partitions[index]?.checkLeadership()
+    return this.#partitions[index]?.list()
   }
 
   /** Returns the partition that stores `key`, or undefined if the topic does not exist yet. */

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
-import { isControl, isTransactional, producerId } from '../../../common/record-batch.ts'
+import { isControl, isTransactional, partitionLeaderEpoch, producerId } from '../../../common/record-batch.ts'
 import { readMarker } from '../../../common/transaction-marker.ts'
 import type { CoordinatorShard, ShardTypes } from '../../coordinator/shard.ts'
 import { recordsSection } from '../../../protocol/records/batch-reader.ts'
@@ -10,10 +10,13 @@ import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import type { PartitionLog, ReadLimits } from '../../../../storage/types.ts'
 import type { CoordinatorFormat } from './record-format.ts'
+import { generationOf } from '../../../common/generations.ts'
 
 /** A load that can be cancelled. */
 export interface Load {
   cancelled: boolean
+  /** The generation of the leader epoch in which the shard will serve. */
+  readonly generation: number
 }
 
 const readBytes = 1024 * 1024
@@ -63,13 +66,15 @@ async function replayBatch<T extends ShardTypes>(
   load: Load,
 ): Promise<void> {
   const producer = isTransactional(batch) ? producerId(batch) : undefined
+  const generation = generationOf(partitionLeaderEpoch(batch))
+  const inheritedFrom = generation < load.generation ? generation : undefined
   const cursor = new RecordCursor(batch, recordsSection(batch))
   while (cursor.next()) {
     const { key, value, offset } = cursor
     if (offset < from) continue
     const read = format.decode(key, value)
     if (read.kind === 'damaged') throw new DecodeError(`record at offset ${offset} is invalid: ${read.why}`)
-    if (read.kind === 'record') shard.replay(read.record, offset, producer)
+    if (read.kind === 'record') shard.replay(read.record, offset, producer, inheritedFrom)
     if (yieldTimer.isDue()) {
       await yieldTimer.yieldToOthers()
       if (load.cancelled) return

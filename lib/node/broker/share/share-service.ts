@@ -39,6 +39,7 @@ import {
   type ShareSettings,
   shareStateTopic,
 } from './types.ts'
+import type { RepairQueries } from '../repair/repair-queries.ts'
 
 /** The configs of share groups. */
 export interface ShareOptions {
@@ -62,6 +63,7 @@ export interface ShareDeps extends ShareNodeDeps {
   readonly nodeId: NodeId
   readonly replicas: LocalReplicas
   readonly codecs: CodecQueue
+  readonly repair: Pick<RepairQueries, 'recoveryOffsets'>
   readonly groups: LocalGroupCoordinator
   readonly produce: Broker['produce']
   readonly configOf: DeadLetterTopicDeps['configOf']
@@ -160,7 +162,14 @@ export class ShareService implements LocalShareGroups {
   async handleState(request: StateRequest): Promise<StateResponse> {
     if (Buffer.byteLength(request.key.groupId) > maxTextBytes) return { error: 'INVALID_REQUEST', state: noState }
     try {
-      return await this.#coordinator.handle(shareKeyText(request.key), request, undefined)
+      const key = shareKeyText(request.key)
+      const response = await this.#coordinator.handle(key, request, undefined)
+      if (response.inheritedFrom === undefined) return response
+      const [recoveryOffset] = await this.#deps.repair.recoveryOffsets([
+        { ...request.key, generation: response.inheritedFrom },
+      ])
+      if (recoveryOffset === undefined) return response
+      return await this.#coordinator.handle(key, { ...request, recoveryOffset }, undefined)
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
       return { error: error.error, state: noState }

@@ -32,6 +32,7 @@ import { decodeErrors, decodePeerRequest, encodeErrors, encodePeerRequest } from
 import { type LocalTransactionCoordinator, transactionsTopic } from './transaction-coordinator.ts'
 import { transactionFormat } from './transaction-format.ts'
 import type { Markers, Participation, WriteMarkers } from './types.ts'
+import { isPrepared } from '../../coordinator/transactions/transaction.ts'
 
 /** Options that are fixed at startup. */
 export interface TransactionCoordinatorOptions {
@@ -173,6 +174,14 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   /** See `CoordinatorService.serves`. */
   serves(index: number): boolean {
     return this.#service.serves(index)
+  }
+
+  /** See `RepairQueryDeps.openProducers`. */
+  openProducers(partition: number): readonly ProducerId[] | undefined {
+    const open = this.#service
+      .listShard(partition)
+      ?.filter((listed) => listed.state === 'Ongoing' || isPrepared(listed))
+    return open?.map(({ producerId }) => producerId)
   }
 
   coordinatorOf(transactionalId: string): { readonly error: ErrorName; readonly nodeId: NodeId } {

@@ -24,6 +24,8 @@ export interface CommittedOffset {
   readonly expireTimestamp: Timestamp
   /** The zero UUID if the client sent only the name and the topic was unknown. */
   readonly topicId: TopicId
+  /** The generation of the commit, if the cluster has been recovered since. It is not stored. */
+  readonly inheritedFrom?: number
 }
 
 /** GroupMetadata of a classic group (key version 2). */

@@ -167,6 +167,8 @@ export interface OffsetFetchResponse extends ErrorResponse {
       readonly leaderEpoch: LeaderEpoch
       readonly metadata: string
       readonly error: ErrorName
+      /** See `CommittedOffset.inheritedFrom`. */
+      readonly inheritedFrom?: number
     }[]
   }[]
 }

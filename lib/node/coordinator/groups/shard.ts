@@ -36,6 +36,7 @@ import type { FinishedRebalance, Reply, Shard, CoordinatorResult, ShardContext, 
 import type { Now, ReplyWhen, Token, TransactionalProducer } from '../shard.ts'
 import { Timers } from '../timers.ts'
 import type { ShardDeps, ShardState, Operation } from './operation.ts'
+import { generationOf } from '../../../common/generations.ts'
 
 const maxTimersPerTick = 200
 
@@ -52,7 +53,8 @@ export function createShard(deps: ShardDeps): Shard {
   }
 
   return {
-    replay: (record, _offset, producerId) => replay(state, record, producerId),
+    replay: (record, _offset, producerId, inheritedFrom) =>
+      replay(state, withGeneration(record, inheritedFrom), producerId),
     endTransaction: (producerId, outcome) => state.offsets.endTransaction(producerId, outcome),
     loaded: (context) =>
       run(context, (op) => {
@@ -100,6 +102,13 @@ export function createShard(deps: ShardDeps): Shard {
       })),
     abandon: (token) => void pending.delete(token),
   }
+}
+
+function withGeneration(record: CoordinatorRecord, generation: number | undefined): CoordinatorRecord {
+  if (generation === undefined || record.kind !== 'offsetCommit' || record.value === null) return record
+  // After a recovery by version 0.3.0, newer topics are a generation ahead of the offsets topic.
+  const inheritedFrom = Math.max(generation, generationOf(record.value.leaderEpoch))
+  return { ...record, value: { ...record.value, inheritedFrom } }
 }
 
 /** An operation that collects its own result. */

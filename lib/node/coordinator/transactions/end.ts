@@ -97,6 +97,6 @@ export function markersWritten(op: Operation, request: MarkersWrittenRequest, to
     current?.producerId === producerId && current.producerEpoch === producerEpoch && current.lastUpdateMs === decidedMs
   op.reply(token, {})
   if (current === undefined || !isSame || !isPrepared(current)) return
-  op.apply(transactionalId, completed(current, op.now.wallMs))
+  op.apply(transactionalId, current.isInherited === true ? null : completed(current, op.now.wallMs))
   op.endWaits(transactionalId)
 }

@@ -10,6 +10,7 @@ import { Operation, replay, type ShardState } from './operation.ts'
 import { addPartitions, verifyPartitions } from './partitions.ts'
 import type { ListedTransaction, TransactionRequest } from './requests.ts'
 import type { TransactionContext, TransactionResult, TransactionShard } from './shard-types.ts'
+import { inheritedRecord } from './transaction.ts'
 
 const maxTimersPerTick = 200
 
@@ -28,7 +29,8 @@ export function createTransactionShard(): TransactionShard {
     return op
   }
   return {
-    replay: (record) => replay(state.transactions, record),
+    replay: (record, _offset, _producerId, inheritedFrom) =>
+      replay(state.transactions, inheritedFrom === undefined ? record : inheritedRecord(record)),
     loaded: (context) => run(context, loaded),
     handle: (request, _caller, token, context) => run(context, (op) => handle(op, request, token)),
     tick: (context) =>

@@ -39,6 +39,8 @@ export interface Transaction {
   readonly startMs: Timestamp
   /** 2 if the producer gets a new epoch with each transaction (KIP-890), else 0. */
   readonly version: number
+  /** True if an earlier generation has decided the transaction. It is not stored. */
+  readonly isInherited?: true
 }
 
 /** A record of `__transaction_state`; a null value is a tombstone. */
@@ -59,7 +61,7 @@ export function isExhausted(epoch: number): boolean {
  * Whether markers are being written. Requests that change the transaction wait for the markers before ids and epochs
  * are compared, because the producer may already have its next id and epoch.
  */
-export function isPrepared(transaction: Transaction | undefined): boolean {
+export function isPrepared(transaction: Pick<Transaction, 'state'> | undefined): boolean {
   return transaction?.state === 'PrepareCommit' || transaction?.state === 'PrepareAbort'
 }
 
@@ -163,4 +165,13 @@ export function completed(transaction: Transaction, nowMs: Timestamp): Transacti
     partitions: [],
     lastUpdateMs: updateTime(transaction, nowMs),
   }
+}
+
+/**
+ * Returns the part of a record that outlives a recovery. Partitions may know later epochs of the producer id, so the
+ * transactional id starts again with a new one. Only a decided transaction is completed first. The partition leaders
+ * abort the others.
+ */
+export function inheritedRecord({ transactionalId, value }: TransactionRecord): TransactionRecord {
+  return { transactionalId, value: value !== null && isPrepared(value) ? { ...value, isInherited: true } : null }
 }

@@ -9,7 +9,7 @@ export function describeQuarantineApi({ broker }: Services): ApiHandler {
     schema: describeQuarantine,
     async handle(_, context) {
       requireCluster(context, 'describe')
-      const logs = (await broker.inspection.quarantined()).map(({ topicPartition, maxTimestamp: __, ...log }) => ({
+      const logs = (await broker.inspection.quarantined()).map(({ topicPartition, ...log }) => ({
         id: `${topicPartition.topicId}/${topicPartition.partition}`,
         partition: topicPartition.partition,
         ...log,

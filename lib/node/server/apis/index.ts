@@ -82,6 +82,7 @@ import { describeStalledReplicasApi } from './10008-describe-stalled-replicas.ts
 import { describeStoreApi } from './10009-describe-store.ts'
 import { describeTrafficApi } from './10010-describe-traffic.ts'
 import { describeForksApi } from './10017-describe-forks.ts'
+import { removeQuarantineApi } from './10018-remove-quarantine.ts'
 import { schemaRegistryApi } from './10020-schema-registry.ts'
 import { interceptRequestsApi } from './10030-intercept-requests.ts'
 import { backupCutApi } from './10040-backup-cut.ts'
@@ -176,6 +177,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   describeStoreApi,
   describeTrafficApi,
   describeForksApi,
+  removeQuarantineApi,
   schemaRegistryApi,
   interceptRequestsApi,
   backupCutApi,

@@ -25,6 +25,7 @@ import { removeRaftVoter } from '../../../protocol/schemas/81-remove-raft-voter.
 import { resourceTypeCode } from '../apis/shared/config-resources.ts'
 import { backupMetadata } from '../../../protocol/schemas/10042-backup-metadata.ts'
 import { restoreCredential } from '../../../protocol/schemas/10044-restore-credential.ts'
+import { removeQuarantine } from '../../../protocol/schemas/10018-remove-quarantine.ts'
 
 /** Describes the changes that a request made, if any. `response` is undefined if the whole request failed. */
 type Describe = (request: unknown, response: unknown) => readonly string[]
@@ -80,6 +81,7 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
     validateOnly ? [] : featureUpdates.map(({ feature, maxVersionLevel }) => `${feature} to ${maxVersionLevel}`),
   ),
   auditEntry(unregisterBroker, ({ brokerId }) => [`broker ${brokerId}`]),
+  auditEntry(removeQuarantine, ({ ids }) => ids),
   auditEntry(addRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
   auditEntry(removeRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
   // This request changes nothing, but it exports the credentials.

@@ -193,7 +193,8 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
   #distrust(suspicion: 'copied' | 'outdated'): void {
     this.#wasDistrusted = true
     this.#quorum?.markUnverified()
-    const cause = suspicion === 'copied'
+    const cause =
+      suspicion === 'copied'
         ? 'the data directory was copied while a node was running on it, or after a crash'
         : 'the data directory is an older copy or a replacement: another node has been in contact with this node since the directory was last used'
     this.#deps.logger.warn(

@@ -95,9 +95,13 @@ export async function planRecovery(store: Store, source: Store, epochId: EpochId
 
 /** Continues the lineage of `source` with an epoch that covers everything after its committed entries. */
 function recoveredLineage(store: Store, source: Store, epochId: EpochId): Lineage {
-  const start = nextGenerationStart([store, source].flatMap(({ metadata }) => [metadata.endOffset, metadata.quorumState?.epoch ?? 0]))
+  const start = nextGenerationStart(
+    [store, source].flatMap(({ metadata }) => [metadata.endOffset, metadata.quorumState?.epoch ?? 0]),
+  )
   if (start >= 2 ** 31)
-    throw new StartError('the cluster has no epochs left for another recovery.\n  Restore a backup or a dump into a new cluster.')
+    throw new StartError(
+      'the cluster has no epochs left for another recovery.\n  Restore a backup or a dump into a new cluster.',
+    )
   const { epochs = [], committedEnd = 0 } = source.metadata.lineage ?? {}
   const earlier = epochs.map((epoch) => ({ ...epoch, startOffset: Math.min(epoch.startOffset, committedEnd) }))
   const first = { epoch: start, startOffset: committedEnd, id: epochId }
@@ -128,7 +132,13 @@ async function lastChange({ metadata }: Store): Promise<Timestamp> {
  * The new log begins with a snapshot far beyond the end of every other node's log. Each of those nodes replaces its
  * metadata with that snapshot when it connects, unless its history has forked from `lineage`.
  */
-async function writeQuorum(store: Store, source: Store, image: MetadataImage, voter: MetadataVoter, lineage: Lineage): Promise<void> {
+async function writeQuorum(
+  store: Store,
+  source: Store,
+  image: MetadataImage,
+  voter: MetadataVoter,
+  lineage: Lineage,
+): Promise<void> {
   const recovered = recoveredImage(image, voter, lineage.endOffset)
   const bytes = await encodeSnapshot(recovered, () => Promise.resolve())
   await store.metadata.write({

@@ -28,7 +28,9 @@ export function stayOut(context: NodeContext, proof: string, leader?: Voter): vo
   const report = (): void => {
     // Only the active controller accepts the report, and any voter may be down.
     for (const { id, address } of voters.filter((voter) => voter.id !== nodeId))
-      peers.request({ nodeId: id, address }, 'controller', { header, attachments: [] }, forkReportMs).catch(() => undefined)
+      peers
+        .request({ nodeId: id, address }, 'controller', { header, attachments: [] }, forkReportMs)
+        .catch(() => undefined)
     timer = clock.after(forkReportMs, report)
   }
   report()

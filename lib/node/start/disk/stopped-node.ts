@@ -59,7 +59,11 @@ export async function isNodeDirectory(directory: string): Promise<boolean> {
 }
 
 /** Formats a new directory for a node of the cluster of `source`. Without a directory, the store is in memory. */
-export async function createStoppedNode(directory: string | undefined, nodeId: NodeId, source: StoppedNode): Promise<StoppedNode> {
+export async function createStoppedNode(
+  directory: string | undefined,
+  nodeId: NodeId,
+  source: StoppedNode,
+): Promise<StoppedNode> {
   const node = await openStoppedNode(directory)
   const clusterId = source.store.identity?.clusterId ?? ''
   await node.store.saveIdentity({ clusterId, nodeId, directoryId: systemRandom.uuid(), initialVoters: [] })

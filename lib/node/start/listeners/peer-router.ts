@@ -15,9 +15,9 @@ export interface ReplicaHandlers extends ConnectionListener {
   streamFrame(from: PeerIdentity, frame: Buffer, link: StreamLink): void
 }
 
-/** Handles the requests about transactions, share groups and leadership from other brokers. */
+/** Handles the requests about transactions, share groups, leadership and repairs from other brokers. */
 export type CoordinatorHandlers = Readonly<
-  Record<'transaction' | 'share' | 'leadership', (payload: Payload) => Promise<Payload>>
+  Record<'transaction' | 'share' | 'leadership' | 'repair', (payload: Payload) => Promise<Payload>>
 >
 
 /** Passes requests from other nodes to the quorum, or to the broker once it has started. */
@@ -67,6 +67,7 @@ export class PeerRouter implements PeerHandlers {
       case 'transaction':
       case 'share':
       case 'leadership':
+      case 'repair':
         return this.#coordinators?.[service](payload) ?? Promise.reject(new Error('no broker is running on this node'))
       default:
         return unreachable(service)

@@ -33,9 +33,11 @@ async function recoverIntoNewDirectory(nodeId: number, flags: RecoverFlags): Pro
   await withStoppedNode(metadataFrom, async (source) => {
     // Reject an unsuitable source before the directory is created.
     await source.planRecovery(source)
-    const node = await createStoppedNode(execute === true ? data : undefined, nodeId, source).catch((cause: unknown) => {
-      throw new Failure(exit.failed, `cannot create the directory "${data}": ${messageOf(cause)}`, { cause })
-    })
+    const node = await createStoppedNode(execute === true ? data : undefined, nodeId, source).catch(
+      (cause: unknown) => {
+        throw new Failure(exit.failed, `cannot create the directory "${data}": ${messageOf(cause)}`, { cause })
+      },
+    )
     await recover(node, source, flags).finally(() => node.close())
   })
 }

@@ -59,10 +59,16 @@ export type TrustFlags = FlagsOf<typeof declareTrust>
 
 const idHelp = 'id of a log, as "list" prints it; without "/PARTITION", all partitions with that id'
 
+const declareQuarantineSource = <Args extends readonly unknown[]>(command: CliCommand<Args>) =>
+  command
+    .option('--node <id>', 'only logs on this running broker (default: all)', integer(0))
+    .option('--data <directory>', 'data directory of a stopped node, such as .samsa/node-1')
+    .clientOptions()
+
 export const declareQuarantineList = (quarantine: CliCommand) =>
-  declareStoppedNodeOptions(
-    quarantine.command('list').description('list the quarantined logs of a stopped node'),
-  ).examples('samsa storage quarantine list --data /var/lib/samsa')
+  declareQuarantineSource(
+    quarantine.command('list').description('list the quarantined logs of the running brokers, or of a stopped node'),
+  ).examples('samsa storage quarantine list', 'samsa storage quarantine list --data /var/lib/samsa')
 
 export type QuarantineFlags = FlagsOf<typeof declareQuarantineList>
 
@@ -81,12 +87,15 @@ export const declareQuarantineExport = (quarantine: CliCommand) =>
 export type QuarantineExportFlags = FlagsOf<typeof declareQuarantineExport>
 
 export const declareQuarantineRemove = (quarantine: CliCommand) =>
-  declareStoppedNodeOptions(
+  declareQuarantineSource(
     quarantine.command('remove').description('delete quarantined logs permanently').argument('[id]', idHelp),
   )
     .option('--all', 'all quarantined logs')
     .option('--execute', 'delete the logs; without this flag, the command only lists them')
     .dryRunOption('only list the logs (the default)')
-    .examples('samsa storage quarantine remove q2XUTD7wR1eZ0Yk3pLx9aA/0 --data /var/lib/samsa --execute')
+    .examples(
+      'samsa storage quarantine remove --all --node 3 --execute',
+      'samsa storage quarantine remove q2XUTD7wR1eZ0Yk3pLx9aA/0 --data /var/lib/samsa --execute',
+    )
 
 export type QuarantineRemoveFlags = FlagsOf<typeof declareQuarantineRemove>

@@ -13,20 +13,60 @@ import { rejectDryRunWithExecute } from '../shared/dry-run.ts'
 import { jsonLines } from '../shared/record-format.ts'
 import { isoTime } from '../shared/time.ts'
 import { withStoppedNode } from '../shared/stopped-directory.ts'
+import { type QuarantineEntry, quarantineOf, removeQuarantined } from '../../../client/admin/quarantine.ts'
+import { withCluster } from '../shared/with-cluster.ts'
 
 const idOf = ({ topicPartition }: QuarantinedLog): string => `${topicPartition.topicId}/${topicPartition.partition}`
 
-function logJson(log: QuarantinedLog): object {
-  const { topicPartition, maxTimestamp, ...fields } = log
-  const newest = maxTimestamp < 0 ? null : maxTimestamp
-  return { id: idOf(log), partition: topicPartition.partition, ...fields, maxTimestamp: newest }
+/** A listed log. `broker` is set for the logs of running brokers. */
+type Listed = Omit<QuarantineEntry, 'broker'> & { readonly broker?: number }
+
+/** Works on the quarantined logs of a directory or a cluster, and may delete some of them. */
+type Work = (logs: readonly Listed[], remove: (logs: readonly Listed[]) => Promise<void>) => Promise<void>
+
+function withQuarantine(flags: QuarantineFlags, work: Work): Promise<void> {
+  if (flags.data === undefined) return withRunningBrokers(flags, work)
+  if (flags.node !== undefined) throw usageFailure('pass either --data or --node.')
+  const useDirectory = async (node: StoppedNode): Promise<void> => {
+    const logs = await node.quarantined()
+    const listed = logs.map((log) => {
+      const { topicPartition, ...fields } = log
+      return { id: idOf(log), partition: topicPartition.partition, ...fields }
+    })
+    await work(listed, (chosen) => node.remove(logs.filter((log) => chosen.some(({ id }) => id === idOf(log)))))
+  }
+  return withStoppedNode(flags.data, useDirectory, 'Omit --data to ask the running node.')
 }
 
-function logTable(logs: readonly QuarantinedLog[]): string {
+function withRunningBrokers(flags: QuarantineFlags, work: Work): Promise<void> {
+  return withCluster(flags, async (cluster, timeoutMs) => {
+    const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+    const ids = brokers
+      .map(({ id }) => id)
+      .filter((id) => id === (flags.node ?? id))
+      .sort((a, b) => a - b)
+    if (ids.length === 0)
+      throw new Failure(exit.notFound, `node ${flags.node} is not a running broker.`, {
+        advice: 'For a stopped node, pass its directory with --data.',
+      })
+    const logs = await Promise.all(ids.map((id) => quarantineOf(cluster, id)))
+    await work(logs.flat(), async (chosen) => {
+      for (const broker of ids) {
+        const own = chosen.filter((log) => log.broker === broker).map(({ id }) => id)
+        if (own.length > 0) await removeQuarantined(cluster, broker, own)
+      }
+    })
+  })
+}
+
+const logJson = (log: Listed): object => ({ ...log, maxTimestamp: log.maxTimestamp < 0 ? null : log.maxTimestamp })
+
+function logTable(logs: readonly Listed[]): string {
   return table(
-    ['ID', 'TOPIC', 'OFFSETS', 'SIZE', 'NEWEST RECORD', 'REASON'],
+    [...(logs[0]?.broker === undefined ? [] : ['NODE']), 'ID', 'TOPIC', 'OFFSETS', 'SIZE', 'NEWEST RECORD', 'REASON'],
     logs.map((log) => [
-      idOf(log),
+      ...(log.broker === undefined ? [] : [log.broker]),
+      log.id,
       log.topic ?? '-',
       `${log.startOffset} to ${log.endOffset}`,
       bytes(log.sizeBytes),
@@ -38,18 +78,24 @@ function logTable(logs: readonly QuarantinedLog[]): string {
 
 /** Lists the quarantined logs. */
 export async function quarantineList(flags: QuarantineFlags): Promise<void> {
-  const logs = await withStoppedNode(flags.data, (node) => node.quarantined())
-  if (flags.json === true) printJson({ logs: logs.map(logJson) })
-  else if (logs.length === 0) say('There are no quarantined logs.')
-  else print(logTable(logs))
+  await withQuarantine(flags, async (logs) => {
+    if (flags.json === true) printJson({ logs: logs.map(logJson) })
+    else if (logs.length === 0) say('There are no quarantined logs.')
+    else print(logTable(logs))
+  })
 }
 
 /** Selects one log by its id, or all partitions of a topic by the part before the slash. Throws Failure. */
-function select(logs: readonly QuarantinedLog[], id: string, { data }: QuarantineFlags): readonly QuarantinedLog[] {
-  const selected = logs.filter((log) => idOf(log) === id || log.topicPartition.topicId === id)
+function select<Log extends { readonly id: string }>(
+  logs: readonly Log[],
+  id: string,
+  data: string | undefined,
+): readonly Log[] {
+  const selected = logs.filter((log) => log.id === id || log.id.startsWith(`${id}/`))
   if (selected.length > 0) return selected
-  throw new Failure(exit.notFound, `directory "${data}" has no quarantined log "${id}".`, {
-    advice: `"samsa storage quarantine list --data ${data}" shows the ids.`,
+  const [where, flag] = data === undefined ? ['there is', ''] : [`directory "${data}" has`, ` --data ${data}`]
+  throw new Failure(exit.notFound, `${where} no quarantined log "${id}".`, {
+    advice: `"samsa storage quarantine list${flag}" shows the ids.`,
   })
 }
 
@@ -57,7 +103,8 @@ function select(logs: readonly QuarantinedLog[], id: string, { data }: Quarantin
 export async function quarantineExport(id: string, flags: QuarantineExportFlags): Promise<void> {
   if (flags.to === '-' && flags.json === true) throw usageFailure('--json needs --to FILE.')
   await withStoppedNode(flags.data, async (node) => {
-    const logs = select(await node.quarantined(), id, flags)
+    const all = (await node.quarantined()).map((log) => ({ ...log, id: idOf(log) }))
+    const logs = select(all, id, flags.data)
     const topic = flags.topic ?? `${logs[0]?.topic ?? 'unknown'}-recovered`
     const tally = { records: 0 }
     await writeChunks(dumpChunks(node, logs, topic, tally), flags.to)
@@ -105,11 +152,10 @@ async function* dumpChunks(
 export async function quarantineRemove(id: string | undefined, flags: QuarantineRemoveFlags): Promise<void> {
   rejectDryRunWithExecute(flags)
   if ((id === undefined) === (flags.all !== true)) throw usageFailure('pass either the id of a log or --all.')
-  await withStoppedNode(flags.data, async (node) => {
-    const all = await node.quarantined()
-    const logs = id === undefined ? all : select(all, id, flags)
+  await withQuarantine(flags, async (all, remove) => {
+    const logs = id === undefined ? all : select(all, id, flags.data)
     const executed = flags.execute === true
-    if (executed) await node.remove(logs)
+    if (executed) await remove(logs)
     if (flags.json === true) return printJson({ executed, logs: logs.map(logJson) })
     if (logs.length === 0) return say('There are no quarantined logs.')
     print(logTable(logs))

@@ -14,7 +14,9 @@ export function ForkBanner() {
       <Icon name="warn" />
       <div>
         <h2>The nodes have different histories</h2>
-        {data.forks.map(({ nodeId, message }) => (<p key={nodeId}>{message}</p>))}
+        {data.forks.map(({ nodeId, message }) => (
+          <p key={nodeId}>{message}</p>
+        ))}
       </div>
     </section>
   )

@@ -7,6 +7,7 @@ import { raftCodec } from '../../../../lib/node/quorum/raft-codec.ts'
 import { entryCodec } from '../../../../lib/node/quorum/record-codec.ts'
 import { helloCodec, refusalCodec, rejectionCodec } from '../../../../lib/node/rpc/handshake.ts'
 import { introductionCodec } from '../../../../lib/node/rpc/introduction.ts'
+import * as repair from '../../../../lib/node/broker/repair/repair-queries.ts'
 
 /** A node has one codec for each kind of request. They differ only in their response, so one message describes all. */
 function controllerOutcome() {
@@ -52,5 +53,9 @@ export const protoFiles = [
   file('leadership', 'The polls with which a leader confirms that its followers still follow it.', {
     Request: leadership.requestCodec,
     Response: leadership.responseCodec,
+  }),
+  file('repair', 'The questions to partition leaders after a quorum recovery.', {
+    Request: repair.requestCodec,
+    Response: repair.responseCodec,
   }),
 ]

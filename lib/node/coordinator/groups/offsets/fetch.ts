@@ -64,6 +64,7 @@ function fetched(partition: number, committed: CommittedOffset | undefined): Fet
     leaderEpoch: committed.leaderEpoch,
     metadata: committed.metadata,
     error: 'NONE',
+    ...(committed.inheritedFrom === undefined ? {} : { inheritedFrom: committed.inheritedFrom }),
   }
 }
 

@@ -18,12 +18,16 @@ export const stateOperations = ['create', 'initialize', 'read', 'write', 'summar
 export interface StateRequest {
   readonly kind: (typeof stateOperations)[number]
   readonly key: ShareKey
+  /** The partition's recovery offset, in the retry of a request that got `inheritedFrom`. */
+  readonly recoveryOffset?: number
   readonly state: ShareState
 }
 
 /** The response to any state request. Only `read` and `summary` return the stored state. */
 export interface StateResponse {
   readonly error: ErrorName
+  /** The generation of a state that is withheld until a request has that generation's recovery offset. */
+  readonly inheritedFrom?: number
   readonly state: ShareState
 }
 

@@ -7,8 +7,9 @@ import type { ErrorName } from '../../../../common/errors.ts'
 import type { TopicPartition } from '../../../../common/ids.ts'
 import type { CoordinatorShard, ShardReply, ShardResult } from '../../shard.ts'
 import { type StateRequest, type StateResponse, uninitializedError } from './requests.ts'
-import { deliveryStates, mergeProgress, noState, type ShareKey, shareKeyText } from './share-state.ts'
+import { deliveryStates, mergeProgress, noState, type ShareKey, shareKeyText, truncateProgress } from './share-state.ts'
 import type { ShareState, StateBatch } from './share-state.ts'
+import { generationOf } from '../../../../common/generations.ts'
 
 /** A record of the state topic. A null value is a tombstone. */
 export interface StateRecord {
@@ -38,12 +39,17 @@ type Outcome = ErrorName | ShareState | null | undefined
 /** The maximum number of ranges in a state, which keeps its record below the default `max.message.bytes`. */
 const maxStateBatches = 50_000
 
+const usesProgress: readonly StateRequest['kind'][] = ['read', 'write', 'summary']
+
 /** Creates an empty shard, into which the log is then replayed. */
 export function createStateShard(): CoordinatorShard<StateShardTypes> {
-  const stored = new Map<string, StateRecord & { readonly value: ShareState }>()
-  const replay = ({ key, value }: StateRecord): void => {
+  const stored = new Map<
+    string,
+    StateRecord & { readonly value: ShareState; readonly generation: number | undefined }
+  >()
+  const replay = ({ key, value }: StateRecord, generation?: number): void => {
     if (value === null) stored.delete(shareKeyText(key))
-    else stored.set(shareKeyText(key), { key, value })
+    else stored.set(shareKeyText(key), { key, value, generation })
   }
   const apply = (records: StateRecord[], replies: ShardReply<StateShardTypes>[] = []): ShardResult<StateShardTypes> => {
     for (const record of records) replay(record)
@@ -54,10 +60,17 @@ export function createStateShard(): CoordinatorShard<StateShardTypes> {
   const deleteOrphans = ({ partitionExists }: StateContext): ShardResult<StateShardTypes> =>
     apply([...stored.values()].filter(({ key }) => !partitionExists(key)).map(({ key }) => ({ key, value: null })))
   return {
-    replay,
+    replay: (record, _offset, _producerId, inheritedFrom) => replay(record, inheritedFrom),
     loaded: deleteOrphans,
     handle: (request, _caller, token, context) => {
-      const before = stored.get(shareKeyText(request.key))?.value
+      const { value, generation } = stored.get(shareKeyText(request.key)) ?? {}
+      let before = value
+      if (value !== undefined && generation !== undefined && usesProgress.includes(request.kind)) {
+        const inheritedFrom = Math.max(generation, generationOf(value.leaderEpoch))
+        const answer = { error: 'COORDINATOR_LOAD_IN_PROGRESS', state: noState, inheritedFrom } as const
+        if (request.recoveryOffset === undefined) return apply([], [{ token, answer, when: 'now' }])
+        before = truncateProgress(value, request.recoveryOffset)
+      }
       const outcome = decide(request, before, context)
       const isError = typeof outcome === 'string'
       const isRead = !isError && (request.kind === 'read' || request.kind === 'summary')

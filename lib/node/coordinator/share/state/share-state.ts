@@ -67,6 +67,14 @@ export function finishedCount({ startOffset, stateBatches }: ShareProgress): num
   return stateBatches.reduce((sum, batch) => sum + (isFinished(batch) ? lengthOf(batch) : 0), 0)
 }
 
+/** Forgets the progress at and above `endOffset`, so that the records there are delivered. */
+export function truncateProgress(state: ShareState, endOffset: Offset): ShareState {
+  const stateBatches = state.stateBatches
+    .filter(({ firstOffset }) => firstOffset < endOffset)
+    .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, endOffset - 1) }))
+  return { ...state, startOffset: Math.min(state.startOffset, endOffset), stateBatches }
+}
+
 /**
  * Merges an update into the stored progress. The result does not depend on the order of the updates, so a write that is
  * delayed or retried can never undo an acknowledgement.

@@ -1,0 +1,85 @@
+/**
+ * Aborts the transactions that an earlier generation has left open, and that no coordinator will end. They would block
+ * `read_committed` consumers forever.
+ */
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import { generationOf } from '../../../common/generations.ts'
+import type { Millis } from '../../../common/ids.ts'
+import { maxEpoch } from '../../coordinator/transactions/transaction.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { LocalReplicas } from '../local-replicas.ts'
+import type { Partition } from '../partition.ts'
+import type { WriteMarkers } from '../transactions/types.ts'
+import { recoveryOffset, type RepairQueries } from './repair-queries.ts'
+
+/** Dependencies of the repair. */
+export interface OrphanDeps {
+  readonly quorum: { readonly image: MetadataImage }
+  readonly replicas: Pick<LocalReplicas, 'all'>
+  readonly queries: Pick<RepairQueries, 'coordinatedProducers'>
+  readonly writeMarkers: WriteMarkers
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+const checkMs: Millis = 1000
+
+/** Repairs the partitions that one broker leads. */
+export class OrphanedTransactions {
+  readonly #deps: OrphanDeps
+  #timer: Timer | undefined
+  #isClosed = false
+
+  constructor(deps: OrphanDeps) {
+    this.#deps = deps
+  }
+
+  /** Schedules a check, which repeats until nothing is left to abort. Call this whenever partitions have changed. */
+  schedule(): void {
+    const { quorum, clock } = this.#deps
+    if (!this.#isClosed && generationOf(quorum.image.epoch) > 0)
+      this.#timer ??= clock.after(checkMs, () => void this.#check())
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#timer?.cancel()
+  }
+
+  async #check(): Promise<void> {
+    const { replicas, queries, writeMarkers, logger } = this.#deps
+    this.#timer = undefined
+    const partitions = [...replicas.all()].filter(
+      (partition) => partition.isOpening || inheritedOpen(partition).length > 0,
+    )
+    if (partitions.length === 0) return
+    const coordinated = await queries.coordinatedProducers()
+    this.schedule()
+    if (coordinated === undefined || this.#isClosed) return
+    for (const partition of partitions)
+      for (const { producerId, producerEpoch, coordinatorEpoch } of inheritedOpen(partition)) {
+        if (coordinated.has(producerId)) continue
+        void writeMarkers({
+          producerId,
+          producerEpoch: Math.min(producerEpoch + 1, maxEpoch),
+          coordinatorEpoch: Math.max(0, coordinatorEpoch),
+          outcome: 'abort',
+          transactionVersion: 0,
+          partitions: [partition.topicPartition],
+        }).then(([written]) => {
+          if (written?.error === 'NONE')
+            logger.warn({ partition: partition.name, producerId }, 'aborted a transaction from before the recovery')
+        })
+      }
+  }
+}
+
+/** Returns the producers whose open transactions began in an earlier generation, if this replica leads. */
+function inheritedOpen(partition: Partition) {
+  if (partition.servingError('leader', 'now') !== 'NONE') return []
+  const { log, leaderEpoch } = partition
+  const isInherited = (offset: number | undefined): boolean =>
+    offset !== undefined && offset < recoveryOffset(log, generationOf(leaderEpoch) - 1)
+  if (!isInherited(log.producers.firstOpenOffset)) return []
+  return [...log.producers.all()].filter((producer) => isInherited(producer.currentTransactionFirstOffset))
+}
