@@ -31,6 +31,8 @@ export interface SimulatedNode {
   /** Whether its command line has `--initial-voters`. */
   hasInitialVoters: boolean
   runsEarlierRelease: boolean
+  /** The last advice that the process has logged for an operator. */
+  advice?: string | undefined
   /** Until this time the node may be cut off from the active controller, even though it can reach other nodes. */
   cutLinkUntil: Millis
 }
@@ -136,6 +138,7 @@ export class SimulatedCluster {
       )
     })
     node.process = process
+    node.advice = undefined
     node.runsEarlierRelease = release !== current
     this.#trace(name, release === current ? 'starts' : 'starts the earlier release')
     this.onStart?.(node)
@@ -245,6 +248,7 @@ export class SimulatedCluster {
       (level: string) =>
       (fields: object, message: string): void => {
         this.messages.add(message)
+        if ('advice' in fields) node.advice = fields.advice as string | undefined
         this.#trace(who, () => `${level} ${message} ${fieldsText(fields)}`)
       }
     const logger: Logger = {

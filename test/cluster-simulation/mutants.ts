@@ -57,12 +57,7 @@ const between: readonly Mutant[] = [
     name: 'raft-epochs-compared-by-number',
     about: 'a metadata log from before a restore passes as a prefix of a log with the same epochs',
     file: 'lib/node/quorum/raft-receiver.ts',
-    edits: [
-      [
-        'if (!isOtherHistory(lineage.epochs, position.epoch, positionId)) return false',
-        'if (positionId >= 0) return false',
-      ],
-    ],
+    edits: [['if (proof === undefined) return false', 'if (positionId >= 0) return false']],
   },
   {
     name: 'markers-before-decision',

@@ -15,7 +15,10 @@ export function judgeNodes(
     },
     // A node survives a bug in a request handler, so the bug is visible only in its log.
     loggedError(node, line, error) {
-      if (restores && line.includes('they were quarantined')) return
+      if (restores && line.includes('stays out')) return void Object.assign(node, { advice: line, running: undefined })
+      // No disk fault excuses these.
+      if (/stays out|they were quarantined/.test(line))
+        return restores ? undefined : fail(`false alarm of node ${node.id}: ${line}`)
       if (node.process?.hasWaitedForDisk === true && error === undefined && line.includes('stalled')) return
       const isAboutDisk = error === undefined ? explainedKinds(node).length > 0 : isExplained(node, error)
       if (!isAboutDisk) fail(`node ${node.id} logged an error: ${line}`)

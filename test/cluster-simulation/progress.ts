@@ -18,16 +18,18 @@ export const progressMs: Millis = 60_000
 const attemptMs: Millis = 8000
 
 /** Waits until all nodes are ready, and each of them sees all replicas in sync. */
-export function waitUntilWhole({ cluster, operator }: Scene, deps: JobDeps): Promise<void> {
-  return eventually(deps, progressMs, async () => {
-    if (operator.isMoving) return 'replicas are still being moved'
-    for (const { id, running } of cluster.nodes) {
-      if (running === undefined) return `node ${id} is not ready`
-      for (const { name, partitions } of running.quorum.image.topicsById.values())
-        if (partitions.some(({ isr, replicas }) => isr.length < replicas.length)) return `${name} is under-replicated`
-    }
-    return undefined
-  })
+export function waitUntilWhole(scene: Scene, deps: JobDeps): Promise<void> {
+  return eventually(deps, progressMs, async () => whyNotWhole(scene))
+}
+
+export function whyNotWhole({ cluster, operator }: Scene): string | undefined {
+  if (operator.isMoving) return 'replicas are still being moved'
+  for (const { id, running } of cluster.nodes) {
+    if (running === undefined) return `node ${id} is not ready`
+    for (const { name, partitions } of running.quorum.image.topicsById.values())
+      if (partitions.some(({ isr, replicas }) => isr.length < replicas.length)) return `${name} is under-replicated`
+  }
+  return undefined
 }
 
 /** Stops a node gracefully. */

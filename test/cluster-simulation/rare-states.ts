@@ -18,11 +18,21 @@ export const faultStates = {
 
 /** The states of the restore seeds. */
 export const restoreStates = {
-  'a metadata log is quarantined': 'quarantining the metadata log',
+  'a node stays out': 'stays out of the cluster',
+  'the operator replaces its directory': 'operator: keeps the history of the cluster',
+  'the operator recovers from its directory': 'operator: keeps the history of the node',
+  'the quorum is recovered': 'operator: recovers',
+  'a transaction without a coordinator is aborted': 'aborted a transaction from before the recovery',
   'records are quarantined': 'they were quarantined',
-  'a log is ahead of the metadata': 'the log is newer than the metadata',
   'a leader without committed records is replaced': 'the leader was missing committed records',
   'a log of a lost topic is kept': 'keeping quarantined logs',
+} as const
+
+/** The limits of a restore without `samsa quorum recover`, as docs/recovery.md lists them. */
+export const restoreLimits = {
+  'limit: records above a saved high watermark are truncated': 'limit: truncated',
+  'limit: groups or transactions need a recovery': 'limit: needs repair',
+  'limit: the voters elect no leader without a recovery': 'operator: no election',
 } as const
 
 /** Counts the runs that have reached each state, given the distinct log messages of each run. */

@@ -7,6 +7,7 @@ import { describeFault } from './planned-fault.ts'
 import type { Outcome, SimulationOptions } from './run.ts'
 import { switchable } from './switches.ts'
 import { wrongDiskCases } from './wrong-disks/cases.ts'
+import { countStates, restoreLimits, restoreStates } from './rare-states.ts'
 
 const usage = `Usage: npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep] [--upgrade FOLDER]
 
@@ -138,6 +139,7 @@ else if (values.seed !== undefined) {
 } else {
   const before = process.cpuUsage()
   let [events, simulatedMs, failures, done] = [0, 0, 0, 0]
+  const runs: ReadonlySet<string>[] = []
   const printCounts = (): void => {
     const { user, system } = process.cpuUsage(before)
     console.log(
@@ -148,6 +150,7 @@ else if (values.seed !== undefined) {
     if (done > 0 && done % seedsPerLine === 0) printCounts()
     const outcome = await simulate(seed, common)
     done++
+    if (restores) runs.push(outcome.messages)
     events += outcome.events
     simulatedMs += outcome.simulatedMs
     if (outcome.failure === undefined) continue
@@ -157,4 +160,7 @@ else if (values.seed !== undefined) {
     if (!values.keep) break
   }
   printCounts()
+  if (restores)
+    for (const { state, runs: count } of countStates({ ...restoreStates, ...restoreLimits }, runs))
+      console.log(`${String(count).padStart(8)} ${state}`)
 }

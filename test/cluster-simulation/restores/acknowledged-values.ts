@@ -1,14 +1,13 @@
 /** Writes unique values, and checks that the acknowledged ones are still in a served or a quarantined log. */
 import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
 import { withTimeLimit } from '../../../lib/client/time-limit.ts'
-import type { Millis } from '../../../lib/common/ids.ts'
-import { systemClock } from '../../../lib/common/system-deps.ts'
-import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { delay } from '../../../lib/tools/chaos/deps.ts'
-import { openStore } from '../../../storage/open.ts'
-import { dataDir, type SimulatedNode } from '../cluster.ts'
-import type { Scene } from '../faults/scene.ts'
-import { createTopic, type JobDeps } from '../jobs/job.ts'
+import type { Millis, Offset } from '../../../lib/common/ids.ts'
+import type { SimulatedNode } from '../cluster.ts'
+import { createTopic, type JobDeps, readTopic } from '../jobs/job.ts'
+import { lastOffset } from '../../../lib/common/record-batch.ts'
+import type { Store } from '../../../storage/types.ts'
+import type { Disk } from '../world/disk.ts'
+import { withCopy } from './offline-stores.ts'
 
 const attemptMs: Millis = 4000
 
@@ -16,6 +15,10 @@ export class AcknowledgedValues {
   readonly #deps: JobDeps
   readonly #topics: string[]
   #values: string[] = []
+  /** The values that only the tail of a log above its saved high watermark had at a restore without a recovery. */
+  readonly #unprotected = new Set<string>()
+  /** The offsets in the main topic of the values since the last restore or recovery. */
+  readonly #recent = new Map<string, Offset>()
   #count = 0
 
   constructor(deps: JobDeps) {
@@ -43,44 +46,61 @@ export class AcknowledgedValues {
         const { offset } = await producer.send(topic, { partition: 0, key: null, value: Buffer.from(value) })
         trace(`${value} is acknowledged at ${topic}@${offset}`)
         this.#values.push(value)
+        if (topic === this.#deps.topic) this.#recent.set(value, offset)
       }
     }
     await Promise.allSettled(this.#topics.map((topic) => withTimeLimit(clock, attemptMs, 'timeout', send(topic))))
     cluster.close()
   }
 
-  /** Forgets the values that no disk has any more. */
-  keepOnlyHeld(nodes: readonly SimulatedNode[]): void {
-    const files = nodes.flatMap(({ machine: { disk } }) =>
-      disk.files.names
-        .filter((name) => /\.(journal|log)$/.test(name))
-        .map((name) => {
-          const bytes = Buffer.alloc(disk.files.sizeOf(name) ?? 0)
-          disk.files.open(name).readSync(bytes, 0)
-          return bytes
-        }),
-    )
-    this.#values = this.#values.filter((value) => files.some((file) => file.includes(value)))
+  beginHistory(): void {
+    this.#recent.clear()
   }
 
-  /** Reads the logs of all nodes, which must be stopped, and fails if a value is in none of them. */
-  async requireAll({ cluster, world }: Scene): Promise<void> {
-    const stored: Buffer[][] = []
-    for (const { machine } of cluster.nodes)
-      world.start('inspection', machine, () => void storedBatches().then((batches) => stored.push(batches)))
-    while (stored.length < cluster.nodes.length) await delay(this.#deps.clock, 200)
-    const all = Buffer.concat(stored.flat())
-    const lost = this.#values.filter((value) => !all.includes(value))
+  /** The first offset that the current history has written to the main topic. */
+  get firstRecentOffset(): Offset {
+    return Math.min(...this.#recent.values())
+  }
+
+  /** Returns the values of the current history that the main topic does not have at their offsets. */
+  async displaced(): Promise<readonly string[]> {
+    const cluster = this.#deps.newClient()
+    const { records } = await readTopic(cluster, this.#deps.topic).finally(() => cluster.close())
+    return [...this.#recent].flatMap(([value, offset]) => (String(records[offset]?.value) === value ? [] : value))
+  }
+
+  /** Forgets the values that no disk has after a restore. */
+  async restored(nodes: readonly SimulatedNode[], how: 'declared' | 'undeclared'): Promise<void> {
+    const { all, committed } = await contentsOf(nodes.map(({ machine }) => machine.disk))
+    this.#values = this.#values.filter((value) => all.includes(value))
+    for (const value of this.#values)
+      if (how === 'undeclared' && !committed.includes(value)) this.#unprotected.add(value)
+    this.beginHistory()
+  }
+
+  /** Fails if a protected value is on none of the disks. Returns the number of other values that are lost. */
+  async requireAll(disks: readonly Disk[]): Promise<number> {
+    const { all } = await contentsOf(disks)
+    const missing = this.#values.filter((value) => !all.includes(value))
+    const lost = missing.filter((value) => !this.#unprotected.has(value))
     if (lost.length > 0) this.#deps.fail(`${lost.join(', ')} were acknowledged, but are neither served nor quarantined`)
+    return missing.length
   }
 }
 
-async function storedBatches(): Promise<Buffer[]> {
-  const options = { directory: dataDir, clock: systemClock, logger: silentLogger, onFailure: () => undefined }
-  const store = await openStore(options)
-  const found: Buffer[] = []
-  for (const topicPartition of store.logs.partitions()) {
-    const log = await store.logs.open(topicPartition)
+async function contentsOf(disks: readonly Disk[]): Promise<{ all: Buffer; committed: Buffer }> {
+  const stored = (await Promise.all(disks.map((disk) => withCopy(disk, storedBatches)))).flat()
+  return {
+    all: Buffer.concat(stored.map(({ batch }) => batch)),
+    committed: Buffer.concat(stored.filter(({ isCommitted }) => isCommitted).map(({ batch }) => batch)),
+  }
+}
+
+async function storedBatches({ logs }: Store) {
+  const found: { batch: Buffer; isCommitted: boolean }[] = []
+  for (const topicPartition of logs.partitions()) {
+    const log = await logs.open(topicPartition)
+    const highWatermark = logs.savedHighWatermark(topicPartition) ?? 0
     for (let from = log.logStartOffset; from < log.storedEndOffset;) {
       const { batches, nextOffset } = await log.read(from, {
         maxBytes: 1 << 20,
@@ -88,10 +108,11 @@ async function storedBatches(): Promise<Buffer[]> {
         atLeastOne: true,
       })
       if (batches.length === 0) break
-      found.push(...batches.map((batch) => Buffer.from(batch)))
+      found.push(
+        ...batches.map((batch) => ({ batch: Buffer.from(batch), isCommitted: lastOffset(batch) < highWatermark })),
+      )
       from = nextOffset
     }
   }
-  await store.close()
   return found
 }

@@ -28,7 +28,7 @@ export async function repeatEpochs(values: AcknowledgedValues, scene: Scene, dep
 
   cluster.kill(late)
   others.forEach((node, i) => cluster.replaceDisk(node, backups[i]))
-  values.keepOnlyHeld(cluster.nodes)
+  await values.restored(cluster.nodes, 'undeclared')
   for (const node of others) cluster.start(node)
   await eventually(deps, progressMs, async () => {
     const isr = others[0]?.running?.quorum.image.topicsByName.get(deps.topic)?.partitions[0]?.isr ?? []

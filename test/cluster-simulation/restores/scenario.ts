@@ -1,7 +1,8 @@
 /**
  * Restores any subset of the nodes from backups of independent times, while the other nodes keep running or restart.
- * Changes may be lost, but histories must not mix: the replicas and the metadata of all nodes end up equal, no node is
- * stuck, and every acknowledged record that a disk still held is readable or quarantined.
+ * Changes may be lost, but histories must not mix. Once the operator has followed the nodes' advice, all replicas and
+ * metadata are equal, the application works, and every acknowledged record that a disk held is still on a disk.
+ * The limits in docs/recovery.md are counted instead of failing a history, and only after a restore without a recovery.
  */
 import { delay } from '../../../lib/tools/chaos/deps.ts'
 import type { SimulatedNode } from '../cluster.ts'
@@ -13,22 +14,68 @@ import { Progress, progressMs, stopAndWait, waitUntilWhole } from '../progress.t
 import type { Disk } from '../world/disk.ts'
 import { AcknowledgedValues } from './acknowledged-values.ts'
 import { repeatEpochs } from './repeated-epochs.ts'
+import { AdvisedOperator } from './advice.ts'
+import { Application, paymentsTopic } from './application.ts'
+import { alterReassignments } from '../../../lib/client/admin/reassignments.ts'
+
+/** The participants of one history. */
+interface Actors {
+  readonly values: AcknowledgedValues
+  readonly application: Application
+  readonly operator: AdvisedOperator
+  /** Whether `samsa quorum recover` has run since the last restore. */
+  isRecovered: boolean
+}
 
 export async function playRestores(scene: Scene, deps: JobDeps): Promise<void> {
-  const { choice } = deps
   const { nodes } = scene.cluster
-  const values = new AcknowledgedValues(deps)
-  await createTopic(deps.newClient(), deps.topic, {})
-  await (choice.below(4) === 0 ? repeatEpochs : restoreAtRandom)(values, scene, deps)
-  await waitUntilWhole(scene, deps)
+  const [values, operator] = [new AcknowledgedValues(deps), new AdvisedOperator(scene, deps)]
+  const actors: Actors = { values, operator, application: new Application(deps), isRecovered: false }
+  operator.onRecovery = () => {
+    actors.isRecovered = true
+    values.beginHistory()
+  }
+  for (const topic of [deps.topic, paymentsTopic]) await createTopic(deps.newClient(), topic, {})
+  await actors.application.step()
+  if (deps.choice.below(5) === 0) {
+    await repeatEpochs(values, scene, deps)
+    await resume(actors, scene, deps)
+  } else await restoreAtRandom(actors, scene, deps)
   await new Progress(deps).demandWrites('after the restore', 'last')
   await compareReplicas(deps, progressMs)
   await eventually(deps, progressMs, async () => differentMetadata(nodes))
   for (const node of nodes) await stopAndWait(node, scene, deps)
-  await values.requireAll(scene)
+  await requireValues(actors, scene)
 }
 
-async function restoreAtRandom(values: AcknowledgedValues, scene: Scene, deps: JobDeps): Promise<void> {
+async function requireValues({ values, operator }: Actors, { cluster }: Scene): Promise<void> {
+  const disks = [...cluster.nodes.map(({ machine }) => machine.disk), ...operator.setAside]
+  if ((await values.requireAll(disks)) > 0) cluster.messages.add('limit: truncated')
+}
+
+/** Brings the cluster and the application back after a restore. */
+async function resume(actors: Actors, scene: Scene, deps: JobDeps): Promise<void> {
+  const { values, application, operator } = actors
+  await operator.restoreService()
+  await values.write()
+  await eventually(deps, progressMs, async () => {
+    const displaced = await values.displaced()
+    return displaced.length > 0
+      ? `${displaced.join(', ')} were acknowledged after the restore, but are not served`
+      : undefined
+  })
+  let problem: string | undefined
+  const fail = actors.isRecovered ? deps.fail : (why: string) => void (problem = why)
+  await eventually({ ...deps, fail }, 20_000, () => application.findProblem(values.firstRecentOffset))
+  if (problem === undefined) return
+  deps.trace(problem)
+  scene.cluster.messages.add('limit: needs repair')
+  await operator.recover()
+  scene.cluster.startAll()
+  await resume(actors, scene, deps)
+}
+
+async function restoreAtRandom(actors: Actors, scene: Scene, deps: JobDeps): Promise<void> {
   const { choice } = deps
   const { nodes } = scene.cluster
   const backups = new Map(nodes.map((node) => [node, [] as Disk[]]))
@@ -36,21 +83,27 @@ async function restoreAtRandom(values: AcknowledgedValues, scene: Scene, deps: J
     // Every node is backed up once, in a random order, and each backup may be followed by any number of changes.
     const isSimultaneous = choice.below(3) === 0
     for (const node of shuffled(nodes, deps)) {
-      if (!isSimultaneous) await changeCluster(choice.below(3), values, scene, deps)
+      if (!isSimultaneous) await changeCluster(choice.below(3), actors, scene, deps)
       backups.get(node)?.push(await backUp(node, isSimultaneous, scene, deps))
     }
-    await changeCluster(1 + choice.below(5), values, scene, deps)
-    await restore(backups, values, scene, deps)
-    await waitUntilWhole(scene, deps)
+    await changeCluster(1 + choice.below(5), actors, scene, deps)
+    await restore(backups, actors, scene, deps)
+    await resume(actors, scene, deps)
+    if (restores > 1) await requireValues(actors, scene)
   }
 }
 
-/** Writes records between leader changes, restarts and new topics. */
-async function changeCluster(steps: number, values: AcknowledgedValues, scene: Scene, deps: JobDeps): Promise<void> {
+/** Writes records and runs the application between restarts, reassignments and new topics. */
+async function changeCluster(
+  steps: number,
+  { values, application }: Actors,
+  scene: Scene,
+  deps: JobDeps,
+): Promise<void> {
   const { cluster } = scene
   for (let step = 0; step < steps; step++) {
     const node = deps.choice.pick(cluster.nodes)
-    const change = deps.choice.below(5)
+    const change = deps.choice.below(7)
     if (change === 0) await values.addTopic()
     else if (change < 4 && cluster.nodes.every(({ running }) => running !== undefined)) {
       if (change === 1) cluster.kill(node)
@@ -58,9 +111,22 @@ async function changeCluster(steps: number, values: AcknowledgedValues, scene: S
       await values.write()
       cluster.start(node)
       await waitUntilWhole(scene, deps)
-    }
+    } else if (change < 6) await reassign(scene, deps)
     await values.write()
+    if (deps.choice.below(2) === 0) await application.step()
   }
+}
+
+async function reassign({ cluster }: Scene, deps: JobDeps): Promise<void> {
+  const client = deps.newClient()
+  const topic = deps.choice.pick([deps.topic, deps.topic, paymentsTopic, '__consumer_offsets', '__transaction_state'])
+  const replicas = shuffled(cluster.brokers, deps)
+    .slice(0, deps.replicas)
+    .map(({ id }) => id)
+  await alterReassignments(client, [{ topic, partition: 0, replicas }], 3000).catch((error) =>
+    deps.trace(String(error)),
+  )
+  client.close()
 }
 
 async function backUp(node: SimulatedNode, isLive: boolean, scene: Scene, deps: JobDeps): Promise<Disk> {
@@ -75,11 +141,13 @@ async function backUp(node: SimulatedNode, isLive: boolean, scene: Scene, deps: 
 
 async function restore(
   backups: ReadonlyMap<SimulatedNode, readonly Disk[]>,
-  values: AcknowledgedValues,
+  actors: Actors,
   scene: Scene,
   deps: JobDeps,
 ): Promise<void> {
   const { choice, clock } = deps
+  const { values, operator } = actors
+  const how = choice.pick(['declared', 'undeclared'] as const)
   const { cluster } = scene
   const order = shuffled(cluster.nodes, deps)
   const subsets = [
@@ -89,10 +157,12 @@ async function restore(
     order.slice(choice.below(order.length)),
   ]
   const restored = choice.pick(subsets)
-  const down = order.filter((node) => restored.includes(node) || choice.below(2) === 0)
+  const down = order.filter((node) => how === 'declared' || restored.includes(node) || choice.below(2) === 0)
   for (const node of down) cluster.kill(node)
   for (const node of restored) cluster.replaceDisk(node, choice.pick(backups.get(node) ?? []).copy('blocks'))
-  values.keepOnlyHeld(cluster.nodes)
+  await values.restored(cluster.nodes, how)
+  actors.isRecovered = false
+  if (how === 'declared') await operator.recover()
   // A node that returns late meets a cluster that has already used its epochs again.
   const late = choice.below(2) === 0 ? (down.find((node) => !restored.includes(node)) ?? down[0]) : undefined
   for (const node of down.filter((one) => one !== late)) {

@@ -1,0 +1,87 @@
+/** An application whose state spans several logs: transactions, a consumer group and a share group. */
+import { commitOffsets, fetchOffsets } from '../../../lib/client/admin/group-offsets.ts'
+import { alterShareOffsets, describeShareOffsets } from '../../../lib/client/admin/share-groups.ts'
+import type { Cluster } from '../../../lib/client/cluster.ts'
+import { GroupCoordinator } from '../../../lib/client/group-coordinator.ts'
+import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
+import { withTimeLimit } from '../../../lib/client/time-limit.ts'
+import type { Millis, Offset } from '../../../lib/common/ids.ts'
+import { type JobDeps, readTopic } from '../jobs/job.ts'
+
+export const paymentsTopic = 'payments'
+const attemptMs: Millis = 8000
+/** Longer than a history, so that only a repair or a new producer ends an open transaction. */
+const transactionTimeoutMs: Millis = 900_000
+
+export class Application {
+  readonly #deps: JobDeps
+  #count = 0
+
+  constructor(deps: JobDeps) {
+    this.#deps = deps
+  }
+
+  /** Moves the groups to the end of the main topic, and commits a transaction or leaves one open. */
+  async step(): Promise<void> {
+    const { topic, choice, trace } = this.#deps
+    const problem = await this.#attempt(async (cluster) => {
+      const offsets = [{ topic, partition: 0, offset: (await readTopic(cluster, topic)).end }]
+      const { producer } = await this.#begin(cluster, 'committed')
+      if (choice.below(2) === 0) await commitOffsets(new GroupCoordinator(cluster, 'billing'), offsets, attemptMs)
+      else
+        await producer.sendOffsets(offsets, {
+          groupId: 'billing',
+          memberId: '',
+          generationId: -1,
+          groupInstanceId: null,
+        })
+      await producer.commit()
+      if (choice.below(2) === 0) await this.#begin(cluster, 'abandoned')
+      await alterShareOffsets(cluster, 'workers', offsets, attemptMs)
+      return undefined
+    })
+    trace(`application: ${problem ?? 'ok'}`)
+  }
+
+  /** Returns the reason why the application cannot continue, or would skip the record at `firstUnread`. */
+  findProblem(firstUnread: Offset): Promise<string | undefined> {
+    const { topic } = this.#deps
+    return this.#attempt(async (cluster) => {
+      const { producer, value } = await this.#begin(cluster, 'committed')
+      await producer.commit()
+      // This waits for the markers.
+      await this.#producer(cluster).initialize()
+      const values = (await readTopic(cluster, paymentsTopic, 'readCommitted')).records.map((record) =>
+        String(record.value),
+      )
+      if (!values.includes(value)) return 'an open transaction blocks the consumers'
+      if (values.some((read) => read.startsWith('abandoned'))) return 'an abandoned transaction is visible'
+      const [group] = await fetchOffsets(new GroupCoordinator(cluster, 'billing'), [{ topic, partition: 0 }], attemptMs)
+      const [share] = await describeShareOffsets(cluster, 'workers', attemptMs)
+      const offsets = [group?.offset ?? 0, share?.startOffset ?? 0]
+      return Math.max(...offsets) > firstUnread
+        ? `the groups are at ${offsets.join(' and ')}, and skip offset ${firstUnread}`
+        : undefined
+    })
+  }
+
+  #producer(cluster: Cluster): TransactionalProducer {
+    return new TransactionalProducer(cluster, 'billing', transactionTimeoutMs, {
+      requestTimeoutMs: 2000,
+      deliveryTimeoutMs: attemptMs,
+    })
+  }
+
+  async #begin(cluster: Cluster, fate: 'committed' | 'abandoned') {
+    const [producer, value] = [this.#producer(cluster), `${fate} ${this.#count++}`]
+    await (await producer.begin()).send(paymentsTopic, { partition: 0, key: null, value: Buffer.from(value) })
+    return { producer, value }
+  }
+
+  #attempt(work: (cluster: Cluster) => Promise<string | undefined>): Promise<string | undefined> {
+    const cluster = this.#deps.newClient()
+    return withTimeLimit(this.#deps.clock, attemptMs, 'the application timed out', work(cluster))
+      .catch(String)
+      .finally(() => cluster.close())
+  }
+}
