@@ -8,6 +8,7 @@ import type { Clock, Timer } from '../../lib/common/deps.ts'
 import type { IndexWriter, Manifest } from '../leveldb/index-writer.ts'
 import { formatFile } from '../disk/data-directory.ts'
 import type { Journal } from '../journal/journal.ts'
+import { fileName } from '../journal/journal-file.ts'
 
 /** The properties of a directory's files that a copy does not preserve. */
 export interface DirectoryFiles {
@@ -37,6 +38,13 @@ export async function inspectFiles(
 const statJournalFile = (directory: string, name: string) =>
   stat(join(directory, 'journal', name)).catch(() => undefined)
 
+/** Recovery replaces the files after the last checkpoint, which must not look like a restore if it is interrupted. */
+export async function forgetUnsavedJournalFile(writer: IndexWriter): Promise<void> {
+  const { journalFile, applied } = writer.manifest
+  if (journalFile !== undefined && journalFile.name >= fileName(applied))
+    await writer.commit([], (manifest) => ({ ...manifest, journalFile: undefined }))
+}
+
 /** Keeps `Manifest.journalFile` up to date. Returns a function that stops the updates. */
 export async function recordJournalFiles(
   directory: string,
@@ -45,17 +53,22 @@ export async function recordJournalFiles(
   clock: Clock,
 ): Promise<() => void> {
   let timer: Timer | undefined
+  let isStopped = false
   const record = async (): Promise<void> => {
     timer = undefined
     const name = journal.files.at(-1)?.name ?? ''
     const file = await statJournalFile(directory, name)
     const journalFile = file && { name, ino: file.ino, birthtimeMs: file.birthtimeMs }
-    await writer.commit([], (manifest) => ({ ...manifest, journalFile }))
+    if (!isStopped) await writer.commit([], (manifest) => ({ ...manifest, journalFile }))
   }
   await record()
   // The writer reports a failed commit itself.
   journal.onNewFile = () => (timer ??= clock.after(recordDelayMs, () => void record().catch(() => undefined)))
-  return () => timer?.cancel()
+  return () => {
+    isStopped = true
+    journal.onNewFile = undefined
+    timer?.cancel()
+  }
 }
 
 /**
