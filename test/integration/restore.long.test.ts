@@ -3,7 +3,7 @@ import { cp, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import kafkajs from 'kafkajs'
 import t from 'tap'
-import { Admin } from '../../lib/client/index.ts'
+import { Admin, Producer } from '../../lib/client/index.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch } from '../support/assertions.ts'
 import { runCommand } from '../support/commands.ts'
@@ -19,6 +19,8 @@ import {
   startAll,
   threeNodes,
 } from './configured-nodes.ts'
+import { removeQuarantine } from '../../lib/protocol/schemas/10018-remove-quarantine.ts'
+import { Wire } from '../support/wire.ts'
 
 t.setTimeout(900_000)
 t.jobs = 2
@@ -29,7 +31,18 @@ async function createOn(node, name, ids) {
   await admin.close()
 }
 
-t.test('a running broker rejoins voters that were restored, and keeps or quarantines all its records', async (t) => {
+function assertBanner(t, url, name, text) {
+  const chromium = findChromium()
+  return t.test(`the web UI shows "${name}"`, { skip: chromium === undefined && 'there is no Chromium' }, async (t) => {
+    const browser = await startChromium(chromium)
+    t.teardown(() => browser.close())
+    const page = await browser.newPage()
+    await page.goto(url)
+    assertMatch(t, await page.getByRole('region', { name }).innerText(), text)
+  })
+}
+
+t.test('a running broker stays out of a restored cluster, and the operator recovers from its directory', async (t) => {
   const roles = [...Array(3).fill('broker,controller'), 'broker']
   const { folder, nodes, samsa, configure, produce, consume } = await createNodes(t, roles, (all) =>
     listedVoters(all.slice(0, 3)),
@@ -43,51 +56,124 @@ t.test('a running broker rejoins voters that were restored, and keeps or quarant
   await Promise.all(voters.map((node) => node.stop()))
   for (const node of voters) await cp(node.dataDir, join(folder, `backup-${node.id}`), { recursive: true })
   await startAll(voters)
-  // Each restart raises the leader epoch.
-  for (const from of [11, 21]) {
-    await broker.stop()
-    await broker.start()
-    await produce(from, from + 9)
-  }
+  await produce(11, 20)
   await createOn(broker, 'later', [4])
   await samsa(['produce', 'later'], 'only after the backup')
   await Promise.all(voters.map((node) => node.kill()))
   for (const node of voters) await restore(node, join(folder, `backup-${node.id}`))
-  const { pid } = broker
   await startAll(voters)
-  await logged(broker, 'the log is newer than the metadata')
-  await produce(31, 40)
-  t.strictSame(await consume(), numbers(1, 40), 'the records of the discarded leader epochs are still served')
-  t.equal(broker.pid, pid, 'the broker has restarted inside its process')
+  await logged(broker, 'Node 4 stays out')
+  const ready = await fetch(`${url}/ready`)
+  const { reason } = await ready.json()
+  t.equal(ready.status, 503)
+  assertMatch(t, reason, /^Node 4 stays out.*empty directory.*samsa quorum recover .*--metadata-from/)
+  const status = () => runCommand(['status', '--bootstrap', `127.0.0.1:${voters[0].port}`])
+  await until('the status has the reason', async () => (await status()).stdout.includes(reason))
+  await assertBanner(t, url, 'Forked nodes', /Node 4 stays out/)
+  t.strictSame(await broker.stop(), { code: 0, signal: null })
 
-  const status = (...flags) => runCommand(['status', '--bootstrap', `127.0.0.1:${broker.port}`, ...flags])
-  const { quarantine } = JSON.parse((await status('--json')).stdout)
-  t.strictSame(quarantine.map(({ broker, reason }) => `${broker} ${reason}`).sort(), ['4 metadata', '4 unknownTopic'])
-  assertMatch(t, (await status()).stdout, /Node 4 has 2 quarantined logs[^]*samsa storage quarantine list/)
-  const chromium = findChromium()
-  await t.test(
-    'the web UI shows the quarantine',
-    { skip: chromium === undefined && 'there is no Chromium' },
-    async (t) => {
-      const browser = await startChromium(chromium)
-      t.teardown(() => browser.close())
-      const page = await browser.newPage()
-      await page.goto(url)
-      assertMatch(
-        t,
-        await page.getByRole('region', { name: 'Quarantine' }).innerText(),
-        /Node 4 has 2 quarantined logs/,
-      )
-    },
+  await Promise.all(voters.map((node) => node.stop()))
+  const [one, two] = voters
+  await one.wipe()
+  await offline(
+    'quorum',
+    'recover',
+    '--data',
+    one.dataDir,
+    '--node-id',
+    '1',
+    '--metadata-from',
+    broker.dataDir,
+    '--execute',
   )
-  await broker.stop()
-  const exported = async (reason) => {
-    const { logs } = await offline('storage', 'quarantine', 'list', '--data', broker.dataDir)
-    const { id } = logs.find((log) => log.reason === reason)
-    return (await runCommand(['storage', 'quarantine', 'export', '--data', broker.dataDir, '--', id])).stdout
+  await startAll([one, broker])
+  await two.begin()
+  await logged(two, 'Node 2 stays out')
+  t.strictSame(await two.stop(), { code: 0, signal: null }, 'a node that stays out during its startup can be stopped')
+  await two.wipe()
+  await two.start()
+  t.strictSame(await consume(), numbers(1, 20))
+  t.strictSame(await consume('later'), ['only after the backup'])
+})
+
+t.test('a recovery repairs the state that spans logs from different times', async (t) => {
+  const { folder, nodes, samsa, configure, produce, consume } = await createNodes(
+    t,
+    ['broker,controller', 'broker'],
+    (all) => ({
+      ...listedVoters(all.slice(0, 1)),
+      'group.initial.rebalance.delay.ms': 0,
+      'offsets.topic.num.partitions': 1,
+      'transaction.state.log.num.partitions': 1,
+      'share.coordinator.state.topic.num.partitions': 1,
+    }),
+  )
+  const [older, newer] = nodes
+  const url = `http://127.0.0.1:${await freePort()}`
+  await configure(newer, { 'samsa.http.listener': url })
+  const bootstrapServers = `127.0.0.1:${older.port}`
+  const read = async (flag, count) =>
+    (await samsa(['consume', 'orders', flag, flag.slice(2), '--max', String(count)])).trim().split('\n')
+  const register = async (type) => {
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schema: `"${type}"` }),
+    }
+    return (await (await fetch(`${url}/subjects/${type}/versions`, request)).json()).id
   }
-  assertMatch(t, await exported('unknownTopic'), /only after the backup/)
-  assertMatch(t, await exported('metadata'), /later/, 'the quarantined metadata has the name of the lost topic')
+  const pay = async (value) => {
+    const producer = new Producer({ bootstrapServers, transactionalId: 'billing' })
+    await producer.transaction((transaction) => transaction.send('payments', { value }))
+    await producer.close()
+  }
+  await startAll(nodes)
+  await createOn(older, 'orders', [1])
+  await createOn(older, 'payments', [2])
+  await produce(1, 10)
+  await samsa(['group', 'reset', 'share-group', '--share', '--topic', 'orders', '--to-earliest', '--execute'])
+  await pay('first')
+  t.equal(await register('int'), 1)
+  const owners = { __consumer_offsets: 2, __share_group_state: 2, __transaction_state: 1, _schemas: 1 }
+  const partitions = Object.entries(owners).map(([topic, id]) => ({ topic, partition: 0, replicas: [id] }))
+  await samsa(['reassign', 'execute', '-'], JSON.stringify({ version: 1, partitions }))
+  await until('the replicas have moved', async () =>
+    (await older.metadata()).topics.every(({ partitions }) => partitions[0].replicaNodes.length === 1),
+  )
+  await older.stop()
+  await cp(older.dataDir, join(folder, 'backup'), { recursive: true })
+  await older.start()
+  await produce(11, 20)
+  for (const flag of ['--group', '--share-group']) t.strictSame(await read(flag, 20), numbers(1, 20))
+  for (const value of ['second', 'third']) await pay(value)
+  t.equal(await register('long'), 2)
+  await createOn(older, 'later', [2])
+  await samsa(['produce', 'later'], 'only after the backup')
+
+  for (const node of [newer, older]) await node.stop()
+  await restore(older, join(folder, 'backup'))
+  await offline('quorum', 'recover', '--data', older.dataDir, '--execute')
+  await startAll(nodes)
+  await produce(21, 35)
+  for (const flag of ['--group', '--share-group']) t.strictSame(await read(flag, 15), numbers(21, 35), flag)
+  await pay('fourth')
+  t.strictSame(await consume('payments'), ['first', 'second', 'third', 'fourth'])
+  t.strictSame([await register('string'), await register('bytes')], [1002, 1003])
+
+  await assertBanner(t, url, 'Quarantine', /Node 2 has 1 quarantined log/)
+  assertMatch(t, await samsa(['status']), /Node 2 has 1 quarantined log[^]*samsa storage quarantine list/)
+  const quarantine = async (...args) => JSON.parse(await samsa(['storage', 'quarantine', ...args, '--json']))
+  const { logs } = await quarantine('list')
+  assertMatch(t, logs, [{ broker: 2, reason: 'unknownTopic', startOffset: 0, endOffset: 1 }])
+  const { topicId } = (await newer.metadata()).topics.find(({ name }) => name === 'payments')
+  const wire = await Wire.open(newer.port)
+  const rejected = await wire
+    .request(removeQuarantine, 0, { ids: [logs[0].id, `${topicId}/0`] })
+    .finally(() => wire.close())
+  t.equal(rejected.errorMessage, `Node 2 has no quarantined log "${topicId}/0".`, 'an assigned log cannot be removed')
+  t.strictSame(await quarantine('remove', '--all'), { executed: false, logs })
+  t.strictSame(await quarantine('remove', '--all', '--node', '2', '--execute'), { executed: true, logs })
+  t.strictSame(await quarantine('list'), { logs: [] })
 })
 
 t.test('a node whose volume was missing for one start gets its vote and its partitions back', async (t) => {

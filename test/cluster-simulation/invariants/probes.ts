@@ -28,6 +28,7 @@ import { StoredLog } from '../../../storage/log/stored-log.ts'
 import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
 import type { SegmentFile } from '../../../storage/segments/catalogue.ts'
 import { FileCopy } from '../../../storage/segments/file-copy.ts'
+import { currentWorld } from '../world/world.ts'
 
 /** Events inside a node. Each is reported while that node's process is the current one. */
 export interface Probes {
@@ -71,6 +72,8 @@ export function listen(all: readonly Partial<Probes>[]): void {
 }
 
 function report<Name extends keyof Probes>(name: Name, ...args: Parameters<Probes[Name]>): void {
+  // The invariants describe nodes, not the commands that open the store of a stopped node.
+  if (currentWorld().events.current.name === 'command') return
   for (const listener of listeners) (listener[name] as Method<typeof args, void> | undefined)?.call(listener, ...args)
 }
 

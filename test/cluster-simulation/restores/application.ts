@@ -15,6 +15,8 @@ const transactionTimeoutMs: Millis = 900_000
 
 export class Application {
   readonly #deps: JobDeps
+  /** Abandoned values that were committed with a reused producer epoch, because the recovery came too late. */
+  readonly #exposed = new Set<string>()
   #count = 0
 
   constructor(deps: JobDeps) {
@@ -44,7 +46,7 @@ export class Application {
   }
 
   /** Returns the reason why the application cannot continue, or would skip the record at `firstUnread`. */
-  findProblem(firstUnread: Offset): Promise<string | undefined> {
+  findProblem(firstUnread: Offset, { isRecovered }: { readonly isRecovered: boolean }): Promise<string | undefined> {
     const { topic } = this.#deps
     return this.#attempt(async (cluster) => {
       const { producer, value } = await this.#begin(cluster, 'committed')
@@ -55,7 +57,9 @@ export class Application {
         String(record.value),
       )
       if (!values.includes(value)) return 'an open transaction blocks the consumers'
-      if (values.some((read) => read.startsWith('abandoned'))) return 'an abandoned transaction is visible'
+      const exposed = values.filter((read) => read.startsWith('abandoned') && !(isRecovered && this.#exposed.has(read)))
+      if (!isRecovered) for (const read of exposed) this.#exposed.add(read)
+      if (exposed.length > 0) return 'an abandoned transaction is visible'
       const [group] = await fetchOffsets(new GroupCoordinator(cluster, 'billing'), [{ topic, partition: 0 }], attemptMs)
       const [share] = await describeShareOffsets(cluster, 'workers', attemptMs)
       const offsets = [group?.offset ?? 0, share?.startOffset ?? 0]

@@ -66,7 +66,7 @@ async function resume(actors: Actors, scene: Scene, deps: JobDeps): Promise<void
   })
   let problem: string | undefined
   const fail = actors.isRecovered ? deps.fail : (why: string) => void (problem = why)
-  await eventually({ ...deps, fail }, 20_000, () => application.findProblem(values.firstRecentOffset))
+  await eventually({ ...deps, fail }, 20_000, () => application.findProblem(values.firstRecentOffset, actors))
   if (problem === undefined) return
   deps.trace(problem)
   scene.cluster.messages.add('limit: needs repair')

@@ -94,10 +94,12 @@ t.test('an added partition is opened, and a replica that moves to another node i
   assertMatch(t, await produce({ ...a, partition: 1 }, batchOf(1)), { error: 'UNKNOWN_TOPIC_OR_PARTITION' })
   quorum.put(topicImage('a', 2))
   assertMatch(t, await produce({ ...a, partition: 1 }, batchOf(1)), { error: 'NONE' })
+  const moved = { type: 'partitionChange', ...a, replicas: [2] }
+  quorum.history = () => [{ records: [moved, { ...moved, partition: 1, election: 'unclean' }] }]
   quorum.put(topicImage('a', 2, { replicas: [2], isr: [2], leader: 2 }))
   assertMatch(t, await produce(a, batchOf(1)), { error: 'NOT_LEADER_OR_FOLLOWER' })
   await turns()
-  t.strictSame(logs.partitions(), [])
+  t.strictSame(logs.partitions(), [{ ...a, partition: 1 }], 'the log that an unclean election has passed over is kept')
 })
 
 t.test('requests that wait for replication fail when the broker loses leadership', async (t) => {

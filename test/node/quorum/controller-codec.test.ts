@@ -234,7 +234,12 @@ t.test('every kind of request and response survives a round trip', (t) => {
   for (const kind of requestKinds) {
     for (let run = 0; run < 60; run++) {
       const request = { ...requests[kind](), kind } as ControllerRequest
-      t.strictSame(decodeRequest(encodeRequest(request, 1234.2, 7)), { request, timeoutMs: 1235, number: 7 }, kind)
+      const history = { epochs: [{ epoch: 3, startOffset: 5, id: 9 }], committedEnd: 6 }
+      t.strictSame(
+        decodeRequest(encodeRequest(request, 1234.2, 7, history)),
+        { request, timeoutMs: 1235, number: 7, history },
+        kind,
+      )
       const outcome = { kind: 'answered', response: responses[kind](), endOffset: random.below(1e9) } as RequestOutcome
       t.strictSame(decodeOutcome(kind, encodeOutcome(kind, outcome)), outcome, kind)
     }

@@ -10,7 +10,7 @@ import { isCorruption, type LogStore } from '../../../../storage/types.ts'
 import { ElectionHistory } from './election-history.ts'
 import { quarantineRecords } from './quarantine.ts'
 import type { RecoveryQuorum } from './recovery-quorum.ts'
-import { type GuardedReplica, type LeaderConflict, type Resolution } from './truncation-guard.ts'
+import type { GuardedReplica, LeaderConflict, Resolution } from './truncation-guard.ts'
 
 /** Dependencies of conflict resolution. */
 export interface LogConflictDeps {
