@@ -69,6 +69,13 @@ export function rm(path: string, { force = false } = {}): Promise<void> {
   })
 }
 
+export function unlink(path: string): Promise<void> {
+  return later(() => {
+    currentDisk().open(path, 'unlink')
+    currentDisk().remove(path)
+  })
+}
+
 export const statfs = (): Promise<{ readonly bavail: number; readonly bsize: number; readonly blocks: number }> =>
   later(() => ({ bavail: currentDisk().isFull ? 0 : 1 << 20, bsize: 4096, blocks: 1 << 21 }))
 

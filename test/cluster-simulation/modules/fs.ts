@@ -165,3 +165,4 @@ export function notSimulated(): never {
 }
 
 export const truncateSync = notSimulated
+export const readlinkSync = notSimulated
