@@ -19,6 +19,7 @@ import { allocateProducerIds } from './allocate-producer-ids.ts'
 import { raiseReplicas } from './raise-replicas.ts'
 import type { ControllerResponse, ControllerResponses, DecidedRequest } from './requests.ts'
 import { resignReplicas } from './resign-replicas.ts'
+import { ApiError } from '../../common/errors.ts'
 
 /** Computes the decision for `request`, without side effects. Throws ApiError if the whole request is rejected. */
 export function decide<R extends DecidedRequest>(
@@ -71,6 +72,8 @@ function decideKind(
       return challengeLeader(image, request, inputs)
     case 'resignReplicas':
       return resignReplicas(image, request, inputs)
+    case 'raiseLeaderEpochs':
+      throw new ApiError('INVALID_REQUEST', 'the logs of this broker belong to another history')
     case 'updateFeatures':
       return updateFeatures(image, request, inputs)
     case 'createAcls':

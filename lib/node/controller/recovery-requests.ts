@@ -54,5 +54,6 @@ export const recoveryApis = {
   challengeLeader: call(42, { ...broker, challenge: [3, leaderChallenge] }, { failed: [1, failed] }),
   /** Removes the broker's replicas from the ISR and ELR of each partition that another complete replica can lead. */
   resignReplicas: call(45, { ...broker, replicas: [3, list(resignation)] }, {}),
-  // Number 60 is reserved: version 0.3.0 uses it to raise leader epochs.
+  /** Sent by a broker of version 0.3.0 whose logs have another history. The rejection keeps those replicas idle. */
+  raiseLeaderEpochs: call(60, { ...broker, partitions: [3, list(message(partitionInEpoch))] }, {}),
 }

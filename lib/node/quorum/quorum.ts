@@ -328,14 +328,12 @@ export class ClusterQuorum implements NodeQuorum {
     const { replica } = this.#deps
     const left = this.#remainingMs(pending)
     const { kind } = pending.request
+    const encoded = encodeRequest(pending.request, withMargin(left), pending.number, replica.lineage.recent)
     const target = { nodeId: leader.id, address: leader.address === '' ? undefined : leader.address }
     const response = requestWithRetries(
       this.#deps,
       target,
-      {
-        header: encodeRequest(pending.request, withMargin(left), pending.number, replica.lineage.recent),
-        attachments: [],
-      },
+      { header: encoded, attachments: [] },
       left,
       () => (pending.mayHaveApplied = true),
     )

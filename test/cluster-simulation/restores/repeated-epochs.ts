@@ -10,8 +10,14 @@ import type { Scene } from '../faults/scene.ts'
 import { eventually, type JobDeps } from '../jobs/job.ts'
 import { progressMs, waitUntilWhole } from '../progress.ts'
 import type { AcknowledgedValues } from './acknowledged-values.ts'
+import type { AdvisedOperator } from './advice.ts'
 
-export async function repeatEpochs(values: AcknowledgedValues, scene: Scene, deps: JobDeps): Promise<void> {
+export async function repeatEpochs(
+  values: AcknowledgedValues,
+  operator: AdvisedOperator,
+  scene: Scene,
+  deps: JobDeps,
+): Promise<void> {
   const { cluster } = scene
   const { choice } = deps
   const client = deps.newClient()
@@ -27,7 +33,7 @@ export async function repeatEpochs(values: AcknowledgedValues, scene: Scene, dep
   await rotateLeader(3 + choice.below(4), replicas, late, values, deps)
 
   cluster.kill(late)
-  others.forEach((node, i) => cluster.replaceDisk(node, backups[i]))
+  others.forEach((node, i) => cluster.replaceDisk(node, backups[i]?.copy('blocks')))
   await values.restored(cluster.nodes, 'undeclared')
   for (const node of others) cluster.start(node)
   await eventually(deps, progressMs, async () => {
@@ -37,7 +43,15 @@ export async function repeatEpochs(values: AcknowledgedValues, scene: Scene, dep
       : 'the restored nodes are not in sync'
   })
   await rotateLeader(2 + choice.below(8), replicas, late, values, deps)
-  cluster.start(late)
+  if (choice.below(2) === 0) {
+    // Metadata from before the fork admits the disks of both histories, so only the ids of leader epochs separate them.
+    const voter = choice.pick(others.filter(({ isController }) => isController))
+    for (const node of others) cluster.kill(node)
+    cluster.replaceDisk(voter, backups[others.indexOf(voter)])
+    await values.restored(cluster.nodes, 'declared')
+    await operator.recover(voter)
+  }
+  cluster.startAll()
 }
 
 /** Alternates the leadership between the replicas other than `late`, and writes records in each leader epoch. */

@@ -38,7 +38,7 @@ export async function playRestores(scene: Scene, deps: JobDeps): Promise<void> {
   for (const topic of [deps.topic, paymentsTopic]) await createTopic(deps.newClient(), topic, {})
   await actors.application.step()
   if (deps.choice.below(5) === 0) {
-    await repeatEpochs(values, scene, deps)
+    await repeatEpochs(values, operator, scene, deps)
     await resume(actors, scene, deps)
   } else await restoreAtRandom(actors, scene, deps)
   await new Progress(deps).demandWrites('after the restore', 'last')

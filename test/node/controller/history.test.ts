@@ -47,6 +47,7 @@ function isIdempotent(request: DecidedRequest): boolean {
     case 'compareLogs':
     case 'challengeLeader':
     case 'resignReplicas':
+    case 'raiseLeaderEpochs':
     case 'createAcls':
     case 'deleteAcls':
     case 'alterQuotas':

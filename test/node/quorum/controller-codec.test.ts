@@ -138,6 +138,11 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     })),
   }),
   compareLogs: () => ({}),
+  raiseLeaderEpochs: () => ({
+    brokerId: 2,
+    brokerEpoch: 17,
+    partitions: [{ topicId: 'topic', partition: 3, leaderEpoch: 9 }],
+  }),
   reportFork: () => ({ brokerId: 2, message: text() }),
   listForks: () => ({}),
   resignReplicas: () => ({
@@ -204,6 +209,7 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
   compareLogs: () => ({}),
   challengeLeader: () => ({ failed: failed() }),
   resignReplicas: () => ({}),
+  raiseLeaderEpochs: () => ({}),
   reportFork: () => ({}),
   listForks: () => ({ forks: list(() => ({ nodeId: 2, message: text() })) }),
   updateFeatures: () => ({ features: list(() => ({ name: text(), failed: failed() })) }),
