@@ -77,7 +77,7 @@ export class AdvisedOperator {
     const copied = source?.isController === false ? await withCopy(source.machine.disk, inMemory) : undefined
     this.#deps.trace(`recovers node ${target.id} with the metadata of node ${(source ?? target).id}`)
     await withStore(target.machine, async (store) =>
-      (await planRecovery(store, copied ?? store, epochIdOf(random.uuid()))).execute(),
+      (await planRecovery(store, copied ?? store, epochIdOf(random.uuid()))).execute(Date.now()),
     )
     cluster.messages.add('operator: recovers')
     this.onRecovery()

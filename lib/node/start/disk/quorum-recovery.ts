@@ -46,7 +46,7 @@ export interface RecoveryPlan {
 export interface QuorumRecovery {
   readonly plan: RecoveryPlan
   /** Writes the new quorum. A crash leaves either the old or the new one. Throws StorageError. */
-  execute(): Promise<void>
+  execute(now: Timestamp): Promise<void>
 }
 
 /**
@@ -90,7 +90,7 @@ export async function planRecovery(store: Store, source: Store, epochId: EpochId
   }
   // The address may be outdated or empty. The voter updates it when it starts.
   const voter = { id: nodeId, directoryId, address: voters.find(({ id }) => id === nodeId)?.address ?? '' }
-  return { plan, execute: () => writeQuorum(store, source, image, voter, lineage) }
+  return { plan, execute: (now) => writeQuorum(store, source, image, voter, lineage, now) }
 }
 
 /** Continues the lineage of `source` with an epoch that covers everything after its committed entries. */
@@ -138,6 +138,7 @@ async function writeQuorum(
   image: MetadataImage,
   voter: MetadataVoter,
   lineage: Lineage,
+  now: Timestamp,
 ): Promise<void> {
   const recovered = recoveredImage(image, voter, lineage.endOffset)
   const bytes = await encodeSnapshot(recovered, () => Promise.resolve())
@@ -155,7 +156,8 @@ async function writeQuorum(
   }
   const seen = source.history?.voterRuns.find(({ nodeId }) => nodeId === voter.id)
   await store.saveHistory({
-    ...supersede(history, seen?.runNumber ?? 0),
+    // A fixed gap would not pass the runs that followed an earlier recovery from the same backup.
+    ...supersede(history, Math.max(seen?.runNumber ?? 0, Math.floor(now))),
     origin: source.history?.origin ?? null,
     suspicion: null,
   })

@@ -46,7 +46,7 @@ async function recover(node: StoppedNode, source: StoppedNode, flags: RecoverFla
   const recovery = await node.planRecovery(source)
   const { plan } = recovery
   const executed = flags.execute === true
-  if (executed) await recovery.execute()
+  if (executed) await recovery.execute(Date.now())
   if (flags.json === true) return printJson({ executed, ...plan })
   print([...planLines(plan), '', ...(executed ? nextSteps(plan) : confirmation(plan))].join('\n'))
 }
