@@ -5,7 +5,7 @@ import type { NodeTrouble, SimulatedNode } from './cluster.ts'
 export function judgeNodes(
   restart: (node: SimulatedNode) => void,
   fail: (why: string) => void,
-  { restores }: { readonly restores: boolean },
+  { restores, mayFork }: { readonly restores: boolean; readonly mayFork: boolean },
 ): NodeTrouble {
   return {
     // A node exits when its disk fails, and cannot start while the disk is full or corrupt.
@@ -15,7 +15,7 @@ export function judgeNodes(
     },
     // A node survives a bug in a request handler, so the bug is visible only in its log.
     loggedError(node, line, error) {
-      if (restores && line.includes('stays out')) return void Object.assign(node, { advice: line, running: undefined })
+      if (mayFork && line.includes('stays out')) return void Object.assign(node, { advice: line, running: undefined })
       // No disk fault excuses these.
       if (/stays out|they were quarantined/.test(line))
         return restores ? undefined : fail(`false alarm of node ${node.id}: ${line}`)

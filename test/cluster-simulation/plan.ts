@@ -122,6 +122,8 @@ export function drawPlan(choice: Seeded, upgrades = false) {
     load,
     /** Whether the run restores backups, instead of injecting faults. */
     restores: false,
+    /** Whether a node may stay out of the cluster. */
+    mayFork: false,
     upgradeAtMs: upgrade[0]?.atMs ?? 0,
     faults,
     /** Whether half of all node startups crash, regardless of why the node was started. */
@@ -183,7 +185,12 @@ function drawStoreLimits(
 export function restorePlan(plan: Plan, choice: Seeded): Plan {
   const shape = choice.pick(['three nodes', 'three nodes', 'five nodes', 'dedicated controllers'] as const)
   const quiet = quietPlan(plan, plan.flushes, shape)
-  return { ...quiet, restores: true, configs: { ...quiet.configs, 'auto.create.topics.enable': 'false' } }
+  return {
+    ...quiet,
+    restores: true,
+    mayFork: true,
+    configs: { ...quiet.configs, 'auto.create.topics.enable': 'false' },
+  }
 }
 
 /** Returns a plan without faults or jobs. The seed still draws the delays, sizes and configs. */

@@ -182,7 +182,9 @@ export const simulate: Simulate = async (seed, options = {}) => {
 function planOf(choice: Seeded, { wrongDisk, restores }: SimulationOptions): Plan {
   const drawn = drawPlan(choice, earlier !== undefined)
   if (restores === true) return restorePlan(drawn, choice)
-  return wrongDisk === undefined ? drawn : quietPlan(drawn, wrongDisk.flushes)
+  return wrongDisk === undefined
+    ? drawn
+    : { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
 }
 
 function play(seed: number, { wrongDisk }: SimulationOptions, plan: Plan, scene: Scene, deps: JobDeps): Promise<void> {

@@ -1,6 +1,7 @@
 /**
  * Runs one case of the matrix. Records are written before and after the copy is taken, and while the nodes start. No
- * record may be lost, and the cluster must recover completely without an operator.
+ * record may be lost, and the cluster must recover completely without an operator. Only a block snapshot can fork the
+ * metadata, in which case the operator replaces the directory of the node that stays out.
  */
 import type { Millis } from '../../../lib/common/ids.ts'
 import { delay } from '../../../lib/tools/chaos/deps.ts'
@@ -8,9 +9,10 @@ import type { SimulatedNode } from '../cluster.ts'
 import type { Scene } from '../faults/scene.ts'
 import { createTopic, eventually, type JobDeps } from '../jobs/job.ts'
 import { compareReplicas } from '../jobs/replicas.ts'
-import { Progress, progressMs, stopAndWait, waitUntilWhole } from '../progress.ts'
+import { Progress, progressMs, stopAndWait, waitUntilWhole, whyNotWhole } from '../progress.ts'
 import type { Disk } from '../world/disk.ts'
 import type { WrongDiskCase } from './cases.ts'
+import { repair } from '../faults/disks.ts'
 
 /** Longer than both the broker session timeout and the controller's wait for the logs of absent replicas. */
 const betweenStartsMs: Millis = 8000
@@ -40,7 +42,13 @@ export async function playWrongDisk(mistake: WrongDiskCase, scene: Scene, deps: 
     cluster.start((id === node.id ? clone : undefined) ?? (cluster.nodes[id - 1] as SimulatedNode))
     await delay(deps.clock, betweenStartsMs)
   }
+  await eventually(deps, progressMs, async () => {
+    const out = cluster.nodes.find(({ advice }) => advice?.includes('stays out'))
+    if (out !== undefined) repair(out, scene)
+    return mistake.disk === 'snapshot' ? whyNotWhole(scene) : undefined
+  })
   await writing
+  for (const one of mistake.disk === 'snapshot' ? others : []) await waitForVote(one, deps)
   if (clone !== undefined) await retireClone(clone, node, progress, scene, deps)
   await waitUntilWhole(scene, deps)
   await progress.demandWrites('after the mistake', undefined)
