@@ -154,7 +154,7 @@ const bugs: Readonly<Record<string, Edit>> = {
   },
   'a new coordinator loses pending offsets': {
     file: `${folder}/shard.ts`,
-    find: 'replay(state, record, producerId),',
+    find: 'replay(state, withGeneration(record, inheritedFrom), producerId),',
     replace: 'producerId === undefined && replay(state, record),',
   },
   'aborted offsets become valid': {

@@ -300,8 +300,8 @@ export const mutants: readonly Mutant[] = [
     file: 'partition-replica.ts',
     edits: [
       [
-        'ownBrokerEpoch < 0 || brokers.get(self)?.brokerEpoch !== ownBrokerEpoch)',
-        'ownBrokerEpoch < 0 || brokers.size === 0)',
+        'ownBrokerEpoch >= 0 && brokers.get(self)?.brokerEpoch === ownBrokerEpoch',
+        'ownBrokerEpoch >= 0 && brokers.size > 0',
       ],
     ],
   },
