@@ -9,6 +9,7 @@ import {
   setProducer,
 } from '../../common/record-batch.ts'
 import { type CodecName, codecNumber, compress } from './codecs.ts'
+import { varintBytes, writeVarint } from './varints.ts'
 
 export interface RecordInput {
   readonly key?: Uint8Array | null
@@ -75,7 +76,7 @@ export class BatchBuilder {
     const timestampDelta = timestamp - baseTimestamp
     let size =
       1 +
-      varlongBytes(timestampDelta) +
+      varintBytes(timestampDelta) +
       varintBytes(offsetDelta) +
       sizedBytes(key) +
       sizedBytes(value) +
@@ -92,7 +93,7 @@ export class BatchBuilder {
     if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
     this.#varint(size)
     this.#bytes[this.#at++] = 0
-    this.#varlong(timestampDelta)
+    this.#at = writeVarint(this.#bytes, this.#at, timestampDelta)
     this.#varint(offsetDelta)
     this.#sized(key)
     this.#sized(value)
@@ -156,29 +157,6 @@ export class BatchBuilder {
     }
     this.#bytes[this.#at++] = rest
   }
-
-  #varlong(value: number): void {
-    let rest = zigzag(value)
-    while (rest > 0x7f) {
-      this.#bytes[this.#at++] = (rest % 128) | 0x80
-      rest = Math.floor(rest / 128)
-    }
-    this.#bytes[this.#at++] = rest
-  }
-}
-
-function zigzag(value: number): number {
-  return value < 0 ? -2 * value - 1 : 2 * value
-}
-
-function varintBytes(value: number): number {
-  return varlongBytes(value)
-}
-
-function varlongBytes(value: number): number {
-  let size = 1
-  for (let rest = zigzag(value); rest > 0x7f; rest = Math.floor(rest / 128)) size++
-  return size
 }
 
 function sizedBytes(bytes: Uint8Array | null): number {

@@ -1,4 +1,5 @@
 /** Checks the structure of records from a producer; lib/node/broker/produce checks them against the topic's configs. */
+import { recordCount } from '../../common/record-batch.ts'
 import { DecodeError } from '../reader.ts'
 import { RecordCursor } from './record-cursor.ts'
 
@@ -28,8 +29,58 @@ export interface RecordsStructure {
   readonly firstNullKeyAt: number
 }
 
-/** Validates the records of a batch in about 15 ns per record. `section` is the result of `recordsSection`. */
+/** Validates the records of a batch. `section` is the result of `recordsSection`. */
 export function checkStructure(batch: Buffer, section: Buffer): RecordsStructure {
+  return usualStructure(section, recordCount(batch)) ?? checkWithCursor(batch, section)
+}
+
+/**
+ * Checks the most common records in one loop without calls: those without headers, whose varints have at most two
+ * bytes. Returns undefined for all others, and for invalid records. The zigzag encoding doubles each value.
+ */
+function usualStructure(bytes: Buffer, count: number): RecordsStructure | undefined {
+  let at = 0
+  let max = -(1 << 14)
+  let maxAt = -1
+  let min = 1 << 14
+  let firstNullKeyAt = -1
+  for (let index = 0; index < count; index++) {
+    if (at + 7 > bytes.length) return undefined
+    let length = bytes[at++] as number
+    if (length > 0x7f) length += ((bytes[at++] as number) - 1) << 7
+    // The attributes take one byte.
+    const end = at++ + (length >> 1)
+    let time = bytes[at++] as number
+    if (time > 0x7f) time += ((bytes[at++] as number) - 1) << 7
+    let offset = bytes[at++] as number
+    if (offset > 0x7f) offset += ((bytes[at++] as number) - 1) << 7
+    let key = bytes[at++] as number
+    if (key > 0x7f) key += ((bytes[at++] as number) - 1) << 7
+    if ((key & 1) === 0) at += key >> 1
+    else if (firstNullKeyAt < 0) firstNullKeyAt = index
+    let value = bytes[at++] as number
+    if (value > 0x7f) value += ((bytes[at++] as number) - 1) << 7
+    if ((value & 1) === 0) at += value >> 1
+    const hasLongVarint = (length | time | offset | key | value) >= 1 << 14
+    if (hasLongVarint || (length & 1) !== 0 || offset !== 2 * index || bytes[at++] !== 0 || at !== end) return undefined
+    const delta = (time >> 1) ^ -(time & 1)
+    if (delta > max) maxAt = index
+    if (delta > max) max = delta
+    if (delta < min) min = delta
+  }
+  if (count < 1 || at !== bytes.length) return undefined
+  return {
+    fault: 'none',
+    faultAt: -1,
+    maxTimestampDelta: max,
+    minTimestampDelta: min,
+    maxTimestampAt: maxAt,
+    firstNullKeyAt,
+  }
+}
+
+/** Like `checkStructure`, but slower. It accepts all valid records, and finds the cause of a fault. */
+export function checkWithCursor(batch: Buffer, section: Buffer): RecordsStructure {
   const cursor = new RecordCursor(batch, section)
   const { count } = cursor
   let max = -Infinity

@@ -9,6 +9,7 @@ import * as recordBatch from '../../../common/record-batch.ts'
 import { recordsSection } from '../../../protocol/records/batch-reader.ts'
 import { codecName, compress } from '../../../protocol/records/codecs.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
+import { varintBytes, writeVarint } from '../../../protocol/records/varints.ts'
 
 /** The inputs that determine which records are obsolete. */
 export interface CleaningRules {
@@ -177,6 +178,7 @@ function* rebase(batch: Buffer, section: Buffer, ranges: readonly number[], base
     if (next >= ranges.length) break
     if (cursor.start < (ranges[next] as number)) continue
     const delta = cursor.timestampDelta + shift
+    assert(Number.isSafeInteger(2 * delta), 'an encoded delta has 53 bits at most')
     const rest = cursor.end - cursor.offsetAt
     position = writeVarint(out, position, 1 + varintBytes(delta) + rest)
     out[position++] = section[cursor.timestampAt - 1] as number
@@ -208,26 +210,4 @@ function rebuild(
   result.writeInt32BE(count, 57)
   recordBatch.rewriteCrc(result)
   return result
-}
-
-function zigzag(value: number): number {
-  return value < 0 ? -2 * value - 1 : 2 * value
-}
-
-function varintBytes(value: number): number {
-  let size = 1
-  for (let rest = zigzag(value); rest > 0x7f; rest = Math.floor(rest / 128)) size++
-  return size
-}
-
-function writeVarint(out: Buffer, from: number, value: number): number {
-  let position = from
-  let rest = zigzag(value)
-  assert(Number.isSafeInteger(rest), 'a length or a delta has 53 bits at most')
-  while (rest > 0x7f) {
-    out[position++] = (rest % 128) | 0x80
-    rest = Math.floor(rest / 128)
-  }
-  out[position++] = rest
-  return position
 }

@@ -1,0 +1,13 @@
+;; The loop of crc32c-folding.ts. `npm run generate` compiles this file to crc32c-folding-binary.ts.
+(module
+  (memory (export "memory") 1 1)
+  (func (export "fold") (param $window i32) (param $target i32) (param $targetEnd i32)
+    (loop $next
+      ;; The offsets 4508, 2751 and 0 are the lower exponents of the multiple.
+      (v128.store (local.get $target)
+        (v128.xor
+          (v128.xor (v128.load (local.get $target)) (v128.load offset=4508 (local.get $window)))
+          (v128.xor (v128.load offset=2751 (local.get $window)) (v128.load (local.get $window)))))
+      (local.set $window (i32.add (local.get $window) (i32.const 16)))
+      (local.set $target (i32.add (local.get $target) (i32.const 16)))
+      (br_if $next (i32.lt_u (local.get $target) (local.get $targetEnd))))))
