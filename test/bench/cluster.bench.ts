@@ -8,9 +8,10 @@
  *   npm run bench -- --peer PROGRAM       compare with a cluster that the program starts and stops (see clusters.ts)
  *   npm run bench -- --peer FOLDER        compare with another build of Samsa
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
+ *   npm run bench -- --only json-lz4,json-zstd,json-gzip,many-partitions
  *   npm run bench -- --only mixed,beside-gzip,beside-zstd,beside-replay   several tenants; not run by default
  *   npm run bench -- --stored-gigabytes 10   first write this much to a topic that is kept
- *   npm run bench -- --rounds 5 --seconds 5 --warm-up-minutes 20 --min-warm-up-seconds 120 --read-megabytes 600
+ *   npm run bench -- --rounds 5 --seconds 5 --warm-up-minutes 90 --min-warm-up-seconds 120 --read-megabytes 600
  *
  * The following workloads run on a new cluster in each round, without a warm-up. They start Kafka only with
  * `--peer kafka` or `--kafka-libs`.
@@ -48,7 +49,7 @@ const { values: options } = parseArgs({
     librdkafka: { type: 'string' },
     only: { type: 'string', default: Object.keys(workloads).join(',') },
     'kafka-libs': { type: 'string' },
-    'warm-up-minutes': { type: 'string', default: '20' },
+    'warm-up-minutes': { type: 'string', default: '90' },
     'min-warm-up-seconds': { type: 'string', default: '120' },
     'read-megabytes': { type: 'string', default: '600' },
     'stored-gigabytes': { type: 'string', default: '0' },

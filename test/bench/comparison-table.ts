@@ -28,9 +28,13 @@ function resultRows({ title, series }: Comparison): readonly (readonly string[])
   })
 }
 
-function describeWarmUp({ warmUp, warmUpSeconds }: Series): string {
+function describeWarmUp({ warmUp, warmUpSeconds, slowDisks }: Series): string {
+  const mode =
+    slowDisks.length === 0
+      ? ''
+      : `; only asynchronous writes in ${slowDisks.filter(Boolean).length} of ${slowDisks.length} samples`
   const outcome = hasConverged(warmUp) ? 'converged' : 'did not converge'
-  return `${outcome} in ${warmUp.length} ${warmUp.length === 1 ? 'run' : 'runs'} (${warmUpSeconds.toFixed(0)} s)`
+  return `${outcome} in ${warmUp.length} ${warmUp.length === 1 ? 'run' : 'runs'} (${warmUpSeconds.toFixed(0)} s)${mode}`
 }
 
 /** Returns a table of the results, a table of the warm-ups, and the CPU usage of each cluster while it was idle. */

@@ -68,18 +68,22 @@ export function writeFast(target: Target, load: Load, leaders: readonly Leader[]
 /** Like `writeFast`, but writes copies of a given batch, whose values have a total size of `valueBytes`. */
 export async function writeBatches(
   target: Target,
-  load: Pick<Load, 'topic' | 'acks' | 'seconds'>,
+  load: Pick<Load, 'topic' | 'acks' | 'seconds'> & { readonly connections?: number; readonly perRequest?: number },
   leaders: readonly Leader[],
   batch: Buffer,
   valueBytes: number,
 ): Promise<Amount> {
-  const lanes = leaders.flatMap((leader) => Array.from({ length: connections }, () => leader))
+  const lanes = leaders.flatMap((leader) =>
+    Array.from({ length: load.connections ?? connections }, () => ({ ...leader, partitions: [...leader.partitions] })),
+  )
   const wires = await Promise.all(lanes.map((leader) => connectTo(leader.address)))
   const begun = performance.now()
   const passed = (): number => (performance.now() - begun) / 1000
   let batches = 0
-  const write = async (wire: Awaited<ReturnType<typeof connectTo>>, { partitions }: Leader): Promise<void> => {
+  const write = async (wire: Awaited<ReturnType<typeof connectTo>>, lane: (typeof lanes)[number]): Promise<void> => {
     while (passed() < load.seconds) {
+      const partitions = lane.partitions.splice(0, load.perRequest ?? Infinity)
+      lane.partitions.push(...partitions)
       batches += partitions.length
       const answer = await wire.request(produce, 9, {
         transactionalId: null,
@@ -92,7 +96,7 @@ export async function writeBatches(
       }
     }
   }
-  await Promise.all(wires.flatMap((wire, i) => Array.from({ length: inFlight }, () => write(wire, lanes[i] as Leader))))
+  await Promise.all(wires.flatMap((wire, i) => Array.from({ length: inFlight }, () => write(wire, lanes[i]))))
   const seconds = passed()
   for (const wire of wires) wire.close()
   return { bytes: batches * valueBytes, seconds }

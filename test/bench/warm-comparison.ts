@@ -4,7 +4,8 @@
  * Only one cluster is under load at a time. The other one stays idle instead of being suspended, because a resumed
  * cluster fences its brokers and elects new leaders, which would affect the next run.
  */
-import { cpuSeconds, median, type Target } from './target.ts'
+import { describeStore } from '../../lib/protocol/schemas/10009-describe-store.ts'
+import { connectTo, cpuSeconds, median, type Target } from './target.ts'
 import type { PreparedWorkload, Trial, Workload } from './workloads.ts'
 
 /** The results of one cluster on one workload. */
@@ -16,6 +17,8 @@ export interface Series {
   warmUpSeconds: number
   /** The fraction of a core that the idle cluster used during each warm run of this cluster. */
   readonly idleLoad: number[]
+  /** For each node after each warm run, whether it avoided synchronous writes because its disk had been slow. */
+  readonly slowDisks: boolean[]
 }
 
 export interface Comparison {
@@ -57,6 +60,11 @@ async function runOnce(prepared: PreparedWorkload, label: string): Promise<Trial
   return trial
 }
 
+async function isDiskSlow(address: string): Promise<boolean> {
+  const wire = await connectTo(address)
+  return (await wire.request(describeStore, 0, {}).finally(() => wire.close())).isDiskSlow
+}
+
 /** Runs one workload on every cluster. */
 export async function compare(
   workload: Workload,
@@ -66,7 +74,7 @@ export async function compare(
   console.error(workload.title)
   const entries: { readonly series: Series; readonly prepared: PreparedWorkload }[] = []
   for (const target of targets) {
-    const series = { target, warmUp: [], warm: [], warmUpSeconds: 0, idleLoad: [] }
+    const series = { target, warmUp: [], warm: [], warmUpSeconds: 0, idleLoad: [], slowDisks: [] }
     entries.push({ series, prepared: await workload.prepare(target) })
   }
   const warmUpBegun = performance.now()
@@ -87,6 +95,8 @@ export async function compare(
       const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
       series.warm.push(await runOnce(prepared, `${series.target.name}, round ${round + 1}`))
       series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
+      if (series.target.name === 'Samsa' && series.target.clientSettings === undefined)
+        series.slowDisks.push(...(await Promise.all(series.target.addresses.map(isDiskSlow))))
     }
   }
   for (const { prepared } of entries) await prepared.end?.()

@@ -1,8 +1,10 @@
 /** The workloads on which warm clusters are compared. Every write uses `acks=all`. */
+import type { CodecName } from '../../lib/protocol/records/codecs.ts'
+import { eventBatch } from './json-events.ts'
 import type { Latencies, SteadyLoad } from './latency.ts'
 import type { BulkClient, LoadClient } from './load-client.ts'
 import { createTopicOn, deleteTopicOn, type Leader, quantile, settledCpuSeconds, type Target } from './target.ts'
-import { type Amount, type Load, repeat, type RoundTrips } from './throughput.ts'
+import { type Amount, type Load, repeat, type RoundTrips, writeBatches } from './throughput.ts'
 
 /** The results of one run of a workload. */
 export interface Trial {
@@ -108,6 +110,32 @@ function batches(client: BulkClient, kilobytes: number, { partitions, seconds }:
   }
 }
 
+function compressedJson(codec: CodecName, { partitions, seconds }: WorkloadSettings): Workload {
+  const run = (target: Target): Promise<Trial> =>
+    withTopic(target, partitions, async (topic, leaders) => {
+      const { batch, valueBytes } = await eventBatch(300, codec)
+      return measureThroughput(target, () =>
+        writeBatches(target, { topic, acks: -1, seconds, connections: 1 }, leaders, batch, valueBytes),
+      )
+    })
+  return { title: `JSON in ${codec}, 300 events per batch`, prepare: (target) => ({ run: () => run(target) }) }
+}
+
+function manyPartitions({ seconds }: WorkloadSettings): Workload {
+  return {
+    title: '999 active partitions, 5 events per batch',
+    async prepare(target) {
+      const load = { topic: `benchmark-${++topicCount}`, acks: -1, seconds, connections: 1, perRequest: 30 }
+      const leaders = await createTopicOn(target, load.topic, 999)
+      const { batch, valueBytes } = await eventBatch(5, 'none')
+      return {
+        run: () => measureThroughput(target, () => writeBatches(target, load, leaders, batch, valueBytes)),
+        end: () => deleteTopicOn(target, load.topic),
+      }
+    },
+  }
+}
+
 function readBack({ bulkClient, partitions, seconds, readBytes }: WorkloadSettings): Workload {
   return {
     title: `reading 512 KB batches (${bulkClient.name})`,
@@ -145,4 +173,8 @@ export const workloads: Readonly<Record<string, (settings: WorkloadSettings) => 
   'large-batches': (settings) => batches(settings.bulkClient, 512, settings),
   'read-back': readBack,
   pipelined,
+  'json-lz4': (settings) => compressedJson('lz4', settings),
+  'json-zstd': (settings) => compressedJson('zstd', settings),
+  'json-gzip': (settings) => compressedJson('gzip', settings),
+  'many-partitions': manyPartitions,
 }

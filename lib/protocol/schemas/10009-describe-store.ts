@@ -7,7 +7,7 @@ export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
     throttleTimeMs: int32('0+', { default: 0 }),
     errorCode: int16('0+'),
     errorMessage: string('0+', { nullable: '0+', default: null }),
-    /** Whether the node's metadata says that the upgrade is finalized. */
+    /** Whether the upgrade is finalized, according to the node's metadata. */
     isFinalized: bool('0+', { default: false }),
     format: int16('0+', { default: -1 }),
     journalBytes: int64('0+', { default: -1 }),
@@ -16,5 +16,7 @@ export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
     unmigratedBytes: int64('0+', { default: -1 }),
     /** The reason why the last drain has left records in the journal, or null. */
     drainProblem: string('0+', { nullable: '0+', default: null }),
+    /** Whether all writes use the thread pool, because the disk was slow recently. */
+    isDiskSlow: bool('0+', { default: false }),
   },
 })

@@ -10,9 +10,18 @@ export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler 
     schema: describeStore,
     handle(_, context) {
       requireCluster(context, 'describe')
-      const { format, journalBytes, segmentBytes, unmigratedBytes, drainProblem = null } = storeLayout()
+      const { format, journalBytes, segmentBytes, unmigratedBytes, drainProblem = null, isDiskSlow } = storeLayout()
       const isFinalized = isStoreUpgradeFinalized(quorum.image)
-      return { errorCode: 0, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem }
+      return {
+        errorCode: 0,
+        isFinalized,
+        format,
+        journalBytes,
+        segmentBytes,
+        unmigratedBytes,
+        drainProblem,
+        isDiskSlow,
+      }
     },
     errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),
   })
