@@ -63,3 +63,6 @@ export interface ClusterEvent {
   /** The number of partitions that are affected, or the epoch for `controller`. */
   readonly count: number
 }
+
+/** The client id with which the web UI reads records. Its charts leave out these reads. */
+export const webUiClientId = 'samsa-web-ui'

@@ -86,6 +86,8 @@ export interface FetchRequest {
   readonly rack: string
   /** Whether a follower may serve the request (KIP-392). By default, only the leader may. */
   readonly fromFollower?: boolean
+  /** Undefined if the node reads for itself. */
+  readonly clientId?: string | null
   readonly partitions: readonly FetchPartition[]
 }
 

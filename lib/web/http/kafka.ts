@@ -9,6 +9,10 @@ import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { SchemaSource } from '../../schema/references.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
+import { webUiClientId } from '../../common/traffic.ts'
+
+/** The client id for everything but the web UI's own reads. */
+export const httpClientId = 'samsa-http'
 
 /** The timeout of a request to the cluster, including retries. */
 export const timeoutMs: Millis = 10_000
@@ -26,6 +30,7 @@ export class Kafka {
   readonly #options: HttpOptions
   readonly deps: HttpDeps
   #cluster: Cluster | undefined
+  #reader: Cluster | undefined
   #producer: BatchingProducer | undefined
   #readableEnds: ReadableEnds | undefined
   #registry: { readonly cluster: Cluster; readonly transport: RegistryTransport } | undefined
@@ -39,19 +44,19 @@ export class Kafka {
   /** The client that all requests share, except those that read records. */
   get cluster(): Cluster {
     // Recreate the client if it has no bootstrap servers: a controller knows no brokers until the first one registers.
-    if (this.#cluster?.options.bootstrap.length === 0) this.#cluster = this.#producer = this.#readableEnds = undefined
-    return (this.#cluster ??= this.connect())
+    if (this.#cluster?.options.bootstrap.length === 0) this.#cluster = this.#producer = undefined
+    return (this.#cluster ??= this.connect(httpClientId))
   }
 
   /**
    * Opens a dedicated client, which the caller must close. Consumers need one because brokers respond in order, so a
    * long poll would delay all other requests on a shared connection.
    */
-  connect(): Cluster {
+  connect(clientId: string = webUiClientId): Cluster {
     return new Cluster(
       {
         bootstrap: this.#options.bootstrap(),
-        clientId: 'samsa-http',
+        clientId,
         connectTimeoutMs: timeoutMs,
         requestTimeoutMs: timeoutMs,
       },
@@ -73,8 +78,8 @@ export class Kafka {
 
   /** The readable end offsets of partitions, cached and shared by all lag calculations. */
   get readableEnds(): ReadableEnds {
-    const { cluster } = this
-    return (this.#readableEnds ??= new ReadableEnds(cluster))
+    if (this.#reader?.options.bootstrap.length === 0) this.#reader = this.#readableEnds = undefined
+    return (this.#readableEnds ??= new ReadableEnds((this.#reader ??= this.connect())))
   }
 
   /** Sends a request to the cluster's schema registry. */
@@ -111,5 +116,6 @@ export class Kafka {
 
   close(): void {
     this.#cluster?.close()
+    this.#reader?.close()
   }
 }

@@ -333,7 +333,7 @@ async function deletion(t, { page, url, ask }): Promise<void> {
 }
 
 /** Kills node 3, and starts a reassignment to it, which cannot finish. */
-async function failure(t, { page, cli, ask, folder, bootstrapServers }): Promise<void> {
+async function failure(t, { page, url, cli, ask, folder, bootstrapServers }): Promise<void> {
   await ask('POST', '/api/topics', { name: 'archive', partitions: 1, replicationFactor: 1 })
   await ask('POST', '/topics/archive/records', 'x'.repeat(5000))
   const move = async (replicas, ...flags) => {
@@ -344,6 +344,8 @@ async function failure(t, { page, cli, ask, folder, bootstrapServers }): Promise
     await cli('reassign execute', join(folder, 'plan.json'), ...flags)
   }
   await move([1], '--wait')
+  await using admin = new Admin({ bootstrapServers })
+  await admin.createTopic('halved', { assignments: [[1], [2]] })
   await navigate(page, 'Overview')
   await cli('chaos kill 3')
   await page.getByRole('heading', { name: 'The cluster is degraded' }).waitFor()
@@ -372,4 +374,10 @@ async function failure(t, { page, cli, ask, folder, bootstrapServers }): Promise
   assertMatch(t, shown, ['1', '3', bytes(leaderBytes), /node 3: not responding/])
   assertMatch(t, (await ask('GET', '/api/topics/archive')).json, { underReplicated: 0 }, 'a new replica does not count')
   await assertAccessible(t, page)
+
+  await cli('chaos start 3')
+  await cli('chaos kill 2')
+  await page.goto(`${url}/#/topics/halved/partitions`)
+  await page.locator('[data-stat=Records]').getByText('Without 1 unavailable partition').waitFor()
+  await shows(page, 'Records', '0')
 }

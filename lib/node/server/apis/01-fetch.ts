@@ -95,6 +95,7 @@ export function fetchApi(services: Services): ApiHandler {
           isolation: isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
           rack: request.rackId,
           fromFollower: context.apiVersion >= firstVersionFromFollowers,
+          clientId: context.clientId,
           partitions: plan.partitions,
         },
         context.signal,

@@ -136,7 +136,10 @@ async function describe({ cluster }: Kafka, name: string) {
   if (topic === undefined || topic.error !== 'NONE')
     throw new ResponseError(topic?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION', '', `Topic "${name}" does not exist.`)
   const named = topic.partitions.map(({ partition }) => ({ topic: name, partition }))
-  const nodes = [...new Set(topic.partitions.flatMap(({ replicas }) => replicas))]
+  // A request to an offline node would delay the whole description until its timeout.
+  const nodes = [
+    ...new Set(topic.partitions.flatMap(({ replicas, offline }) => replicas.filter((id) => !offline.includes(id)))),
+  ]
   const [bounds, configs, ...sizes] = await Promise.all([
     partitionBounds(cluster, named, detailsTimeoutMs),
     describeTopicsConfigs(cluster, [name], ['cleanup.policy'], detailsTimeoutMs).catch(() => undefined),

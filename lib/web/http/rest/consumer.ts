@@ -8,7 +8,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
-import { type Kafka, timeoutMs } from '../kafka.ts'
+import { httpClientId, type Kafka, timeoutMs } from '../kafka.ts'
 import { RestFailure } from './failure.ts'
 import { type Format, recordText } from './formats.ts'
 
@@ -163,7 +163,7 @@ export class RestConsumer {
 
   #open(protocol: 'newest' | 'manual', topics: readonly string[], topicRegex: string | undefined): void {
     const { groupId, offsetReset, autoCommit } = this.options
-    this.#cluster = this.#kafka.connect()
+    this.#cluster = this.#kafka.connect(httpClientId)
     this.#consumer = new GroupConsumer(this.#cluster, {
       groupId,
       topics,

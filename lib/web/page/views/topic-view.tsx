@@ -100,19 +100,35 @@ function actionsOf(name: string, refresh: () => void): readonly MenuItem[] {
   ]
 }
 
+/** Adds up the values of the available partitions. During an outage, the note says how many are left out. */
+function partitionTotal(values: readonly (number | null)[] | undefined, usualNote: string) {
+  const known = values?.filter((value) => value !== null) ?? []
+  const missing = (values?.length ?? 0) - known.length
+  if (missing === 0) return { total: sum(values), note: usualNote }
+  if (known.length === 0) return { total: null, note: 'No partition is available' }
+  return { total: sum(known), note: `Without ${plural(missing, 'unavailable partition')}` }
+}
+
 function Stats({ partitions }: { readonly partitions: TopicDetails['partitions'] | undefined }) {
-  const kept = sum(partitions?.map(({ start, end }) => (start === null || end === null ? null : end - start)))
+  const records = partitionTotal(
+    partitions?.map(({ start, end }) => (start === null || end === null ? null : end - start)),
+    'Retained offsets, an upper bound',
+  )
+  const size = partitionTotal(
+    partitions?.map((partition) => partition.sizes[partition.leader] ?? null),
+    'One copy, on the leaders',
+  )
   const sizes = partitions?.flatMap((partition) => Object.values(partition.sizes))
   const known = sizes?.filter((size) => size !== null)
   const unknown = (sizes?.length ?? 0) - (known?.length ?? 0)
   return (
     <dl class="stats compact">
-      <Stat label="Records" note="Retained offsets, an upper bound">
-        {kept !== null && kept > 0 && '≤ '}
-        {count(kept)}
+      <Stat label="Records" note={records.note}>
+        {(records.total ?? 0) > 0 && '≤ '}
+        {count(records.total)}
       </Stat>
-      <Stat label="Size" note="One copy, on the leaders">
-        {bytes(sum(partitions?.map((partition) => partition.sizes[partition.leader] ?? null)))}
+      <Stat label="Size" note={size.note}>
+        {bytes(size.total)}
       </Stat>
       <Stat
         label="On disk"
