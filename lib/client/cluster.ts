@@ -8,6 +8,7 @@ import { backoffMs } from '../common/backoff.ts'
 import { messageOf, errorName, type ErrorName } from '../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, TopicId } from '../common/ids.ts'
 import { zeroUuid } from '../common/ids.ts'
+import { version } from '../common/version.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
 import { metadata as metadataApi } from '../protocol/schemas/03-metadata.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
@@ -32,7 +33,7 @@ export interface ClusterOptions extends ConnectionOptions {
 /** The defaults of Kafka's clients, except that the idle limit is below the four minutes of Azure's load balancers. */
 export const defaultClusterOptions = {
   clientId: 'samsa',
-  clientVersion: '0.3.0',
+  clientVersion: version,
   connectTimeoutMs: 10_000,
   requestTimeoutMs: 30_000,
   connectionsMaxIdleMs: 180_000,

@@ -64,7 +64,7 @@ export function parse(path: string, text: string): SourceFile {
   const imports: Import[] = []
   walk(syntax, (node) => {
     const specifier = specifierOf(node)
-    if (specifier === undefined) return
+    if (specifier === undefined || specifier.text.endsWith('/package.json')) return
     const target = specifier.text.startsWith('.')
       ? normalize(join(dirname(path), specifier.text)).replaceAll('\\', '/')
       : undefined
