@@ -1,4 +1,7 @@
-/** A JSON model that keeps the text of numbers and the order of keys, both of which `JSON.parse` can change. */
+/**
+ * A JSON model that keeps the text of numbers and the order of keys, both of which `JSON.parse` can change. The
+ * lossless-json package is not used, because it also reorders numeric keys, and rejects the comments that Avro allows.
+ */
 import { maxNesting } from './limits.ts'
 
 /** A number with its exact text. */

@@ -1,4 +1,4 @@
-/** Reads batches from wherever the index says that they are: a segment file, the journal, or format 2's database. */
+/** Reads batches from their locations in the index: a segment file, the journal, or format 2's database. */
 import { release, retain, takeBuffer, viewOf } from '../../lib/common/buffer-pool.ts'
 import { fileOffsetOf } from '../index/index-page.ts'
 import type { Journal } from '../journal/journal.ts'

@@ -1,6 +1,6 @@
 /**
- * Decides which logs write directly to their segment files. A direct write saves the drain's copy, but costs a system
- * call of its own, and an fsync of its file in every flush of the journal. That pays off for a few busy logs with large
+ * Decides which logs write directly to their segment files. A direct write saves the drain's copy, but costs an extra
+ * system call, and an fsync of its file in every flush of the journal. That pays off for a few busy logs with large
  * batches.
  */
 import type { Clock } from '../../lib/common/deps.ts'

@@ -179,7 +179,7 @@ export class Drain {
     const { journal, queue, writer } = this.#parts
     const oldest = this.#oldestUsedPosition()
     await this.#parts.checkpoint()
-    // The checkpoint's marker starts the file that follows a rolled one, and tells the next startup about this boot.
+    // The checkpoint's marker starts the file that follows a rolled one, and records the current boot id.
     await queue.stored()
     const end = Math.min(oldest, writer.manifest.applied)
     const unused = journal.files.slice(0, -1).filter((file) => file.end <= end)

@@ -109,7 +109,7 @@ export class FileCopy {
     return { ...source, page: (summary) => pages.get(summary.firstOffset) ?? source.page(summary) }
   }
 
-  /** Removes what was written. The file gets no more appends, because a failed write may have damaged its last page. */
+  /** Removes what was written. The file gets no more appends, because a failed write can corrupt its last page. */
   async abandon(): Promise<void> {
     this.file.writer = undefined
     await this.#folder.removeExcess({ ...this.file, bytes: this.startBytes })

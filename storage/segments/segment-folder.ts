@@ -88,7 +88,7 @@ export class SegmentFolder {
   /** Cuts a file to its length in the catalogue, and deletes it if that is 0. */
   async removeExcess(file: SegmentFile): Promise<void> {
     if (file.bytes === 0) return this.disk.remove(this.pathOf(file))
-    // Truncating a file that is already too short would fill it with zeros, and hide the damage from the next startup.
+    // Truncating a file that is already too short would fill it with zeros, and hide the loss from the next startup.
     if ((await this.read(file, Buffer.alloc(1), file.bytes)) > 0) await this.open(file).shorten(file.bytes)
   }
 

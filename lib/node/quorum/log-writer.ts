@@ -35,7 +35,7 @@ export class LogWriter {
   /** A downloaded snapshot that the core has installed, but that is not on disk yet. */
   #downloaded: MetadataSnapshot | undefined
   #queue: Promise<void> = Promise.resolve()
-  /** Ticks since the core's current write started. */
+  /** The age of the disk write that the Raft core is waiting for, or undefined if no write is in flight. */
   #writeTicks: Ticks | undefined
 
   constructor(deps: LogWriterDeps, quorumState: QuorumState) {

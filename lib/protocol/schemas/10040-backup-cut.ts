@@ -19,7 +19,7 @@ export const backupCut = api(10040, 'BackupCut', '0', '0+', {
     throttleTimeMs: int32('0+', { default: 0 }),
     errorCode: int16('0+'),
     errorMessage: string('0+', { nullable: '0+', default: null }),
-    /** The partitions that the broker leads: those of the coordinators for `begin`, or the requested ones. */
+    /** The partitions that the broker leads, in the internal topics for `begin`, or in the requested topics. */
     partitions: array(
       '0+',
       {

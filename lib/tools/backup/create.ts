@@ -58,7 +58,7 @@ export async function createBackup(job: BackupJob): Promise<CreatedBackup> {
   })
 }
 
-/** Returns the records of the interrupted run, or else those of the latest backup. */
+/** Returns the records of the interrupted run, or else of the latest backup. */
 async function startingPoint({ store, isFull, warn }: BackupJob, clusterId: string): Promise<Checkpoint> {
   const ids = await listBackupIds(store)
   const id = (ids.at(-1) ?? 0) + 1
@@ -68,7 +68,7 @@ async function startingPoint({ store, isFull, warn }: BackupJob, clusterId: stri
     if (latest !== undefined) break
     warn(`${name} is corrupt, so this backup does not continue it.`)
   }
-  // Otherwise a scheduled job would replace the backups of a lost cluster with those of its empty successor.
+  // Otherwise a scheduled job would replace the backups of a lost cluster with backups of its empty successor.
   if (latest !== undefined && latest.clusterId !== clusterId)
     throw new Failure(
       exit.conflict,

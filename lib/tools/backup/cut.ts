@@ -64,7 +64,7 @@ export function reasonOf(error: unknown): string {
 export class Cutter {
   readonly #cluster: Cluster
   #timeouts = 0
-  /** An upper bound for the longest pause of commits, including those of failed attempts. */
+  /** An upper bound for the longest pause of commits, including failed attempts. */
   longestPauseMs: Millis = 0
 
   constructor(cluster: Cluster) {

@@ -30,7 +30,7 @@ export interface CopiedRecords {
 export interface SavedPartition extends CopiedRecords {
   readonly startOffset: Offset
   readonly endOffset: Offset
-  /** The records after `copiedTo`. They lack those of open transactions, so the next backup copies this range again. */
+  /** The records after `copiedTo`, without open transactions. The next backup copies this range again. */
   readonly tail: readonly Extent[]
 }
 

@@ -21,7 +21,7 @@ export async function readBalances(client) {
   return new Map((await recordsOf(client, 'balances')).map(({ key, value }) => [key, Number(value)]))
 }
 
-/** Processes the transfers of a bank until `stop` is aborted. After an error, it starts again from the topics. */
+/** Processes the transfers of a bank until `stop` is aborted. After an error, it reloads its state from the topics. */
 export async function runBank(bootstrapServers: string, bank: number, stop: AbortSignal) {
   while (!stop.aborted) {
     const client = openCluster({ bootstrapServers })

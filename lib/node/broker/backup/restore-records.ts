@@ -1,4 +1,4 @@
-/** Appends the batches of a backup at their original offsets, which leaves gaps like those of a compaction. */
+/** Appends the batches of a backup at their original offsets, which leaves gaps as compaction does. */
 import type { Clock } from '../../../common/deps.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Offset } from '../../../common/ids.ts'

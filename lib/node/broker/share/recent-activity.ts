@@ -72,7 +72,10 @@ export class RecentActivity implements AttemptListener {
   }
 }
 
-/** Returns a lookup that keeps the most recently used entries. A reset of the group's offsets starts a new entry. */
+/**
+ * Returns a function that finds or creates the activity record of a share partition, in an LRU cache. Resetting a
+ * group's offsets changes the state epoch, so the partition then gets an empty record.
+ */
 export function recentActivities(clock: Clock): (key: ShareKey, stateEpoch: number) => RecentActivity {
   const entries = new Map<string, RecentActivity>()
   return (key, stateEpoch) => {

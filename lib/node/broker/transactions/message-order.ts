@@ -25,7 +25,7 @@ export class MessageOrder {
   /** The latest message number of each process. Dead processes are kept, since their messages may be in flight. */
   readonly #newest = new Map<string, number>()
 
-  /** Whether no later message from the same process has arrived. */
+  /** Records a marker message. Returns false if it is stale, because its sender's next message has already arrived. */
   accepts({ sender, startedMs, number }: MessageNumber): boolean {
     const origin = `${sender}/${startedMs}`
     if (number < (this.#newest.get(origin) ?? 0)) return false

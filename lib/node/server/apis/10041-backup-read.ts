@@ -1,4 +1,4 @@
-/** BackupRead (10041), version 0, a Samsa extension. Reads the partitions of a cut, one after another. */
+/** BackupRead (10041), version 0, a Samsa extension. Reads the partitions of a cut sequentially. */
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import type { ResponseInput } from '../../../protocol/schema.ts'
 import { backupRead } from '../../../protocol/schemas/10041-backup-read.ts'

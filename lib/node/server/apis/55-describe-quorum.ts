@@ -20,7 +20,7 @@ import { peerListenerName } from './shared/configs.ts'
 type Response = ResponseInput<typeof describeQuorum>
 type PartitionResponse = Response['topics'][number]['partitions'][number]
 
-/** While a majority is unreachable, there is no leader to wait for, and the client should see the error soon. */
+/** The timeout while a majority of the voters is unreachable. It is short, because no leader can be elected then. */
 const noMajorityTimeoutMs: Millis = 500
 
 export function describeQuorumApi({ quorum, config }: Services): ApiHandler {

@@ -78,7 +78,7 @@ function validate({
     throw new ApiError('INVALID_REQUEST', `The acquire mode ${shareAcquireMode} is unknown.`)
 }
 
-/** The response lists the partitions that have records, an error or acknowledgements, and those in `listed`. */
+/** Builds the response. A partition without records, an error or acknowledgements is omitted, unless it is `listed`. */
 function buildResponse(
   result: SessionResponse,
   listed: readonly TopicPartition[],

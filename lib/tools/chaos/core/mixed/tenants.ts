@@ -1,12 +1,12 @@
 /** The definition of the mixed workload: its tenants, with their topics, rates and record sizes. */
 import type { Millis } from '../../../../common/ids.ts'
 
-/** A tenant that writes to a topic of its own. */
+/** A tenant that writes to its own topic. */
 export interface Tenant {
   readonly name: string
   /**
    * - `steady` sends records at a constant rate, regardless of how quickly they are acknowledged.
-   * - `bursts` sends one record to every partition at once, and also does so whenever a fault begins.
+   * - `bursts` sends one record to every partition concurrently, and also does so whenever a fault begins.
    * - `transactions` writes to every partition in each transaction, and aborts some of the transactions.
    * - `short-lived` uses new connections and a new producer id for each record.
    */

@@ -1,4 +1,7 @@
-/** Parses and formats CSV (RFC 4180). Fields that contain delimiters, quotes or line breaks are quoted. */
+/**
+ * Parses and formats CSV (RFC 4180). Fields that contain delimiters, quotes or line breaks are quoted. The csv-parse
+ * package is not used, because it drops all records after an unclosed quote, instead of only the malformed line.
+ */
 
 /** A parsed record and the index at which it ends. */
 export interface CsvRecord {

@@ -1,6 +1,7 @@
 /**
  * Decodes protocol version 1 of `pgoutput`, PostgreSQL's built-in logical decoding plugin. Log sequence numbers (LSNs)
- * are represented as numbers, which are exact up to 8 PiB of WAL.
+ * are represented as numbers, which are exact up to 8 PiB of WAL. The pg-logical-replication package is not used,
+ * because it converts values with the global type parsers of `pg`, which drop the microseconds of timestamps.
  */
 import type { Timestamp } from '../../../../common/ids.ts'
 
