@@ -90,8 +90,8 @@ export class UnhealthyClusterError extends Error {
   override readonly name = 'UnhealthyClusterError'
   readonly partitions: readonly PartitionView[]
 
-  constructor(partitions: readonly PartitionView[]) {
-    super('some partitions do not have all replicas in sync')
+  constructor(problem: string, partitions: readonly PartitionView[]) {
+    super(problem)
     this.partitions = partitions
   }
 }
@@ -180,7 +180,7 @@ export class ChaosRun {
       const reading = this.#readers()
       const reads = reading.map((reader) => reader.run())
       const isHealthy = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
-      if (!this.#signal.aborted && !isHealthy) throw new UnhealthyClusterError(this.#watcher.partitions())
+      if (!this.#signal.aborted && !isHealthy) throw this.#unhealthyError()
       this.#phase = 'running'
       await this.#injector.run(scheduleOf(this.#options), this.#recorder.now() + durationMs)
       this.#phase = 'recovering'
@@ -367,6 +367,14 @@ export class ChaosRun {
   #isHealthy(sinceMs: Millis): boolean {
     if (this.#mixed?.hasCaughtUp === false) return false
     return this.#watcher.isHealthy(this.#options.replicas) && this.#workload?.wroteEverywhereSince(sinceMs) === true
+  }
+
+  #unhealthyError(): UnhealthyClusterError {
+    if (!this.#watcher.isHealthy(this.#options.replicas))
+      return new UnhealthyClusterError('some replicas are still out of sync', this.#watcher.partitions())
+    if (this.#mixed?.hasCaughtUp === false)
+      return new UnhealthyClusterError('the replicas have not caught up with the mixed workload', [])
+    return new UnhealthyClusterError('some partitions have not acknowledged a record', this.#watcher.partitions())
   }
 
   #client(): Cluster {

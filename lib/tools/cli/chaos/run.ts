@@ -222,13 +222,13 @@ async function removeTopics(state: ClusterState, topics: readonly string[]): Pro
   await queryNodes(state.nodes, 10_000, (cluster) => deleteTopics(cluster, topics, 10_000)).catch(() => undefined)
 }
 
-function notRecovered({ partitions }: UnhealthyClusterError, flags: ChaosRunFlags): Failure {
+function notRecovered({ message, partitions }: UnhealthyClusterError, flags: ChaosRunFlags): Failure {
   const shown = partitions.map(
     ({ leader, isr }, partition) =>
       `Partition ${partition}: leader ${leader < 0 ? 'none' : leader}, in sync ${isr.join(', ') || 'none'}.`,
   )
-  return new Failure(exit.failed, `some replicas are still out of sync after ${flags.recovery} s without a fault.`, {
-    advice: shown.join('\n'),
+  return new Failure(exit.failed, `${message} after ${flags.recovery} s without a fault.`, {
+    advice: shown.join('\n') || 'Check whether the machine is overloaded. This workload needs about one free core.',
   })
 }
 
