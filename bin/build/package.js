@@ -11,6 +11,7 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { serialize } from 'node:v8'
 import { gzipSync } from 'node:zlib'
+import { codecPackages } from './binary-packages.js'
 import { licensesOf } from './licenses.js'
 import { npmCommand } from './npm.js'
 import { buildWheel } from './wheel.js'
@@ -54,10 +55,10 @@ function addPackages(folders, importer, names) {
 /** Returns the files that the command needs. They include the connectors' drivers, which users could not add. */
 function programFiles() {
   const drivers = ['pg', 'mysql2', ...(isBuiltin('node:sqlite') ? [] : ['libsql'])]
-  const names = [...Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies }), ...drivers]
+  const names = [...codecPackages, 'classic-level', ...drivers]
   const packages = [...addPackages(new Set(), '.', names)]
   const unused = new RegExp(
-    `^dist/(compiled|package)/|^dist/leveldb/prebuilds/(?!${process.platform}-)|\\.(map|[cm]?ts|md)$`,
+    `^dist/(compiled|package)/|/classic-level/(deps/|prebuilds/(?!${process.platform}-))|\\.(map|[cm]?ts|md)$`,
   )
   const paths = ['package.json', 'bin/samsa.cjs', ...['bin/runtime', 'dist', ...packages].flatMap(filesBelow)]
   const used = paths.filter((path) => !unused.test(path)).sort()

@@ -41,12 +41,7 @@ function commandPrefix() {
 }
 
 execFileSync(process.execPath, ['bin/build/install.js', 'build'], { stdio: 'inherit' })
-try {
-  rmSync('dist', { recursive: true, force: true })
-} catch (error) {
-  // Windows cannot delete LevelDB's binary while a node is running. The build overwrites all other files.
-  if (!isWindows) throw error
-}
+rmSync('dist', { recursive: true, force: true })
 await import('./build.js')
 const prefix = commandPrefix()
 mkdirSync(join(prefix, packagesFolder), { recursive: true })

@@ -2,7 +2,7 @@
  * Compares the CPU time of this checkout with another commit, layer by layer. The two run alternately, so that other
  * load on the machine affects them equally.
  *
- *   npm run bench:compare -- COMMIT [pairs]
+ *   compare.bench.js COMMIT [pairs]
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'

@@ -76,9 +76,16 @@ t.teardown(() => removeFolder(folder))
 const { tarball, files } = await packSamsa(folder)
 
 t.test('the package contains the files that users need, and no others', async (t) => {
-  for (const path of ['dist/bin/samsa.js', 'dist/LICENSES.txt', 'LICENSE', 'llms.txt']) t.ok(files.includes(path), path)
+  for (const path of [
+    'dist/bin/samsa.js',
+    'dist/LICENSES.txt',
+    'LICENSE',
+    'llms.txt',
+    'node_modules/classic-level/binding.js',
+  ])
+    t.ok(files.includes(path), path)
   t.strictSame(
-    files.filter((path) => /^(lib|test|raft|storage|dist-test|node_modules)\/|\.map$/.test(path)),
+    files.filter((path) => /^(lib|test|raft|storage|dist-test|node_modules\/(esbuild|tap))\/|^dist.*\.map$/.test(path)),
     [],
   )
   const { stdout } = await runChild('tar', ['xzOf', tarball, 'package/package.json'])
@@ -178,7 +185,7 @@ t.test('other package managers install the package without errors or warnings', 
       })
     const added = await run(...add, isYarn4 ? `samsa@file:${tarball}` : `file:${tarball}`)
     t.equal(added.code, 0, `${name} installs it\n${added.stdout}${added.stderr}`)
-    assertExcludes(t, added.stdout + added.stderr, /\b(warn(ing)?|ignored)\b(?! No license| ESM)/i, 'without warnings')
+    assertExcludes(t, added.stdout + added.stderr, /(?<!process-)\b(warn(ing)?|ignored)\b(?! No license| ESM)/i, 'without warnings')
     const tested = isYarn4 ? await run('node', 't.mjs') : await runChild(process.execPath, ['t.mjs'], { cwd: project })
     assertMatch(t, tested, { code: 0, stdout: '3 nodes: lz4 snappy zstd\n' }, `a test of ${name}'s user passes`)
   }

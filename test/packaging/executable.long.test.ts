@@ -111,7 +111,7 @@ async function commands(t: Test, { user }: Context): Promise<void> {
 /** Moves the cluster of the quick start to the npm package, and back. */
 async function dataDirectory(t: Test, { folder, user }: Context): Promise<void> {
   const installed = join(folder, 'npm')
-  const modules = ['node-gyp-build', '@bokuweb'].map((name) => `node_modules/${name}`)
+  const modules = ['classic-level', 'node-gyp-build', '@bokuweb'].map((name) => `node_modules/${name}`)
   for (const path of ['package.json', 'bin', 'dist', ...modules])
     cpSync(path, join(installed, path), {
       recursive: true,

@@ -57,6 +57,6 @@ t.test('without a LevelDB binary, createCluster() works, and a node on disk repo
   const test = `${script}; require('samsa/testing').createCluster({ topics: { t: {} } }).then((one) => one.stop())`
   assertMatch(t, await runChild(process.execPath, ['--input-type=commonjs', '-e', test]), { code: 0 })
   const run = await samsaWith(t, script)
-  const stderr = /^samsa: node 1: .*Samsa has no LevelDB for this system[^]*npm install classic-level@3/
+  const stderr = /^samsa: node 1: .*Samsa has no LevelDB for this system[^]*npm rebuild classic-level/
   assertMatch(t, await run('up --nodes 1 --port 0 --timeout 120'), { code: 1, stderr })
 })

@@ -29,12 +29,9 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
   readonly dependencies: Record<string, string>
   readonly optionalDependencies: Record<string, string>
   readonly devDependencies: Record<string, string>
-  /** The `devDependencies` that the build needs or bundles into dist/. The others are only for tests. */
-  readonly buildDependencies: readonly string[]
   readonly scripts: Record<string, string>
 }
-const installed = [...Object.keys(manifest.dependencies), ...Object.keys(manifest.optionalDependencies)]
-const dependencies = new Set([...installed, ...manifest.buildDependencies])
+const dependencies = new Set(Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies }))
 
 const rules: Readonly<Record<string, Rule>> = {
   'imports between folders follow the layer table': layers,

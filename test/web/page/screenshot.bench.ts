@@ -1,4 +1,4 @@
-/** Generates the picture in README.md: the web UI during a failover. Run it with `npm run screenshot`. */
+/** Generates the picture in README.md: the web UI during a failover. */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
