@@ -130,6 +130,8 @@ export interface PartitionLog {
    * range.
    */
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined
+  /** Returns an upper bound on the size of the batches that end above `offset`. It is exact for recent offsets. */
+  maxBytesFrom(offset: Offset): number
   /**
    * Reads from the cache or the disk. Every batch from the disk is verified. A corrupt batch causes a StorageError
    * whose message includes the partition and the offsets.

@@ -52,7 +52,7 @@ export function loadFolding(): Fold | undefined {
     // The remaining bytes receive the last folded bytes, but not each other, so the window moves over zeros.
     const restEnd = restStart + data.length - foldedBytes
     memory.fill(0, chunkStart, restStart)
-    memory.set(data.subarray(foldedBytes), restStart)
+    memory.set(new Uint8Array(data.buffer, data.byteOffset + foldedBytes, data.length - foldedBytes), restStart)
     exports.fold(windowStart, restStart, restEnd)
     return memory.subarray(restStart, restEnd)
   }

@@ -185,7 +185,12 @@ t.test('other package managers install the package without errors or warnings', 
       })
     const added = await run(...add, isYarn4 ? `samsa@file:${tarball}` : `file:${tarball}`)
     t.equal(added.code, 0, `${name} installs it\n${added.stdout}${added.stderr}`)
-    assertExcludes(t, added.stdout + added.stderr, /(?<!process-)\b(warn(ing)?|ignored)\b(?! No license| ESM)/i, 'without warnings')
+    assertExcludes(
+      t,
+      added.stdout + added.stderr,
+      /(?<!process-)\b(warn(ing)?|ignored)\b(?! No license| ESM)/i,
+      'without warnings',
+    )
     const tested = isYarn4 ? await run('node', 't.mjs') : await runChild(process.execPath, ['t.mjs'], { cwd: project })
     assertMatch(t, tested, { code: 0, stdout: '3 nodes: lz4 snappy zstd\n' }, `a test of ${name}'s user passes`)
   }

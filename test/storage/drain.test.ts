@@ -237,3 +237,15 @@ t.test('journal files that have only deleted batches are removed without a drain
   await until('the journal has shrunk', () => store.layout().journalBytes < 10_000, 30_000)
   t.strictSame([store.layout().segmentBytes, (await readAll(other)).length], [0, 1])
 })
+
+t.test(
+  'the size of the batches above an offset is exact in the newest index page, and a bound before it',
+  async (t) => {
+    const { log } = await countingStore(t)
+    await fill([log], 200)
+    t.strictSame(
+      [200, 197, 5].map((offset) => log.maxBytesFrom(offset)),
+      [0, 300, 20_000],
+    )
+  },
+)

@@ -20,8 +20,8 @@ export type SendState<Records, Stream> =
   /** There may be something to send. `offsetsDueAt` is the end of a delay that has already begun. */
   | { readonly kind: 'ready'; readonly offsetsDueAt?: Millis }
   | { readonly kind: Pause; readonly until: Millis }
-  /** The records are on disk, and the partition waits for its turn in the read budget. */
-  | { readonly kind: 'queued' }
+  /** The records are on disk, and the partition waits for the read budget. It lacks at most `lagBytes`. */
+  | { readonly kind: 'queued'; readonly lagBytes: number }
   /** The partition may start a disk read. */
   | { readonly kind: 'admitted'; readonly reservedBytes: number }
   | { readonly kind: 'reading'; readonly reservedBytes: number }
@@ -139,10 +139,12 @@ export class SessionPartitions<Key, Records, Stream> {
   enter(partition: SessionPartition<Key, Records, Stream>, state: SendState<Records, Stream>): void {
     this.#replaceState(partition, state)
     const { bytesPerRead, totalBytes } = this.readBudget
-    while (this.#reservedBytes === 0 || this.#reservedBytes + bytesPerRead <= totalBytes) {
-      const [next] = this.#queues.queued
-      if (next === undefined) return
-      this.#replaceState(next, { kind: 'admitted', reservedBytes: bytesPerRead })
+    for (const next of this.#queues.queued) {
+      // A small lag reserves less, so that hundreds of quiet partitions do not have to catch up ten at a time.
+      const lagBytes = 'lagBytes' in next.state ? next.state.lagBytes : Infinity
+      const reservedBytes = Math.min(bytesPerRead, lagBytes + Math.ceil(bytesPerRead / 64))
+      if (this.#reservedBytes > 0 && this.#reservedBytes + reservedBytes > totalBytes) return
+      this.#replaceState(next, { kind: 'admitted', reservedBytes })
     }
   }
 

@@ -346,6 +346,10 @@ export class HeldLog implements PartitionLog {
     this.#newSegments()
   }
 
+  maxBytesFrom(): number {
+    return Infinity
+  }
+
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined {
     return this.#store.cached && !this.broken ? this.#slice(from, limits) : undefined
   }

@@ -59,7 +59,7 @@ t.test('a read continues if the follower lists the same log end', async (t) => {
 
 t.test('free read budget admits only the partitions that fit, in order', async (t) => {
   const { partitions, add, kinds } = session()
-  for (const key of 'abcd') add(key, { kind: 'queued' })
+  for (const key of 'abcd') add(key, { kind: 'queued', lagBytes: Infinity })
   t.strictSame(kinds(), ['admitted', 'admitted', 'queued', 'queued'])
   partitions.list('a', at(1), -1)
   t.strictSame(kinds(), ['ready', 'admitted', 'admitted', 'queued'])

@@ -2,6 +2,7 @@
  * Moves the ready partitions of a follower's session to their next state. Cached records are sent immediately, and disk
  * reads run in the background, so no response waits for the disk and a lagging partition does not delay the others.
  */
+import { assert } from '../../../common/assert.ts'
 import { release, retain } from '../../../common/buffer-pool.ts'
 import type { Millis, NodeId, Offset } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
@@ -163,8 +164,9 @@ export class PartitionSender {
       return void this.#pause(partition, 'backoff', backoffMs)
     }
     if (cached === undefined) {
-      if (state.kind === 'admitted') void this.#readDisk(partition, replica, allowedBytes, endOffset)
-      else this.#partitions.enter(partition, { kind: 'queued' })
+      if (state.kind === 'admitted')
+        void this.#readDisk(partition, replica, Math.min(allowedBytes, state.reservedBytes), endOffset)
+      else this.#partitions.enter(partition, { kind: 'queued', lagBytes: replica.maxBytesFrom(position.fetchOffset) })
     } else if (cached.batches.length > 0) {
       bucket?.take(cached.sizeBytes, now)
       return cached
@@ -174,7 +176,8 @@ export class PartitionSender {
 
   async #readDisk(partition: FetchedPartition, replica: Replica, maxBytes: number, endOffset: Offset): Promise<void> {
     const { clock, throttle } = this.#deps
-    const reading = { kind: 'reading', reservedBytes: this.#partitions.readBudget.bytesPerRead } as const
+    assert(partition.state.kind === 'admitted', 'a disk read needs a share of the read budget')
+    const reading = { kind: 'reading', reservedBytes: partition.state.reservedBytes } as const
     this.#partitions.enter(partition, reading)
     // The throttle is charged in advance. Loaded records that waited for it would keep the read budget from partitions
     // that are not throttled.

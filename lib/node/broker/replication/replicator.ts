@@ -41,6 +41,8 @@ export interface Replica {
   /** Leader: reads records for a follower. Returns undefined if they are not in memory. Throws StorageError. */
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined
   read(from: Offset, limits: ReadLimits): Promise<LogSlice>
+  /** See `PartitionLog.maxBytesFrom`. */
+  maxBytesFrom(offset: Offset): number
 }
 
 /** Returns the open local replica of a partition, if there is one. */

@@ -99,7 +99,7 @@ t.test('a small replicated Produce runs a limited amount of code, without timers
 t.test('writing and reading batches of 128 KB run a limited amount of code', async (t) => {
   const start = sequence + 50 * large.length
   const written = await countCalls(300, (count) => write(count, large))
-  t.ok(written.total <= 2700, `${written.total} calls for a Produce; the limit is 2,700`, written)
+  t.ok(written.total <= 1400, `${written.total} calls for a Produce; the limit is 1,400`, written)
 
   const read = await countCalls(100, async (count) => {
     for (let i = 0; i < count; i++) {
@@ -107,5 +107,5 @@ t.test('writing and reading batches of 128 KB run a limited amount of code', asy
       if (batches.length !== 8) throw new Error(`the response has ${batches.length} batches`)
     }
   })
-  t.ok(read.total <= 1200, `${read.total} calls for a Fetch of 1 MB from a segment file; the limit is 1,200`, read)
+  t.ok(read.total <= 900, `${read.total} calls for a Fetch of 1 MB from a segment file; the limit is 900`, read)
 })

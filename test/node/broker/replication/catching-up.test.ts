@@ -52,6 +52,17 @@ t.test('the work of catching up from disk is linear in the number of partitions'
   t.equal(lookups, 2 * leaders.length)
 })
 
+t.test('many partitions with a small lag are read from disk at the same time', async (t) => {
+  const { world, leaders, follow } = cluster(t, 400)
+  let reads = 0
+  const read = () => (reads++, new Promise(() => {}))
+  for (const leader of leaders)
+    write(Object.assign(leader, { cachedFrom: Infinity, maxBytesFrom: () => 100, read }), 10)
+  follow()
+  await world.clock.pass(100)
+  t.equal(reads, 254, 'a budget of 4 MB has room for this many reads of 16 KB')
+})
+
 t.test('fetched records that are stored during a stream no longer count against the limit', async (t) => {
   const { world, leaders, followers, follow, uncommitted } = cluster(t, 2)
   const [first, second] = followers

@@ -158,6 +158,10 @@ export class ModelReplica implements Replica {
     }
   }
 
+  maxBytesFrom(_offset: Offset): number {
+    return Infinity
+  }
+
   readCached(from: Offset, limits: ReadLimits): LogSlice | undefined {
     if (this.failing) throw new StorageError('corrupt', 'corrupt batch')
     return from < this.cachedFrom ? undefined : this.#slice(from, limits)
