@@ -51,8 +51,9 @@ export function callAttempt(point: CallPoint, profile: Profile, deps: CrashPoint
   return {
     arm() {
       let calls = 0
-      // While a process goes down, none of its requests may pass the breakpoint.
-      const last = action === 'kill' || action === 'stop' ? Infinity : number
+      // Other requests may overtake a held one, which exposes concurrent workers that commit past each other. No
+      // response may pass, or the application could finish its work while it is being killed.
+      const last = phase === 'after' && action === 'kill' ? Infinity : number
       proxy.arm(phase, (call) => (++calls >= number && calls <= last ? held.add(call) : call.release('continue')))
       return Promise.resolve()
     },

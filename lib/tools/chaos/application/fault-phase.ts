@@ -63,7 +63,7 @@ const crashPointShare = 0.75
  * An exhaustive run lasts at least `minMs`, of which random faults get at least `randomMs`. It sends less while the
  * application lags by `lagMs`, or each point would wait for a longer backlog than the one before.
  */
-const exhaustive = { minMs: 60_000, randomMs: 15_000, lagMs: 2000 } as const
+const exhaustive = { minMs: 60_000, randomMs: 15_000, lagMs: 3000 } as const
 
 /** How long records are sent singly, so that the requests to a dependency are numbered from the start of a batch. */
 const singleMs: Millis = 1500
@@ -71,7 +71,7 @@ const singleMs: Millis = 1500
 /** The kill that is aimed at a commit that is ahead of the output, and how often it is tried. */
 const aimed = { point: 'after-offset-commit:kill', attempts: 3 } as const
 
-/** How long the records that a fault has delayed are awaited, once later records have their output. */
+/** How long the records that a fault has delayed are awaited without progress, once later ones have output. */
 const catchUpMs: Millis = 1000
 
 /** How long input is held back before a crash point, so that the fault interrupts a batch of several records. */
@@ -131,9 +131,10 @@ export class FaultPhase {
     // Later records could overwrite the effect of the fault before the state is read.
     if (this.#hasOnlyState && isInjecting) return 0
     if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
-    const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt) - profile.latencyMs
-    if (lagMs <= backlogMs) return this.#armedPace
-    return only !== undefined || (isExhaustive === true && lagMs > exhaustive.lagMs) ? paces.lagging : 1
+    const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
+    if (isExhaustive === true && lagMs > exhaustive.lagMs) return paces.lagging
+    if (lagMs <= backlogMs + profile.latencyMs) return this.#armedPace
+    return only === undefined ? 1 : paces.lagging
   }
 
   /** Injects the faults until the time is over, or until an exhaustive run is complete. */
@@ -248,18 +249,25 @@ export class FaultPhase {
 
   /** Pauses the input, and records the state that a crash point has left. */
   async #checkpoint(point: CrashPoint): Promise<void> {
-    const { state, recorder } = this.#deps
+    const { state } = this.#deps
     if (state === undefined) return
     this.#fixedPace = 0
-    if (await state.settle(this.#plan.profile, this.#recoveryMs())) state.mark(point)
-    else this.#endsAt = recorder.now()
+    const settle = (limitMs: Millis): Promise<boolean> => state.settle(this.#plan.profile, limitMs)
+    if (await this.#awaitRecovery(settle, () => state.changedAt)) state.mark(point)
   }
 
-  /** Returns how long the application may take to recover from a fault before the run injects no more. */
-  #recoveryMs(): Millis {
+  /**
+   * Calls `wait` until it reports a recovery. A slow application gets more time for as long as `progressAt` advances,
+   * and a stuck one gets no further faults.
+   */
+  async #awaitRecovery(wait: (limitMs: Millis) => Promise<boolean>, progressAt: () => Millis): Promise<boolean> {
     const { recorder, groups, startMs, patienceMs } = this.#deps
     const limitMs = this.#plan.isExhaustive === true ? startMs + patienceMs + groups.longestSessionMs : Infinity
-    return Math.min(limitMs, this.#endsAt - recorder.now())
+    while (!this.#isOver()) {
+      if (await wait(Math.min(limitMs, this.#endsAt - recorder.now()))) return true
+      if (recorder.now() - progressAt() > patienceMs) this.#endsAt = recorder.now()
+    }
+    return false
   }
 
   /**
@@ -271,10 +279,20 @@ export class FaultPhase {
     const [previousAt, healedAt] = [this.#healedAt, recorder.now()]
     this.#healedAt = healedAt
     const hasRecovered = (): boolean => (this.#hasOnlyState ? activeAt() : results.newestInputAt) > healedAt
-    await until(hasRecovered, this.#recoveryMs())
-    if (!hasRecovered()) this.#endsAt = recorder.now()
+    await this.#awaitRecovery(
+      (limitMs) => until(hasRecovered, limitMs).then(hasRecovered),
+      () => results.lastNewAt,
+    )
     const pending = () => pendingInputs(recorder.seen, previousAt, healedAt)
-    await until(() => pending().length === 0, catchUpMs)
+    // One partition can have new output while others still have a backlog, which must not grow from fault to fault.
+    const pace = this.#fixedPace
+    let before: number
+    do {
+      before = pending().length
+      await until(() => pending().length === 0, catchUpMs)
+      this.#fixedPace = paces.lagging
+    } while (pending().length < before && !this.#isOver())
+    this.#fixedPace = pace
     if (this.#plan.only !== undefined) return
     // A kill before the next commit would make the application read a record again that it has just lost.
     const isFinal = (input: InputEvent): boolean => input.offset < (groups.committedOf(placeName(input)) ?? 0)

@@ -372,7 +372,7 @@ export class ApplicationRun {
         isCommitted,
         isRejoining,
         quietMs: now - Math.max(activeAt, this.#results.lastAt, groups.committedAt, changedAt),
-        stagnantMs: now - Math.max(activeAt, this.#results.lastNewAt),
+        stagnantMs: now - Math.max(activeAt, this.#results.lastNewAt, Math.min(changedAt, groups.committedAt)),
         mayHaveDeadMember: faults !== undefined && now - since < Math.max(startMs, groups.longestSessionMs + 5000),
       } as const
       const isBroken = faults === undefined && poller?.isFailing === true

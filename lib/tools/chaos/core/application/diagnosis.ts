@@ -155,7 +155,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
 function diagnoseLostRequest({ seen, habits, input }: Case): Diagnosis {
   const from = sentAt(input)
   const to = Math.max(input.t, faultInFlight(seen, input)?.healedAt ?? 0)
-  const hasSendFault = sendFaultsDuring(seen, from, to).length > 0
+  const hasSendFault = sendFaultsDuring(seen, from - aftermathMs, to).length > 0
   const fits: Fits = {
     'accepted-before-stored': seen.processes.some((event) => isDown(event) && event.t >= from && event.t <= to),
     'send-failed': hasSendFault,

@@ -133,9 +133,12 @@ export function coverageLines({
     ...section(`Crash points tried (${tried.length} of ${total}):`, tried),
     ...section('Not reached, because the application did not take the step:', unreached),
     ...section(
-      `Not reached in time; ${begun?.isExhaustive === true ? 'set a longer time with --seconds' : 'omit --seconds to try them all'}:`,
+      `Not reached in time; ${begun?.isExhaustive === true ? 'lower --rate, or raise --recovery or --seconds' : 'omit --seconds to try them all'}:`,
       untried,
     ),
+    ...(begun?.processes === 1 && begun.profile?.steps.includes('join') === true
+      ? ['No partition moved between processes. If you deploy several, test that with --processes 2.']
+      : []),
     ...(begun?.hasCommand === true && begun.stateOption === undefined
       ? ['The lines of --result were only counted. Use --state to check their values too.']
       : []),
