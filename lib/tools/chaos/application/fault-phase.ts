@@ -112,6 +112,8 @@ export class FaultPhase {
   #fixedPace: Pace | undefined
   /** The pace while a breakpoint is awaited. */
   #armedPace: Pace = 1
+  /** The time since which the output of earlier records has looked wrong. */
+  #wrongSince: Millis | undefined
   #aimedKills = 0
   #batchFactor: number = batchFactors.min
 
@@ -181,8 +183,12 @@ export class FaultPhase {
   /** Returns whether an exhaustive run can end early, because further points would not change its verdict. */
   #hasFailed(): boolean {
     const { recorder, patienceMs } = this.#deps
-    if (this.#plan.isExhaustive !== true || recorder.now() - this.#startedAt < exhaustive.minMs) return false
-    return looksWrong(recorder.seen, recorder.now() - patienceMs)
+    if (this.#plan.isExhaustive !== true) return false
+    // A record that is in progress also lacks output, so the same records must stay wrong for some time.
+    const now = recorder.now()
+    const since = this.#wrongSince ?? now
+    this.#wrongSince = looksWrong(recorder.seen, since) ? since : undefined
+    return this.#wrongSince !== undefined && now - since > patienceMs && now - this.#startedAt > exhaustive.minMs
   }
 
   /** Returns whether the history shows that a kill could lose output, although none has been lost so far. */
