@@ -112,8 +112,8 @@ export class FaultPhase {
   #fixedPace: Pace | undefined
   /** The pace while a breakpoint is awaited. */
   #armedPace: Pace = 1
-  /** The time since which the output of earlier records has looked wrong. */
-  #wrongSince: Millis | undefined
+  /** The time since which the output of earlier records has looked wrong, and how many of them lacked output. */
+  #wrong: { readonly since: Millis; readonly pending: number } | undefined
   #aimedKills = 0
   #batchFactor: number = batchFactors.min
 
@@ -186,9 +186,12 @@ export class FaultPhase {
     if (this.#plan.isExhaustive !== true) return false
     // A record that is in progress also lacks output, so the same records must stay wrong for some time.
     const now = recorder.now()
-    const since = this.#wrongSince ?? now
-    this.#wrongSince = looksWrong(recorder.seen, since) ? since : undefined
-    return this.#wrongSince !== undefined && now - since > patienceMs && now - this.#startedAt > exhaustive.minMs
+    const countAt = (since: Millis) => ({ since, pending: pendingInputs(recorder.seen, -Infinity, since).length })
+    const earlier = this.#wrong
+    const wrong = earlier && countAt(earlier.since).pending >= earlier.pending ? earlier : countAt(this.#healedAt)
+    this.#wrong = looksWrong(recorder.seen, wrong.since) ? wrong : undefined
+    const isLasting = wrong === earlier && now - wrong.since > patienceMs
+    return this.#wrong !== undefined && isLasting && now - this.#startedAt > exhaustive.minMs
   }
 
   /** Returns whether the history shows that a kill could lose output, although none has been lost so far. */
