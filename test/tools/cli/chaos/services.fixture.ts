@@ -13,7 +13,7 @@ interface Order {
 
 const { KAFKA_BROKERS: bootstrapServers = '', DATABASE_URL, WEBHOOK_URL = '', PORT, BUG } = process.env
 const hasBug = BUG === '1'
-const pool = new pg.Pool({ connectionString: DATABASE_URL }).on('error', () => undefined)
+const pool = new pg.Pool({ connectionString: DATABASE_URL, idleTimeoutMillis: 0 }).on('error', () => undefined)
 const subscribe = (topic: string) =>
   new Consumer({
     bootstrapServers,
@@ -84,4 +84,6 @@ const services: Readonly<Record<string, () => Promise<void>>> = {
   },
 }
 
+// Connect first, so that request 1 of a crash point is a statement and not the handshake.
+await pool.query('select 1')
 await services[process.argv[2] ?? '']?.()

@@ -179,7 +179,9 @@ export function planCrashPoints(
   const cost = (point: RequestPoint): number =>
     provocationOf(point) !== undefined ? 2 : Number(!['drop', 'error'].includes(splitPoint(point).action))
   // Without output in Kafka, a kill at the first fetch is the one that precedes the first commit.
-  const first: CrashPoint[] = steps.includes('produce') ? ['after-produce:kill'] : ['after-fetch:kill', 'mid-batch:stop']
+  const first: CrashPoint[] = steps.includes('produce')
+    ? ['after-produce:kill']
+    : ['after-fetch:kill', 'mid-batch:stop']
   const ordered = new Set<CrashPoint>([
     ...first,
     ...Object.keys(calls).flatMap(firstCallPoints),
