@@ -176,8 +176,9 @@ export class PartitionSender {
 
   async #readDisk(partition: FetchedPartition, replica: Replica, maxBytes: number, endOffset: Offset): Promise<void> {
     const { clock, throttle } = this.#deps
-    assert(partition.state.kind === 'admitted', 'a disk read needs a share of the read budget')
-    const reading = { kind: 'reading', reservedBytes: partition.state.reservedBytes } as const
+    const { state } = partition
+    assert(state.kind === 'admitted', 'a disk read needs a share of the read budget')
+    const reading = { kind: 'reading', reservedBytes: state.reservedBytes } as const
     this.#partitions.enter(partition, reading)
     // The throttle is charged in advance. Loaded records that waited for it would keep the read budget from partitions
     // that are not throttled.
