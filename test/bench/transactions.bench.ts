@@ -1,5 +1,5 @@
 /**
- * `node dist-test/bench/transactions.bench.js`: measures transactions on three Samsa nodes, and then separately on another cluster.
+ * Measures transactions on three Samsa nodes, and then separately on another cluster.
  *
  *   --peer PROGRAM        starts and stops the other cluster and its nodes (see clusters.ts)
  *   --seconds 5           duration of each workload

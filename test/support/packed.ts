@@ -1,5 +1,5 @@
 /** Creates the package with `npm pack`, and supports tests that install it with a package manager. */
-import { cp, mkdir, readdir, symlink } from 'node:fs/promises'
+import { cp, mkdir, readdir, readFile, symlink } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { runChild } from './children.ts'
 
@@ -22,7 +22,15 @@ export async function packSamsa(folder: string): Promise<{ readonly tarball: str
   const left = new Set(['.git', 'node_modules', 'dist', 'dist-test', 'test', '.samsa'])
   for (const name of await readdir('.'))
     if (!left.has(name) && !name.endsWith('.tgz')) await cp(name, join(copy, name), { recursive: true })
-  await symlink(resolve('node_modules'), join(copy, 'node_modules'))
+  // npm does not find the dependencies of a bundled package behind a symbolic link.
+  const { packages } = JSON.parse(await readFile('package-lock.json', 'utf8'))
+  await mkdir(join(copy, 'node_modules'))
+  for (const name of (await readdir('node_modules')).filter((entry) => !entry.startsWith('.'))) {
+    const path = `node_modules/${name}`
+    await (packages[path]?.inBundle
+      ? cp(path, join(copy, path), { recursive: true })
+      : symlink(resolve(path), join(copy, path)))
+  }
   const packed = await runChild('npm', ['pack', '--json', '--pack-destination', folder], { cwd: copy, env: installing })
   if (packed.code !== 0) throw new Error(`npm pack failed: ${packed.stderr}`)
   // Lifecycle scripts may print output before the JSON array.

@@ -355,3 +355,17 @@ void test('a reset reports a possible loss of committed records, unless the foll
   ])
   t.end()
 })
+
+void test('a follower behind a gap starts over, unless the gap comes from a restore', (t) => {
+  const kinds = [false, true].map((isRestoring) => {
+    const log = logOf([1, 2, 3].map((batch) => ({ epoch: 5, name: String(batch), batch })))
+    const replica = new PartitionReplica(1, Object.defineProperty(log, 'purgedTo', { value: 2 }), {
+      ...options,
+      isRestoring,
+    })
+    replica.applyAssignment(assignment, cluster, 0)
+    return replica.pendingResponse(2, 1, position(1, { lastFetchedEpoch: 5 }))?.kind
+  })
+  t.strictSame(kinds, ['outOfRange', 'records'])
+  t.end()
+})

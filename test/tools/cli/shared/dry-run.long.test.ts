@@ -13,6 +13,7 @@ import { runCommand } from '../../../support/commands.ts'
 
 /** The modifying commands that have no `--dry-run`, with the reason. */
 const without: Readonly<Record<string, string>> = {
+  'samsa backup create': 'only reads from the cluster',
   'samsa produce': 'writes records',
 }
 
