@@ -122,6 +122,27 @@ function inBothFormats(name: string, test: (t: Test, disk: SlowDisk) => Promise<
     t.test(`format ${format}: ${name}`, async (t) => test(t, new SlowDisk(await Disk.make(), format)))
 }
 
+inBothFormats('a truncation during a checkpoint deletes the index page that the checkpoint saves', async (t, disk) => {
+  const store = await disk.open()
+  const log = await store.logs.open(partition(0))
+  for (let i = 0; i < 140; i++) await appendOne(log)
+  await log.truncateTo(135)
+  const held = disk.holdWrite('put', pageKey(1, 128))
+  const saving = checkpoint(store)
+  await held.begun.promise
+  const truncated = log.truncateTo(100)
+  held.released.resolve()
+  await Promise.all([saving, truncated])
+  const batches = await readAll(log)
+  await store.close()
+
+  const reopened = await disk.open()
+  const recovered = await reopened.logs.open(partition(0))
+  t.strictSame([recovered.logEndOffset, recovered.isDamaged], [100, false])
+  t.strictSame(await readAll(recovered), batches)
+  await reopened.close()
+})
+
 t.test('batches that are removed during a checkpoint keep their file until a later checkpoint', async (t) => {
   const disk = new SlowDisk(await Disk.make(), 3)
   const store = await disk.open()
