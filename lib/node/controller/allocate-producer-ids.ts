@@ -3,7 +3,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import { registeredBroker } from './brokers.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
-import { generationSize } from '../../common/generations.ts'
+import { generationOf, generationSize } from '../../common/generations.ts'
 
 /** Size of a block, as in Kafka. */
 const producerIdBlock = 1000
@@ -17,6 +17,11 @@ const firstTimestamp = 1_577_836_800_000
 const producerIdsPerEpoch = 1_000_000
 /** A later time is an error of the clock, and would use up the ids that a number can represent. */
 const maxMillis = 2 ** 42
+/**
+ * The number of ids that a recovery skips. The bound by time skips them too, because it would not protect a counter
+ * that is ahead of it from the next restore.
+ */
+export const producerIdsPerRecovery = 100_000_000
 
 /** Allocates a block of producer ids. Throws ApiError BROKER_ID_NOT_REGISTERED, STALE_BROKER_EPOCH. */
 export function allocateProducerIds(
@@ -26,7 +31,8 @@ export function allocateProducerIds(
 ): Decision<ControllerResponses['allocateProducerIds']> {
   registeredBroker(image, brokerId, brokerEpoch)
   const millis = Math.floor(now - firstTimestamp)
-  const byTime = image.epoch > 1 && millis < maxMillis ? millis * producerIdBlock : 0
+  const skipped = generationOf(image.epoch) * producerIdsPerRecovery
+  const byTime = image.epoch > 1 && millis < maxMillis ? millis * producerIdBlock + skipped : 0
   const first = Math.max(image.nextProducerId, ((image.epoch % generationSize) - 1) * producerIdsPerEpoch, byTime)
   return {
     records: [{ type: 'producerIds', brokerId, nextProducerId: first + producerIdBlock }],

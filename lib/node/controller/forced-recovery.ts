@@ -5,12 +5,13 @@ import type { MetadataRecord, MetadataVoter } from '../metadata/records.ts'
 import { imageOf } from '../metadata/replay.ts'
 import { snapshotRecords } from '../metadata/snapshot.ts'
 import { generationSize } from '../../common/generations.ts'
+import { producerIdsPerRecovery } from './allocate-producer-ids.ts'
 
 /**
  * The lost voters may have committed changes that the survivor never received. Every counter therefore skips more
  * values than those voters can plausibly have used, so that no value is used twice and the old quorum is fenced.
  */
-const gaps = { partitionEpoch: 100_000, producerIds: 100_000_000 } as const
+const gaps = { partitionEpoch: 100_000, producerIds: producerIdsPerRecovery } as const
 
 /** Returns the first epoch and offset of the next generation, which is at least half a generation above `counters`. */
 export function nextGenerationStart(counters: readonly number[]): number {

@@ -3,6 +3,8 @@
  * bootstrap records.
  */
 import t from 'tap'
+import { generationSize } from '../../../lib/common/generations.ts'
+import { recoveredImage } from '../../../lib/node/controller/forced-recovery.ts'
 import { allocateProducerIds } from '../../../lib/node/controller/allocate-producer-ids.ts'
 import { configOf } from '../../../lib/config/resolve.ts'
 import { activationRecords, bootstrapRecords } from '../../../lib/node/controller/activation.ts'
@@ -320,6 +322,16 @@ t.test('a restored controller does not reissue the producer ids of a repeated ep
   const start = Date.UTC(2020, 0)
   t.strictSame([start + 5000, start + 5001].map(firstAt), [5_000_000, 5_001_000])
   t.strictSame([0, Date.UTC(3000, 0)].map(firstAt), [1_000_000, 1_000_000], 'a wrong clock is ignored')
+})
+
+t.test('a restore soon after a recovery does not reissue producer ids', async (t) => {
+  const cluster = new Cluster([{ id: 1 }])
+  const voter = { id: 1, directoryId: 'a', host: 'localhost', port: 1 }
+  const recovered = recoveredImage({ ...cluster.image, nextProducerId: 5_000_000 }, voter, generationSize)
+  const request = { kind: 'allocateProducerIds', brokerId: 1, brokerEpoch: 0 }
+  const firstAt = (ms: number) =>
+    allocateProducerIds(recovered, request, { ...cluster.inputs, now: Date.UTC(2020, 0) + ms }).response.first
+  t.strictSame([6000, 7000].map(firstAt), [106_000_000, 107_000_000])
 })
 
 t.test('producer id blocks never overlap', (t) => {
