@@ -4,12 +4,12 @@
  */
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { generationOf } from '../../../common/generations.ts'
-import type { Millis } from '../../../common/ids.ts'
+import type { Millis, Offset } from '../../../common/ids.ts'
 import { maxEpoch } from '../../coordinator/transactions/transaction.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { Partition } from '../partition.ts'
-import type { WriteMarkers } from '../transactions/types.ts'
+import type { Markers, WriteMarkers } from '../transactions/types.ts'
 import { recoveryOffset, type RepairQueries } from './repair-queries.ts'
 
 /** Dependencies of the repair. */
@@ -74,12 +74,25 @@ export class OrphanedTransactions {
   }
 }
 
+/**
+ * Returns the marker to write to a partition. If the partition was restored from an older copy than the coordinator, its
+ * open transaction may be an earlier one than the coordinator has decided. Its outcome is lost, so it is aborted.
+ */
+export function markerFor(partition: Partition, marker: Markers): Markers {
+  const decidedEpoch = marker.producerEpoch - (marker.transactionVersion >= 2 ? 1 : 0)
+  const producer = partition.log.producers.get(marker.producerId)
+  if (producer === undefined || producer.producerEpoch >= decidedEpoch) return marker
+  return isInherited(partition, producer.currentTransactionFirstOffset) ? { ...marker, outcome: 'abort' } : marker
+}
+
+function isInherited({ log, leaderEpoch }: Partition, offset: Offset | undefined): boolean {
+  return offset !== undefined && offset < recoveryOffset(log, generationOf(leaderEpoch) - 1)
+}
+
 /** Returns the producers whose open transactions began in an earlier generation, if this replica leads. */
 function inheritedOpen(partition: Partition) {
   if (partition.servingError('leader', 'now') !== 'NONE') return []
-  const { log, leaderEpoch } = partition
-  const isInherited = (offset: number | undefined): boolean =>
-    offset !== undefined && offset < recoveryOffset(log, generationOf(leaderEpoch) - 1)
-  if (!isInherited(log.producers.firstOpenOffset)) return []
-  return [...log.producers.all()].filter((producer) => isInherited(producer.currentTransactionFirstOffset))
+  const { producers } = partition.log
+  if (!isInherited(partition, producers.firstOpenOffset)) return []
+  return [...producers.all()].filter((producer) => isInherited(partition, producer.currentTransactionFirstOffset))
 }

@@ -1,5 +1,6 @@
 /** Transactions in a partition: markers, the last stable offset, and what `read_committed` consumers get. */
 import t from 'tap'
+import { generationSize } from '../../../../lib/common/generations.ts'
 import { baseOffset } from '../../../../lib/common/record-batch.ts'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import type { MarkerPartition, Markers, Participation } from '../../../../lib/node/broker/transactions/types.ts'
@@ -60,6 +61,22 @@ t.test('read_committed fetches stop at the last stable offset and list the abort
   t.equal(await end(f, orders, 1), 'NONE')
   t.strictSame(await read(0), { records: [0, 1, 2, 3, 4, 5], aborted: [[2, 2]], offsets: [6, 6] })
   t.strictSame(await read(5), { records: [5], aborted: [], offsets: [6, 6] })
+  await f.broker.close()
+})
+
+t.test('after a recovery, a commit marker commits only the transaction that was decided', async (t) => {
+  const f = await heldBroker({ participation: willing })
+  const orders = await f.topic('orders')
+  for (const producerId of [1, 2, 3, 4]) await f.produce(orders, data(producerId, 0, 5), inTransaction)
+  const topic = f.quorum.image.topicsById.get(orders.topicId)
+  f.quorum.put({ ...topic, partitions: [{ ...topic.partitions[0], leaderEpoch: generationSize, partitionEpoch: 9 }] })
+  await turns()
+  await end(f, orders, 1, { transactionVersion: 2, producerEpoch: 6 })
+  await end(f, orders, 2, { transactionVersion: 2, producerEpoch: 7 })
+  await end(f, orders, 3, { transactionVersion: 0, producerEpoch: 5 })
+  await end(f, orders, 4, { transactionVersion: 0, producerEpoch: 6 })
+  const { abortedTransactions, lastStableOffset } = await f.fetch(orders, 0, { isolation: 'readCommitted' })
+  t.strictSame([abortedTransactions.map(({ producerId }) => producerId), lastStableOffset], [[2, 4], 8])
   await f.broker.close()
 })
 
