@@ -88,14 +88,15 @@ export class ReplicaFetchSession<Key, Records, Stream> {
   }
 
   #restart(brokerEpoch: BrokerEpoch, sessionId: number): void {
+    this.close()
     this.#brokerEpoch = brokerEpoch
     this.#sessionId = sessionId
     this.#nextSequence = 0
-    this.close()
   }
 
-  /** Drops the pending request, and removes all partitions. */
+  /** Drops the pending request, and removes all partitions. The follower has to open a new session. */
   close(): void {
+    this.#nextSequence = -1
     this.#pending = undefined
     this.partitions.clear()
     this.#raisedStarts.clear()

@@ -56,12 +56,7 @@ export function findReservation(internals: Internals): string | undefined {
     const usage: Record<string, number> = { 'bytes to store': store.unstoredBytes }
     for (const [leader, fetcher] of activity.fetchers) usage[`unstored bytes from ${leader}`] = fetcher.unstoredBytes
     for (const [follower, { core, streams }] of activity.sessions) {
-      const waiting = [...core.partitions.all()].filter(({ key, state }) => {
-        if (restingStates.includes(state.kind)) return false
-        // A follower whose session has failed opens no new one if it has nothing left to fetch from this node.
-        const { role, image } = internals.replica(id, key.topicPartition)?.partition ?? {}
-        return role === 'leader' && image?.replicas.includes(follower) === true
-      })
+      const waiting = [...core.partitions.all()].filter(({ state }) => !restingStates.includes(state.kind))
       usage[`bytes of reads for ${follower}`] = core.partitions.reservedBytes
       usage[`unsent bytes for ${follower}`] = streams?.link.unsentBytes ?? 0
       usage[`partitions that are ${waiting[0]?.state.kind} for ${follower}`] = waiting.length

@@ -5,7 +5,9 @@ import { decodeResponse } from '../../../../lib/node/broker/replication/replica-
 import { keepingLogger } from '../../../storage/stores.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
 
-t.test('a pending fetch gets an empty response as soon as the next fetch supersedes it', async (t) => {
+const ids = { brokerEpoch: 1, sessionId: 1 }
+
+function newSession() {
   const clock = new SimulatedClock()
   const session = new FollowerSession(2, {
     clock,
@@ -14,14 +16,32 @@ t.test('a pending fetch gets an empty response as soon as the next fetch superse
     throttle: () => undefined,
     scheduleResponse: () => undefined,
   })
-  const ids = { brokerEpoch: 1, sessionId: 1 }
   const responses: unknown[] = []
-  for (const sequence of [0, 1]) {
+  const fetch = (sequence: number) => {
     const request = { ...ids, sequence, seen: -1, changed: [], forgotten: [] }
     void session
       .fetch({ request, limits: undefined })
       .then((payload) => responses.push(decodeResponse(payload).response))
   }
+  return { clock, fetch, responses }
+}
+
+t.test('a session ends when the follower has not fetched for 30 seconds', async (t) => {
+  const { clock, fetch, responses } = newSession()
+  for (const [sequence, pauseMs] of [29_000, 29_000, 32_000, 1000].entries()) {
+    fetch(sequence)
+    await clock.pass(pauseMs)
+  }
+  t.strictSame(
+    responses.map(({ unknown }) => unknown),
+    [false, false, false, true],
+  )
+})
+
+t.test('a pending fetch gets an empty response as soon as the next fetch supersedes it', async (t) => {
+  const { clock, fetch, responses } = newSession()
+  fetch(0)
+  fetch(1)
   await clock.pass(0)
   t.strictSame(responses, [{ ...ids, sequence: 0, unknown: false, partitions: [] }])
 })
