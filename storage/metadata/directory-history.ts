@@ -33,6 +33,11 @@ export interface DirectoryHistory {
   readonly wasVoter?: boolean
   /** The metadata offset at which version 0.3.0 rejoined another history. Earlier removals do not apply to its logs. */
   readonly fork?: { readonly rejoinedAt?: Offset }
+  /**
+   * The metadata offset at which the broker registered after this directory was restored. Earlier removals do not apply
+   * to its logs, because the other replicas may have been restored from older copies.
+   */
+  readonly restoredAt?: Offset
   /** The latest run of each other voter that this node has been connected to. */
   readonly voterRuns: readonly VoterRun[]
 }

@@ -32,6 +32,7 @@ export const restoreStates = {
 export const restoreLimits = {
   'limit: records above a saved high watermark are truncated': 'limit: truncated',
   'limit: groups or transactions need a recovery': 'limit: needs repair',
+  'limit: records from after the restore are only in directories that were set aside': 'limit: set aside',
   'limit: the voters elect no leader without a recovery': 'operator: no election',
 } as const
 

@@ -63,7 +63,7 @@ export interface BrokerOptions {
   readonly brokerEpoch: BrokerEpoch
   /** The id of the leader epochs that this process leads. */
   readonly epochId: EpochId
-  /** See `DirectoryHistory.fork`. */
+  /** See `DirectoryCheck.rejoinedAt`. */
   readonly rejoinedAt?: Offset
   /** The maximum size of a Fetch response: the smaller of `fetch.max.bytes` and `samsa.fetch.response.bytes`. */
   readonly fetchMaxBytes: number

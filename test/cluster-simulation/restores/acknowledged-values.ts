@@ -78,6 +78,18 @@ export class AcknowledgedValues {
     this.beginHistory()
   }
 
+  /**
+   * Stops expecting the cluster to serve the values that only the `removed` disks have. Their nodes acknowledged these
+   * values before they met the other history. Returns true if there were any.
+   */
+  async setAside(nodes: readonly SimulatedNode[], removed: readonly Disk[]): Promise<boolean> {
+    if (this.#recent.size === 0) return false
+    const [kept, aside] = [await contentsOf(nodes.map(({ machine }) => machine.disk)), await contentsOf(removed)]
+    const values = [...this.#recent.keys()].filter((value) => aside.all.includes(value) && !kept.all.includes(value))
+    for (const value of values) this.#recent.delete(value)
+    return values.length > 0
+  }
+
   /** Fails if a protected value is on none of the disks. Returns the number of other values that are lost. */
   async requireAll(disks: readonly Disk[]): Promise<number> {
     const { all } = await contentsOf(disks)

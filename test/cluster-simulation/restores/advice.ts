@@ -20,6 +20,8 @@ export class AdvisedOperator {
   readonly setAside: Disk[] = []
   /** Called when all nodes are stopped, and a recovery has ended the cluster's history. */
   onRecovery = (): void => undefined
+  /** Called when the operator has set the directory of a node aside. */
+  onSetAside = (): Promise<void> => Promise.resolve()
   readonly #scene: Scene
   readonly #deps: JobDeps
 
@@ -51,6 +53,7 @@ export class AdvisedOperator {
         cluster.messages.add('operator: keeps the history of the cluster')
         this.setAside.push(out.machine.disk.copy('blocks'))
         repair(out, this.#scene)
+        await this.onSetAside()
       }
       return whyNotWhole(this.#scene) ?? this.#whyNotAgreed()
     })

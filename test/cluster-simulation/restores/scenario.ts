@@ -35,6 +35,9 @@ export async function playRestores(scene: Scene, deps: JobDeps): Promise<void> {
     actors.isRecovered = true
     values.beginHistory()
   }
+  operator.onSetAside = async () => {
+    if (await values.setAside(nodes, operator.setAside)) scene.cluster.messages.add('limit: set aside')
+  }
   for (const topic of [deps.topic, paymentsTopic]) await createTopic(deps.newClient(), topic, {})
   await actors.application.step()
   if (deps.choice.below(5) === 0) {

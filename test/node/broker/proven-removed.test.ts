@@ -32,5 +32,6 @@ t.test('a running broker keeps the log of a replica that was moved after an uncl
   const unclean = [changed({ leader: 1, isr: [1], election: 'unclean' }), move]
   t.equal(await isDeleted([move], 0, true), true)
   t.equal(await isDeleted(unclean, 0, true), false)
+  t.equal(await isDeleted(unclean.toReversed(), 0, true), false, 'the new replicas have lost records since')
   t.equal(await isDeleted([move, changed({ replicas: [4, 1] }), ...unclean], 0, true), false, 'the last move counts')
 })

@@ -53,8 +53,8 @@ export interface RemovalScope {
 
 /**
  * Returns the logs whose topic was deleted, or whose replica was moved away, according to the metadata log. A move
- * counts only if it took the replica from this node, and only if the new replicas have copied a leader that had all its
- * records.
+ * counts only if it took the replica from this node, and only if no election since the replica was last in sync can
+ * have lost its records.
  */
 export async function provenRemoved(
   quorum: Pick<RecoveryQuorum, 'history'>,
@@ -77,9 +77,9 @@ export async function provenRemoved(
       if (record.isr?.includes(nodeId) === true) doubtful.delete(key)
       if (record.replicas?.includes(nodeId) === true || record.isr?.includes(nodeId) === true) assigned.add(key)
       if (record.replicas?.includes(nodeId) !== false || !assigned.delete(key)) continue
-      if (doubtful.has(key)) removed.delete(key)
-      else removed.add(key)
+      removed.add(key)
     }
   }
+  for (const key of doubtful) removed.delete(key)
   return strays.filter((stray) => removed.has(stray.topicId) || removed.has(partitionKey(stray)))
 }

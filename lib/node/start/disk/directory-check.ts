@@ -79,9 +79,9 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     this.#history = history
   }
 
-  /** See `DirectoryHistory.fork`. It is 0 if there was no fork. */
+  /** See `DirectoryHistory.fork` and `restoredAt`. It is 0 if the directory has neither. */
   get rejoinedAt(): Offset {
-    return this.#history.fork?.rejoinedAt ?? 0
+    return this.#history.restoredAt ?? this.#history.fork?.rejoinedAt ?? 0
   }
 
   /** Explains why this directory may keep the voters from electing a leader, and what an operator can do. */
@@ -132,9 +132,9 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     return this.#history.recentRuns.includes(incarnationId)
   }
 
-  /** Records a registration. */
-  registered(brokerEpoch: BrokerEpoch): void {
-    void this.#save({ ...this.#history, brokerEpoch })
+  /** Records a registration. `before` is the metadata at the time of the request. */
+  registered(brokerEpoch: BrokerEpoch, before: MetadataImage): void {
+    void this.#save({ ...this.#history, brokerEpoch, ...(this.isRestored(before) && { restoredAt: brokerEpoch }) })
   }
 
   get wasVoter(): boolean {

@@ -17,6 +17,7 @@ export function stayOut(context: NodeContext, proof: string, leader?: Voter): vo
   const message =
     `Node ${nodeId} stays out of the cluster, because its data belongs to another history: ${proof}. ` +
     `To keep the cluster's history, stop node ${nodeId}, set ${dataDir} aside, and start the node with an empty directory. ` +
+    'The cluster then lacks the records that only this directory has. ' +
     `To keep the history of node ${nodeId} instead, stop all nodes and run "samsa quorum recover ${flags}".`
   context.logger.error({ dataDir }, message)
   view.add({ fork: message })

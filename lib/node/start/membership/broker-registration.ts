@@ -120,7 +120,8 @@ export class BrokerRegistration {
     let lastReason = ''
     while (!this.#stopping) {
       const leftMs = deadline - clock.monotonic()
-      const isOutdated = directoryCheck.isOutdated(quorum.image)
+      const { image } = quorum
+      const isOutdated = directoryCheck.isOutdated(image)
       try {
         const { brokerEpoch } = await quorum.request(
           {
@@ -138,7 +139,7 @@ export class BrokerRegistration {
           Math.max(1, leftMs),
         )
         this.#epoch = brokerEpoch
-        directoryCheck.registered(brokerEpoch)
+        directoryCheck.registered(brokerEpoch, image)
         if (isOutdated)
           logger.warn(
             { brokerId },
