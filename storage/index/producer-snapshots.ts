@@ -15,6 +15,8 @@ import { UnsavedRecords } from './unsaved-records.ts'
 
 /** The number of snapshots that are kept per log. */
 const keptSnapshots = 10
+/** The number of chunks that are encoded in one turn of the event loop. */
+const chunksPerSlice = 8
 
 interface Snapshot {
   readonly chunks: readonly ChunkReference[]
@@ -46,7 +48,7 @@ export class ProducerSnapshots {
   #current: ProducerChunks | undefined
   /** The ids of the chunks of each snapshot that has any. */
   #chunksAt: Map<Offset, readonly number[]> | undefined
-  /** The chunks of dropped snapshots. The next snapshot deletes those that no snapshot uses. */
+  /** New chunks, and the chunks of dropped snapshots. The next snapshot deletes those that no snapshot uses. */
   #released: (readonly number[])[] = []
   readonly #unsaved = new UnsavedRecords<Buffer>()
   readonly #unsavedChunks = new UnsavedRecords<Buffer>()
@@ -79,19 +81,46 @@ export class ProducerSnapshots {
     this.#continueFrom(snapshot, chunks, producers)
   }
 
+  /**
+   * Encodes most of the changed producers for the next snapshot, and yields after each slice. The producers may change
+   * between two slices.
+   */
+  *packAhead(producers: ProducerStates, chunkSize: number): Generator<void> {
+    const sliceSize = chunkSize * chunksPerSlice
+    const ids = producers.changed ? [...producers.changed] : Array.from(producers.all(), ({ producerId }) => producerId)
+    if (ids.length < sliceSize) return
+    const chunks = (this.#current = (producers.changed && this.#current) ?? new ProducerChunks())
+    const changed = (producers.changed ??= new Set(ids))
+    // A truncation replaces the set.
+    for (let end = sliceSize; end <= ids.length && producers.changed === changed; end += sliceSize) {
+      const released = chunks.release(new Set(ids.slice(end - sliceSize, end)))
+      for (const id of released) changed.delete(id)
+      const states = released.flatMap((id) => producers.get(id) ?? [])
+      for (const { producerId } of this.#pack(chunks, states, chunkSize)) changed.add(producerId)
+      yield
+    }
+  }
+
+  /** Adds full chunks to `chunks`, and returns the remaining states. */
+  #pack(chunks: ProducerChunks, states: readonly ProducerState[], chunkSize: number): readonly ProducerState[] {
+    let start = 0
+    for (; start + chunkSize <= states.length; start += chunkSize) {
+      const [id, members] = [this.nextChunk++, states.slice(start, start + chunkSize)]
+      chunks.adopt([id], members)
+      this.#unsavedChunks.set(id, encodeValue(this.#chunkKey(id), packProducers(members)))
+      this.#released.push([id])
+    }
+    return states.slice(start)
+  }
+
   /** Adds a snapshot at the log end. With a `chunkSize` of Infinity, it has no chunks. */
   take(producers: ProducerStates, startOffset: Offset, endOffset: Offset, chunkSize: number): void {
     // The producers stop tracking their changes when they are cleared, which makes all chunks outdated.
     const chunks = (producers.changed && this.#current) ?? new ProducerChunks()
     const changed = producers.changed && chunks.release(producers.changed)
     const states = changed?.flatMap((id) => producers.get(id) ?? []) ?? [...producers.all()]
-    let start = 0
-    for (; start + chunkSize <= states.length; start += chunkSize) {
-      const [id, members] = [this.nextChunk++, states.slice(start, start + chunkSize)]
-      chunks.adopt([id], members)
-      this.#unsavedChunks.set(id, encodeValue(this.#chunkKey(id), packProducers(members)))
-    }
-    const snapshot = { chunks: chunks.references(), producers: states.slice(start) }
+    const remaining = this.#pack(chunks, states, chunkSize)
+    const snapshot = { chunks: chunks.references(), producers: remaining }
     this.#continueFrom(snapshot, chunks, producers)
     this.keep((offset) => offset >= startOffset && offset !== endOffset)
     this.offsets = [...this.offsets, endOffset]

@@ -3,6 +3,7 @@
  * checkpoint. Logs are saved in steps of limited size, so that thousands of logs do not block the event loop.
  */
 import { checkpointLog, type LogCheckpoint, logsPerWrite } from '../index/checkpoint.ts'
+import { ProducerSnapshots } from '../index/producer-snapshots.ts'
 import type { Position } from '../journal/entry.ts'
 import type { WriteQueue } from '../journal/write-queue.ts'
 import { formatOf, type IndexWriter, type Manifest } from '../leveldb/index-writer.ts'
@@ -59,7 +60,10 @@ export class Checkpointer {
     let [prepared, done] = [0, 0]
     try {
       do {
-        for (const log of changed.slice(prepared, (prepared = done + logsPerWrite))) await log.trim()
+        for (const log of changed.slice(prepared, (prepared = done + logsPerWrite))) {
+          await log.trim()
+          await this.#packProducers(log.state)
+        }
         const step = this.#prepareStep(changed.slice(done, prepared))
         const isLast = done + step.length === changed.length
         // The last step includes the logs that were reset or deleted during this checkpoint, because the records of the
@@ -79,6 +83,15 @@ export class Checkpointer {
     for (const { number } of dropped) this.#parts.deleter.add(number)
     this.#parts.deleter.wake()
     return { changed, dropped }
+  }
+
+  /** A single log may have more changed producers than a step can encode without delaying requests. */
+  async #packProducers(state: LogState): Promise<void> {
+    const { writer, limits } = this.#parts
+    if (!state.producersChanged || state.dropped || formatOf(writer.manifest) === 3) return
+    state.snapshots ??= new ProducerSnapshots(state.number)
+    const slices = state.snapshots.packAhead(state.producers, limits.chunkProducers)
+    while (slices.next().done !== true) await new Promise((resolve) => setImmediate(resolve))
   }
 
   #prepareStep(logs: readonly StoredLog[]): readonly LogCheckpoint[] {

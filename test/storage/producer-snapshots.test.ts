@@ -24,10 +24,17 @@ for (let seed = chooseSeed(), end = seed + rounds(5); seed < end; seed++) {
       saved()
     }
     const wrong: number[] = []
+    let sliceCount = 0
     for (let step = 0, offset = 0; step < 150; step++) {
       for (let left = random.below(12); left > 0; left--)
         producers.update(batch(offset++, random.below(60), random.pick([0, 0, 0, 16])))
       if (random.below(8) === 0) producers.expire(offset - random.below(60))
+      const slices = snapshots.packAhead(producers, random.pick([1, 2, 4]))
+      for (; !slices.next().done; sliceCount++) {
+        producers.update(batch(offset++, random.below(60)))
+        if (random.below(4) === 0) producers.expire(offset - random.below(60))
+        if (random.below(6) === 0 && step > 0) snapshots.restore(database, snapshots.offsets.at(-1), producers)
+      }
       snapshots.take(producers, 0, offset, 4)
       expected.set(offset, textOf(producers))
       const dice = random.below(10)
@@ -41,6 +48,7 @@ for (let seed = chooseSeed(), end = seed + rounds(5); seed < end; seed++) {
       if (textOf(producers) !== expected.get(offset)) wrong.push(step)
     }
     t.strictSame(wrong, [])
+    t.not(sliceCount, 0)
     t.ok(snapshots.nextChunk > 50, `${snapshots.nextChunk} chunks were written`)
     producers.clear()
     snapshots.take(producers, 1e6, 1e6, 4)
