@@ -8,10 +8,10 @@ import type { Clock } from '../../lib/common/deps.ts'
 
 /**
  * Limits for synchronous writes. The kernel may throttle a write that is large or that is issued while a lot of data is
- * unsynced.
+ * unsynced. The second limit is above the 128 MB of direct writes that start a checkpoint.
  */
 const directBytes = 256 << 10
-const directUnsyncedBytes = 64 << 20
+const directUnsyncedBytes = 144 << 20
 
 /** The duration above which a write is considered slow. Even a fast write may take several ms on busy cores. */
 const slowWriteMs: Millis = 25

@@ -135,6 +135,12 @@ export async function settledCpuSeconds(pids: readonly number[], intervalMs = 50
   return before
 }
 
+/** Returns the number of read and write system calls of the processes so far. */
+export function systemCalls(pids: readonly number[]): number[] {
+  const files = pids.map((pid) => readFileSync(`/proc/${pid}/io`, 'utf8'))
+  return [/syscr: (\d+)/, /syscw: (\d+)/].map((line) => files.reduce((sum, io) => sum + Number(line.exec(io)?.[1]), 0))
+}
+
 export function median(values: readonly number[]): number {
   return quantile(values, 0.5)
 }

@@ -68,7 +68,11 @@ export function writeFast(target: Target, load: Load, leaders: readonly Leader[]
 /** Like `writeFast`, but writes copies of a given batch, whose values have a total size of `valueBytes`. */
 export async function writeBatches(
   target: Target,
-  load: Pick<Load, 'topic' | 'acks' | 'seconds'> & { readonly connections?: number; readonly perRequest?: number },
+  load: Pick<Load, 'topic' | 'acks' | 'seconds'> & {
+    readonly connections?: number
+    readonly perRequest?: number
+    readonly maxBatches?: number
+  },
   leaders: readonly Leader[],
   batch: Buffer,
   valueBytes: number,
@@ -81,7 +85,7 @@ export async function writeBatches(
   const passed = (): number => (performance.now() - begun) / 1000
   let batches = 0
   const write = async (wire: Awaited<ReturnType<typeof connectTo>>, lane: (typeof lanes)[number]): Promise<void> => {
-    while (passed() < load.seconds) {
+    while (passed() < load.seconds && batches < (load.maxBatches ?? Infinity)) {
       const partitions = lane.partitions.splice(0, load.perRequest ?? Infinity)
       lane.partitions.push(...partitions)
       batches += partitions.length

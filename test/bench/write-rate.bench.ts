@@ -2,25 +2,27 @@
  * Compares the sustained write rate of two builds. Every run has a new cluster of three nodes to itself, so that the
  * background work of one build never slows down the other. Requires Linux.
  *
- *   node dist-test/bench/write-rate.bench.js --peer FOLDER [--rounds 3] [--seconds 15] [--only TEXT] [--cpu-prof DIR]
+ *   node dist-test/bench/write-rate.bench.js --peer FOLDER [--rounds 3] [--seconds 45] [--only TEXT] [--cpu-prof DIR]
+ *
+ * By default, a run is long enough to include a drain by age.
  */
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { startSamsa } from './clusters.ts'
-import { cpuSeconds, createTopicOn, median, settledCpuSeconds } from './target.ts'
+import { cpuSeconds, createTopicOn, median, settledCpuSeconds, systemCalls } from './target.ts'
 import { writeFast } from './throughput.ts'
 
 const { values: options } = parseArgs({
   options: {
     peer: { type: 'string', default: '.' },
     rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '15' },
+    seconds: { type: 'string', default: '45' },
     only: { type: 'string', default: '' },
     'cpu-prof': { type: 'string' },
   },
 })
 
+const warmUpSeconds = 10
 const workloads = [
   { title: '6 partitions, 128 KB batches', partitions: 6, batchBytes: 131_072, flushes: false },
   { title: '6 partitions, 16 KB batches', partitions: 6, batchBytes: 16_384, flushes: false },
@@ -29,12 +31,6 @@ const workloads = [
   { title: 'flush before ack, 128 KB batches', partitions: 6, batchBytes: 131_072, flushes: true },
   { title: 'flush before ack, 16 KB batches', partitions: 6, batchBytes: 16_384, flushes: true },
 ]
-
-/** Returns the number of read and write system calls of the processes so far. */
-function systemCalls(pids: readonly number[]): number[] {
-  const files = pids.map((pid) => readFileSync(`/proc/${pid}/io`, 'utf8'))
-  return [/syscr: (\d+)/, /syscw: (\d+)/].map((line) => files.reduce((sum, io) => sum + Number(line.exec(io)?.[1]), 0))
-}
 
 async function run(folder: string, { partitions, batchBytes, flushes }: (typeof workloads)[number]) {
   // The load overloads a small machine on purpose, which must not cause leader elections.
@@ -46,7 +42,7 @@ async function run(folder: string, { partitions, batchBytes, flushes }: (typeof 
   try {
     const leaders = await createTopicOn(cluster, 'load', partitions)
     const load = { topic: 'load', acks: -1, recordBytes: 1000, batchBytes, codec: 'none' } as const
-    await writeFast(cluster, { ...load, seconds: 4 }, leaders)
+    await writeFast(cluster, { ...load, seconds: warmUpSeconds }, leaders)
     const [before, callsBefore] = [cpuSeconds(cluster.pids), systemCalls(cluster.pids)]
     const { bytes, seconds } = await writeFast(cluster, { ...load, seconds: Number(options.seconds) }, leaders)
     const result = {

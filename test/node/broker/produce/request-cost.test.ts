@@ -9,7 +9,8 @@ import { systemRandom } from '../../../../lib/common/system-deps.ts'
 import { buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
 import { freePort } from '../../../../lib/tools/local-cluster/port-search.ts'
-import { connectTo, createTopicOn } from '../../../bench/target.ts'
+import { connectTo, createTopicOn, systemCalls } from '../../../bench/target.ts'
+import { writeBatches } from '../../../bench/throughput.ts'
 import { temporaryDirectory } from '../../../storage/stores.ts'
 import { startChild } from '../../../support/children.ts'
 import { fetchOnce } from '../../../support/topics.ts'
@@ -42,14 +43,20 @@ async function startNodes(t: Test) {
       return (await Promise.race([once(child.process, 'message'), exited]))[0]
     }
     const { port } = await next()
-    nodes.push({ address: `127.0.0.1:${port}`, ask: (command: string) => (child.process.send(command), next()) })
+    nodes.push({
+      pid: child.pid,
+      address: `127.0.0.1:${port}`,
+      ask: (command: string) => (child.process.send(command), next()),
+    })
   }
   return nodes
 }
 
 const nodes = await startNodes(t)
 const addresses = nodes.map(({ address }) => address)
-const [leader] = await createTopicOn({ name: 'the cluster', addresses, pids: [] }, 'orders', 1)
+const target = { name: 'the cluster', addresses, pids: nodes.map(({ pid }) => pid) }
+const [leader] = await createTopicOn(target, 'orders', 1)
+const bulkLeaders = await createTopicOn(target, 'bulk', 6)
 const wire = await connectTo(leader.address)
 t.teardown(() => wire.close())
 const askAll = (command: string) => Promise.all(nodes.map(({ ask }) => ask(command)))
@@ -79,6 +86,7 @@ async function countCalls(count: number, send: (count: number) => Promise<void>)
   const onLeader = calls[addresses.indexOf(leader.address)].filter(([, times]) => times > count / 2)
   return {
     total: Math.round(calls.flat().reduce((sum, [, times]) => sum + times, 0) / count),
+    reads: calls.flat().reduce((sum, [name, times]) => sum + (name === 'onStreamRead' ? times : 0), 0) / count,
     functions: onLeader.map(([name, times]) => `${name} ${Math.round(times / count)}`),
   }
 }
@@ -98,9 +106,10 @@ t.test('a small replicated Produce runs a limited amount of code, without timers
 
 t.test('writing and reading batches of 128 KB run a limited amount of code', async (t) => {
   const start = sequence + 50 * large.length
-  const written = await countCalls(300, (count) => write(count, large))
-  // The budget is 1,400 calls. The margin is for frames that the kernel delivers in several reads.
-  t.ok(written.total <= 1500, `${written.total} calls for a Produce; the limit is 1,500`, written)
+  const written = await countCalls(500, (count) => write(count, large))
+  // A request takes seven socket reads. The kernel may split its frames into more, each of which adds up to ten calls.
+  const limit = 1400 + Math.ceil(10 * Math.max(0, written.reads - 7))
+  t.ok(written.total <= limit, `${written.total} calls for a Produce; the limit is ${limit}`, written)
 
   const read = await countCalls(100, async (count) => {
     for (let i = 0; i < count; i++) {
@@ -109,4 +118,19 @@ t.test('writing and reading batches of 128 KB run a limited amount of code', asy
     }
   })
   t.ok(read.total <= 900, `${read.total} calls for a Fetch of 1 MB from a segment file; the limit is 900`, read)
+})
+
+const onLinux = { skip: process.platform !== 'linux' && 'only Linux counts system calls' }
+
+t.test('a busy producer of 128 KB batches causes a limited number of system calls', onLinux, async (t) => {
+  await askAll('pause')
+  const load = { topic: 'bulk', acks: -1, seconds: Infinity }
+  const send = (maxBatches: number) =>
+    writeBatches(target, { ...load, maxBatches }, bulkLeaders, buildBatch(large), 128_000)
+  await send(300)
+  const before = systemCalls(target.pids)
+  const { bytes } = await send(900)
+  const [reads, writes] = systemCalls(target.pids).map((count, i) => Math.round((count - before[i]) / (bytes / 1e9)))
+  t.ok(reads <= 40_000, `${reads} reads per GB; the limit is 40,000`)
+  t.ok(writes <= 55_000, `${writes} writes per GB; the limit is 55,000`)
 })
