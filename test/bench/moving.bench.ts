@@ -5,9 +5,11 @@
  *   --from, --to   use existing clusters instead of new nodes
  *   --folder       where to write the dump file
  *   --steps fill,batches,backup,json,pipe,compare
+ *   --steps fill,race   alternate between dumps and full backups
  */
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { readFileSync, statSync } from 'node:fs'
+import { readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Admin, Consumer, Producer } from '../../lib/client/index.ts'
@@ -100,10 +102,25 @@ async function digest(bootstrapServers: string, name: string): Promise<string> {
   return hashes.map((hash) => hash.digest('hex')).join()
 }
 
+/** The first round warms up the node. Each command starts without the files and dirty pages of the previous one. */
+async function race(): Promise<void> {
+  const commands = [
+    ['dump', `samsa dump ${topic} --format batches --bootstrap ${from} --to ${file}`],
+    ['backup', `samsa backup ${file} --bootstrap ${from}`],
+  ]
+  for (let round = 0; round <= 5; round++)
+    for (const [name, line] of commands.reverse()) {
+      execFileSync('sync')
+      await run(`round ${round}, ${name}`, line)
+      rmSync(file, { recursive: true })
+    }
+}
+
 const steps = options.steps.split(',')
 if (steps.includes('fill')) await fill()
 for (const step of steps) {
   const restore = `--bootstrap ${to} --rename ${topic}=${step}`
+  if (step === 'race') await race()
   if (step === 'backup') {
     await run('backup', `samsa backup ${file}.backups --full --bootstrap ${from}`)
     await run('backup without changes', `samsa backup ${file}.backups --bootstrap ${from}`)

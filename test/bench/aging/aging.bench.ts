@@ -11,6 +11,7 @@ import { endOffset, fetchOnce, readPartition, startOffset } from '../../support/
 import { until } from '../../support/waiting.ts'
 import { median } from '../target.ts'
 import { batchOf, Probe } from './probe.ts'
+import { readers } from './readers.ts'
 
 const times = (count: number, batch: Buffer) => new Array<Buffer>(count).fill(batch)
 const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(0)} MB`
@@ -98,7 +99,7 @@ const fullDisk = () =>
   })
 
 const heap = () =>
-  Probe.with({}, async (probe) => {
+  Probe.with({ nodeArgs: ['--expose-gc'] }, async (probe) => {
     await probe.create({ wide: 4000, bulk: 1 })
     const wide = times(4000, batchOf(100))
     // Each step adds one index page to each partition, so that the last pages are equally full in both measurements.
@@ -177,7 +178,18 @@ const descriptors = () =>
     return `${records} of 200000 records read from 10,000 partitions with at most ${most} descriptors; start ${probe.cpuMs.toFixed(0)} ms`
   })
 
-const scenarios = { replay, retention, deletion, 'full-disk': fullDisk, heap, startup, producers, size, descriptors }
+const scenarios = {
+  replay,
+  readers,
+  retention,
+  deletion,
+  'full-disk': fullDisk,
+  heap,
+  startup,
+  producers,
+  size,
+  descriptors,
+}
 const wanted = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenarios)
 for (const name of wanted) {
   if (!(name in scenarios)) throw new Error(`there is no scenario ${name}, only ${Object.keys(scenarios).join(', ')}`)

@@ -21,8 +21,8 @@ const fs = require('node:fs')
 const cpu = () => fs.readFileSync('/proc/self/schedstat', 'latin1').split(' ')[0] / 1e6
 let last, timer, stallMs = 0
 process.on('SIGUSR2', () => {
-  gc()
-  gc()
+  globalThis.gc?.()
+  globalThis.gc?.()
   fs.writeFileSync(__dirname + '/report', JSON.stringify({ heap: process.memoryUsage().heapUsed, stallMs }))
   ;[last, stallMs] = [cpu(), 0]
   timer ??= setInterval(() => (stallMs = Math.max(stallMs, -last + (last = cpu()))), 10).unref()
@@ -52,8 +52,8 @@ export class Probe {
 
   private constructor(folder: string, options: NodeOptions) {
     this.folder = folder
-    const nodeArgs = ['--expose-gc', '--require', join(folder, 'reporter.cjs')]
-    this.#options = { dataDir: join(folder, 'disk', 'node'), program: resolve('bin/samsa.cjs'), nodeArgs, ...options }
+    const nodeArgs = [...(options.nodeArgs ?? []), '--require', join(folder, 'reporter.cjs')]
+    this.#options = { dataDir: join(folder, 'disk', 'node'), program: resolve('bin/samsa.cjs'), ...options, nodeArgs }
   }
 
   /** Runs `work` with a new node. `diskMegabytes` gives the node a tmpfs of that size, which needs root. */
