@@ -1,5 +1,8 @@
 /** Takes backups during transactions, compaction and node kills, and continues the application from each of them. */
+import { createHash } from 'node:crypto'
+import { readdirSync } from 'node:fs'
 import t, { type Test } from 'tap'
+import { openCluster } from '../../../lib/client/api/open-cluster.ts'
 import { Admin, Producer } from '../../../lib/client/index.ts'
 import { keepProcessAlive } from '../../../lib/common/system-deps.ts'
 import { forEachLimited } from '../../../lib/io/concurrency.ts'
@@ -9,7 +12,7 @@ import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 import { applyTransfer, banks, readBalances, runBank } from './bank.ts'
 import { startSeaweed, withoutSeaweed } from './seaweed.ts'
-import { compacted, fill, json, newLocation, run, start } from './support.ts'
+import { compacted, fill, json, newLocation, recordsOf, run, start } from './support.ts'
 
 t.setTimeout(1_200_000)
 t.teardown(keepProcessAlive())
@@ -153,4 +156,24 @@ t.test('in S3', { skip: withoutSeaweed }, async (t) => {
     out: containing('SignatureDoesNotMatch'),
   })
   assertMatch(t, await run('backup list s3://other', env), { code: 5, out: containing('NoSuchBucket') })
+})
+
+t.test('a restore writes each record once although its leader is killed', async (t) => {
+  const [source, location] = [await start(t, { nodes: 3, topics: { a: { partitions: 1 } } }), await newLocation(t)]
+  await fill(source.producer, 'a', 120)
+  await source.json(`backup ${location}`)
+  const cluster = await startCluster({})
+  t.teardown(() => cluster.end())
+  const bootstrapServers = cluster.nodes.map(({ port }) => `127.0.0.1:${port}`).join()
+  const client = openCluster({ bootstrapServers })
+  t.teardown(() => client.close())
+
+  const restored = json(`restore ${location} -b ${bootstrapServers}`)
+  const stored = (node) => readdirSync(node.dataDir, { recursive: true }).some((name) => name.includes('a-0'))
+  await until('the restore has begun', () => cluster.nodes.some(stored))
+  await cluster.node((await client.topic('a')).partitions[0].leader).kill()
+  t.equal(await Promise.race([restored, 'running']), 'running')
+  await restored
+  const digest = (records) => createHash('sha256').update(JSON.stringify(records)).digest('hex')
+  t.equal(digest(await recordsOf(client, 'a')), digest(await source.records('a')))
 })
