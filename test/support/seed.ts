@@ -4,6 +4,7 @@
  * multiplies every round count.
  */
 import { relative } from 'node:path'
+import { mulberry32 } from '../../lib/tools/chaos/core/seeded-random.ts'
 
 /** A seeded pseudorandom number generator. */
 export interface Seeded {
@@ -38,15 +39,9 @@ export function repeatRoundCommand(seed: number): string {
   return `SEED=${seed} ROUNDS_FACTOR=0 npm run unit ${name}`
 }
 
-/** Creates a Mulberry32 generator, which is small, fast, and gives the same sequence on every platform. */
+/** Creates the generator of a randomized test. */
 export function seeded(seed: number): Seeded {
-  let state = seed >>> 0
-  const next = (): number => {
-    state = (state + 0x6d2b79f5) >>> 0
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1)
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61)
-    return (mixed ^ (mixed >>> 14)) >>> 0
-  }
+  const next = mulberry32(seed)
   const below = (bound: number): number => Math.floor((next() / 2 ** 32) * bound)
   return {
     seed,

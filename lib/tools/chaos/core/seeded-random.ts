@@ -1,18 +1,27 @@
 /** Reproducible random numbers. */
 
-/** The mulberry32 generator. */
-export class SeededRandom {
-  #state: number
+/** Returns a Mulberry32 generator of unsigned 32-bit integers, which gives the same sequence on every platform. */
+export function mulberry32(seed: number): () => number {
+  let state = seed >>> 0
+  return () => {
+    state = (state + 0x6d2b79f5) >>> 0
+    let mixed = Math.imul(state ^ (state >>> 15), state | 1)
+    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61)
+    return (mixed ^ (mixed >>> 14)) >>> 0
+  }
+}
 
-  constructor(seed: number) {
-    this.#state = seed >>> 0
-    // Discard the first values, because neighbouring seeds would otherwise start with similar numbers.
-    for (let i = 0; i < 4; i++) this.#next()
+/** Random choices, drawn from a generator of unsigned 32-bit integers. */
+export class RandomChoices {
+  readonly next: () => number
+
+  constructor(next: () => number) {
+    this.next = next
   }
 
   /** Returns an integer from 0 up to, but not including, `bound`. */
   below(bound: number): number {
-    return Math.floor((this.#next() / 2 ** 32) * bound)
+    return Math.floor((this.next() / 2 ** 32) * bound)
   }
 
   /** Returns an integer from `min` to `max`, inclusive. */
@@ -22,7 +31,7 @@ export class SeededRandom {
 
   /** Returns true with this probability. */
   chance(probability: number): boolean {
-    return this.#next() < probability * 2 ** 32
+    return this.next() < probability * 2 ** 32
   }
 
   /** Returns a random item of a list, which must not be empty. */
@@ -39,11 +48,13 @@ export class SeededRandom {
     while (remaining.length > 0) result.push(...remaining.splice(this.below(remaining.length), 1))
     return result
   }
+}
 
-  #next(): number {
-    this.#state = (this.#state + 0x6d2b79f5) >>> 0
-    let mixed = Math.imul(this.#state ^ (this.#state >>> 15), this.#state | 1)
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61)
-    return (mixed ^ (mixed >>> 14)) >>> 0
+/** The random choices of a chaos run. */
+export class SeededRandom extends RandomChoices {
+  constructor(seed: number) {
+    super(mulberry32(seed))
+    // Discard the first values, because neighbouring seeds would otherwise start with similar numbers.
+    for (let i = 0; i < 4; i++) this.next()
   }
 }
