@@ -7,15 +7,11 @@ import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { baseOffset, lastOffset, lastOffsetDelta, nextOffset, recordCount } from '../../common/record-batch.ts'
-import type { ResponseOf } from '../../protocol/schema.ts'
-import { fetch as fetchApi } from '../../protocol/schemas/01-fetch.ts'
 import type { Cluster } from '../cluster.ts'
-import { decodedBatch, type FetchedBatch, fetchedBatches } from '../consumer/fetched-batches.ts'
-import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
-import { isolationLevel } from './offsets.ts'
+import { batchesOf, fetchOnce, type PartitionResponse } from '../consumer/fetch-once.ts'
+import { decodedBatch, type FetchedBatch } from '../consumer/fetched-batches.ts'
+import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 
-/** Later versions of Fetch have topic ids instead of names. */
-const fetchByName = 12
 /** Large enough for any transaction marker. */
 const partitionMaxBytes = 64 * 1024
 const partitionsPerFetch = 100
@@ -55,8 +51,6 @@ interface Search extends UnreadRange {
   /** The offset after the last visible record in the window so far. */
   found: Offset | undefined
 }
-
-type PartitionResponse = ResponseOf<typeof fetchApi>['responses'][number]['partitions'][number]
 
 /** Finds readable ends, and caches each result until the partition grows. */
 export class ReadableEnds {
@@ -110,30 +104,20 @@ export class ReadableEnds {
       const connection = await this.#cluster.broker(leader)
       while (waiting.length > 0 && budget.bytes > 0 && clock.monotonic() < budget.deadline) {
         const requested = waiting.slice(0, partitionsPerFetch)
-        const topics = Array.from(groupByTopic(requested), ([topic, ofTopic]) => ({
-          topic,
-          partitions: ofTopic.map(({ partition, at: fetchOffset }) => ({ partition, fetchOffset, partitionMaxBytes })),
-        }))
-        const { responses, throttleTimeMs } = await connection.request(
-          fetchApi,
+        const { partitions, isThrottled } = await fetchOnce(
+          connection,
+          requested.map(({ topic, partition, at }) => ({ topic, partition, fetchOffset: at, partitionMaxBytes })),
           {
-            maxWaitMs: 0,
-            minBytes: 0,
             maxBytes: partitionsPerFetch * partitionMaxBytes,
-            isolationLevel: isolationLevel('readCommitted'),
-            topics,
-            forgottenTopicsData: [],
+            isolation: 'readCommitted',
+            timeoutMs: Math.max(1, budget.deadline - clock.monotonic()),
           },
-          { maxVersion: fetchByName, timeoutMs: Math.max(1, budget.deadline - clock.monotonic()) },
-        )
-        const results = responses.flatMap(({ topic, partitions }) =>
-          partitions.map((partition) => ({ topic, ...partition })),
         )
         const open: Search[] = []
         const passedOver: Search[] = []
-        for (const { topic, ...response } of results) {
+        for (const response of partitions) {
           const search = requested.find(
-            (candidate) => candidate.topic === topic && candidate.partition === response.partitionIndex,
+            (candidate) => candidate.topic === response.topic && candidate.partition === response.partition,
           )
           if (search === undefined) continue
           if (response.errorCode !== 0) {
@@ -143,7 +127,7 @@ export class ReadableEnds {
             continue
           }
           budget.bytes -= response.records?.length ?? 0
-          const outcome = await advanceScan(search, response, search === requested[0], throttleTimeMs > 0)
+          const outcome = await advanceScan(search, response, search === requested[0], isThrottled)
           if (outcome === 'passedOver') passedOver.push(search)
           else if (outcome === 'open') open.push(search)
         }
@@ -174,14 +158,12 @@ async function advanceScan(
   isFirst: boolean,
   isThrottled: boolean,
 ): Promise<'done' | 'open' | 'passedOver'> {
-  const { scanned, topic, partition, at } = search
+  const { scanned, at } = search
   // A concurrent call may have completed the scan.
   if (isDone(scanned, search)) return 'done'
-  const { lastStableOffset, highWatermark, abortedTransactions, records } = response
+  const { lastStableOffset } = response
   if (lastStableOffset >= 0 && lastStableOffset < scanned.end) return finish(scanned, scanned.end)
-  const bytes = records ?? Buffer.alloc(0)
-  const aborted = abortedTransactions ?? []
-  const batches = fetchedBatches({ topic, partition, records: bytes, from: at, highWatermark, aborted })
+  const batches = batchesOf(response, at)
   if (batches.length === 0 && !isFirst) {
     // An aborted transaction always ends with a small marker, so a large batch at the very end must be visible.
     return at === scanned.end - 1 && !isThrottled ? finish(scanned, scanned.end) : 'passedOver'

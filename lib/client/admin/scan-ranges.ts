@@ -7,15 +7,13 @@ import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { baseOffset, nextOffset } from '../../common/record-batch.ts'
 import { loadCodecs } from '../../protocol/records/codecs.ts'
-import { fetch as fetchApi } from '../../protocol/schemas/01-fetch.ts'
 import type { Cluster } from '../cluster.ts'
-import { type FetchedBatch, fetchedBatches, needsCodecs } from '../consumer/fetched-batches.ts'
+import { batchesOf, fetchOnce } from '../consumer/fetch-once.ts'
+import { type FetchedBatch, needsCodecs } from '../consumer/fetched-batches.ts'
 import { ClientError, ResponseError } from '../errors.ts'
 import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
-import { type Isolation, isolationLevel } from './offsets.ts'
+import type { Isolation } from './offsets.ts'
 
-/** Later versions of Fetch have topic ids instead of names. */
-const fetchByName = 12
 const partitionsPerFetch = 100
 /** The fetch size of a partition doubles with each request, so that short scans are cheap and long ones are fast. */
 const firstFetchBytes = 16 * 1024
@@ -98,67 +96,50 @@ async function scanLeader(
     if (clock.monotonic() - progressAt > timeoutMs)
       throw new ClientError('timeout', `${connection.address} did not return any records within ${timeoutMs} ms.`)
     const requested = new Map(waiting.slice(0, partitionsPerFetch).map((cursor) => [partitionKey(cursor.scan), cursor]))
-    const { responses, throttleTimeMs } = await connection.request(
-      fetchApi,
-      fetchRequest([...requested.values()], isolation),
-      {
-        maxVersion: fetchByName,
-        timeoutMs,
-      },
-    )
+    const fetches = Array.from(requested.values(), ({ scan: { topic, partition }, offset, fetchBytes }) => ({
+      topic,
+      partition,
+      fetchOffset: offset,
+      partitionMaxBytes: fetchBytes,
+    }))
+    const { partitions, isThrottled } = await fetchOnce(connection, fetches, {
+      maxBytes: 2 * maxFetchBytes,
+      isolation,
+      timeoutMs,
+    })
+    const isEmpty = partitions.every(({ records }) => records === null || records.length === 0)
     const unfinished: Cursor[] = []
-    for (const { topic, partitions } of responses)
-      for (const { partitionIndex: partition, errorCode, records, highWatermark, abortedTransactions } of partitions) {
-        const key = partitionKey({ topic, partition })
-        const cursor = requested.get(key)
-        if (cursor === undefined) continue
-        if (errorCode !== 0) {
-          cluster.markStale(topic)
-          failure = new ResponseError(errorName(errorCode), connection.address, null, {
-            topic,
-            partition,
-            operation: 'read',
-          })
-          requested.delete(key)
-          continue
-        }
-        const fetched = { records: records ?? Buffer.alloc(0), aborted: abortedTransactions ?? [] }
-        const batches = fetchedBatches({ topic, partition, from: cursor.offset, highWatermark, ...fetched })
-        // Brokers return the first batch of a response regardless of its size, so an empty response means that the
-        // first partition has no more records.
-        const isExhausted = cursor === waiting[0] && throttleTimeMs === 0 && responses.every(hasNoRecords)
-        if (batches.length === 0 && !isExhausted) continue
-        if (batches.some(needsCodecs)) await loadCodecs()
-        progressAt = clock.monotonic()
+    for (const response of partitions) {
+      const { topic, partition, errorCode } = response
+      const key = partitionKey({ topic, partition })
+      const cursor = requested.get(key)
+      if (cursor === undefined) continue
+      if (errorCode !== 0) {
+        cluster.markStale(topic)
+        failure = new ResponseError(errorName(errorCode), connection.address, null, {
+          topic,
+          partition,
+          operation: 'read',
+        })
         requested.delete(key)
-        if (advance(cursor, batches)) unfinished.push(cursor)
-        else open.delete(cursor)
+        continue
       }
+      const batches = batchesOf(response, cursor.offset)
+      // Brokers return the first batch of a response regardless of its size, so an empty response means that the
+      // first partition has no more records.
+      const isExhausted = cursor === waiting[0] && !isThrottled && isEmpty
+      if (batches.length === 0 && !isExhausted) continue
+      if (batches.some(needsCodecs)) await loadCodecs()
+      progressAt = clock.monotonic()
+      requested.delete(key)
+      if (advance(cursor, batches)) unfinished.push(cursor)
+      else open.delete(cursor)
+    }
     // Partitions whose next batch was too large go first, because the first partition is exempt from the size limit.
     for (const cursor of requested.values()) cursor.fetchBytes = Math.min(maxFetchBytes, 4 * cursor.fetchBytes)
     waiting = [...requested.values(), ...waiting.slice(partitionsPerFetch), ...unfinished]
   }
   if (failure !== undefined) throw failure
-}
-
-function hasNoRecords({
-  partitions,
-}: {
-  readonly partitions: readonly { readonly records: Buffer | null }[]
-}): boolean {
-  return partitions.every(({ records }) => records === null || records.length === 0)
-}
-
-function fetchRequest(cursors: readonly Cursor[], isolation: Isolation) {
-  const wanted = cursors.map(({ scan: { topic, partition }, offset, fetchBytes }) => ({
-    topic,
-    partition,
-    fetchOffset: offset,
-    partitionMaxBytes: fetchBytes,
-  }))
-  const topics = Array.from(groupByTopic(wanted), ([topic, partitions]) => ({ topic, partitions }))
-  const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 2 * maxFetchBytes }
-  return { ...limits, isolationLevel: isolationLevel(isolation), topics, forgottenTopicsData: [] }
 }
 
 /** Passes batches to a scan, and returns whether the scan needs more. */

@@ -3,15 +3,14 @@
  * committed records.
  */
 import type { Connection } from '../../client/connection.ts'
-import { decodeBatch, fetchedBatches } from '../../client/consumer/fetched-batches.ts'
+import { batchesOf, fetchOnce } from '../../client/consumer/fetch-once.ts'
+import { decodeBatch } from '../../client/consumer/fetched-batches.ts'
 import type { NodeId, Offset } from '../../common/ids.ts'
-import { fetch as fetchApi } from '../../protocol/schemas/01-fetch.ts'
 import type { ReadRun } from './core/events.ts'
 import { addRuns } from './reader.ts'
 import type { Recorder } from './recorder.ts'
 
-/** The last version of Fetch that uses topic names. Followers serve consumers from version 11 on. */
-const fetchByName = 12
+const maxBytes = 16 * 1024
 
 /** The broker, partition and offset of a read. */
 export interface FollowerRead {
@@ -27,22 +26,14 @@ export async function readFromFollower(
   { broker, topic, partition, from }: FollowerRead,
   recorder: Recorder,
 ): Promise<void> {
-  const fetchPartition = { partition, fetchOffset: from, partitionMaxBytes: 16 * 1024 }
-  const input = {
-    maxWaitMs: 0,
-    minBytes: 0,
-    maxBytes: 16 * 1024,
-    isolationLevel: 0,
-    topics: [{ topic, partitions: [fetchPartition] }],
-  }
-  const response = await connection.request(fetchApi, input, { maxVersion: fetchByName })
-  const partitionResponse = response.responses[0]?.partitions[0]
-  if (response.errorCode !== 0 || partitionResponse?.errorCode !== 0) return
-  const { highWatermark } = partitionResponse
-  const records = partitionResponse.records ?? Buffer.alloc(0)
+  const fetches = [{ topic, partition, fetchOffset: from, partitionMaxBytes: maxBytes }]
+  const { partitions } = await fetchOnce(connection, fetches, { maxBytes, isolation: 'readUncommitted' })
+  const [response] = partitions
+  if (response?.errorCode !== 0) return
+  const { highWatermark } = response
   const runs: ReadRun[] = []
   let next = from
-  for (const batch of fetchedBatches({ topic, partition, records, from, highWatermark, aborted: [] })) {
+  for (const batch of batchesOf(response, from)) {
     const chunk = decodeBatch(batch)
     addRuns(runs, chunk)
     next = chunk.nextOffset
