@@ -2,7 +2,7 @@
 import { api, int16, int32, listOf, string } from '../schema.ts'
 
 export const removeQuarantine = api(10018, 'RemoveQuarantine', '0', '0+', {
-  /** The ids are those of DescribeQuarantine. */
+  /** The ids of quarantined logs, as DescribeQuarantine returns them. */
   request: { ids: listOf('0+', string) },
   response: {
     throttleTimeMs: int32('0+', { default: 0 }),

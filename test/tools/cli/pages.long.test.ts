@@ -31,6 +31,11 @@ const pages: Readonly<Record<string, PageRun>> = {
     },
   },
   'docs/backup.md': {},
+  // A new cluster is already finalized; test/integration/finalize-upgrade.long.test.ts starts from data of 0.3.0.
+  'docs/upgrading.md': {
+    before: ['samsa up', 'samsa topic create orders'],
+    instead: { 'samsa cluster safe-to-stop ID --wait': 'samsa cluster safe-to-stop 2 --wait' },
+  },
   'docs/testing-your-app.md': {
     files: {
       'package.json': '{ "scripts": { "test": "samsa topic list" } }',
@@ -83,6 +88,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa up --nodes 3 --controllers 3': 'test/tools/cli/up/cluster.long.test.ts',
       'samsa quorum describe --bootstrap-controller HOST:10092': 'test/integration/operations.long.test.ts',
       'samsa up --host 192.168.1.20': 'needs an address that others reach',
+      'samsa node start --config FILE': 'runs until it is stopped; test/integration/configured-nodes.ts',
       'samsa node start --data DIR': 'runs until it is stopped; test/tools/cli/up/background.long.test.ts',
     },
   },

@@ -8,7 +8,7 @@ export interface RecordPosition {
   readonly timestamp: Timestamp
 }
 
-/** Returns the first record whose offset and timestamp are at least those of `min`. */
+/** Returns the first record that reaches both the offset and the timestamp in `min`. */
 export function firstRecord(batch: Buffer, section: Buffer, min: RecordPosition): RecordPosition | undefined {
   const cursor = new RecordCursor(batch, section)
   while (cursor.next()) {

@@ -1,6 +1,6 @@
 /**
  * The questions that brokers ask partition leaders after `samsa quorum recover`, because the logs may have been copied
- * at different times. The responses derive from the logs, so the repair has no state of its own to lose.
+ * at different times. The responses derive from the logs, so the repair stores no additional state.
  */
 import { generationOf } from '../../../common/generations.ts'
 import type { Millis, NodeId, Offset, ProducerId, TopicPartition } from '../../../common/ids.ts'

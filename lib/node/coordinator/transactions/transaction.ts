@@ -169,7 +169,7 @@ export function completed(transaction: Transaction, nowMs: Timestamp): Transacti
 
 /**
  * Returns the part of a record that outlives a recovery. Partitions may know later epochs of the producer id, so the
- * transactional id starts again with a new one. Only a decided transaction is completed first. The partition leaders
+ * transactional id gets a new producer id. Only a decided transaction is completed first. The partition leaders
  * abort the others.
  */
 export function inheritedRecord({ transactionalId, value }: TransactionRecord): TransactionRecord {

@@ -25,7 +25,7 @@ export interface BegunEvent {
   readonly isPeer?: boolean
 }
 
-/** The workloads of a run: plain records, which may also be copied by transactions, or run beside mixed tenants. */
+/** The workloads of a run: only plain records, or additionally transactional processors or mixed tenants. */
 export const workloadKinds = ['records', 'transactions', 'mixed'] as const
 
 /** A workload. */

@@ -80,7 +80,7 @@ async function post(url: string, { id, value, headers: recordHeaders }: MadeReco
     method: 'POST',
     headers,
     body: Buffer.from(value ?? []),
-    // The page behind a redirect, such as a login form, has not accepted the record.
+    // A redirect can lead to a sign-in form, whose status 200 would look as if the record had been accepted.
     redirect: 'manual',
     signal: AbortSignal.timeout(timeoutsMs['--send']),
   }).catch((error: unknown) => {

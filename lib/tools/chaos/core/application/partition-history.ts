@@ -10,7 +10,7 @@ export interface Tenure {
   readonly to: Millis
   /** Undefined if the application does not use group membership. The tenure is then the lifetime of a process. */
   readonly owner: (MembersEvent['members'][number] & Pick<MembersEvent, 'group' | 'coordinator'>) | undefined
-  /** The group's committed offset at the start of the tenure. */
+  /** The group's committed offset when this member was assigned the partition. */
   readonly committed: Offset | undefined
   /** The event with which the owner's process went down, if it did. */
   readonly down: ProcessEvent | undefined
