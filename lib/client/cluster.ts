@@ -9,6 +9,7 @@ import { messageOf, errorName, type ErrorName } from '../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId, TopicId } from '../common/ids.ts'
 import { zeroUuid } from '../common/ids.ts'
 import { version } from '../common/version.ts'
+import { delay } from '../io/delay.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
 import { metadata as metadataApi } from '../protocol/schemas/03-metadata.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
@@ -367,7 +368,7 @@ export class Cluster {
   /** Sleeps with up to 20% jitter, so that many clients do not retry at the same moment. */
   delay(delayMs: Millis): Promise<void> {
     const jittered = delayMs * (0.8 + this.deps.random.below(400) / 1000)
-    return new Promise((resolve) => void this.deps.clock.after(jittered, resolve))
+    return delay(this.deps.clock, jittered)
   }
 
   /** Closes all connections; pending requests fail. */

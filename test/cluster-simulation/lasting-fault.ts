@@ -4,7 +4,7 @@
  */
 import { verifyStored } from '../../lib/client/admin/stored-log.ts'
 import type { Millis } from '../../lib/common/ids.ts'
-import { delay } from '../../lib/tools/chaos/deps.ts'
+import { delay } from '../../lib/io/delay.ts'
 import type { SimulatedNode } from './cluster.ts'
 import { repair } from './faults/disks.ts'
 import type { Scene } from './faults/scene.ts'

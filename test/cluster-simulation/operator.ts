@@ -5,7 +5,7 @@ import { alterReassignments, type TargetReplicas } from '../../lib/client/admin/
 import type { Cluster } from '../../lib/client/cluster.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import type { Millis, NodeId } from '../../lib/common/ids.ts'
-import { delay } from '../../lib/tools/chaos/deps.ts'
+import { delay } from '../../lib/io/delay.ts'
 import type { SimulatedCluster, SimulatedNode, Trace } from './cluster.ts'
 import { mainTopic } from './plan.ts'
 import type { Machine, Process } from './world/process.ts'

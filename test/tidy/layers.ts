@@ -31,6 +31,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/node/coordinator': ['lib/common'],
   'lib/node/quorum': [
     'lib/common',
+    'lib/io/delay.ts',
     'lib/config',
     'raft',
     'lib/node/controller',
@@ -86,7 +87,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/quorum/types.ts',
   ],
   'lib/schema': ['lib/common'],
-  'lib/client': ['lib/common', 'lib/protocol', 'lib/schema'],
+  'lib/client': ['lib/common', 'lib/io/delay.ts', 'lib/protocol', 'lib/schema'],
   'lib/sql': ['lib/common', 'lib/schema/decimal.ts'],
   'lib/tools/common': [
     'lib/common',
@@ -96,7 +97,14 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/process/system-refusal.ts',
   ],
   'lib/tools/reassign': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common'],
-  'lib/tools/topics-file': ['lib/common', 'lib/config', 'lib/client', 'lib/tools/common', 'lib/tools/reassign'],
+  'lib/tools/topics-file': [
+    'lib/common',
+    'lib/io/delay.ts',
+    'lib/config',
+    'lib/client',
+    'lib/tools/common',
+    'lib/tools/reassign',
+  ],
   'lib/tools/local-cluster': [
     'lib/common',
     'lib/platform',
@@ -106,13 +114,22 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/process/garbage-collection.ts', // flags of the processes that it starts
     'lib/node/start/types.ts',
   ],
-  'lib/tools/chaos': ['lib/common', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
+  'lib/tools/chaos': ['lib/common', 'lib/io/delay.ts', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/backup': ['lib/common', 'lib/io', 'lib/platform', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
   'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
-  'lib/web/http': ['lib/common', 'lib/config', 'lib/client', 'lib/schema', 'lib/sql', 'lib/platform/sandbox.ts'],
+  'lib/web/http': [
+    'lib/common',
+    'lib/io/delay.ts',
+    'lib/config',
+    'lib/client',
+    'lib/schema',
+    'lib/sql',
+    'lib/platform/sandbox.ts',
+  ],
   'lib/tools/connect': [
     'lib/common',
+    'lib/io/delay.ts',
     'lib/schema',
     'lib/config',
     'lib/client',
@@ -146,6 +163,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/node/start': [
     'lib/common',
+    'lib/io/delay.ts',
     'lib/platform',
     'lib/node/tls',
     'lib/node/authorizer',
@@ -169,6 +187,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/testing': [
     'lib/common',
+    'lib/io/delay.ts',
     'lib/platform',
     'lib/config',
     'lib/protocol',
@@ -185,6 +204,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/cli': [
     'lib/common',
+    'lib/io/delay.ts',
     'lib/schema',
     'lib/platform',
     'lib/config',

@@ -4,6 +4,7 @@
  */
 import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import type { Clock } from '../../common/deps.ts'
+import { delay } from '../../io/delay.ts'
 
 /** The progress of a voter or observer. */
 interface FetchProgress {
@@ -63,7 +64,7 @@ export async function quorumLiveness<Quorum extends QuorumProgress>(
       !live.includes(replica) && (replica.lastFetchTimestamp < 0 || replica.lastFetchTimestamp >= silentSince)
     if (!replicas.some(isUndecided) || clock.monotonic() >= deadline)
       return { quorum, liveNodes: new Set(live.map(({ id }) => id)) }
-    await new Promise<void>((resolve) => void clock.after(pollMs, resolve))
+    await delay(clock, pollMs)
     quorum = await describe()
     if (quorum.leaderId !== first.leaderId) first = quorum
   }

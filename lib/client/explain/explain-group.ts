@@ -1,5 +1,6 @@
 /** Diagnoses why a consumer group is stuck, on any Kafka cluster, by watching it until the evidence is conclusive. */
 import type { Millis } from '../../common/ids.ts'
+import { delay } from '../../io/delay.ts'
 import { describeGroup } from '../admin/groups.ts'
 import { groupLag } from '../admin/lag.ts'
 import { unreadPositions, UnreadTimes } from '../admin/unread-times.ts'
@@ -73,7 +74,7 @@ export async function watchGroup(
     const remainingMs = deadline - clock.monotonic()
     if (remainingMs <= 0 || !diagnoseGroup(evidence).isProvisional) return evidence
     if (snapshots === 1) onWatch()
-    await new Promise<void>((resolve) => void clock.after(Math.min(snapshotIntervalMs, remainingMs), resolve))
+    await delay(clock, Math.min(snapshotIntervalMs, remainingMs))
   }
 }
 

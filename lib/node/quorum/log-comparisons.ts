@@ -6,7 +6,7 @@ import { areReportsMissing, isComparisonPending } from '../controller/best-repli
 import { LogReports, type ReportsOf } from '../controller/log-reports.ts'
 import type { DecidedRequest } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { pause } from './pause.ts'
+import { delay } from '../../io/delay.ts'
 
 /** Dependencies of `LogComparisons`. */
 export interface LogComparisonDeps {
@@ -46,7 +46,7 @@ export class LogComparisons {
     const deadline = clock.monotonic() + maxElectionWaitMs
     for (let current = image(); current !== undefined && clock.monotonic() < deadline; current = image()) {
       if (!areReportsMissing(current, { config, reportsOf: this.reportsOf })) return
-      await pause(clock, intervalMs)
+      await delay(clock, intervalMs)
     }
   }
 

@@ -2,7 +2,7 @@
  * Handles the requests that need the quorum leader but not the metadata image: describing the quorum, voter changes,
  * leadership transfer, fork reports, and accounting for controller mutation quotas.
  */
-import { pause } from './pause.ts'
+import { delay } from '../../io/delay.ts'
 import { unreachable } from '../../common/assert.ts'
 import type { Millis, NodeId, Timestamp } from '../../common/ids.ts'
 import type { Clock } from '../../common/deps.ts'
@@ -157,7 +157,7 @@ export class QuorumRequests {
         const message = `removing node ${leaving.id} would leave no majority of live voters: no contact with ${names}`
         return refused('REQUEST_TIMED_OUT', message)
       }
-      await pause(this.#clock, retryMs)
+      await delay(this.#clock, retryMs)
     }
   }
 
@@ -173,7 +173,7 @@ export class QuorumRequests {
       if (change.kind === 'notLeader') return { kind: 'notActive' }
       const rejection = rejectionOf(change.kind, request, this.#replica.status())
       if (rejection.error.error !== 'REQUEST_TIMED_OUT' || this.#clock.monotonic() >= deadline) return rejection
-      await pause(this.#clock, retryMs)
+      await delay(this.#clock, retryMs)
     }
   }
 
@@ -194,7 +194,7 @@ export class QuorumRequests {
     if (to === undefined) return refused('VOTER_NOT_FOUND', `node ${id} is not a voter of the metadata quorum`)
     if (!this.#replica.transferLeadership(to)) return { kind: 'notActive' }
     while (this.#clock.monotonic() < deadline) {
-      await pause(this.#clock, retryMs)
+      await delay(this.#clock, retryMs)
       const { leader, epoch: newEpoch } = this.#replica.status()
       if (leader !== undefined && newEpoch > epoch) return answered({ leaderId: leader.id, leaderEpoch: newEpoch })
     }

@@ -3,7 +3,7 @@
  * every event: its messages are sent immediately, its writes go to disk one at a time, and committed entries are
  * replayed.
  */
-import { pause } from './pause.ts'
+import { delay } from '../../io/delay.ts'
 import { assert } from '../../common/assert.ts'
 import type { EpochId } from '../../common/epoch-ids.ts'
 import type { Epoch, NodeId, Offset, Timestamp } from '../../common/ids.ts'
@@ -75,7 +75,7 @@ class Replica implements MetadataReplica {
   #encoded = { epoch: -1, voterSet: -1 }
   #tickedMs: number
   #timer: Timer | undefined
-  readonly #pause = (): Promise<void> => pause(this.#deps.clock, 0)
+  readonly #pause = (): Promise<void> => delay(this.#deps.clock, 0)
 
   constructor(options: ReplicaOptions, deps: ReplicaDeps, { restored, image, quorumState }: RestoredReplica) {
     const { self, clusterId, maxFetchBytes = defaultFetchBytes } = options

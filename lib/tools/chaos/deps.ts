@@ -1,7 +1,6 @@
 /** Dependencies of a chaos run: control over nodes, client connections, and a file for the history. */
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
-import type { Clock } from '../../common/deps.ts'
 import type { Phase } from '../../common/request-steps.ts'
 import type { NodeUsage } from './core/mixed/statistics.ts'
 
@@ -108,9 +107,4 @@ export interface ChaosDeps {
   readonly usage?: () => Promise<readonly NodeUsage[]>
   /** Appends a line to the history; `line` has no line break. */
   append(line: string): void
-}
-
-/** Resolves after `ms`. */
-export function delay(clock: Clock, ms: Millis): Promise<void> {
-  return new Promise((resolve) => void clock.after(ms, resolve))
 }

@@ -16,7 +16,8 @@ import {
   type NodeFaultKind,
   type PlannedFault,
 } from './core/schedule.ts'
-import { type ChaosDeps, delay } from './deps.ts'
+import { delay } from '../../io/delay.ts'
+import type { ChaosDeps } from './deps.ts'
 
 /** The part of a run's history that the fault injector writes to. */
 export interface FaultLog {

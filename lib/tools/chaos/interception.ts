@@ -10,7 +10,7 @@ import type { Breakpoint, Release, RequestFacts } from '../../common/request-ste
 import type { RequestOf } from '../../protocol/schema.ts'
 import { interceptRequests } from '../../protocol/schemas/10030-intercept-requests.ts'
 import { chaosClient } from './clients.ts'
-import { delay } from './deps.ts'
+import { delay } from '../../io/delay.ts'
 
 /** A request that has reached a breakpoint. */
 export interface InterceptedRequest extends RequestFacts {

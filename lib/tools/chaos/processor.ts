@@ -13,7 +13,7 @@ import type { Millis, Offset } from '../../common/ids.ts'
 import type { Clock, Random } from '../../common/deps.ts'
 import { answerTimeoutMs } from './clients.ts'
 import { decodeCopy, encodeCopy } from './core/record-value.ts'
-import { delay } from './deps.ts'
+import { delay } from '../../io/delay.ts'
 import { readingOptions } from './reader.ts'
 import type { Recorder } from './recorder.ts'
 

@@ -9,7 +9,7 @@ import type { Millis, Offset } from '../../common/ids.ts'
 import type { Clock, Random } from '../../common/deps.ts'
 import type { ReadRun } from './core/events.ts'
 import { decodeValue } from './core/record-value.ts'
-import { delay } from './deps.ts'
+import { delay } from '../../io/delay.ts'
 import type { Recorder } from './recorder.ts'
 
 /** The access pattern of a reader. */

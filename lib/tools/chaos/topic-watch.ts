@@ -1,7 +1,7 @@
 /** Polls the leaders and in-sync replicas of partitions for the fault injector. */
 import type { Cluster, PartitionInfo } from '../../client/cluster.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
-import { delay } from './deps.ts'
+import { delay } from '../../io/delay.ts'
 
 const pollMs: Millis = 300
 

@@ -13,7 +13,7 @@ import { metadata } from '../../protocol/schemas/03-metadata.ts'
 import { latestTimestamp } from '../../client/admin/offsets.ts'
 import { answerTimeoutMs } from './clients.ts'
 import { readFromFollower } from './follower-read.ts'
-import { delay } from './deps.ts'
+import { delay } from '../../io/delay.ts'
 import type { Recorder } from './recorder.ts'
 import type { ObservationRates } from './observation-rates.ts'
 

@@ -17,7 +17,8 @@ import { addBatch, type Batch, type OwnedPartition } from './sink-batch.ts'
 import { settingValues } from './settings.ts'
 import { Task, type TaskSetup } from './task.ts'
 import { OrderError, RetryError, type Sink, type SinkDefinition, type SinkRecord } from './types.ts'
-import { firstOf, pause } from './waiting.ts'
+import { delay } from '../../io/delay.ts'
+import { firstOf } from './waiting.ts'
 
 const timeoutMs = 30_000
 const sessionTimeoutMs = 10_000
@@ -291,7 +292,7 @@ class SinkTask {
         const pauseMs = error.afterMs ?? backoffMs(failures, retryMs.first, retryMs.max)
         logger.warn({ reason: error.message, pauseMs }, 'the target is not accepting writes; will retry')
         this.#report(error.message)
-        await pause(pauseMs, signal, clock)
+        await delay(clock, pauseMs, signal)
       }
     }
   }

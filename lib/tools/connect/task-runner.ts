@@ -5,7 +5,7 @@
 import { backoffMs } from '../../common/backoff.ts'
 import type { Clock } from '../../common/deps.ts'
 import { ConfigError, RetryError } from './types.ts'
-import { pause } from './waiting.ts'
+import { delay } from '../../io/delay.ts'
 
 /** The backoff limits. The backoff is reset once a task has run for longer than the maximum. */
 const restartMs = { first: 1000, max: 60_000 }
@@ -46,7 +46,7 @@ export class TaskRunner {
         const initialMs = error instanceof ConfigError ? restartMs.max : restartMs.first
         const retryMs = requestedMs ?? backoffMs(failures, initialMs, restartMs.max)
         failed(error, retryMs)
-        await pause(retryMs, signal, clock)
+        await delay(clock, retryMs, signal)
       }
     }
   }

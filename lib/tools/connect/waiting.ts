@@ -23,8 +23,3 @@ export function firstOf<T>(
     promise.then(done, done)
   })
 }
-
-/** Sleeps for `ms`, or until the signal is aborted. */
-export async function pause(ms: number, signal: AbortSignal, clock: Clock): Promise<void> {
-  await firstOf(new Promise(() => undefined), clock, ms, signal)
-}

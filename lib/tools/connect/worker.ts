@@ -26,7 +26,7 @@ import {
 import type { TaskSetup } from './task.ts'
 import { TaskRunner } from './task-runner.ts'
 import { ConfigError, setting } from './types.ts'
-import { pause } from './waiting.ts'
+import { delay } from '../../io/delay.ts'
 
 /** The worker's settings, with the names that Kafka Connect workers use. */
 export const workerSettings = {
@@ -193,7 +193,7 @@ export class Worker {
     const work = async (signal: AbortSignal): Promise<void> => {
       await previous
       // Running tasks continue during a rebalance, but none may start, because it could fence its successor.
-      while (!signal.aborted && !this.#isMine(key)) await pause(assignmentMs, signal, clock)
+      while (!signal.aborted && !this.#isMine(key)) await delay(clock, assignmentMs, signal)
       if (signal.aborted) return
       if (connector.target === 'PAUSED') return put({ state: 'PAUSED' })
       const checked = checkConfig(config, options.environment)

@@ -19,6 +19,7 @@ import { type BrokerConfig, explicit, resolveConfig } from '../../config/resolve
 import { separateStore } from '../../node/start/disk/copied-data.ts'
 import { createLogger, type LogLevel, silentLogger } from '../../node/start/process/logger.ts'
 import { systemClock, systemRandom } from '../../common/system-deps.ts'
+import { delay } from '../../io/delay.ts'
 import { replayed } from '../../node/start/membership/quorum-wait.ts'
 import { startNode } from '../../node/start/start.ts'
 import { type RunningNode, StartError } from '../../node/start/types.ts'
@@ -199,7 +200,7 @@ export class TestNodes {
   /** Advances time for stored records, and for group members that are disconnected or have the given client id. */
   async advance(ms: Millis, silentClient: string | undefined): Promise<void> {
     const before = systemClock.now()
-    while (systemClock.now() <= before) await new Promise<void>((resolve) => systemClock.after(1, resolve))
+    while (systemClock.now() <= before) await delay(systemClock, 1)
     this.#skipped.skip(systemClock.now(), ms)
     await Promise.all([...this.#agingClocks.values()].map((clock) => clock.advance(ms)))
     await this.#sessions.expire(silentClient)

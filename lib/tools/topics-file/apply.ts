@@ -4,6 +4,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { ResponseError } from '../../client/errors.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import { exit, Failure } from '../common/failure.ts'
+import { delay } from '../../io/delay.ts'
 import { executeSteps, type FailedStep } from './execution.ts'
 import { type Plan, planTopics } from './plan.ts'
 import type { DeclaredTopic } from './read-files.ts'
@@ -73,7 +74,7 @@ export async function executePlan(
   let failed = await executeOnce(cluster, plan, timeoutMs, isDryRun)
   const deadline = clock.monotonic() + conflictMs
   while (!isDryRun && failed.some(isConflict) && clock.monotonic() < deadline) {
-    await new Promise<void>((resolve) => clock.after(cluster.options.retryBackoffMs, resolve))
+    await delay(clock, cluster.options.retryBackoffMs)
     const topics = new Set(failed.filter(isConflict).map(({ topic }) => topic))
     const again = await executeOnce(cluster, await plan.replan(topics), timeoutMs, isDryRun)
     failed = [...failed.filter(({ topic }) => !topics.has(topic)), ...again]

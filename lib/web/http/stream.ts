@@ -1,8 +1,7 @@
 /** Streaming responses, which continue until the client disconnects or the server stops. */
 import type { Context } from 'hono'
 import { stream } from 'hono/streaming'
-import type { Millis } from '../../common/ids.ts'
-import type { Clock, Logger } from '../../common/deps.ts'
+import type { Logger } from '../../common/deps.ts'
 import { failureOf, HttpFailure, unknownFailure } from './failure.ts'
 
 /** Writes to the response, and resolves when the client can accept more data. */
@@ -45,19 +44,6 @@ export function streamed(
       // If one part of the stream has failed, stop the other parts too.
       end()
     }
-  })
-}
-
-/** Sleeps for `ms`, or until the signal is aborted. */
-export function pause(clock: Clock, ms: Millis, ended: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel()
-      ended.removeEventListener('abort', end)
-      resolve()
-    }
-    const timer = clock.after(ms, end)
-    ended.addEventListener('abort', end)
   })
 }
 

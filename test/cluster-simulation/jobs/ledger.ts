@@ -5,7 +5,7 @@
 import { TransactionError } from '../../../lib/client/errors.ts'
 import { TransactionalProducer } from '../../../lib/client/producer/transactional-producer.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
-import { delay } from '../../../lib/tools/chaos/deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
 import { createTopic, eventually, type Job, patientProducer, readTopic, repeat } from './job.ts'
 
 const topic = 'ledger'

@@ -7,7 +7,7 @@ import { describeShareOffsets } from '../../../lib/client/admin/share-groups.ts'
 import type { Delivery, Verdict } from '../../../lib/client/share/delivery.ts'
 import { ShareWorker } from '../../../lib/client/share/share-worker.ts'
 import type { Millis, Offset } from '../../../lib/common/ids.ts'
-import { delay } from '../../../lib/tools/chaos/deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
 import { shareLockMs } from '../plan.ts'
 import {
   createTopic,

@@ -8,7 +8,7 @@ import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
 import { offsetCommit } from '../../../lib/protocol/schemas/08-offset-commit.ts'
 import { offsetFetch } from '../../../lib/protocol/schemas/09-offset-fetch.ts'
 import { incrementalAlterConfigs } from '../../../lib/protocol/schemas/44-incremental-alter-configs.ts'
-import { delay } from '../../../lib/tools/chaos/deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
 import {
   createTopic,
   type Finish,

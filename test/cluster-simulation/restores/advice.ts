@@ -2,7 +2,7 @@
 import { epochIdOf } from '../../../lib/common/epoch-ids.ts'
 import type { Millis } from '../../../lib/common/ids.ts'
 import { planRecovery } from '../../../lib/node/start/disk/quorum-recovery.ts'
-import { delay } from '../../../lib/tools/chaos/deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
 import type { Store } from '../../../storage/types.ts'
 import { random, type SimulatedNode } from '../cluster.ts'
 import { repair } from '../faults/disks.ts'

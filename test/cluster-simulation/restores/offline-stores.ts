@@ -1,7 +1,7 @@
 /** Opens the stores of stopped nodes, as the command line does. */
 import { systemClock } from '../../../lib/common/system-deps.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { delay } from '../../../lib/tools/chaos/deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
 import { openStore } from '../../../storage/open.ts'
 import type { Store } from '../../../storage/types.ts'
 import { dataDir } from '../cluster.ts'

@@ -4,7 +4,7 @@
  * metadata are equal, the application works, and every acknowledged record that a disk held is still on a disk.
  * The limits in docs/recovery.md are counted instead of failing a history, and only after a restore without a recovery.
  */
-import { delay } from '../../../lib/tools/chaos/deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
 import type { SimulatedNode } from '../cluster.ts'
 import type { Scene } from '../faults/scene.ts'
 import { firstDifference } from '../invariants/metadata.ts'

@@ -4,7 +4,7 @@
  * metadata, in which case the operator replaces the directory of the node that stays out.
  */
 import type { Millis } from '../../../lib/common/ids.ts'
-import { delay } from '../../../lib/tools/chaos/deps.ts'
+import { delay } from '../../../lib/io/delay.ts'
 import type { SimulatedNode } from '../cluster.ts'
 import type { Scene } from '../faults/scene.ts'
 import { createTopic, eventually, type JobDeps } from '../jobs/job.ts'

@@ -3,6 +3,7 @@ import { maxCommitPauseMs } from '../../../common/backup.ts'
 import type { Clock } from '../../../common/deps.ts'
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis, TopicId, TopicPartition } from '../../../common/ids.ts'
+import { delay } from '../../../io/delay.ts'
 import { isInternalTopic } from '../../../config/internal-topics.ts'
 import { offsetsTopic } from '../groups/group-coordinator.ts'
 import type { GroupCoordinatorService } from '../groups/group-coordinator-service.ts'
@@ -64,8 +65,7 @@ export class BrokerCut {
     if (this.#pause === undefined) throw new ApiError('CONCURRENT_TRANSACTIONS', 'another backup has paused commits')
     const isCommitting = (): boolean =>
       transactions.commits.inFlight > 0 || transactions.list().listed.some(({ state }) => state === 'PrepareCommit')
-    while (this.#pause.isActive() && isCommitting())
-      await new Promise<void>((resolve) => clock.after(markerPollMs, resolve))
+    while (this.#pause.isActive() && isCommitting()) await delay(clock, markerPollMs)
     this.#requirePause()
     this.requireCoordinators()
   }

@@ -4,6 +4,7 @@ import type { Clock } from '../../../common/deps.ts'
 import { isRetriable } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import { addTo } from '../../../common/lists.ts'
+import { delay } from '../../../io/delay.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import { PeerError } from '../../rpc/types.ts'
 import { Debounced } from '../debounced.ts'
@@ -75,7 +76,7 @@ export class CallRouter {
 
   /** Resolves when a call that has failed `failures` times in a row may be retried. */
   backOff(failures: number): Promise<void> {
-    return new Promise((resolve) => this.#deps.clock.after(backoffMs(failures, firstBackoffMs, maxBackoffMs), resolve))
+    return delay(this.#deps.clock, backoffMs(failures, firstBackoffMs, maxBackoffMs))
   }
 
   #sendQueued(): void {

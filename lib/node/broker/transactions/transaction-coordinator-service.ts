@@ -7,6 +7,7 @@ import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import { type LeaderEpoch, type Millis, type NodeId, partitionKey } from '../../../common/ids.ts'
 import type { ProducerId, Timestamp, TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
+import { delay } from '../../../io/delay.ts'
 import type {
   ListedTransaction,
   TransactionResponse,
@@ -293,7 +294,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
         return
       } catch (error) {
         if (!(error instanceof ApiError)) throw error
-        await new Promise<void>((resolve) => this.#deps.clock.after(retryMs, resolve))
+        await delay(this.#deps.clock, retryMs)
       }
     }
   }

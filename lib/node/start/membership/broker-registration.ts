@@ -2,7 +2,7 @@
  * A broker's membership in the cluster, as in KRaft: it registers with the active controller, is unfenced once it has
  * caught up, sends heartbeats, and asks for a controlled shutdown before it stops.
  */
-import { pause } from '../../quorum/pause.ts'
+import { delay } from '../../../io/delay.ts'
 import { ApiError, isRetriable } from '../../../common/errors.ts'
 import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
@@ -155,7 +155,7 @@ export class BrokerRegistration {
           logger.warn({ brokerId, error: error.error, reason: error.message }, 'broker registration rejected, retrying')
         lastReason = error.message
       }
-      await pause(this.#deps.clock, retryMs)
+      await delay(this.#deps.clock, retryMs)
     }
     throw stoppedEarly()
   }
@@ -168,7 +168,7 @@ export class BrokerRegistration {
     while (!this.#stopping) {
       const response = await this.#heartbeat('stay', this.#options.sessionTimeoutMs)
       if (response?.isFenced === false) break
-      await pause(this.#deps.clock, retryMs)
+      await delay(this.#deps.clock, retryMs)
     }
     if (this.#stopping) throw stoppedEarly()
     this.#scheduleHeartbeat()
@@ -197,7 +197,7 @@ export class BrokerRegistration {
       const response = await this.#heartbeat(wasAnswered ? 'fence and shut down' : 'shut down', shutdownRequestMs)
       if (response?.shouldShutDown === true) return
       wasAnswered ||= response !== undefined
-      await pause(this.#deps.clock, retryMs)
+      await delay(this.#deps.clock, retryMs)
     }
     logger.warn(
       { limitMs },

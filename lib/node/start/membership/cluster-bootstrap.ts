@@ -11,7 +11,7 @@
  * existing cluster, which keep trying to reach a voter that has lost its disk (voter-calls.ts). If there are any, it
  * joins that cluster instead.
  */
-import { pause } from '../../quorum/pause.ts'
+import { delay } from '../../../io/delay.ts'
 import { createHash } from 'node:crypto'
 import type { DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../../common/deps.ts'
@@ -133,7 +133,7 @@ export async function bootstrapAlone(self: NewNode, own: InitialVoter, deps: Boo
 /** Resolves when a node of an existing cluster has connected, or after `listenMs`. */
 async function listenForCluster({ clock, callingClusters }: BootstrapDeps): Promise<void> {
   for (let waitedMs = 0; waitedMs < listenMs && callingClusters().length === 0; waitedMs += intervalMs / 2)
-    await pause(clock, intervalMs / 2)
+    await delay(clock, intervalMs / 2)
 }
 
 /**
@@ -214,7 +214,7 @@ async function repeat(
       logAt = clock.monotonic() + logIntervalMs
       logger.warn(result, 'waiting for the nodes of the cluster')
     }
-    await pause(clock, intervalMs)
+    await delay(clock, intervalMs)
   }
 }
 

@@ -3,7 +3,7 @@
  * must too, with the same users and passwords. The node then connects to the cluster as that user, so the same ACLs and
  * quotas apply.
  */
-import { pause } from '../../quorum/pause.ts'
+import { delay } from '../../../io/delay.ts'
 import { checkServerIdentity } from 'node:tls'
 import { loginOf } from '../../../client/sasl.ts'
 import type { Connect } from '../../../client/deps.ts'
@@ -123,7 +123,7 @@ function logInAt(
         node: nodeFor(`User:${user}`),
       }
     logFailure(remote, mechanism ?? '', user, 'unknown user or wrong password')
-    await pause(clock, config['connection.failed.authentication.delay.ms'])
+    await delay(clock, config['connection.failed.authentication.delay.ms'])
     return undefined
   }
 }

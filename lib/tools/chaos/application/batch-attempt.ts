@@ -1,7 +1,7 @@
 /** Kills or stops an application while it works through a batch, wherever its output goes. */
 import type { Millis } from '../../../common/ids.ts'
 import { type BatchPoint, describePoint } from '../core/application/crash-points.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 import { type Attempt, type CrashPointDeps, HeldRequests } from './attempt.ts'
 import type { HeldRequest } from './request-watch.ts'
 

@@ -3,7 +3,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { BatchingProducer, type ProducerRecord } from '../../../client/producer/producer.ts'
 import type { Timestamp } from '../../../common/ids.ts'
 import type { MadeRecord, SampleRecord } from '../core/application/sample.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 
 /** Converts a record to the format of its topic. */
 type Encode = (topic: string, record: SampleRecord) => SampleRecord

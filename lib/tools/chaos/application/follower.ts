@@ -7,7 +7,7 @@ import { partitionKey } from '../../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import { nextOffset } from '../../../common/record-batch.ts'
 import { placeName } from '../core/application/observation.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 
 /** How long reading the remaining records may take. */
 const reachMs: Millis = 90_000

@@ -21,7 +21,7 @@ import { readVersioned } from '../../../protocol/prefixed-message.ts'
 import { DecodeError, Reader } from '../../../protocol/reader.ts'
 import type { CommitEvent, GoneEvent, MembersEvent } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 import { removeMembers } from '../eviction.ts'
 import { Follower } from './follower.ts'
 

@@ -3,7 +3,7 @@ import type { Clock } from '../../../common/deps.ts'
 import { messageOf } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { MadeRecord } from '../core/application/sample.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 import { type Feed, rateAt } from './feeder.ts'
 import type { Results } from './results.ts'
 

@@ -1,7 +1,7 @@
 /** Runs the `--result` command repeatedly, so that progress and pauses are known for output that is not in Kafka. */
 import type { Clock } from '../../../common/deps.ts'
 import type { Millis } from '../../../common/ids.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 import type { Results } from './results.ts'
 

@@ -6,7 +6,7 @@ import { Fetcher } from '../../../client/consumer/fetcher.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import { SequenceCheck } from '../core/mixed/sequences.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 import type { Session } from './session.ts'
 import { identify, type TenantTopic } from './tenant-topic.ts'
 

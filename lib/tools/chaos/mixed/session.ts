@@ -7,7 +7,7 @@ import type { Millis } from '../../../common/ids.ts'
 import { chaosClient } from '../clients.ts'
 import type { MixedEvent, Period, TenantAnomaly } from '../core/mixed/events.ts'
 import { type NodeUsage, PeriodStatistics } from '../core/mixed/statistics.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 
 /** The part of a history that the workload writes to. */
 export interface MixedLog {

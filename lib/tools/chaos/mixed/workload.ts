@@ -16,7 +16,7 @@ import { type FaultEvent, finalReader, type HealedEvent } from '../core/events.t
 import type { NodeUsage } from '../core/mixed/statistics.ts'
 import { temporaryTopics, tenants, topicConfigs, topicOf } from '../core/mixed/tenants.ts'
 import { SeededRandom } from '../core/seeded-random.ts'
-import { delay } from '../deps.ts'
+import { delay } from '../../../io/delay.ts'
 import type { WatchedBroker } from '../watcher.ts'
 import { startExpiry, startTemporaryTopics } from './admin-tasks.ts'
 import { startReplay, startTail, verifyTopic } from './consumers.ts'

@@ -2,6 +2,7 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import { systemClock } from '../../../common/system-deps.ts'
 import { messageOf } from '../../../common/errors.ts'
+import { delay } from '../../../io/delay.ts'
 import { chaosClient } from '../../chaos/clients.ts'
 import type { FaultEvent, HealedEvent } from '../../chaos/core/events.ts'
 import { drawSchedule, type FaultKind, runDefaults } from '../../chaos/core/schedule.ts'
@@ -62,7 +63,7 @@ export class SuiteFaults {
     this.#stop.abort()
     this.#watch.stop()
     this.#client.close()
-    await Promise.race([this.#running, new Promise<void>((resolve) => void systemClock.after(5000, resolve))])
+    await Promise.race([this.#running, delay(systemClock, 5000)])
     const time = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
     return this.#events.flatMap((event) => {
       if (event.e !== 'fault' || event.t > ended) return []

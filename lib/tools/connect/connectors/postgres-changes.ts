@@ -12,7 +12,8 @@ import {
   type SourcePosition,
   type SourceRecord,
 } from '../types.ts'
-import { firstOf, pause } from '../waiting.ts'
+import { delay } from '../../../io/delay.ts'
+import { firstOf } from '../waiting.ts'
 import { connectPostgres, loadPg, type PgClient } from './pg.ts'
 import { Capture } from './postgres/capture.ts'
 import {
@@ -134,7 +135,7 @@ class PostgresChanges implements Source {
       } finally {
         connection.abort()
       }
-      await pause(backoffMs(failures, retryMs.first, retryMs.max), signal, clock)
+      await delay(clock, backoffMs(failures, retryMs.first, retryMs.max), signal)
     }
   }
 
@@ -254,7 +255,7 @@ class PostgresChanges implements Source {
 
   /** Waits until the last batch is committed. */
   async #untilStored(signal: AbortSignal): Promise<void> {
-    while (this.#stored !== this.#offset && !signal.aborted) await pause(storedMs, signal, this.#context.clock)
+    while (this.#stored !== this.#offset && !signal.aborted) await delay(this.#context.clock, storedMs, signal)
   }
 
   /** Returns the replication slot, or undefined if a new slot and a new snapshot are needed. */
@@ -357,7 +358,7 @@ class PostgresChanges implements Source {
       if (reports === 3) this.#notes.delete('failure')
       const text = [own, ...this.#notes.values()].join('; ')
       if (text !== last && !signal.aborted) report((last = text))
-      await pause(backoffMs(reports, reportMs.first, reportMs.max), signal, clock)
+      await delay(clock, backoffMs(reports, reportMs.first, reportMs.max), signal)
     }
   }
 }

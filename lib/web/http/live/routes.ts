@@ -8,7 +8,8 @@ import { failureOf, HttpFailure } from '../failure.ts'
 import { query } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import type { HttpOptions } from '../types.ts'
-import { eventText, eventType, pause, streamed, type StreamDeps, type Write } from '../stream.ts'
+import { delay } from '../../../io/delay.ts'
+import { eventText, eventType, streamed, type StreamDeps, type Write } from '../stream.ts'
 import { GroupProgress } from './group-progress.ts'
 import { PartitionHealthReader } from './partition-health.ts'
 import { PartitionMetricsReader, type WatchedTopic } from './partition-metrics.ts'
@@ -105,7 +106,7 @@ async function sendPeriodically(
       if (failure === undefined) throw error
       await write(eventText('failure', { at: clock.now(), of: event, error: failure.error, message: failure.message }))
     }
-    await pause(clock, intervalMs, ended)
+    await delay(clock, intervalMs, ended)
   }
 }
 

@@ -5,6 +5,7 @@ import { replicaSizes } from '../../../client/admin/log-dirs.ts'
 import type { TopicDescription } from '../../../client/admin/partitions.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
+import { delay } from '../../../io/delay.ts'
 import type { Kafka } from '../kafka.ts'
 import type { Topology } from './topology.ts'
 
@@ -69,7 +70,7 @@ export class TopicUsage {
     const topics = [...(await this.#topology.topics()).values()]
     if (this.#readings.length === 0) {
       await this.#bounds(topics)
-      await new Promise<void>((resolve) => void deps.clock.after(firstMs, resolve))
+      await delay(deps.clock, firstMs)
     }
     const names = topics.map(({ name }) => name)
     const [kept, sizes, configs] = await Promise.all([

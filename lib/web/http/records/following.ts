@@ -4,7 +4,7 @@ import { type Range, rangesFrom, type Start } from '../../../client/consumer/ran
 import { isTransient, shouldRetry } from '../../../client/errors.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import { pause } from '../stream.ts'
+import { delay } from '../../../io/delay.ts'
 import type { Positions } from './positions.ts'
 import { only, rangesOf, readOnOwnClient, type TopicRanges } from './reading.ts'
 
@@ -72,7 +72,7 @@ async function newPartitions(
   const isLate = (range: Range): boolean => silent.some((entry) => entry.partition === range.partition)
   let isMissing = false
   for (;;) {
-    await pause(kafka.deps.clock, isMissing ? deletedMs : partitionsMs, stopped)
+    await delay(kafka.deps.clock, isMissing ? deletedMs : partitionsMs, stopped)
     if (stopped.aborted) return []
     try {
       const { ranges } = await rangesOf(kafka, topic, isNew)

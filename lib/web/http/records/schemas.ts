@@ -3,6 +3,7 @@
  * arbitrarily expensive, so it runs in a sandbox.
  */
 import * as v from 'valibot'
+import { delay } from '../../../io/delay.ts'
 import type { ConsumedRecord, RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { KafkaError } from '../../../client/errors.ts'
 import { isWithoutRegistry, RegistryResponseError } from '../../../client/schemas/errors.ts'
@@ -66,8 +67,7 @@ export class RecordSelector {
   ): AsyncGenerator<SelectedSlice> {
     for (let start = 0, left = limit; start < records.length;) {
       // Records that need no sandbox are formatted here, so other work must get a turn between slices.
-      if (!this.#hasFilter && (start > 0 || this.#heldBytes > sliceBytes))
-        await new Promise<void>((resolve) => void this.#kafka.deps.clock.after(0, resolve))
+      if (!this.#hasFilter && (start > 0 || this.#heldBytes > sliceBytes)) await delay(this.#kafka.deps.clock, 0)
       const selected = await this.#selectSlice(partition, sliceFrom(records, start), left, abandoned)
       start += selected.read
       left -= selected.matches.length

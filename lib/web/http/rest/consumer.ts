@@ -8,6 +8,7 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
+import { delay } from '../../../io/delay.ts'
 import { httpClientId, type Kafka, timeoutMs } from '../kafka.ts'
 import { RestFailure } from './failure.ts'
 import { type Format, recordText } from './formats.ts'
@@ -90,7 +91,7 @@ export class RestConsumer {
     const { clock } = this.#kafka.deps
     const deadline = clock.monotonic() + timeoutMs
     while (this.assignment.length < partitions.length && clock.monotonic() < deadline)
-      await new Promise<void>((resolve) => void clock.after(assignmentCheckMs, resolve))
+      await delay(clock, assignmentCheckMs)
   }
 
   /** Moves the consumer to these offsets. Throws RestFailure. */

@@ -1,6 +1,6 @@
 /** Reads a file from the start and follows it as it grows and is rotated. A line is read only once it is terminated. */
 import { ConfigError, type Data, defineSource, setting, type SourceContext } from '../../types.ts'
-import { pause } from '../../waiting.ts'
+import { delay } from '../../../../io/delay.ts'
 import type { FollowedFile } from './followed-file.ts'
 import { type LineReader, lineReader, type FileState } from './lines.ts'
 import { RotatedFiles } from './rotated-files.ts'
@@ -58,7 +58,7 @@ class FileSource {
       await this.#files.refresh()
       if (this.#files.files.length === 0) this.#report(`waiting for ${config.file}`)
       const values = await this.#next()
-      if (values === undefined) await pause(pollMs, signal, clock)
+      if (values === undefined) await delay(clock, pollMs, signal)
       else {
         const position = { partition: this.#partition, offset: this.#files.offset() }
         yield values.map((data) => ({ topic: config.topic, key: noKey, value: { data }, position }))

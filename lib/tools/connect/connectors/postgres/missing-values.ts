@@ -1,5 +1,6 @@
 /** Queries a table for the values that a change event omits, such as unchanged TOAST values. */
 import type { Clock } from '../../../../common/deps.ts'
+import { delay } from '../../../../io/delay.ts'
 import type { PgClient } from '../pg.ts'
 import { classifyError } from '../sql/error-kinds.ts'
 import type { MissingValues } from './events.ts'
@@ -28,7 +29,7 @@ export async function readMissing(
       if (classifyError(error) === 'pause') throw error
       return []
     }
-    await new Promise<void>((resolve) => clock.after(waitMs, resolve))
+    await delay(clock, waitMs)
   }
 }
 
