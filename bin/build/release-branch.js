@@ -1,6 +1,6 @@
 /**
  * `npm run release-branch`: commits the packed package to the branch `release`. Package managers install that
- * branch from a git URL in seconds, because it needs no build.
+ * branch from a git URL without a build, and so without the development packages.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
