@@ -5,6 +5,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'
 import { watched } from '../fixture.ts'
+import { advance } from '../groups/groups-world.ts'
 
 t.test('a follower that is behind the log start offset empties its log and resumes from that offset', async (t) => {
   for (const flushBeforeAck of [false, true]) {
@@ -159,6 +160,22 @@ t.test('a follower with a full disk pauses, even before a truncation, and resume
   await settled()
   t.strictSame(contents(w, 3, a), ['0@3', '1@3', '2@4'])
   assertMatch(t, await w.produce(2, a, batchOf(1)), { error: 'NONE', baseOffset: 5 })
+})
+
+t.test("a follower with a full disk adopts the leader's log start, which frees space", async (t) => {
+  const w = await world(3)
+  const a = await w.topic('a')
+  for (let i = 0; i < 3; i++) await w.produce(1, a, batchOf(2))
+  const deletions = []
+  w.log(3, a).deleteTo = async (offset) => void deletions.push(offset)
+  w.logs.get(3)!.state = 'full'
+  void w.produce(1, a, batchOf(2))
+  await settled()
+  void w.brokers.get(1)!.deleteRecords(a, 4, 1000)
+  await advance(w, 500)
+  t.strictSame(deletions, [], 'it polls slowly')
+  await advance(w, 1000)
+  t.strictSame([deletions, w.log(3, a).logEndOffset], [[4], 6])
 })
 
 t.test('a follower rejects invalid batches and backs off', async (t) => {
