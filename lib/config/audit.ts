@@ -13,7 +13,7 @@ import { isLoopback, type ListenerAddress, parseProtocolMap } from './listeners.
 import { type BrokerConfig, explicit, interBrokerListener, listenersOf, orderProblems, tolerated } from './resolve.ts'
 import { isTopicConfig, topicConfigs } from './topic-configs.ts'
 
-/** The settings that would not behave as documented. */
+/** The result of a config audit: the settings that Samsa rejects, and the settings that have no effect. */
 export interface ConfigAudit {
   /** Errors that prevent a new node from starting. An existing node may have inherited them from an earlier release. */
   readonly refused: readonly string[]

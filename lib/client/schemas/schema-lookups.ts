@@ -9,7 +9,7 @@ import { RegistryResponseError } from './errors.ts'
 import { isNotFound, type RegistryClient } from './registry-client.ts'
 import { framedPart, partSchemaId, type RecordBytes, type RecordPart, type SchemaId } from './wire-format.ts'
 
-/** The limit on the text of cached schemas. */
+/** The maximum total size of the cache, estimated from the length of the schema texts. */
 const maxCachedBytes = 4_000_000
 const entryOverheadBytes = 200
 /** An unknown id is looked up again after this time, because its schema may have been imported since. */
@@ -61,7 +61,7 @@ export class SchemaLookups<Loaded> {
     return entry !== undefined && entry.until > this.#clock.monotonic() ? entry.lookup : undefined
   }
 
-  /** Looks up all schemas that the keys or the values of records name. Rejects as `get` does. */
+  /** Looks up the schemas of the records' keys or values, depending on `part`. Rejects as `get` does. */
   async forRecords(
     records: readonly RecordBytes[],
     part: RecordPart,
@@ -102,7 +102,7 @@ export class SchemaLookups<Loaded> {
   }
 }
 
-/** Returns the ids of the schemas that the keys or the values of records name. */
+/** Returns the distinct schema ids of the records' keys or values, depending on `part`. */
 export function schemaIdsOf(records: readonly RecordBytes[], part: RecordPart): SchemaId[] {
   const ids = new Set(records.map((record) => partSchemaId(record, part, framedPart(record, part))))
   return [...ids].filter((id) => id !== undefined)

@@ -20,7 +20,7 @@ import { firstLeaderCandidate } from './broker-state.ts'
 /** A replica that has restarted without some of the data that it had stored. */
 export interface LostReplica {
   readonly id: NodeId
-  /** Whether the broker has lost all its data: the data directory is a new one, or an older copy. */
+  /** Whether the data directory is new or an older copy. Both cases are treated as a loss of all data. */
   readonly isWiped: boolean
 }
 

@@ -36,7 +36,7 @@ export type Attachment =
 
 /** The epoch ids that accompany a message. Earlier releases neither send nor read them. */
 export interface EpochIds {
-  /** In a fetch request, the id of the epoch of its position. */
+  /** The epoch id of `position.epoch` in a fetch request, or `unknownEpochId` in other messages. */
   readonly positionId: EpochId
   /** The sender's lineage, or its last epochs. Version 0.3.0 sends it only in the responses of a leader. */
   readonly lineage: readonly LineageEpoch[]

@@ -8,8 +8,8 @@ export function lacksService(hello: Hello | undefined, service: PeerService): bo
 }
 
 /**
- * The responses of releases up to 0.3.0 to a request for an unknown service. They list no services, and 0.2.0 and 0.3.0
- * send identical hellos, so nothing else distinguishes a missing service from a failed request.
+ * Matches the error that releases up to 0.3.0 return for an unknown service. Their hellos list no services, and are
+ * identical in 0.2.0 and 0.3.0, so only this text distinguishes a missing service from a failed request.
  */
 const legacyUnknownService = /^(?:release \S+ has|there is) no service \d/
 

@@ -21,7 +21,7 @@ export const noHandle: StreamHandle = 0
 /** The leader's offsets, and the batch that follows `fetchOffset` in its log. */
 export interface Push {
   readonly handle: StreamHandle
-  /** The end of the records that were sent before. It reveals a lost frame. */
+  /** The end offset of the records sent before this push. The follower uses this offset to detect a lost frame. */
   readonly fetchOffset: Offset
   readonly highWatermark: Offset
   readonly logStartOffset: Offset

@@ -38,7 +38,7 @@ const maxCompressedBytes = 8 * 1024 * 1024
 
 /** Writes the dead letters of one share partition. */
 export class DeadLetterWriter {
-  /** The reason why records are being kept, or undefined if the last attempt has succeeded. */
+  /** The reason why dead letters cannot be written. An outage is reported only after `toleratedOutageMs`. */
   problem: DeadLetterProblem | undefined
   readonly #source: DeadLetterSource
   readonly #deps: DeadLetterDeps

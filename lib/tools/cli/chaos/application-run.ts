@@ -36,7 +36,7 @@ export type RunKind = Pick<ApplicationRunOptions, 'faults' | 'replay'>
 /** A cluster and the proxies of the dependencies. */
 export interface UsedCluster {
   readonly state: ClusterState
-  /** The environment of the user's commands, which reach the dependencies directly. */
+  /** The environment of shell commands such as `--state` and `--reset`, which bypass the dependency proxies. */
   readonly env: NodeJS.ProcessEnv
   readonly applicationEnv: NodeJS.ProcessEnv
   readonly proxies: ReadonlyMap<string, Dependency>
