@@ -68,7 +68,7 @@ export const topicConfigs = {
     'Number of unflushed records after which a partition is flushed to disk, before the last of them is acknowledged. A value of 1 is the per-topic equivalent of log.flush.before.ack.',
     { min: 1 },
   ),
-  'flush.ms': define('long', maxLongText, 'Maximum time that a record stays unflushed before a background fsync.', {
+  'flush.ms': define('long', maxLongText, 'Maximum time that a record stays unflushed before a background fsync. If log.flush.scheduler.interval.ms is set and larger, that interval applies instead.', {
     min: 0,
   }),
   'follower.replication.throttled.replicas': define(
