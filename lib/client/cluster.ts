@@ -122,7 +122,7 @@ export class Cluster {
   constructor(options: Partial<ClusterOptions> & Pick<ClusterOptions, 'bootstrap'>, deps: ClientDeps) {
     this.options = { ...defaultClusterOptions, ...options }
     this.deps = deps
-    // Every connection adds a listener to this signal.
+    // Disable the listener leak warning, because every connection adds a listener to this signal.
     setMaxListeners(0, this.#ended.signal)
   }
 
@@ -240,7 +240,7 @@ export class Cluster {
     return open?.isOpen === true ? open : this.#whileListed(info, this.#connectTo(info, purpose))
   }
 
-  /** Makes callers that retry find the new leaders of a broker's partitions. */
+  /** Marks the topics in which this broker leads a partition as stale, so that retries look up the new leaders. */
   #markLedStale(id: NodeId): void {
     for (const [name, { info }] of this.#topics)
       if (info.partitions.some(({ leader }) => leader === id)) this.markStale(name)
@@ -405,7 +405,7 @@ export class Cluster {
     if (existing !== undefined) {
       const connection = await existing
       if (connection.isOpen) return connection
-      // The connection may only have been idle for too long.
+      // A connection that has exceeded the idle limit is not `isOpen`, but its socket must still be closed.
       connection.close()
       if (this.#connections.get(key) === existing) this.#removeConnection(key)
       return this.#connect(address, purpose)

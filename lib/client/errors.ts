@@ -174,7 +174,7 @@ export function describeAclError(
 /** How to recover from an error in a transaction. */
 export type TransactionRemedy = 'abort' | 'close'
 
-/** Errors of a rebalance, a transaction timeout or a failover, which the next transaction does not repeat. */
+/** Errors caused by a rebalance, a transaction timeout or a failover, after which the next transaction may succeed. */
 const failsOneTransaction: ReadonlySet<KafkaError['code']> = new Set([
   'UNKNOWN_MEMBER_ID',
   'ILLEGAL_GENERATION',

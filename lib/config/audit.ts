@@ -83,8 +83,8 @@ function isIgnored(name: string, text: string): boolean {
 }
 
 /**
- * If clients must authenticate, an unprotected peer listener must not let them bypass that by accident. Operators who
- * trust their network can map the listener to PLAINTEXT explicitly.
+ * Rejects a peer listener that defaults to PLAINTEXT on a secured node, because clients could use it to bypass
+ * authentication. Operators who trust their network can map the listener to PLAINTEXT explicitly.
  */
 function openPeerProblems(config: BrokerConfig): string[] {
   const isPlain = ({ name }: ListenerAddress): boolean => protocolNameOf(config, name) === 'PLAINTEXT'
@@ -100,7 +100,7 @@ function openPeerProblems(config: BrokerConfig): string[] {
     )
 }
 
-/** The controller places replicas, and it does not know the config files of the brokers. */
+/** Rejects a static `cordoned.log.dirs`, because the controller, which places replicas, sees only dynamic configs. */
 function cordonProblems(config: BrokerConfig): string[] {
   const name = 'cordoned.log.dirs'
   const reason = 'it can only be set dynamically, with "samsa config set broker ID"'

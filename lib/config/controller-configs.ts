@@ -1,4 +1,4 @@
-/** The broker configs that take effect on the active controller, whichever node they are set on. */
+/** The broker configs that only the active controller applies. */
 import type { BrokerConfigName } from './broker-configs.ts'
 
 /** Configs that only controllers read. They have no effect in the config file of a dedicated broker. */

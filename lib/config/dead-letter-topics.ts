@@ -55,8 +55,8 @@ export function newDeadLetterTopicProblem(
 }
 
 /**
- * Whether a topic that is created automatically gets the opt-in. It does not matter whose request causes the creation,
- * because any group could have had the broker create the same topic.
+ * Whether a topic that is created automatically gets `errors.deadletterqueue.group.enable=true`. It does not matter
+ * whose request causes the creation, because any group could have had the broker create the same topic.
  */
 export function isCreatedForDeadLetters(name: string, { configs }: Metadata, broker: BrokerConfig): boolean {
   const prefix = broker[prefixConfig]

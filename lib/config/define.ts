@@ -195,7 +195,7 @@ const isAllowed = ({ oneOf }: ConfigDefinition, word: string): boolean => oneOf 
 const notAllowed = (definition: ConfigDefinition): string =>
   `String must be one of: ${(definition.oneOf ?? []).join(', ')}`
 
-/** Whether setting this value has no effect. */
+/** Whether the text equals the config's default, ignoring case and surrounding whitespace. */
 export function isDefault(definition: ConfigDefinition, text: string): boolean {
   return text.trim().toLowerCase() === (definition.default ?? '').toLowerCase()
 }

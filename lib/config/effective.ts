@@ -135,7 +135,7 @@ function fromBroker(topicName: string, layers: BrokerLayers): readonly BrokerVal
   return values
 }
 
-/** A negative time means unlimited in any unit. */
+/** Converts a broker value to the topic config's unit. A negative time means unlimited, and is not converted. */
 function inUnit({ factor }: BrokerSynonym, text: string): string {
   return factor === 1 || Number(text) < 0 ? text : String(BigInt(text) * BigInt(factor))
 }

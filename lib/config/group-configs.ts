@@ -3,9 +3,12 @@ import { type ConfigDefinition, define, maxIntText } from './define.ts'
 
 /** The definitions, which are merged into `brokerConfigs`. */
 export const groupConfigs = {
-  'group.coordinator.rebalance.protocols': define('list', 'classic,consumer,streams', 'Supported group protocols.', {
-    oneOf: ['classic', 'consumer', 'share', 'streams'],
-  }),
+  'group.coordinator.rebalance.protocols': define(
+    'list',
+    'classic,consumer,streams',
+    'Enabled group protocols. Only consumer can be disabled here, and streams groups are not supported.',
+    { oneOf: ['classic', 'consumer', 'share', 'streams'] },
+  ),
   'group.coordinator.threads': define('int', '4', 'Kafka: number of group coordinator threads.', {
     min: 1,
     effect: 'none',

@@ -29,11 +29,11 @@ const boundedConfigs = {
     'Minimum time between partition assignment updates for the share group.',
     0,
   ),
-  'share.delivery.count.limit': int('5', 'Maximum number of times that a record is delivered to the share group.'),
+  'share.delivery.count.limit': int('5', 'Number of failed attempts after which the share group gives up on a record.'),
   'share.heartbeat.interval.ms': int('5000', 'Heartbeat interval for members of the share group.'),
   'share.partition.max.record.locks': int(
     '2000',
-    'Maximum distance between the oldest unfinished record of a partition and the newest delivered record.',
+    'Maximum distance between the oldest unfinished record of a partition and the newest delivered record; a fetch of whole batches can exceed it.',
   ),
   'share.record.lock.duration.ms': int('30000', 'How long a delivered record stays locked for its consumer.'),
   'share.session.timeout.ms': int(
@@ -59,7 +59,7 @@ const ownConfigs = {
   'share.auto.offset.reset': define(
     'string',
     'latest',
-    'Where the share group starts in a new partition: `earliest`, `latest`, or an ISO 8601 age such as `by_duration:PT1H`.',
+    'Where a new share group starts: `earliest`, `latest`, or an ISO 8601 age such as `by_duration:PT1H`.',
     { scope },
   ),
   'share.isolation.level': define(

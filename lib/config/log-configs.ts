@@ -19,7 +19,7 @@ export const logConfigs = {
   'auto.create.topics.enable': define(
     'boolean',
     'true',
-    'Automatically create a topic when a client requests one that does not exist.',
+    'Automatically create a topic when a client requests a missing one and allows its creation.',
     { importance: 'high' },
   ),
   'delete.topic.enable': define('boolean', 'true', 'Allow deleting topics.', { importance: 'high' }),

@@ -52,7 +52,7 @@ export const networkConfigs = {
   'controller.quorum.auto.join.enable': define(
     'boolean',
     'false',
-    'Let a controller that is not a voter add itself to the voters, and replace its old voter entry if its data directory was lost. A voter that was removed does not add itself again. The default is true if the node is one of several in controller.quorum.voters.',
+    'Let a controller that is not a voter add itself to the voters, and replace its old voter entry if its data directory was lost. A voter that was removed does not add itself again while it keeps its data directory. The default is true if the node is one of several in controller.quorum.voters.',
     { importance: 'low' },
   ),
   'controller.quorum.election.timeout.ms': define(
@@ -262,7 +262,7 @@ export const networkConfigs = {
   'queued.max.request.bytes': define(
     'long',
     '-1',
-    'Maximum total size of the requests in memory. Further requests are not read until memory is available. Zero or less means 256 MiB.',
+    'Maximum total size of the requests in memory. Further requests are not read until memory is available. Zero or less means 1.25 times socket.request.max.bytes.',
   ),
   'socket.connection.setup.timeout.ms': define(
     'long',
@@ -307,7 +307,12 @@ export const networkConfigs = {
   'max.incremental.fetch.session.cache.slots': define('int', '1000', 'Maximum number of fetch sessions per node.', {
     min: 0,
   }),
-  'fetch.max.bytes': define('int', '57671680', 'Maximum bytes in one fetch response.', { min: 1024 }),
+  'fetch.max.bytes': define(
+    'int',
+    '57671680',
+    'Maximum bytes in one fetch response; a larger first batch is still sent.',
+    { min: 1024 },
+  ),
   'max.request.partition.size.limit': define(
     'int',
     '2000',

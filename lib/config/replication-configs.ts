@@ -18,7 +18,7 @@ export const replicationConfigs = {
   'replica.fetch.response.max.bytes': define(
     'int',
     '10485760',
-    'Maximum bytes in one response to a follower, up to 2 MiB: larger responses would delay other messages between nodes.',
+    'Maximum bytes in one response to a follower, up to 2 MiB: larger responses would delay other messages between nodes. A single larger batch is still sent.',
     { min: 0 },
   ),
   'replica.fetch.wait.max.ms': define(

@@ -1,6 +1,6 @@
 /**
- * Resolves config files and command line options into a typed, validated config. All errors are reported together, each
- * with its location and a suggestion.
+ * Resolves config files and command line options into a typed, validated config. Unknown keys and invalid values are
+ * reported together, each with its location and a suggestion.
  */
 import { plainConfigValue } from '../common/config-value.ts'
 import { type BrokerConfigName, brokerConfigs, isBrokerConfig, unlistedKey } from './broker-configs.ts'

@@ -6,7 +6,7 @@ export const samsaConfigs = {
   'log.flush.before.ack': define(
     'boolean',
     'false',
-    'Acknowledge a write only after it has been flushed to disk with fsync, so that it survives a power failure. Otherwise, as in Kafka, a write only survives a crash of the process.',
+    'Acknowledge a write only after it has been flushed to disk with fsync, so that it survives a power failure. Otherwise, as in Kafka, an unflushed write survives a crash of the process, but not a power failure of all its replicas.',
     { importance: 'high' },
   ),
   'chaos.enabled': define(
@@ -36,7 +36,7 @@ export const samsaConfigs = {
   'samsa.fetch.response.bytes': define(
     'long',
     '8388608',
-    'Maximum bytes in one response to Fetch, even if the client allows more. It limits the memory used to serve consumers whose records are read from disk.',
+    'Maximum bytes in one response to Fetch, even if the client allows more; a larger first batch is still sent. It limits the memory used to serve consumers whose records are read from disk.',
     { min: 1048576 },
   ),
   'samsa.connection.max.requests': define(
@@ -60,7 +60,7 @@ export const samsaConfigs = {
   'samsa.login.max.connections': define(
     'int',
     '500',
-    'Maximum number of connections that have not completed their TLS handshake or authentication. Above this limit, the oldest one is closed. These connections never use more than half of max.connections.',
+    'Maximum number of connections that have not completed their TLS handshake or authentication. Above this limit, the oldest connection of the IP address that has the most is closed. These connections never use more than half of max.connections.',
     { min: 1 },
   ),
   'samsa.peer.port': define(
@@ -89,7 +89,7 @@ export const samsaConfigs = {
   'samsa.http.listener': define(
     'string',
     null,
-    'Address of the HTTP listener, such as `http://127.0.0.1:8080`, which serves the web UI, metrics, health checks and the REST API. With `https://`, it uses the same keystore as the Kafka listeners. It requires authentication if the Kafka listeners do. It is disabled if not set; `samsa up` sets it.',
+    'Address of the HTTP listener, such as `http://127.0.0.1:8080`, which serves the web UI, metrics, health checks and the REST API. With `https://`, it uses the same keystore as the Kafka listeners. It requires authentication if a client listener uses SASL or, on a dedicated controller, if an authorizer is set. It is disabled if not set; `samsa up` sets it.',
   ),
   'samsa.http.allowed.hosts': define(
     'list',

@@ -30,7 +30,7 @@ export const saslConfigs = {
   'connections.max.reauth.ms': define(
     'long',
     '0',
-    'Lifetime of a SASL session. The client must re-authenticate on the same connection within this time, or the connection is closed. 0 means no limit.',
+    'Lifetime of a SASL session. The client must re-authenticate on the same connection within this time, or the connection is closed. 0 means no limit, but an OAUTHBEARER session always ends when its token expires.',
   ),
   'sasl.oauthbearer.jwks.endpoint.url': define(
     'string',
@@ -40,7 +40,7 @@ export const saslConfigs = {
   'sasl.oauthbearer.expected.audience': define(
     'list',
     null,
-    'Accepted values for the aud claim of a token. If it is not set, every token that has an audience is rejected.',
+    'Accepted values for the aud claim of a token. If it is not set, tokens that have an audience are rejected by default.',
     { importance: 'low' },
   ),
   'sasl.oauthbearer.allow.unverified.audience': define(

@@ -9,7 +9,7 @@ export const securityConfigs = {
   'authorizer.class.name': define(
     'class',
     null,
-    `With ${standardAuthorizer}, clients can do only what ACLs allow. By default, there is no authorization. Set it on every node.`,
+    `With ${standardAuthorizer}, requests are checked against the ACLs. By default, there is no authorization. Set it on every node.`,
     { oneOf: ['', standardAuthorizer], importance: 'low' },
   ),
   'super.users': define(

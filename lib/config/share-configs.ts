@@ -76,7 +76,7 @@ export const shareConfigs = {
   'group.share.assignors': define('list', 'simple', 'Kafka: assignors of share groups. Samsa has only `simple`.', {
     effect: 'none',
   }),
-  'group.share.delivery.count.limit': define('int', '5', 'Maximum number of delivery attempts for a record.', {
+  'group.share.delivery.count.limit': define('int', '5', 'Number of failed attempts after which a record is given up.', {
     min: 2,
     max: 10,
   }),
@@ -129,7 +129,7 @@ export const shareConfigs = {
   'group.share.partition.max.record.locks': define(
     'int',
     '2000',
-    'Maximum distance between the oldest unfinished record of a partition and the newest delivered record.',
+    'Maximum distance between the oldest unfinished record of a partition and the newest delivered record; a fetch of whole batches can exceed it.',
     { min: 100, max: 10000, wasLax: true },
   ),
   'group.share.min.partition.max.record.locks': define(

@@ -68,9 +68,12 @@ export const topicConfigs = {
     'Number of unflushed records after which a partition is flushed to disk, before the last of them is acknowledged. A value of 1 is the per-topic equivalent of log.flush.before.ack.',
     { min: 1 },
   ),
-  'flush.ms': define('long', maxLongText, 'Maximum time that a record stays unflushed before a background fsync. If log.flush.scheduler.interval.ms is set and larger, that interval applies instead.', {
-    min: 0,
-  }),
+  'flush.ms': define(
+    'long',
+    maxLongText,
+    'Maximum time that a record stays unflushed before a background fsync. If log.flush.scheduler.interval.ms is set to a larger value, that value applies. If log.flush.scheduler.interval.ms is set and larger, that interval applies instead.',
+    { min: 0 },
+  ),
   'follower.replication.throttled.replicas': define(
     'list',
     '',
@@ -118,13 +121,13 @@ export const topicConfigs = {
   'message.timestamp.after.max.ms': define(
     'long',
     '3600000',
-    "How far a record's timestamp can be ahead of the broker's clock.",
+    "How far a record's timestamp can be ahead of the broker's clock, with CreateTime.",
     { min: 0 },
   ),
   'message.timestamp.before.max.ms': define(
     'long',
     maxLongText,
-    "How far a record's timestamp can be behind the broker's clock.",
+    "How far a record's timestamp can be behind the broker's clock, with CreateTime.",
     { min: 0 },
   ),
   'message.timestamp.type': define(
@@ -143,7 +146,7 @@ export const topicConfigs = {
   'min.insync.replicas': define(
     'int',
     '1',
-    'Minimum number of in-sync replicas for a write with acks=all. The write is rejected if there are fewer.',
+    'Minimum number of in-sync replicas for a write with acks=all, capped at the replication factor. The write is rejected if there are fewer.',
     { min: 1, importance: 'high' },
   ),
   preallocate: define('boolean', 'false', 'Kafka: preallocate segment files. Samsa has no segment files.', {
@@ -218,7 +221,7 @@ export const topicConfigs = {
   'segment.ms': define(
     'long',
     '604800000',
-    'Segment age at which the log rolls to a new segment, even if the active segment is not full. Only closed segments are deleted and compacted.',
+    'Segment age at which the log rolls to a new segment, even if the active segment is not full. The active segment is never compacted.',
     { min: 1 },
   ),
   'unclean.leader.election.enable': define(

@@ -7,7 +7,7 @@ const entry = 'lib/client/index.ts'
 
 const introduction = `# Client reference
 
-This page describes every export of the \`samsa\` package, and is generated from the doc comments in the source.
+This page describes the exports of the \`samsa\` module, and is generated from the doc comments in the source.
 Types are shown without \`readonly\`.
 See [Node.js client](client.md) for examples.
 `

@@ -30,13 +30,14 @@ You can set them in four ways:
 The \`server.properties\`, \`broker.properties\` and \`controller.properties\` files that ship with Kafka work unchanged, but files for ZooKeeper mode do not.
 Files can be encoded in UTF-8 or UTF-16, with any line endings.
 If a key is repeated, a properties file uses the last value, and a YAML file is rejected.
-A node reports all config errors together.
+A node reports unknown keys and invalid values together, and checks for conflicts between keys once those errors are fixed.
 
 The order of precedence is: topic or group config, dynamic config of one broker, dynamic config of the cluster, file or command line, default.
 \`samsa config describe\` shows the source of each value.
 
 Broker keys are read at startup.
-A key that is marked *dynamic* can also be changed in a running cluster, for all brokers or for one.
+A key that is marked *dynamic* can also be changed in a running cluster, for one broker or, unless noted otherwise, for all.
+The tables show the built-in defaults; \`samsa up\` overrides some of them, such as the replication factors.
 
 ## Keys that take effect on controllers
 
@@ -44,7 +45,7 @@ The active controller decides leader elections and fencing, so set these keys on
 
 ${[...controllerOnlyConfigs].map((name) => `- \`${name}\``).join('\n')}
 
-A dedicated broker logs a warning if it sets one of them, and \`samsa config describe\` adds a note.
+A dedicated broker logs a warning if it sets one of them to a non-default value, and \`samsa config describe\` adds a note.
 Controllers also need \`broker.session.timeout.ms\`, which should have the same value on all nodes.
 
 The first active controller of a new cluster stores its \`min.insync.replicas\` as a dynamic config of the cluster, which overrides all config files.
@@ -53,11 +54,11 @@ A node whose file has another value logs a warning with the command that changes
 ## Unsupported and unknown keys
 
 - If Samsa cannot honour a key that affects durability, a limit, a policy or the network, it rejects the key and reports the reason.
-- Other Kafka keys [without effect](#keys-without-effect) are accepted, and a single warning at startup lists them.
-- An unknown key is rejected, and the error suggests the most similar known key.
+- Other Kafka keys [without effect](#keys-without-effect) are accepted, and a single warning at startup lists those with non-default values.
+- An unknown key is rejected, and the error suggests a similar known key if there is one.
   Keys of Kafka's plugins and optional features (\`metrics.…\`, \`share.…\`, \`remote.…\`) only cause the warning.
-- After an upgrade, an existing node still starts with keys that the new release rejects.
-  It uses their default values and logs a warning at every startup.
+- After an upgrade, an existing node still starts with values that its earlier release accepted and the new release rejects.
+  It replaces invalid values with the defaults, and logs a warning at every startup.
 
 `
 
@@ -102,7 +103,7 @@ function topicSection(): string {
   })
   return section(
     'Topics',
-    'These keys are set per topic, and changes take effect immediately.\nA topic that does not set a key uses the corresponding broker key.\nA broker key that is not listed separately below is dynamic, and has the same values and default.',
+    'These keys are set per topic, and changes take effect immediately.\nA topic that does not set a key uses the corresponding broker key, if there is one.\nA broker key that is not listed separately below is dynamic, and has the same values and default.',
     ['key', 'values', 'default', 'broker key', 'description'],
     rows,
   )
@@ -116,7 +117,7 @@ function groupSection(): string {
     definition.doc,
   ])
   const text =
-    'These keys are set per group, and changes take effect immediately.\nIf the default is a broker key, the matching broker keys with `min` and `max` define the allowed range.'
+    'These keys are set per group, and changes need no restart.\nIf the default is a broker key, the matching broker keys with `min` and `max` define the allowed range.'
   return section('Groups', text, ['key', 'values', 'default', 'description'], rows)
 }
 
@@ -138,7 +139,7 @@ function brokerSection(title: string, table: Table): string {
 
 function withoutEffect(): string {
   const text = `Samsa recognizes these keys so that Kafka's config files and tools work.
-A node has one thread and no segment files, stores the metadata log in \`log.dir\`, and uses the operating system's socket buffer sizes.
+A node handles requests on one thread, has its own index format, stores the metadata log in \`log.dir\`, and uses the operating system's socket buffer sizes.
 The listener in \`controller.listener.names\` determines the security protocol between brokers.`
   const reasons: readonly (readonly [ConfigEffect, string])[] = [
     ['refused', 'Only the default value is accepted.'],

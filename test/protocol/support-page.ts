@@ -9,7 +9,7 @@ const limits: Readonly<Record<number, string>> = {
   2: 'Tiered storage is not supported: the earliest local offset is the log start offset, and the latest tiered offset is -1.',
   22: 'Version 6 (two-phase commit) is not advertised, as in Kafka.',
   35: 'A node has only one log directory.',
-  57: 'The feature for streams groups is reported as unsupported, so that clients do not use it.',
+  57: 'The feature for streams groups (`streams.version`) is not supported, and cannot be enabled.',
   78: '`BatchSize` is ignored. A large uncompressed batch is sent without the records that the member has not acquired.',
   80: 'The response is sent only after the change is committed, even if a version 1 request does not ask for that.',
 }
@@ -100,10 +100,15 @@ const purposes: Readonly<Record<number, string>> = {
   10008: 'Lists followers that are behind and not advancing (`samsa explain`).',
   10009: 'Describes the store format and the progress of a migration (`samsa status`).',
   10010: 'Returns recent traffic and cluster events, for the charts of the web UI.',
-  10017: 'Lists the nodes that stay out of the cluster (`samsa status`).',
+  10017: 'Lists the [forked nodes](recovery.md#forked-nodes), which cannot join the cluster (`samsa status`).',
   10018: 'Deletes quarantined logs (`samsa storage quarantine remove`).',
   10020: 'Carries a request of the [schema registry](schema-registry.md) to the broker that serves it.',
   10030: 'Observes and holds the requests of other clients (`samsa chaos app`). Needs `chaos.enabled=true`.',
+  10040: 'Performs one step of choosing a consistent set of offsets for a [backup](backup.md).',
+  10041: 'Reads the committed records below the offsets that BackupCut has chosen.',
+  10042: 'Returns the topics, configs, users, ACLs and quotas for a backup.',
+  10043: 'Appends batches at their original offsets to a topic that is being restored.',
+  10044: 'Restores the SCRAM credential of a user.',
 }
 
 function ownRow(api: ApiSchema): string {
@@ -139,7 +144,7 @@ Records use message format v2, either uncompressed or compressed with gzip, snap
 
 ## Samsa extensions
 
-Only Samsa's tools send these requests, and ApiVersions does not advertise them.
+Only Samsa's own tools and client send these requests, and ApiVersions does not advertise them.
 
 | Key | API | Versions | Description |
 |---:|---|---|---|
@@ -161,6 +166,6 @@ ${missing.map(missingRows).join('\n')}
 | The request is too large | \`socket.request.max.bytes\` | The connection is closed before the request body is read. |
 | The length prefix is zero or negative | | The connection is closed. |
 | The request has too many array elements | 500,000 across all arrays | The connection is closed. Kafka has no such limit; Samsa needs one because a decoded element uses far more memory than its encoded form. |
-| The request has trailing bytes, invalid UTF-8 or unknown tags | | They are ignored, as in Kafka. |
+| The request has trailing bytes, invalid UTF-8 or unknown tags | | The request is accepted, as in Kafka. |
 `
 }

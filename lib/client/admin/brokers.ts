@@ -23,7 +23,10 @@ export async function unregisterBroker(cluster: Cluster, id: NodeId, timeoutMs: 
   })
 }
 
-/** An unclean election may choose a replica that is not in sync, and so lose acknowledged records. */
+/**
+ * The type of a leader election. An unclean election may choose a replica that is not in sync, and so lose acknowledged
+ * records.
+ */
 export type Election = 'preferred' | 'unclean'
 
 /** The election result for one partition. The error is ELECTION_NOT_NEEDED if the leader did not have to change. */

@@ -1,15 +1,18 @@
-/** Lists the nodes that stay out of a cluster, because their data belongs to another history. */
+/** Lists forked nodes: nodes that cannot join the cluster, because their metadata log contradicts the cluster's. */
 import { describeForks } from '../../protocol/schemas/10017-describe-forks.ts'
 import type { Cluster } from '../cluster.ts'
 import { askEveryBroker, optionalRequest } from './every-broker.ts'
 
-/** A node that stays out. The message has the reason and the operator's choices. */
+/** A forked node. The message explains why it cannot join the cluster, and what the operator can do. */
 export interface ForkEntry {
   readonly nodeId: number
   readonly message: string
 }
 
-/** Queries all brokers, because some may be cut off from the active controller or run an earlier release. */
+/**
+ * Lists the forked nodes. All brokers are queried, because some may be cut off from the active controller or run an
+ * earlier release.
+ */
 export async function listForks(cluster: Cluster): Promise<readonly ForkEntry[]> {
   const forks = await askEveryBroker(
     cluster,

@@ -1,6 +1,6 @@
 /**
- * Reads and sets where a group continues: the committed offsets of a consumer group, or the start offsets of a share
- * group. All functions throw ResponseError and ClientError.
+ * Reads and sets a group's positions: the committed offsets of a consumer group, or the start offsets of a share group.
+ * All functions throw ResponseError and ClientError.
  */
 import type { Millis } from '../../common/ids.ts'
 import type { Cluster } from '../cluster.ts'

@@ -91,7 +91,7 @@ interface Cursor {
   readonly partitionIndex: number
 }
 
-/** Guards against an endless loop with a faulty broker. */
+/** Whether the cursor has advanced. This check prevents endless paging with a faulty broker. */
 function isAfter(before: Cursor | null, next: Cursor): boolean {
   if (before === null || next.topicName > before.topicName) return true
   return next.topicName === before.topicName && next.partitionIndex > before.partitionIndex

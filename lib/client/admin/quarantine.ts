@@ -20,7 +20,7 @@ export interface QuarantineEntry {
   readonly maxTimestamp: number
 }
 
-/** Queries all brokers. It skips those that do not respond or do not support the request, which only Samsa does. */
+/** Lists the quarantined logs of all brokers, skipping brokers that do not respond or lack this Samsa extension. */
 export function listQuarantine(cluster: Cluster): Promise<readonly QuarantineEntry[]> {
   return askEveryBroker(cluster, async (connection, broker) => {
     const { logs } = await connection.request(describeQuarantine, {}, optionalRequest)

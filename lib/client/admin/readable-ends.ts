@@ -12,7 +12,7 @@ import { batchesOf, fetchOnce, type PartitionResponse } from '../consumer/fetch-
 import { decodedBatch, type FetchedBatch } from '../consumer/fetched-batches.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 
-/** Large enough for any transaction marker. */
+/** The fetch size per partition, which is large enough for any transaction marker. */
 const partitionMaxBytes = 64 * 1024
 const partitionsPerFetch = 100
 /** The factor by which the window grows at each step. */
@@ -135,7 +135,7 @@ export class ReadableEnds {
         waiting = [...passedOver, ...waiting.slice(partitionsPerFetch), ...open]
       }
     } catch {
-      // The log end offset remains a valid upper bound.
+      // Ignore the failed fetch: an incomplete scan still gives an upper bound for the readable end.
     }
   }
 }

@@ -37,7 +37,7 @@ interface Cursor {
 export interface ScanOutcome {
   /** The scans that did not finish. */
   readonly failed: ReadonlySet<Scan>
-  /** The reason why one of them failed. */
+  /** The error of one of the failed scans. */
   readonly error: ResponseError | ClientError | undefined
 }
 

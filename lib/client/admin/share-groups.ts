@@ -62,7 +62,7 @@ export async function describeShareOffsets(
   )
 }
 
-/** Sets the start offsets of a group without members, which it creates if necessary. Delivery counts are reset too. */
+/** Sets the start offsets of an empty group and resets its delivery counts. A missing group is created. */
 export async function alterShareOffsets(
   cluster: Cluster,
   groupId: string,
@@ -83,7 +83,7 @@ export async function alterShareOffsets(
   )
 }
 
-/** Deletes the progress of a group without members in whole topics. */
+/** Deletes a group's progress in all partitions of the given topics. The group must have no members. */
 export async function deleteShareOffsets(
   cluster: Cluster,
   groupId: string,

@@ -1,4 +1,4 @@
-/** Describes the stores of the brokers. */
+/** Describes the on-disk store of each broker: its format, and the progress of a migration. */
 import { describeStore } from '../../protocol/schemas/10009-describe-store.ts'
 import type { Cluster } from '../cluster.ts'
 import { askEveryBroker, optionalRequest } from './every-broker.ts'
@@ -14,7 +14,7 @@ export interface StoreEntry {
   readonly drainProblem: string | null
 }
 
-/** Queries all brokers. It skips those that do not respond, or that run Kafka or a release before 0.4.0. */
+/** Describes each broker's store, skipping brokers that do not respond or that run Kafka or a release before 0.4.0. */
 export async function describeStores(cluster: Cluster): Promise<readonly StoreEntry[]> {
   const stores = await askEveryBroker(cluster, async (connection, broker) => {
     const response = await connection.request(describeStore, {}, optionalRequest)

@@ -19,7 +19,7 @@ export async function listThrottledClients(cluster: Cluster, timeoutMs: Millis):
   return (await throttledByBroker(cluster, timeoutMs)).flatMap(({ clients = [] }) => clients)
 }
 
-/** Returns the clients of each broker. They are undefined for a broker that does not respond. */
+/** Returns the throttled clients of each broker. `clients` is undefined for a broker that does not respond. */
 export async function throttledByBroker(
   cluster: Cluster,
   timeoutMs: Millis,

@@ -16,7 +16,7 @@ const searchMs: Millis = 1000
 /** The cache size. Caching pays off because the offsets of stuck groups are looked up repeatedly. */
 const maxCached = 10_000
 
-/** A group's lag in time is the age of the oldest unread record in this many of its most lagging partitions. */
+/** The number of partitions, highest lag first, that are searched for a group's oldest unread record. */
 const agedPartitions = 5
 
 /** A cache of record timestamps by offset. */

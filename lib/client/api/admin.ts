@@ -83,7 +83,8 @@ export interface ConfigEntry {
   /** The value, or null if the config is sensitive or not set. */
   readonly value: string | null
   /**
-   * Where the value comes from. `cluster` is the cluster-wide broker default, and `static` is a broker's config file.
+   * Where the value comes from. `cluster` is the cluster-wide broker default, and `static` is a broker's startup
+   * config.
    */
   readonly source: 'topic' | 'group' | 'broker' | 'cluster' | 'static' | 'default' | 'unknown'
   readonly readOnly: boolean
@@ -133,8 +134,8 @@ function subjectOf({ type, name }: ConfigResource): Subject {
 }
 
 /**
- * Manages topics, configs and groups. All methods throw KafkaError on failure. Close the client when you are done, or
- * declare it with `await using`.
+ * Manages topics, configs and groups. Methods throw KafkaError if a request fails, and TypeError for invalid arguments.
+ * Close the client when you are done, or declare it with `await using`.
  */
 export class Admin implements AsyncDisposable {
   readonly #cluster: Cluster
@@ -182,7 +183,7 @@ export class Admin implements AsyncDisposable {
     )
   }
 
-  /** Returns the names of all topics, excluding internal topics. */
+  /** Returns the names of the topics that the user may describe, excluding internal topics and `_schemas`. */
   listTopics(): Promise<string[]> {
     return this.#call(async () => {
       const { topics } = await this.#cluster.retry(this.#timeoutMs, () => this.#cluster.metadata(null))
@@ -227,7 +228,7 @@ export class Admin implements AsyncDisposable {
     return this.#call(() => deleteRecords(this.#cluster, topic, partition, nextOffset, this.#timeoutMs), { topic })
   }
 
-  /** Returns a resource's configs, sorted by name. For topics and brokers, the result includes defaults. */
+  /** Returns a resource's configs, sorted by name. For a topic or a single broker, the result includes defaults. */
   describeConfigs(resource: ConfigResource): Promise<readonly ConfigEntry[]> {
     return this.#call(() => describeConfigs(this.#cluster, resource, this.#timeoutMs), subjectOf(resource))
   }
@@ -263,7 +264,7 @@ export class Admin implements AsyncDisposable {
     })
   }
 
-  /** Returns all groups, sorted by id. */
+  /** Returns the groups that the user may describe, sorted by id. */
   listGroups(): Promise<readonly GroupListing[]> {
     return this.#call(() => listGroups(this.#cluster, this.#timeoutMs))
   }

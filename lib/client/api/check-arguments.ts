@@ -94,7 +94,8 @@ export function checkCommittable(upTo: Committable): void {
     )
   checkPartition('upTo', upTo)
   if ('nextOffset' in upTo) return checkInteger('upTo.nextOffset', upTo.nextOffset, -1)
-  // Other clients commit the offset of the next record as a string. Converting it would skip one record.
+  // Other clients commit the offset of the next record as a string. Here `offset` is the last processed record, so
+  // accepting that string as a number would skip one record.
   if (typeof upTo.offset !== 'number')
     throw wrongArgument(
       'upTo.offset',

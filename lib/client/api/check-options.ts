@@ -18,7 +18,10 @@ type AnyOptions = AdminOptions &
   ConsumerOptions<unknown, unknown, unknown> &
   Pick<ShareConsumerOptions<unknown, unknown, unknown>, 'maxProcessingMs' | 'onError'>
 
-/** Each client accepts the options of all clients, so that they can share one options object. */
+/**
+ * The expected kind of each option. Each client accepts the options of all clients, so that they can share one options
+ * object.
+ */
 const kinds: Readonly<Record<keyof AnyOptions, Kind>> = {
   bootstrapServers: 'any',
   ssl: 'any',
@@ -86,7 +89,7 @@ const foreignOptionNames: Readonly<Record<string, string>> = {
   'isolation.level': 'isolation',
 }
 
-/** With a lower idle limit, a connection could expire before its first use. */
+/** The minimum of `connectionsMaxIdleMs`. With a lower limit, a connection could expire before its first use. */
 const minIdleMs = 1000
 
 /** Throws TypeError if an option is unknown or invalid, or conflicts with another option. */

@@ -40,7 +40,7 @@ export type SaslOptions =
       readonly extensions?: Readonly<Record<string, string>>
     }
 
-/** Options shared by all clients. Where Kafka's name for an option differs, it is given in parentheses. */
+/** Options shared by all clients. Names in parentheses are the equivalent Kafka configs. */
 export interface ClientOptions {
   /** Broker addresses, such as `localhost:9092`. At least one of them must be reachable. */
   readonly bootstrapServers: string | readonly string[]

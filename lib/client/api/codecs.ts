@@ -37,7 +37,10 @@ export const bytes: Codec<Buffer, Uint8Array | string> = {
   decode: (encoded) => encoded,
 }
 
-/** Returns a JSON codec that assumes the given type and does not validate values. */
+/**
+ * Returns a JSON codec that assumes the given type and does not validate values. To validate them, pass a synchronous
+ * Standard Schema validator: `json(schema)`.
+ */
 export function json<Value>(): Codec<Value>
 /**
  * Returns a JSON codec that validates values when they are produced and when they are consumed. It accepts any

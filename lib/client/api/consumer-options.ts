@@ -7,7 +7,7 @@ import type { ConsumerRecord, TopicPartition, Truncation } from './records.ts'
 /** A callback for partitions that are assigned, revoked or lost. The consumer awaits the returned promise. */
 export type RebalanceListener = (partitions: readonly TopicPartition[]) => void | Promise<void>
 
-/** Options for a consumer. Where Kafka's name for an option differs, it is given in parentheses. */
+/** Options for a consumer. Names in parentheses are the equivalent Kafka configs. */
 export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
   /**
    * The consumer group to join. Its members divide the partitions among themselves. Without a group, this consumer
@@ -26,7 +26,10 @@ export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
   readonly value?: Decoder<Value>
   /** Decoder for header values. Defaults to `text`. */
   readonly headers?: Decoder<Header>
-  /** Where to start if there is no committed offset. `none` throws OFFSET_OUT_OF_RANGE. Defaults to `latest`. */
+  /**
+   * Where to start if there is no committed offset, or if it is out of range. `none` throws OFFSET_OUT_OF_RANGE.
+   * Defaults to `latest`.
+   */
   readonly autoOffsetReset?: 'earliest' | 'latest' | 'none'
   /** Whether to commit the offsets of processed records automatically. Defaults to true (`enable.auto.commit`). */
   readonly autoCommit?: boolean
@@ -53,9 +56,9 @@ export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
   /** Interval between heartbeats. Classic protocol only. Defaults to 3,000. */
   readonly heartbeatIntervalMs?: number
   /**
-   * Maximum time that your loop may spend on one record or batch. After this time, the consumer leaves the group so
-   * that other members can take over its partitions. It rejoins when the loop requests the next record. Defaults to
-   * 300,000.
+   * Maximum time that the loop of a group member may spend on one record or batch. After this time, the consumer leaves
+   * the group so that other members can take over its partitions. It rejoins when the loop requests the next record.
+   * Defaults to 300,000.
    */
   readonly maxPollIntervalMs?: number
   /** How long a rebalance waits for the current record or batch. Defaults to `maxPollIntervalMs`, as in Kafka. */
@@ -64,9 +67,12 @@ export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
   readonly fetchMinBytes?: number
   /** How long a broker waits for `fetchMinBytes` of data. Defaults to 500. */
   readonly fetchMaxWaitMs?: number
-  /** Maximum size of a fetch response. Defaults to 16,777,216. */
+  /** Maximum size of a fetch response; a larger first batch is still returned. Defaults to 16,777,216. */
   readonly fetchMaxBytes?: number
-  /** Maximum amount of data per partition in a fetch response. Defaults to 4,194,304 (`max.partition.fetch.bytes`). */
+  /**
+   * Maximum amount of data per partition in a fetch response; a larger first batch is still returned. Defaults to
+   * 4,194,304 (`max.partition.fetch.bytes`).
+   */
   readonly maxPartitionFetchBytes?: number
   /** Called when partitions are assigned, before their first record is delivered. It may call `seek` and `pause`. */
   readonly onAssigned?: RebalanceListener

@@ -30,8 +30,8 @@ import type {
 /**
  * Consumes records with at-least-once delivery: `for await (const record of consumer)`. A record is considered
  * processed when the loop requests the next one. If the loop exits with `break` or an error, the next loop starts with
- * the same record. Close the consumer when you are done, or declare it with `await using`. Closing commits its offsets
- * and releases its partitions immediately.
+ * the same record. Close the consumer when you are done, or declare it with `await using`. By default, closing commits
+ * its offsets and releases its partitions immediately.
  */
 export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   implements AsyncDisposable, AsyncIterable<ConsumerRecord<Key, Value, Header>>
@@ -42,7 +42,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   readonly #groupId: string
   readonly #decoder: RecordDecoder<Key, Value, Header>
   readonly #onInvalid: ConsumerOptions<Key, Value, Header>['onInvalid']
-  /** Undefined unless a group assigns the partitions. */
+  /** Tracks the owned partitions for transactional commits. Undefined unless a group assigns the partitions. */
   readonly #ownership: PartitionOwnership | undefined
   /** The membership at the time of the last assignment, and the membership at the time partitions were last lost. */
   #assignedMembership = noMember
@@ -65,7 +65,7 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   #isWaiting = false
   #forEach: ForEach | undefined
 
-  /** Creates the consumer, connects to the cluster and joins the group. */
+  /** Creates the consumer, and joins the group in the background if `groupId` and `topics` are set. */
   constructor(options: ConsumerOptions<Key, Value, Header>) {
     checkOptions(options)
     const { groupId = '', signal } = options
@@ -127,7 +127,8 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   }
 
   /**
-   * Prefers the epoch of the current chunk, because a truncation may have removed that epoch from the epoch history.
+   * Returns the leader epoch of the record before an offset. It prefers the epoch of the current chunk, because a
+   * truncation may have removed that epoch from the epoch history.
    */
   readonly #epochBefore: EpochBefore = (partition, offset) => {
     const chunk = this.#isCurrent(partition) ? this.#chunk : undefined

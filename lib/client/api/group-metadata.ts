@@ -22,7 +22,10 @@ const origins = new WeakMap<GroupMetadata, { readonly source: OffsetSource; read
 /** The ownership period in which each batch was delivered. */
 export const periodsOfBatches = new WeakMap<object, OwnershipPeriod>()
 
-/** Returns group metadata with the membership `shown`, and registers `source` so that a transaction can look it up. */
+/**
+ * Creates the group metadata that the application sees from `shown`, and registers `source` so that a transaction can
+ * look it up.
+ */
 export function groupMetadataOf(groupId: string, shown: Membership, source: OffsetSource): GroupMetadata {
   const metadata = groupMemberOf(groupId, shown)
   origins.set(metadata, { source, membership: source.membership() })

@@ -3,7 +3,7 @@
  * channel has subscribers.
  */
 
-/** Published on `samsa:request` for each request to a broker. */
+/** Published on `samsa:request` for each request to a broker, except Produce requests with `acks: 0`. */
 export interface RequestEvent {
   readonly clientId: string
   /** Address of the broker. */
@@ -28,13 +28,13 @@ export interface ProduceEvent {
   readonly error: Error | undefined
 }
 
-/** Published on `samsa:fetch` for each partition that returned records. */
+/** Published on `samsa:fetch` for each partition that returned records to a `Consumer`. */
 export interface FetchEvent {
   readonly clientId: string
   readonly topic: string
   readonly partition: number
   /** Size of the fetched batches as stored on the broker. */
   readonly bytes: number
-  /** Number of records in the partition that this consumer has not fetched yet. */
+  /** Number of offsets below the high watermark that this consumer has not fetched yet. */
   readonly lag: number
 }

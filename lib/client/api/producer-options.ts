@@ -2,7 +2,7 @@
 import type { ClientOptions } from './client-options.ts'
 import type { Encoder } from './codecs.ts'
 
-/** Options for a producer. Where Kafka's name for an option differs, it is given in parentheses. */
+/** Options for a producer. Names in parentheses are the equivalent Kafka configs. */
 export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
   /** Encoder for keys. Defaults to `bytes`, which also accepts strings. */
   readonly key?: Encoder<Key>
@@ -15,8 +15,8 @@ export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
    */
   readonly acks?: 'all' | 1 | 0
   /**
-   * Prevents retries from duplicating or reordering records. Requires `acks: 'all'`. Defaults to true
-   * (`enable.idempotence`).
+   * Prevents retries from duplicating or reordering records. Requires `acks: 'all'`. Defaults to true unless `acks` is
+   * 0 or 1 (`enable.idempotence`).
    */
   readonly idempotence?: boolean
   /** The compression codec. Defaults to `none` (`compression.type`). */
@@ -35,7 +35,7 @@ export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
   readonly batchSize?: number
   /** `send` and `enqueue` wait while more than this many bytes are unacknowledged. Defaults to 33,554,432. */
   readonly bufferMemory?: number
-  /** Maximum size of a request in bytes. Defaults to 1,048,576. */
+  /** Maximum size of the batches in one request, in bytes. A larger record is sent alone. Defaults to 1,048,576. */
   readonly maxRequestSize?: number
   /** Maximum number of unacknowledged requests per broker. Defaults to 5 (`max.in.flight.requests.per.connection`). */
   readonly maxInFlightRequests?: number

@@ -23,8 +23,8 @@ export interface SendOptions {
 
 /**
  * Sends records to topics. Records are batched per partition, so for high throughput, do not await each `send` before
- * you start the next one. Close the producer when you are done, or declare it with `await using`. Closing flushes all
- * buffered records.
+ * you start the next one. Close the producer when you are done, or declare it with `await using`. Closing flushes
+ * buffered records, but aborts an open transaction.
  */
 export class Producer<
   Key = Uint8Array | string,
@@ -41,7 +41,7 @@ export class Producer<
   /** The first delivery error of an enqueued record, until `flush` throws it. */
   #failure: Error | undefined
 
-  /** Creates the producer. It connects when the first record is sent. */
+  /** Creates the producer. It connects on first use. */
   constructor(options: ProducerOptions<Key, Value, Header>) {
     checkOptions(options)
     const cluster = openCluster(options, options.allowAutoTopicCreation)
@@ -102,7 +102,8 @@ export class Producer<
 
   /**
    * Runs `work` in a new transaction, commits the transaction, and returns the result of `work`. If `work` or the
-   * commit fails, the transaction is aborted and the error is rethrown.
+   * commit fails, the transaction is aborted and the error is rethrown. After a commit error whose `remedy` is `close`,
+   * the transaction may have been committed.
    */
   async transaction<T>(work: (transaction: Transaction<Key, Value, Header>) => T | Promise<T>): Promise<T> {
     if (typeof work !== 'function')
@@ -169,7 +170,10 @@ export class Producer<
     if (failure !== undefined) throw failure
   }
 
-  /** Flushes all buffered records and disconnects. Throws the same errors as `flush`. */
+  /**
+   * Flushes all buffered records and disconnects. Throws the same errors as `flush`. A transactional producer aborts
+   * its open transaction instead of flushing.
+   */
   close(): Promise<void> {
     return this.#lifetime.close()
   }

@@ -8,7 +8,7 @@ export interface TopicPartition {
 
 /** A record to send. */
 export interface ProducerRecord<Key, Value, Header> {
-  /** Records with the same key are sent to the same partition, which preserves their order. */
+  /** By default, records with the same key go to the same partition, as long as the partition count is unchanged. */
   readonly key?: Key | null
   /** A null value is a tombstone, which deletes the key from a compacted topic. */
   readonly value: Value | null
@@ -22,7 +22,7 @@ export interface ProducerRecord<Key, Value, Header> {
 
 /** The partition, offset and timestamp of an acknowledged record. */
 export interface RecordMetadata extends TopicPartition {
-  /** The record's offset, or -1 with `acks: 0`. */
+  /** The record's offset, or -1 if the broker has not reported it, as with `acks: 0`. */
   readonly offset: number
   /** Milliseconds since the Unix epoch, or -1 with `acks: 0`. */
   readonly timestamp: number
@@ -93,7 +93,7 @@ export interface GroupMetadata {
   readonly groupId: string
   readonly memberId: string
   readonly groupInstanceId: string | null
-  /** The generation, or the member epoch with the consumer protocol. It is -1 until the member has joined. */
+  /** The generation, or the member epoch with the consumer protocol. It is 0 or -1 until the member has joined. */
   readonly generationId: number
 }
 

@@ -23,8 +23,8 @@ export interface SchemaCodecOptions extends Partial<Pick<ClientOptions, 'bootstr
 }
 
 /**
- * A codec that decodes each record with the schema that it was written with. A consumer loads those schemas as it
- * needs them. An integer that a number cannot hold exactly is a bigint, and decimals and times are strings.
+ * A codec that decodes each record with the schema that it was written with. A consumer loads those schemas as it needs
+ * them. Integers beyond the safe range of a number are decoded as bigints, and decimals and times as strings.
  */
 export interface SchemaCodec<Value> extends Codec<Value> {
   /** Loads the schema of a key or value if necessary, and decodes it. This is for use outside of Samsa's consumers. */
@@ -32,8 +32,8 @@ export interface SchemaCodec<Value> extends Codec<Value> {
 }
 
 /**
- * Creates a codec that uses a schema registry. It needs no closing. Rejects if the registry is unavailable, the subject
- * does not exist, or the registry rejects the schema.
+ * Creates a codec that uses a schema registry. The codec does not have to be closed. Rejects if the registry is
+ * unavailable, the subject does not exist, or the registry rejects the schema.
  */
 export async function schemaCodec<Value = unknown>(options: SchemaCodecOptions): Promise<SchemaCodec<Value>> {
   const { openCodec } = await import('../schemas/registry-codec.ts')

@@ -43,7 +43,7 @@ export interface ShareConsumerOptions<Key, Value, Header> extends ClientOptions 
   readonly maxProcessingMs?: number
   /** The longest time that a broker waits for records. Defaults to 500. */
   readonly fetchMaxWaitMs?: number
-  /** Maximum size of a fetch response. Defaults to 16,777,216. */
+  /** Maximum size of a fetch response; a larger first batch is still returned. Defaults to 16,777,216. */
   readonly fetchMaxBytes?: number
   /**
    * Called with the error of each handler that throws, for logging. Without this callback, such errors are emitted as

@@ -21,8 +21,8 @@ const warningIntervalMs: Millis = 10_000
 const maxConcurrency = 100_000
 
 /**
- * Consumes a topic as a work queue (a share group). Any number of consumers read the same partitions, and each record
- * is locked, acknowledged and retried individually. Records can arrive out of order, and more than once.
+ * Consumes a topic as a work queue (a share group). Many consumers can read the same partitions, and each record is
+ * locked, acknowledged and retried individually. Records can arrive out of order, and more than once.
  */
 export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implements AsyncDisposable {
   readonly #options: ShareConsumerOptions<Key, Value, Header>
@@ -95,8 +95,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
 
   /**
    * Stops fetching, sends the remaining acknowledgements and leaves the group. Running handlers get one second to
-   * finish, and then their records are released. For a graceful shutdown without a time limit, abort the `signal`
-   * option instead.
+   * finish, and then their records are released. For a graceful shutdown that gives them their full `maxProcessingMs`,
+   * abort the `signal` option instead.
    */
   close(): Promise<void> {
     return this.#lifetime.close()
@@ -106,7 +106,10 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
     return this.close()
   }
 
-  /** Rejects only if one of the application's callbacks throws, or if a codec's schema registry is unavailable. */
+  /**
+   * Decodes and processes one record. Rejects only if `onError` or `onInvalid` throws, or if a codec's schema registry
+   * is unavailable.
+   */
   async #handle(
     delivery: Delivery,
     decide: (verdict: Verdict) => void,
@@ -158,7 +161,7 @@ function reasonOf(reason: unknown): string | undefined {
   return reason === undefined ? undefined : textOf(reason).slice(0, maxReasonLength)
 }
 
-/** A handler can throw any value, and `String` fails for some objects. */
+/** Converts any thrown value to text. It uses `inspect`, because `String` throws for some objects. */
 function textOf(reason: unknown): string {
   const message = reason instanceof Error ? reason.message : reason
   return typeof message === 'string' ? message : inspect(message, { breakLength: Infinity })

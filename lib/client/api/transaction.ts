@@ -23,7 +23,8 @@ export interface TransactionControl {
 /**
  * A set of records and consumer offsets that are committed atomically. Consumers with `isolation: 'read-committed'` see
  * the records only after the commit. If the transaction is declared with `await using`, it is aborted at the end of the
- * block unless it was committed. Methods throw TransactionError, whose `remedy` tells you how to recover.
+ * block unless it was committed. `sendOffsets`, `commit` and `abort` throw TransactionError, whose `remedy` tells you
+ * how to recover.
  */
 export class Transaction<Key, Value, Header> implements AsyncDisposable {
   /** Sends records in this transaction, like `Producer.send`. If a record cannot be delivered, `commit` fails. */

@@ -79,7 +79,7 @@ export interface FetchedPartition {
   readonly aborted: readonly AbortedTransaction[]
 }
 
-/** Nodes reject batches whose decompressed size exceeds this. */
+/** The maximum decompressed size of a batch that this client decodes. */
 const maxSectionBytes = 512 * 1024 * 1024
 
 /** Splits a partition's fetch response into batches. Throws ClientError `corrupt` if a CRC or length is invalid. */

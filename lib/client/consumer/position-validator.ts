@@ -70,7 +70,8 @@ export class PositionValidator {
    */
   compare(position: Position, leaderEpoch: LeaderEpoch, end: EpochEnd): void {
     const { epochs, offset } = position
-    // A leader that has been replaced without knowing it lacks the later records, although they are not lost.
+    // The consumer has read records of a newer epoch than this leader's. The leader is stale and the log was not
+    // truncated, so retry later.
     if (epochs.before(offset) > leaderEpoch && end.epoch < 0)
       return this.#deps.postpone([position], outdatedLeader(position, leaderEpoch))
     if (end.epoch < 0 || end.endOffset < 0) return this.#deps.outOfRange(position)

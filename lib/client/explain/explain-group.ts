@@ -50,7 +50,7 @@ export async function assessGroup(
   const problem = rateFindings(diagnosis)
   if (problem !== undefined) return { ...problem, findings: diagnosis }
   const lag = await groupLag(cluster, groupId, timeoutMs)
-  // The status of a share group follows from this reading, so its findings must too.
+  // `rateGroup` rates a share group from `lag`, so derive the findings from `lag` too, or the two could disagree.
   const findings = lag.group.type === 'share' ? diagnoseShareGroup(lag) : diagnosis
   const times = new UnreadTimes(() => new Cluster(cluster.options, cluster.deps))
   await times.find(unreadPositions(lag.partitions))

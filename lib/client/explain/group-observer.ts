@@ -30,7 +30,8 @@ export class GroupObserver {
   readonly #timeoutMs: Millis
   readonly #log: GroupLog
   #previous: GroupEvidence | undefined
-  // A source that fails in the first snapshot is not tried again, because brokers log denied and unsupported requests.
+  // Whether the history is readable. If the first snapshot cannot read it, later snapshots do not try again, because
+  // brokers log denied and unsupported requests.
   #hasHistory: boolean | undefined
   #hasActivity: boolean | undefined
 

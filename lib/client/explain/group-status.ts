@@ -7,7 +7,10 @@ import { partitionKey } from '../topic-partition.ts'
 import type { Millis, Offset, Timestamp } from '../../common/ids.ts'
 import { duration } from '../../common/quantities.ts'
 
-/** A shorter delay is normal, because some clients commit only once a minute. */
+/**
+ * How long records may wait for a commit before that affects the group's status. It is this long because some clients
+ * commit only once a minute.
+ */
 const toleratedMs: Millis = 75_000
 
 const stuckCauses: ReadonlySet<Cause> = new Set(['member does not commit', 'partition not fetched', 'handler stuck'])
@@ -50,8 +53,9 @@ export function rateFindings(findings: readonly Finding[]): Rating | undefined {
 }
 
 /**
- * Rates a group. `lagMs` is the age of its oldest unread record, or null if that is unknown. A diagnosis replaces the
- * estimates from `progress`, so that all callers agree however long they have watched. It never hides the lag.
+ * Rates a group. `lagMs` is the age of its oldest unread record, or null if that is unknown. If `diagnosis` is given,
+ * it replaces the estimates from `progress`, which depend on how long the caller has watched the group. An active group
+ * with old unread records is `behind` even if the diagnosis has found no problem.
  */
 export function rateGroup(
   lag: GroupLag,

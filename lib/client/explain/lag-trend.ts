@@ -3,7 +3,7 @@ import type { Millis, Timestamp } from '../../common/ids.ts'
 import { movesOf, stepsOf } from './commit-rhythm.ts'
 import type { PartitionEvidence, TimedOffset } from './group-evidence.ts'
 
-/** Records that arrived less than this before a commit may simply have missed it. */
+/** Records that arrived within this time before a commit are not a backlog, because they may have been in flight. */
 const inFlightMs: Millis = 2000
 /** Commits within this time of each other belong to one round of commits. */
 const sameRoundMs: Millis = 300
@@ -25,7 +25,7 @@ export function lagOf(partitions: readonly PartitionEvidence[]): number {
   return sum(partitions.map(({ unread, end }) => (unread === null || end === null ? 0 : end - unread.offset)))
 }
 
-/** The development of the lag. Rates are in offsets per second. */
+/** The change of the lag over time. Rates are in offsets per second. */
 export interface Trend {
   /**
    * `growing`: the lag has risen throughout the period. `rising`: it has risen only recently, as it does in a burst.

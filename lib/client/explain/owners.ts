@@ -30,7 +30,7 @@ export interface Assigned extends Progress {
   readonly isQueued: boolean
 }
 
-/** A consumer that moved back less recently than this has stopped retrying. */
+/** A consumer that has not rewound its position for this long is assumed to have stopped retrying. */
 const maxBackoffMs: Millis = 35_000
 const minTurnMs: Millis = 15_000
 

@@ -124,7 +124,10 @@ function positionOf({ committed, start }: PartitionEvidence): Offset {
   return Math.max(committed ?? 0, start ?? 0)
 }
 
-/** Finds each partition's next record. Offsets alone cannot, because markers and aborted records also have offsets. */
+/**
+ * Fetches each partition's next record. Comparing offsets would not show whether one exists, because markers and
+ * aborted records also have offsets.
+ */
 async function findUnread(cluster: Cluster, drafts: readonly Draft[], { at, timeoutMs }: Snapshot): Promise<void> {
   const scans = new Map<Scan, Draft>()
   for (const draft of drafts) {

@@ -24,7 +24,7 @@ interface ShareCase extends GroupLag {
 const unremarkableMs: Millis = 10_000
 /** Workers fetch several times per second, so a much longer pause means that they have stopped. */
 const fetchPauseMs: Millis = 30_000
-/** Fewer failures than this can be a coincidence. */
+/** The minimum number of failures for a diagnosis. Fewer failures can be a coincidence. */
 const conclusiveFailures = 3
 
 /** Returns the findings, most important first. */
@@ -83,7 +83,7 @@ function removed({ name, group, partitions: all }: ShareCase): Verdict | undefin
   }
 }
 
-/** Returns the recent failure of a kind with the highest delivery count. */
+/** Returns the failure with the highest delivery count among the recent failures of the given kind. */
 function worstFailure({ reported }: ShareCase, kind: FailureKind) {
   const failures = reported.flatMap((partition) =>
     partition.activity.failures
@@ -190,7 +190,10 @@ function stuckHandler({ name, group, reported }: ShareCase): Verdict | undefined
   }
 }
 
-/** A worker whose handlers are all busy does not fetch either, so this rule only covers workers without records. */
+/**
+ * Detects workers that have stopped fetching. Only workers that hold no records count, because a worker also stops
+ * fetching while all its handlers are busy.
+ */
 function notFetched({ name, group, reported }: ShareCase): Verdict | undefined {
   const assignedTo = ({ assignment }: GroupMember): readonly Reported[] =>
     reported.filter(({ topic, partition }) =>

@@ -54,7 +54,7 @@ export interface Waiter {
   /** The index of the first of these records in the batch. */
   readonly first: number
   readonly count: number
-  /** The number of the caller's records that are in earlier pieces. */
+  /** The number of the caller's records that are in earlier pieces of a split batch. */
   readonly skipped: number
   readonly done: (outcome: BatchOutcome, waiter: Waiter) => void
 }
@@ -67,7 +67,7 @@ export interface Batch {
   readonly deadline: Millis
   /** The batch's position in its queue. */
   readonly order: number
-  /** The distance to the next batch's `order`. The pieces of a split batch divide it among themselves. */
+  /** The range of `order` values that this batch occupies. If it is split, each piece gets a part of that range. */
   readonly orderSpan: number
   /** Sequence number of the first record; -1 before the batch is sent and without idempotence. */
   sequence: number

@@ -10,7 +10,7 @@ import { readRecords } from '../../protocol/records/batch-reader.ts'
 import { codecName } from '../../protocol/records/codecs.ts'
 import { type Batch, type BatchContent, type BatchQueue, type Waiter, wrapped } from './batch-queue.ts'
 
-/** The lowest size limit that a queue remembers. Rejected batches are still split below it. */
+/** The lowest size limit that a queue remembers. A rejected batch is split even if it is smaller. */
 const smallestLimitBytes = 1024
 
 /**
@@ -38,7 +38,7 @@ function split(batch: Batch, limitBytes: number): readonly Batch[] | undefined {
   try {
     contents = splitContent(batch.builder, limitBytes)
   } catch {
-    // A copied batch is corrupt, or its codec is missing. The broker decides whether it accepts the whole batch.
+    // A copied batch is corrupt, or its codec is missing. Such a batch cannot be split.
     return undefined
   }
   const orderSpan = batch.orderSpan / contents.length

@@ -21,7 +21,7 @@ export interface PositionWriter {
 }
 
 export interface WriterOptions {
-  /** Timeout for one step. */
+  /** The transaction timeout or, without transactions, the timeout of the offset commit. */
   readonly timeoutMs?: Millis
   /** Called for every batch. */
   readonly onOutcome?: (outcome: BatchOutcome) => void

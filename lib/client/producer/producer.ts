@@ -51,7 +51,7 @@ export interface ProducerOptions {
   /** When more than this many bytes are buffered, `append` returns a promise to apply backpressure. */
   readonly maxBufferedBytes: number
   readonly maxRequestBytes: number
-  /** Maximum number of in-flight requests per broker. Idempotence allows at most 5. */
+  /** Maximum number of in-flight requests per broker. With idempotence, a partition has at most 5 batches in flight. */
   readonly maxInFlight: number
   /** Timeout from `append` to the acknowledgement, including retries and the metadata lookup. */
   readonly deliveryTimeoutMs: Millis

@@ -6,7 +6,10 @@ import type { Cluster, TopicInfo } from '../cluster.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { Assignment } from './planner.ts'
 
-/** Returns the assignments of topics, without the replicas that a reassignment is adding, or those it is removing. */
+/**
+ * Returns the assignments of topics, omitting the replicas that a reassignment is adding or removing, as selected by
+ * `excluded`.
+ */
 export async function currentAssignments(
   cluster: Cluster,
   topics: readonly TopicInfo[],
@@ -52,7 +55,10 @@ export async function sizesOnBrokers(
   return (await Promise.all(sizes)).flat()
 }
 
-/** Returns the brokers that are down and have replicas. A rebalance would drain them, but they may be restarting. */
+/**
+ * Returns the fenced brokers that have replicas. Balancing would move all replicas off these brokers, although they may
+ * only be restarting.
+ */
 export async function downReplicaHosts(cluster: Cluster, timeoutMs: number): Promise<number[]> {
   const { brokers } = await describeCluster(cluster, timeoutMs)
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))

@@ -18,8 +18,8 @@ interface Handover {
 }
 
 /**
- * Shifts one leadership of `topic`, or of any topic if it is undefined, to a broker that has at least two fewer.
- * Returns false if that is not possible.
+ * Moves one preferred leadership from a broker to another that leads at least two fewer partitions of `topic` (or in
+ * total, if `topic` is undefined). Returns false if that is not possible.
  */
 function shiftLeadership(placement: Placement, topic: string | undefined): boolean {
   const count = ({ led }: Load): number => led.of(topic).size

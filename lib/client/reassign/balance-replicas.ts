@@ -11,7 +11,7 @@ const sizeTolerance = 0.1
 const negligibleSize = 16
 /** An exchange must narrow the size difference by at least this fraction of the data that it copies. */
 const minGainPerCopy = 0.1
-/** One step moves an eighth of a broker's surplus. Single moves would take quadratic time. */
+/** One step moves an eighth of a broker's surplus replicas. Moving one at a time would take quadratic time. */
 const stepDivisor = 8
 
 /** Moves replicas until no goal can be improved. */
@@ -120,7 +120,7 @@ function evenOutSizes(placement: Placement, from: Load, to: Load): boolean {
 
 /**
  * Selects the replica to move back in exchange for `draft`, if any, that leaves the smallest size difference and keeps
- * both topics balanced. Returns undefined if no exchange is worth its copies.
+ * both topics balanced. Returns undefined if no exchange improves the balance enough for the data that it copies.
  */
 function bestExchange(
   draft: Draft,

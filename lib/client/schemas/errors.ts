@@ -1,4 +1,7 @@
-/** The errors of requests to a schema registry. They are separate, so that error handlers load little code. */
+/**
+ * The errors of requests to a schema registry. They have their own file, so that importing them does not load the
+ * registry client.
+ */
 import { ClientError } from '../errors.ts'
 
 /** A schema registry responded with an error. */

@@ -5,7 +5,7 @@ import { RegistryClient } from './registry-client.ts'
 import { SchemaDecoder } from './schema-decoder.ts'
 import { clusterTransport, urlTransport } from './transport.ts'
 
-/** Long enough for the leader of `_schemas` to fail over. */
+/** The default timeout of registry requests, which is long enough for the leader of `_schemas` to fail over. */
 export const registryTimeoutMs: Millis = 30_000
 
 /** Returns a client for the registry at `url`, or else for the cluster's built-in registry. Throws TypeError. */

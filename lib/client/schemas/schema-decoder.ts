@@ -42,7 +42,7 @@ export interface DecodedRecord extends ConsumedRecord {
   readonly decodedValue: DecodedPart | undefined
 }
 
-/** The schemas that the keys and the values of some records name. A part without them is not decoded. */
+/** The schemas of some records' keys and values, by id. If `key` or `value` is absent, that part is not decoded. */
 export type RecordSchemas<Loaded> = Partial<Record<RecordPart, ReadonlyMap<SchemaId, Lookup<Loaded>>>>
 
 const output = new JsonOutput()

@@ -42,7 +42,7 @@ export class SchemaEncoder {
     } catch (error) {
       if (!(error instanceof SyntaxError || error instanceof ValueError)) throw error
       try {
-        // A mistake in an object or an array must not turn it into a string, which a union might accept.
+        // Do not encode malformed JSON as a string, because a union with a string branch would hide the mistake.
         if (!/^\s*[[{"]/.test(text)) return this.encode(text)
       } catch (other) {
         if (!(other instanceof ValueError)) throw other

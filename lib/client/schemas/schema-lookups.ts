@@ -1,4 +1,6 @@
-/** Looks up the schemas that records name, and caches both the schemas and the reasons why they cannot be loaded. */
+/**
+ * Looks up the schemas that records refer to, and caches both the schemas and the reasons why they cannot be loaded.
+ */
 import type { Clock } from '../../common/deps.ts'
 import { messageOf } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
@@ -51,7 +53,7 @@ export class SchemaLookups<Loaded> {
     this.#prepare = prepare
   }
 
-  /** Returns the last result for an id, even if it is a problem that has expired. */
+  /** Returns the last result for an id, even if it is a failed lookup whose cache entry has expired. */
   last(id: SchemaId, subject: string): Lookup<Loaded> | undefined {
     return this.#cache.get(`${id} ${subject}`)?.lookup
   }

@@ -34,7 +34,7 @@ export class AcknowledgementQueue {
   /** Keyed by partition and first offset. */
   readonly #held = new Map<string, Delivery>()
   #decided: Delivery[] = []
-  /** Renewals, and the parts of refused requests. They are sent before new verdicts. */
+  /** Lock renewals, and the halves of refused requests (see `bisect`). They are sent before new verdicts. */
   readonly #urgent: { readonly isRenewal: boolean; readonly deliveries: readonly Delivery[] }[] = []
   readonly #onLockLost: (error: Error) => void
   /** No lock expires before this time. */
@@ -78,7 +78,10 @@ export class AcknowledgementQueue {
     if (deliveries.length > 0) this.#urgent.push({ isRenewal: true, deliveries })
   }
 
-  /** Gives up the deliveries whose locks have certainly expired. Kafka might confirm their acknowledgements. */
+  /**
+   * Gives up the deliveries whose locks have certainly expired. They are not acknowledged, because Apache Kafka might
+   * report success although the lock was lost.
+   */
   dropExpired(now: Millis): void {
     if (now < this.nextExpiryAt) return
     const expired = [...this.#held.values()].filter(({ expiresAt }) => expiresAt <= now)
@@ -96,8 +99,9 @@ export class AcknowledgementQueue {
   }
 
   /**
-   * A broker refuses all acknowledgements for a partition if one of the locks has expired. This method queues the two
-   * halves separately, so that only the expired records are delivered again.
+   * A broker refuses all acknowledgements for a partition if one of the locks has expired. This method splits the
+   * refused deliveries in half and queues each half as its own request, so that only the expired records are delivered
+   * again.
    */
   bisect(deliveries: readonly Delivery[], isRenewal: boolean): void {
     const middle = deliveries.length >> 1
@@ -109,7 +113,7 @@ export class AcknowledgementQueue {
     for (const delivery of deliveries) this.#settle(delivery, true)
   }
 
-  /** Gives up deliveries, aborts their handlers and reports it. This is the only way in which a lock is lost. */
+  /** Gives up deliveries, aborts their handlers and reports the loss. Every lost lock goes through this method. */
   lose(deliveries: readonly Delivery[], explanation: string): void {
     const records = deliveries.filter(({ isSettled, record }) => !isSettled && record !== undefined)
     for (const delivery of deliveries) this.#settle(delivery, false)

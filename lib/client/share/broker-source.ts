@@ -62,7 +62,9 @@ export class BrokerSource implements FetchSource {
       : this.renewAt
   }
 
-  /** Renews after a third of the lock duration, which leaves time for a waiting fetch and for a slow response. */
+  /**
+   * Renews the locks after a third of the lock duration, which leaves time for a waiting fetch and for a slow response.
+   */
   maintainLocks(now: Millis): void {
     // A request in flight may be renewing or acknowledging the records.
     if (!this.isInFlight) this.session.queue.dropExpired(now)

@@ -1,6 +1,7 @@
 /**
  * Divides a share consumer's free handlers among the brokers. A fetch reserves the handlers for its records, so a long
- * wait on an idle broker would starve a broker that has records. It also delays the acknowledgements that follow it.
+ * wait on an idle broker would starve a broker that has records. A waiting fetch also delays later acknowledgements to
+ * the same broker.
  */
 import type { Millis } from '../../common/ids.ts'
 import type { FetchLimits } from './share-session.ts'
@@ -63,10 +64,16 @@ export function planFetches<S extends FetchSource>(sources: readonly S[], demand
   return plan
 }
 
-/** While a busy consumer waits to fetch a suspect alone, it asks at this interval whether another one has taken it. */
+/**
+ * The interval at which a busy consumer checks whether another consumer has taken a suspected poison record. The
+ * consumer can fetch that record only after all its handlers have finished.
+ */
 export const suspectPollMs: Millis = 500
 
-/** A fetch that acquires nothing. It opens the session's partitions, and reports whether they have a suspect. */
+/**
+ * A fetch that acquires nothing. It opens the session's partitions, and reports whether they have a suspected poison
+ * record.
+ */
 export const emptyFetch: FetchLimits = { maxRecords: 0, maxWaitMs: 0 }
 
 /**

@@ -52,7 +52,7 @@ export interface Fetched {
   readonly hasSuspect: boolean
 }
 
-/** The version of both requests that added the renewal of locks. */
+/** The first version of ShareFetch and ShareAcknowledge that can renew locks. */
 const renewalVersion = 2
 const maxEpoch = 0x7fffffff
 

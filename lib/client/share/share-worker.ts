@@ -44,7 +44,7 @@ export class ShareWorker {
   readonly #waiting: (readonly [Delivery, BrokerSource])[] = []
   /** The running handlers, in the order of their deadlines. */
   readonly #running = new Map<Delivery, { readonly source: BrokerSource; readonly deadline: Millis }>()
-  /** True from the fetch of a suspect until its handler has finished. */
+  /** True while a record is fetched or processed in isolation, as is required for a suspected poison record. */
   #isAlone = false
   /** The number of handlers that are reserved for fetches in flight. */
   #reserved = 0
@@ -229,7 +229,10 @@ export class ShareWorker {
     })
   }
 
-  /** No handler is reserved while connecting, because an unreachable broker can take a long time to fail. */
+  /**
+   * Connects to a broker. No handler is reserved while connecting, because an unreachable broker can take a long time
+   * to fail.
+   */
   async #connect(source: BrokerSource): Promise<void> {
     source.retryAt = Infinity
     source.isProductive = source.hasSuspect = false

@@ -177,7 +177,7 @@ function withSideEffects({ open, stuck }: Case, verdict: Verdict): Verdict {
     partitions: partitionsOf(
       stuck.length === lagging.length ? lagging : lagging.filter((entry) => !stuck.includes(entry)),
     ),
-    // If the watch confirms that a partition is stuck, `restartLoop` can say more.
+    // Keep watching: if a late partition turns out to be stuck, `restartLoop` can give a more specific diagnosis.
     isProvisional: open.some(({ state, isQueued }) => state === 'late' && !isQueued),
   }
 }

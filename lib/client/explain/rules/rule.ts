@@ -22,7 +22,7 @@ export interface Case extends GroupEvidence {
   readonly all: readonly Assigned[]
   /** The partitions that earlier rules have not explained. */
   readonly open: readonly Assigned[]
-  /** The open partitions that are stuck and not queued, starting with the one that has waited longest. */
+  /** The partitions of `open` that are stuck, except those with `isQueued`, ordered by longest wait. */
   readonly stuck: readonly Assigned[]
   readonly exits: readonly Exit[]
 }

@@ -22,7 +22,7 @@ import {
   where,
 } from './rule.ts'
 
-/** Consumers send heartbeats and fetches much more often than this. */
+/** The time without a request after which a consumer counts as silent. Heartbeats and fetches are far more frequent. */
 const silentMs: Millis = 12_000
 /** A group that has been empty for less than this may be restarting. */
 const restartMs: Millis = 20_000

@@ -53,7 +53,10 @@ function observeShare({ entries, behind, trend }: Share): readonly string[] {
   ]
 }
 
-/** Returns the fetch quotas that may apply to a partition's owner. The group does not report its members' users. */
+/**
+ * Returns the fetch quotas that may apply to a partition's owner. Quotas of all users are included, because a group
+ * description does not name the users of its members.
+ */
 function quotasOf({ quotas }: Case, { owner }: Assigned): readonly { readonly text: string; readonly limit: number }[] {
   return quotas
     .filter(({ entity }) =>
@@ -130,7 +133,7 @@ export function withQuota(rule: Rule): Rule {
   }
 }
 
-/** Advises whether more consumers would be enough for the share that is furthest behind. */
+/** Advises whether adding consumers would help with the partitions of the consumer that is furthest behind. */
 function scalingAdvice({ group, all }: Case, { entries }: Share, { periodMs, consumed }: Trend): string {
   const hot = entries.find(({ partition }) => growthOf(partition, periodMs) > consumed)
   if (hot === undefined)
@@ -207,7 +210,7 @@ function diagnose(group: Case, shares: readonly Share[], worst: Share): Diagnosi
   }
 }
 
-/** Describes the consumers whose backlog develops in the same way as the worst backlog. */
+/** Reports the consumer with the worst lag trend, together with the consumers that have the same trend. */
 export const backlog: Rule = (group) => {
   const rank = ({ trend }: Share): number =>
     trend === undefined ? 1 : { growing: 0, rising: 1, steady: 2, shrinking: trend.isTurning ? 1 : 3 }[trend.direction]
