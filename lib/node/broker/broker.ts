@@ -61,7 +61,7 @@ export interface BrokerOptions {
   readonly nodeId: NodeId
   /** Broker epoch of this process. */
   readonly brokerEpoch: BrokerEpoch
-  /** The id of the leader epochs that this process leads. */
+  /** The random id with which this process marks the leader epochs that it leads. */
   readonly epochId: EpochId
   /** See `DirectoryCheck.rejoinedAt`. */
   readonly rejoinedAt?: Offset
@@ -116,7 +116,7 @@ export interface BrokerDeps {
   readonly createReplicator?: ((findReplica: FindReplica) => Replicator) | undefined
   /** Polls the followers on other brokers; undefined for a single broker. */
   readonly askFollowers?: AskNode | undefined
-  /** Sends the queries that follow a recovery; undefined for a single broker. */
+  /** Sends the queries that follow `samsa quorum recover`; undefined for a single broker. */
   readonly askForRepair?: AskNode | undefined
   /** The session with the controller. By default, it never expires. */
   readonly session?: BrokerSession | undefined

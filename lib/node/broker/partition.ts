@@ -116,7 +116,7 @@ export class Partition implements ReplicaOwner {
       : 'NONE'
   }
 
-  /** Whether a replica that is not the leader is among the choice. */
+  /** Whether `choice` lets this replica accept a request although it does not have the leader role. */
   #isChosen(choice: ReplicaChoice): boolean {
     const { role } = this
     if (choice === 'anyReplica') return role === 'follower'

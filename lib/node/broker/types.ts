@@ -86,7 +86,7 @@ export interface FetchRequest {
   readonly rack: string
   /** Whether a follower may serve the request (KIP-392). By default, only the leader may. */
   readonly fromFollower?: boolean
-  /** Undefined if the node reads for itself. */
+  /** The consumer's client id, or undefined for the node's internal reads. */
   readonly clientId?: string | null
   readonly partitions: readonly FetchPartition[]
 }
@@ -102,7 +102,7 @@ export interface FetchResult {
   readonly abortedTransactions: readonly { readonly producerId: ProducerId; readonly firstOffset: Offset }[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined
   readonly preferredReadReplica: NodeId
-  /** The caller has a reference to each batch, which it may release. */
+  /** The record batches. The caller holds a reference to each pooled buffer, and may release it after use. */
   readonly records: readonly Buffer[]
 }
 

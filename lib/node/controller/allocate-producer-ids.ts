@@ -9,17 +9,18 @@ import { generationOf, generationSize } from '../../common/generations.ts'
 const producerIdBlock = 1000
 
 /**
- * A restore makes the quorum forget its latest allocations and epochs, and the batches of a producer with a reused id
- * could be discarded as duplicates. Every restore is followed by an election, so after the first epoch, a block starts
- * at the number of microseconds since 2020. The epoch is a second lower bound, in case the clock is wrong.
+ * The start of 2020, for the time-based lower bound on producer ids. A quorum that is restored from a backup forgets
+ * its latest allocations, and the batches of a producer with a reused id could be discarded as duplicates. Every
+ * restore causes an election, so after the first Raft epoch, a block starts no lower than the number of microseconds
+ * since this time. The epoch gives a second lower bound, in case the clock is wrong.
  */
 const firstTimestamp = 1_577_836_800_000
 const producerIdsPerEpoch = 1_000_000
-/** A later time is an error of the clock, and would use up the ids that a number can represent. */
+/** A clock this far past `firstTimestamp` is wrong, and is ignored so that producer ids stay safe integers. */
 const maxMillis = 2 ** 42
 /**
- * The number of ids that a recovery skips. The bound by time skips them too, because it would not protect a counter
- * that is ahead of it from the next restore.
+ * The number of producer ids that `samsa quorum recover` skips. The time-based lower bound is raised by the same
+ * amount, because it prevents the reuse of ids after a restore only while it is ahead of all allocated ids.
  */
 export const producerIdsPerRecovery = 100_000_000
 

@@ -33,7 +33,10 @@ export function placePartitions(
 const wrong = (message: string): ItemError =>
   itemError('INVALID_REPLICA_ASSIGNMENT', `The manual partition assignment ${message}`)
 
-/** Validates a replica list from a client, and returns the error if it is invalid. `current` is the list so far. */
+/**
+ * Validates a replica list from a client, and returns the error if it is invalid. `current` lists the partition's
+ * existing replicas, which may stay on cordoned brokers.
+ */
 export function replicaListProblem(
   image: MetadataImage,
   replicas: readonly NodeId[],

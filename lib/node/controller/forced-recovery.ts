@@ -13,7 +13,10 @@ import { producerIdsPerRecovery } from './allocate-producer-ids.ts'
  */
 const gaps = { partitionEpoch: 100_000, producerIds: producerIdsPerRecovery } as const
 
-/** Returns the first epoch and offset of the next generation, which is at least half a generation above `counters`. */
+/**
+ * Returns the first epoch and offset of the next recovery generation. The result exceeds every value in `counters` by
+ * at least half of `generationSize`.
+ */
 export function nextGenerationStart(counters: readonly number[]): number {
   return (Math.round(Math.max(...counters) / generationSize) + 1) * generationSize
 }

@@ -35,8 +35,8 @@ export function* leaderAndIsrUpdates({
 }
 
 /**
- * Yields the changes that make a broker electable again for the partitions of which it has the only replica, after
- * their data directory has returned. Partitions that another directory has led meanwhile are left alone.
+ * Yields the changes that let a broker lead its single-replica partitions again, after it has restarted with their
+ * original data directory. Partitions that it has led from another directory in the meantime are skipped.
  */
 export function* returnedReplicas(
   image: MetadataImage,

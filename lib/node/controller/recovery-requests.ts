@@ -54,6 +54,6 @@ export const recoveryApis = {
   challengeLeader: call(42, { ...broker, challenge: [3, leaderChallenge] }, { failed: [1, failed] }),
   /** Removes the broker's replicas from the ISR and ELR of each partition that another complete replica can lead. */
   resignReplicas: call(45, { ...broker, replicas: [3, list(resignation)] }, {}),
-  /** Sent by a broker of version 0.3.0 whose logs have another history. The rejection keeps those replicas idle. */
+  /** Sent only by a 0.3.0 broker whose logs have forked from the metadata. It is always rejected, so they stay idle. */
   raiseLeaderEpochs: call(60, { ...broker, partitions: [3, list(message(partitionInEpoch))] }, {}),
 }

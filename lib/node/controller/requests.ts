@@ -350,9 +350,11 @@ const quorumApis = {
     { scope: [1, text], limit: [2, double], partitions: [3, list(sint32)], refuses: [4, bool] },
     { accepted: [1, list(bool)], pauseMs: [2, uint32] },
   ),
-  /** Reports that the sending node stays out of the cluster, because it has another history. */
+  /**
+   * Reports that the sending node refuses to join the cluster, because its data has forked from the cluster's history.
+   */
   reportFork: call(61, { brokerId: [1, nodeId], message: [2, text] }, {}),
-  /** Lists the recent reports of nodes that stay out. */
+  /** Lists the nodes that have recently sent `reportFork`, with their messages. */
   listForks: call(62, {}, { forks: [1, list(message({ nodeId: [1, nodeId], message: [2, text] }))] }),
 }
 

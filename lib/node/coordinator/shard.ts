@@ -1,8 +1,8 @@
 /**
  * The interface between a coordinator, which does no I/O, and the broker. A shard holds the state that one partition of
- * `__consumer_offsets` or `__transaction_state` stores. The broker loads the shard when it becomes the partition's
- * leader, passes it requests, time and metadata changes, appends its records to the log, and discards it when it loses
- * the leadership.
+ * `__consumer_offsets`, `__transaction_state` or `__share_group_state` stores. The broker loads the shard when it
+ * becomes the partition's leader, passes it requests, time and metadata changes, appends its records to the log, and
+ * discards it when it loses the leadership.
  *
  * A shard changes its state immediately, before its records are appended. Replaying the log restores the same state,
  * except for in-memory state such as sessions and pending requests. The broker therefore calls a shard only while the
@@ -77,7 +77,7 @@ export interface ShardResult<T extends ShardTypes> {
 export interface CoordinatorShard<T extends ShardTypes> {
   /**
    * Applies a record from the log, before `loaded`. `producerId` is set if the record is from a transactional batch.
-   * `inheritedFrom` is the record's generation, if the cluster has been recovered since.
+   * `inheritedFrom` is the record's recovery generation, if `samsa quorum recover` has run since it was written.
    */
   replay(record: T['record'], offset: Offset, producerId?: ProducerId, inheritedFrom?: number): void
   /** Applies a transaction marker, before or after `loaded`. Shards without transactional records omit this method. */

@@ -41,7 +41,7 @@ export const requestCodec = messageCodec(
      * Identifies the request within the sending process, and is the same in all its retries. Earlier releases omit it.
      */
     number: [2, optional(uint64)],
-    /** The end of the sender's lineage. Earlier releases omit it. */
+    /** The latest epochs and the committed end of the sender's metadata log. Earlier releases omit this field. */
     history: [3, optional(message({ epochs: [1, lineageEpochs], committedEnd: [2, uint64] }))],
     /** The request, or undefined if its kind was added by a later release. */
     request: optional(oneOf('kind', bodies) as Type<ControllerRequest>),

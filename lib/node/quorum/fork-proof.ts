@@ -1,6 +1,6 @@
 /**
- * Compares the lineages of two metadata logs. Raft rules out forks, but not if voters are restored from backups.
- * Missing information and different uncommitted entries prove nothing.
+ * Detects forks by comparing the lineages (epoch histories) of two metadata logs. Raft rules out forks unless voters
+ * are restored from backups. Missing epochs and differences in uncommitted entries do not count as a fork.
  */
 import { isOtherHistory } from '../../common/epoch-ids.ts'
 import { generationOf } from '../../common/generations.ts'
@@ -16,7 +16,7 @@ export function forkProof(a: History, b: History): string | undefined {
   return contradiction(a, b) ?? contradiction(b, a)
 }
 
-/** Whether `log` is known to lack an entry that is committed in `other`. A log that is merely behind does too. */
+/** Whether `log` is known to lack an entry that is committed in `other`. This includes a log that is only lagging. */
 export function lacksCommitted({ epochs, endOffset }: Omit<Lineage, 'committedEnd'>, other: History): boolean {
   return endOffset < other.committedEnd || forkProof({ epochs, committedEnd: endOffset }, other) !== undefined
 }
@@ -29,11 +29,11 @@ function contradiction(a: History, b: History): string | undefined {
     if (generations.findIndex((other) => other > generation) > 0 && !generations.includes(generation))
       return 'the two quorums were recovered separately'
     if (startOffset >= Math.min(a.committedEnd, b.committedEnd, a.epochs[i + 1]?.startOffset ?? Infinity)) continue
-    // Before the start of a lineage, only an upper bound for the epoch is known.
+    // Find the epoch of `b` at this offset. If its lineage starts later, its first epoch is only an upper bound.
     const other =
       committed.findLast((start) => start.startOffset <= startOffset)?.epoch ??
       Math.min(epoch, committed[0]?.epoch ?? epoch)
-    // A recovery skips offsets, which the previous generation may have used.
+    // Compare only within a recovery generation, because a recovery skips offsets that the old quorum may have used.
     if (other !== epoch && generationOf(other) === generation)
       return `different metadata was committed at offset ${startOffset}`
   }

@@ -1,4 +1,4 @@
-/** Tracks the epochs of the metadata log with their ids, including those that a snapshot has replaced. */
+/** Tracks the lineage of the metadata log: its epochs with their ids, including epochs that a snapshot has replaced. */
 import { type EpochId, idOfEpoch } from '../../common/epoch-ids.ts'
 import type { Epoch, Offset } from '../../common/ids.ts'
 import type { Log } from '../../../raft/log.ts'
@@ -8,7 +8,7 @@ import type { History } from './fork-proof.ts'
 /** The number of epochs to keep. The lineage is part of every write, and of every message in an election. */
 const maxEpochs = 256
 
-/** Whether a release that does not know lineages was the last to write the log. */
+/** Whether the log was last written by an earlier release, which does not update the stored lineage. */
 export function isWrittenByEarlierRelease({ lineage, endOffset }: MetadataStore): boolean {
   return lineage?.endOffset !== endOffset
 }
@@ -23,13 +23,16 @@ export class LogLineage {
     const { epochs = [], committedEnd = 0 } = store.lineage ?? {}
     const first = log.epochs.epochAt(log.startOffset)
     this.#log = log
-    // An earlier release may have added and compacted epochs, and a gap in the lineage would look like a fork.
+    // After an earlier release has run, keep only the epochs that are still in the log. That release may have added and
+    // compacted epochs without recording them, and the gap in the lineage would look like a fork.
     this.#epochs = isWrittenByEarlierRelease(store) ? epochs.filter(({ epoch }) => epoch >= first) : epochs
     this.#storedCommittedEnd = Math.min(committedEnd, log.endOffset)
     this.#update([])
   }
 
-  /** The lineage from the epoch of the last committed entry, which is enough for frequent messages. */
+  /**
+   * The end of the lineage, starting at the epoch of the last committed entry. Frequent messages carry only this part.
+   */
   get recent(): History {
     const committedEnd = this.#committedEnd
     const first = this.#epochs.findLastIndex(({ startOffset }) => startOffset < committedEnd)
@@ -45,7 +48,9 @@ export class LogLineage {
     return Math.min(Math.max(this.#storedCommittedEnd, this.#log.highWatermark), this.#log.endOffset)
   }
 
-  /** Follows a change of the log. `known` has the ids of the epochs that the change may have added. */
+  /**
+   * Updates the lineage after a change of the log. `known` has the ids of the epochs that the change may have added.
+   */
   logChanged(known: readonly { readonly epoch: Epoch; readonly id: EpochId }[]): void {
     if ((this.#epochs.at(-1)?.epoch ?? 0) !== this.#log.epochs.last) this.#update(known)
   }

@@ -20,7 +20,7 @@ const retryMs: Millis = 20
 /** A longer time between two checks means that this process was suspended. */
 const maxGapMs: Millis = 80
 
-/** The interval at which a node that stays out repeats its report. */
+/** The interval at which a node whose data has forked repeats its `reportFork` request. */
 export const forkReportMs: Millis = 1000
 const maxForks = 100
 

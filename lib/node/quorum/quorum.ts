@@ -216,7 +216,8 @@ export class ClusterQuorum implements NodeQuorum {
       return await this.#sendUntilAnswered({
         request,
         earlier: [],
-        // These reads are frequent, and would displace changes from the controller's deduplication cache.
+        // Do not number describeQuorum requests. They are frequent, and would displace changes from the controller's
+        // deduplication cache.
         number: request.kind === 'describeQuorum' ? undefined : ++this.#lastNumber,
         deadline,
         before: this.image,
@@ -424,7 +425,8 @@ export class ClusterQuorum implements NodeQuorum {
   /** Handles a request from another node, which believes that this node is the active controller. */
   async #handleRequest(from: PeerIdentity, { header }: Payload): Promise<Payload> {
     const { request, timeoutMs, number, history } = decodeRequest(header)
-    // A controller that lacks the sender's committed entries has been replaced, or belongs to another history.
+    // A controller that lacks the sender's committed entries has been replaced, or its log has forked from the
+    // sender's.
     if (history !== undefined && lacksCommitted(this.#deps.replica.lineage.stored, history))
       return { header: encodeOutcome(request?.kind, { kind: 'notActive' }), attachments: [] }
     const outcome: RequestOutcome =

@@ -99,8 +99,8 @@ export class RaftReceiver {
   }
 
   /**
-   * Keeps messages between two histories from the core, which compares logs only by epoch and offset. Returns true if
-   * the message was such a message.
+   * Drops a message whose sender's log has forked from this log, and returns true in that case. The Raft core must not
+   * see such a message, because it compares logs only by epoch and offset.
    */
   #handleOtherHistory(from: ReplicaKey, { message, positionId, lineage, committedEnd }: ReceivedMessage): boolean {
     const { raft, self, send, onFork } = this.#deps
@@ -159,7 +159,8 @@ export class RaftReceiver {
   }
 
   #receive(from: ReplicaKey, { message, attached, lineage }: ReceivedMessage): void {
-    // After a restore, a log with a later epoch can lack committed entries. It then competes as an empty log.
+    // After a restore, a candidate can have a later epoch and still lack committed entries. Treat its log as empty, so
+    // that it does not get this vote.
     if (
       message.type === 'voteRequest' &&
       lacksCommitted({ epochs: lineage, endOffset: message.position.offset }, this.#deps.lineage.stored)

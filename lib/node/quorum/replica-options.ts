@@ -44,7 +44,7 @@ export interface ReplicaOptions {
   /** This replica. `address` is its peer listener address, or empty if it has none. */
   readonly self: Voter
   readonly clusterId: Uuid
-  /** The id of the epochs that this process leads. */
+  /** The random id with which this process marks the epochs that it leads. */
   readonly epochId: EpochId
   /**
    * The voters that the directory was formatted with, which apply until the log has a voter set. Empty if the node
@@ -77,7 +77,10 @@ export interface ReplicaDeps {
   readonly logger: Logger
   /** Whether the disk is full, in which case writes are considered stalled sooner. */
   readonly isDiskFull?: () => boolean
-  /** Called when a peer has another history. If the peer is an established `leader`, the replica has stopped. */
+  /**
+   * Called when a peer's log has forked from this log. `leader` is set if the peer is a leader that has committed an
+   * entry of its epoch, in which case this replica has stopped.
+   */
   readonly onFork: (proof: string, leader: Voter | undefined) => void
   /** Called once when the replica has failed and stopped. */
   readonly onFailure: (error: Error) => void

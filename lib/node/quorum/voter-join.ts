@@ -97,7 +97,8 @@ export class VoterJoin {
       return autoJoin && !this.#wasVoter ? { kind: 'describeQuorum' } : undefined
     }
     if (!autoJoin || this.#wasVoter) return undefined
-    // If the node has used another directory since this one, that directory has probably removed the entry of this one.
+    // If the node has run on another directory in the meantime, the node itself has probably removed this directory
+    // from the voters. That was not an operator's decision, so the directory may join again.
     if (registered !== undefined || this.#isRestored) this.#history.setWasVoter(false)
     if (registered !== undefined) return { kind: 'removeVoter', id: registered.id, directoryId: registered.directoryId }
     if (!this.#history.wasVoter) return { kind: 'addVoter', voter: self }
@@ -111,7 +112,7 @@ export class VoterJoin {
   }
 
   #rejoinAfterRecovery({ epoch, voters }: MetadataImage): void {
-    // A recovery removes all other voters, but unlike an operator's removal it is not meant to last.
+    // A quorum recovery removes all other voters. Unlike voters that an operator has removed, they should join again.
     if (generationOf(epoch) > generationOf(this.#before.epoch) && this.#before.isVoter) {
       this.#wasVoter = false
       this.#history.setWasVoter(false)

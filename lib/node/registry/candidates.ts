@@ -50,7 +50,7 @@ export async function candidateOf(call: Call, subject: string, request: SchemaRe
   })
   const content = { type: given.type, text: given.text, references, metadata, ruleSet }
   const source = call.catalog.sourceOf({ ...content, subject })
-  // Most requests come from producers that start, and repeat a stored text. They need not wait for the sandbox.
+  // Most requests come from starting producers that send an already stored schema. Skip the sandbox for these.
   const isStored = !isNormalized && call.state.versions(subject).some((entry) => isSameText(entry, content))
   const text = isStored
     ? given.text

@@ -23,10 +23,14 @@ type Located = SchemaText & { readonly subject: string }
 /** An unknown id is considered to be in use only if it is at most this far above the highest id. */
 const maxIdGap = 1000
 
-/** The state of the registry, with what this leader has learned about it. */
+/**
+ * The state of the registry, plus this leader's cached schema hashes and the unknown ids that clients have requested.
+ */
 export class Catalog {
   readonly state = new RegistryState()
-  /** The hashes of the forms of each version's text that lookups have needed. They are empty if the text is invalid. */
+  /**
+   * The cached hashes of each version's schema text, by text form. The hash of an invalid schema is the empty string.
+   */
   readonly #hashes = new WeakMap<StoredVersion, Partial<Record<TextForm, string>>>()
   /** The highest unknown id that clients have asked for, by context. */
   readonly #requestedIds = new Map<string, number>()

@@ -92,7 +92,7 @@ async function register(call: Call, name: string): Promise<Outcome> {
   const candidate =
     request.version !== 0 || isNumbered(inherited) ? { ...inherited, ...numbered(inherited, version) } : inherited
   await requireValid(call, subject, candidate)
-  // Skipping the check needs the same permission as turning it off.
+  // Skipping the compatibility check needs the same permission as turning it off.
   if (call.flag('force')) call.require('alterConfigs', subject)
   else await requireCompatible(call, subject, candidate, live)
   const context = contextOf(subject)
@@ -149,7 +149,10 @@ async function lookUp(call: Call, name: string): Promise<Outcome> {
   return respond(await versionFields(call, entry))
 }
 
-/** Without a version, the check is the same as for a registration. Warnings are added to the verbose messages. */
+/**
+ * Checks a schema's compatibility. Without a version, the check is the same as for a registration. Warnings are added
+ * to the verbose messages.
+ */
 async function check(call: Call, name: string, version?: string): Promise<Outcome> {
   const subject = call.subject(name)
   const live = call.state.liveVersions(subject)

@@ -43,7 +43,7 @@ export function respond(json: unknown, records: readonly StoredRecord[] = []): O
 /** The highest version and the highest id. */
 export const maxInt32 = 2 ** 31 - 1
 const maxSubjectLength = 1000
-/** The number of JSON values in a body, in which the whole schema is one string. */
+/** The maximum number of JSON values in a request body. The schema is a string, so it counts as one value. */
 const maxBodyValues = 10_000
 
 /** A request with the state that it is evaluated on. Its methods throw RegistryError. */

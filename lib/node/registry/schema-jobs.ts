@@ -6,7 +6,7 @@ import type { SchemaSource } from '../../schema/references.ts'
 import { parseCached } from '../../schema/source-cache.ts'
 import type { Finding, TextForm } from '../../schema/types.ts'
 
-/** The functions by name. They throw SchemaError. */
+/** The jobs that the sandbox can run, by name. They throw SchemaError. */
 export const schemaJobs = {
   print: ({ source, form }: { readonly source: SchemaSource; readonly form: TextForm }): string =>
     parseCached(source).print(form),

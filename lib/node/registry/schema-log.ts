@@ -40,7 +40,7 @@ export class SchemaLog {
   readonly leaderEpoch: LeaderEpoch
   readonly #deps: SchemaLogDeps
   #position: Offset = 0
-  /** The generation whose ids the catalog has. */
+  /** The latest recovery generation that the catalog's schema ids account for. See `#skipLostIds`. */
   #generation = 0
   /** The records that skip ids after a recovery. The catalog has them already, and the next append stores them. */
   #skips: readonly StoredRecord[] = []
@@ -88,7 +88,7 @@ export class SchemaLog {
     requireSuccess(result?.error, result?.message)
   }
 
-  /** Skips the ids that an earlier generation may have assigned in records that this log lacks. */
+  /** Skips a range of schema ids after a quorum recovery, because lost records may already have assigned them. */
   #skipLostIds(): void {
     if (this.#generation >= generationOf(this.leaderEpoch)) return
     const { state } = this.catalog

@@ -24,7 +24,7 @@ const controllerTimeoutMs: Millis = 5000
 const maxPendingWrites = 1000
 /** The topic's `max.message.bytes`. Escaping can make a record several times as large as its schema. */
 const maxRecordBytes = 8 * 1024 * 1024
-/** The size of a request's body, in which the quotes and line breaks of a schema are escaped. */
+/** The maximum size of a request's body, in which the quotes and line breaks of a schema are escaped. */
 const maxBodyBytes = 4 * 1024 * 1024
 
 /** All nodes in a process share the sandbox, which holds no state of a registry. */

@@ -3,7 +3,7 @@
 /** The name of the default context. */
 export const defaultContext = '.'
 
-/** The scope of the settings that apply unless any other scope has its own. */
+/** The scope of the global settings, which apply unless a subject or its context overrides them. */
 export const globalScope = ':.__GLOBAL:'
 
 /** Splits a subject into its context and its name. The name is empty for the context itself. */

@@ -37,11 +37,14 @@ export interface FollowerLog {
   readonly highWatermark: Offset
   readonly isCompacted: boolean
   /**
-   * True if the log comes from a history that a restore has ended. Any of its records may have been acknowledged, since
-   * a high watermark is saved only periodically.
+   * True if the log has forked from the leader's log because of a restore. Any of its records may have been
+   * acknowledged, since a high watermark is saved only periodically.
    */
   readonly isOtherHistory?: boolean
-  /** True if the log ends before a recovery. Groups have resumed from the leader's log, so that log must stay. */
+  /**
+   * True if the log's last record predates a quorum recovery. The follower must then not replace the leader, because
+   * groups have already resumed from the leader's log.
+   */
   readonly isEarlierGeneration?: boolean
 }
 

@@ -60,7 +60,7 @@ export type FetchResult =
       readonly endOffset: Offset
       readonly highWatermark: Offset
       readonly logStartOffset: Offset
-      /** The leader's ids from the follower's last epoch on, unless the follower is known to have them. */
+      /** The leader's epoch ids from the follower's last epoch on, unless the follower is known to have them. */
       readonly epochIds?: readonly IdentifiedEpoch[]
     }
   /**

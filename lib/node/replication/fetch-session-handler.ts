@@ -36,7 +36,7 @@ export class FetchSessionHandler<Key> {
     else this.#changed.add(key)
   }
 
-  /** Lists the partition in the next request, because the leader's idea of its position is unknown. */
+  /** Lists the partition in the next request, because the leader may have an outdated position for it. */
   relist(key: Key): void {
     const reported = this.#reported.get(key)
     if (reported === undefined) return

@@ -38,7 +38,7 @@ export function fetchPosition(state: State, role: Follower): FetchPosition | und
     highWatermark: role.leaderHighWatermark,
     logStartOffset: role.leaderLogStartOffset,
   }
-  // This runs twice for each pushed batch, and a spread would make V8 build the object in its runtime.
+  // Assign the field instead of using a spread, which is slow in V8. This code runs twice for each pushed batch.
   if (lastFetchedEpochId !== unknownEpochId) position.lastFetchedEpochId = lastFetchedEpochId
   return position
 }

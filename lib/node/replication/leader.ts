@@ -121,8 +121,8 @@ export function updateFollower(
 }
 
 /**
- * Returns the progress of a follower if the leader has accepted `position` from this process, and still counts what the
- * follower reports in these epochs. A stream may continue from such a position.
+ * Returns a follower's progress if `brokerEpoch` and the leader and partition epochs of `position` are still the ones
+ * that the leader has recorded for it. A stream may continue only from such a position.
  */
 export function streamProgress(
   state: State,

@@ -20,7 +20,9 @@ export type SendState<Records, Stream> =
   /** There may be something to send. `offsetsDueAt` is the end of a delay that has already begun. */
   | { readonly kind: 'ready'; readonly offsetsDueAt?: Millis }
   | { readonly kind: Pause; readonly until: Millis }
-  /** The records are on disk, and the partition waits for the read budget. It lacks at most `lagBytes`. */
+  /**
+   * The records are on disk, and the partition waits for the read budget. The follower is at most `lagBytes` behind.
+   */
   | { readonly kind: 'queued'; readonly lagBytes: number }
   /** The partition may start a disk read. */
   | { readonly kind: 'admitted'; readonly reservedBytes: number }
@@ -108,7 +110,9 @@ export class SessionPartitions<Key, Records, Stream> {
     else this.enter(partition, { kind: 'ready' })
   }
 
-  /** Handles a change of the replica. The other states ignore it, because another event is certain to end them. */
+  /**
+   * Makes an idle or delayed partition ready after its replica has changed. Other states end through their own events.
+   */
   wake(key: Key): void {
     const partition = this.#partitions.get(key)
     if (partition?.state.kind === 'idle') this.enter(partition, { kind: 'ready' })
@@ -140,7 +144,7 @@ export class SessionPartitions<Key, Records, Stream> {
     this.#replaceState(partition, state)
     const { bytesPerRead, totalBytes } = this.readBudget
     for (const next of this.#queues.queued) {
-      // A small lag reserves less, so that hundreds of quiet partitions do not have to catch up ten at a time.
+      // Reserve less for a partition with a small lag, so that hundreds of such partitions can be read concurrently.
       const lagBytes = 'lagBytes' in next.state ? next.state.lagBytes : Infinity
       const reservedBytes = Math.min(bytesPerRead, lagBytes + Math.ceil(bytesPerRead / 64))
       if (this.#reservedBytes > 0 && this.#reservedBytes + reservedBytes > totalBytes) return
@@ -182,6 +186,7 @@ const queueOf: Readonly<Partial<Record<SendStateKind, Queue>>> = {
 function survivesListing(state: SendState<unknown, unknown>, seen: number): boolean {
   // The request may have crossed the response in flight. The same records must not be sent twice.
   if (state.kind === 'sent') return seen < state.sequence
-  // Every listing replaces the handle of the stream, and a follower that has joined the ISR is no longer throttled.
+  // The request replaces the stream's handle. The throttle is checked again, because the follower may have joined the
+  // ISR.
   return state.kind !== 'streaming' && state.kind !== 'outdated' && state.kind !== 'throttled'
 }

@@ -110,7 +110,7 @@ export interface State {
    */
   establishedReplicas: number
   cluster: ClusterView
-  /** True once the log has had a later leader epoch than the metadata, which therefore has another history. */
+  /** True once the log has had a later leader epoch than the metadata, which proves that the two have forked. */
   isAhead: boolean
   /** The truncation effect that the caller has not confirmed yet, if any. */
   truncating: 'truncate' | 'reset' | undefined

@@ -13,7 +13,9 @@ import type { PeerLimits } from './deps.ts'
 export class DuplicateCheck {
   readonly #limits: PeerLimits
   readonly #clock: Clock
-  /** The time of each second process's first attempt, keyed by the connection that it would replace. */
+  /**
+   * The time at which a process with a duplicate id first tried to connect, keyed by the connection it would replace.
+   */
   readonly #attempts = new WeakMap<PeerConnection, { readonly incarnationId: string; readonly firstAt: Millis }>()
 
   constructor(limits: PeerLimits, clock: Clock) {
@@ -34,7 +36,8 @@ export class DuplicateCheck {
     this.#attempts.set(live, attempt)
     const connected = `node ${live.peer?.nodeId} is already connected from ${live.remote}`
     live.ping()
-    // Frames that were in flight when a process died may arrive later, so only a late frame proves that it is alive.
+    // A dead process may still have frames in flight, so only a frame that arrives `pingAfterMs` after the first
+    // attempt proves that the connected process is alive.
     return live.lastReceivedAt >= attempt.firstAt + pingAfterMs
       ? { kind: 'duplicate', reason: `${connected}, and that process is running` }
       : { kind: 'node', reason: `${connected}; checking whether that process is still running` }

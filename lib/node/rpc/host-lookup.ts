@@ -16,7 +16,10 @@ const maxHosts = 1000
 export class HostLookup {
   readonly #clock: Clock
   readonly #previous = new Map<string, readonly LookupAddress[]>()
-  /** Attempts share a lookup, because it cannot be cancelled and occupies a thread that the disk also needs. */
+  /**
+   * The lookups in progress. Connection attempts share them, because a lookup cannot be cancelled and occupies a thread
+   * of the pool that also does file I/O.
+   */
   readonly #running = new Map<string, Promise<readonly LookupAddress[]>>()
 
   constructor(clock: Clock) {

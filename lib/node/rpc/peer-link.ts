@@ -30,7 +30,10 @@ interface ChannelState {
   readonly queue: SendQueue
   /** Whether the node was connected through the other channel when the last connection attempt started. */
   dialledWhileConnected: boolean
-  /** Whether such an attempt has failed. If so, this channel uses the other channel's connection until it connects. */
+  /**
+   * Whether connecting has failed while the other channel was connected. If so, this channel uses the other channel's
+   * connection until it connects.
+   */
   borrows: boolean
 }
 

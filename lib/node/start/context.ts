@@ -30,7 +30,10 @@ export interface NodeContext extends NodeOptions {
   /** The injected faults, or undefined unless chaos.enabled is set. */
   readonly faults: NodeFaults | undefined
   readonly shutdown: ShutdownStack
-  /** Closes the listeners after `shutdown`. A node that stays out keeps its HTTP and peer listeners. */
+  /**
+   * Closes the listeners after `shutdown`. The stack is separate, because a node that leaves its cluster after a fork
+   * (disk/stay-out.ts) keeps its HTTP and peer listeners open.
+   */
   readonly ports: ShutdownStack
   /**
    * Handles a fatal error. Closes all connections, because nothing may be acknowledged afterwards, and calls

@@ -27,7 +27,7 @@ export interface NodeParts {
   readonly certificates?: CertificateExpiry
   readonly store?: Store
   readonly directoryCheck?: { readonly advice: string | undefined }
-  /** The reason why the node stays out of its cluster, with the operator's choices. */
+  /** Set if the node has left its cluster because of a fork. The message gives the cause and the operator's options. */
   readonly fork?: string
   readonly registration?: BrokerRegistration
   readonly broker?: NodeBroker

@@ -54,8 +54,8 @@ const resignMs: Millis = 1000
 
 /**
  * Starts a node. Resolves once it has joined its cluster and, if it is a broker, is serving clients. On failure it
- * leaves nothing running and rejects, with a StartError if an operator can fix the problem. The startup of a
- * node that stays out of its cluster lasts until `options.stop` aborts it.
+ * leaves nothing running and rejects, with a StartError if an operator can fix the problem. If a fork keeps the node
+ * from joining, the promise stays pending until `options.stop` aborts the startup.
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   // Samsa's own test runner sets this variable.
@@ -211,14 +211,14 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
 async function openNodeStore(context: NodeContext): Promise<Store> {
   const { config, settings, clock, logger, fail, faults, storage = 'disk' } = context
   if (typeof storage === 'object' && !(storage instanceof MemoryDisk)) return storage
-  // If the address space is limited, zstd must get its share before the store's optional CRC acceleration does. The
-  // broker reports a failure when it starts.
+  // Load the codecs first: if the address space is limited, zstd needs it more than the store's optional CRC
+  // acceleration does. An error is ignored here, because the broker reports it when it starts.
   if (storage === 'disk' && config['process.roles'].includes('broker')) await loadCodecs().catch(() => undefined)
   return openStore({
     clock,
     logger,
     onFailure: fail,
-    // The folders of partitions are named after their topics, which only the metadata knows.
+    // Write no segment files until the metadata is loaded, because their folders are named after the topics.
     defersDrain: true,
     format: 3,
     ...context.limits?.store,

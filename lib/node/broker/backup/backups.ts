@@ -1,4 +1,7 @@
-/** The backups that a broker serves. A cut ends with its connection, or when its client falls silent. */
+/**
+ * The backups that a broker serves. Each has a cut: the end offsets up to which the backup reads the partitions. A cut
+ * is discarded when its connection closes, or when its client has sent no request for `cutExpiryMs`.
+ */
 import { cutExpiryMs } from '../../../common/backup.ts'
 import type { Timer } from '../../../common/deps.ts'
 import { ApiError } from '../../../common/errors.ts'
@@ -54,7 +57,7 @@ export class Backups {
 
   /** Whether retention and compaction must skip a partition. */
   suspendsCleanup(partition: Partition): boolean {
-    // A full disk needs retention more urgently than a backup needs its cut.
+    // On a full disk, abort all backups, so that retention can free space.
     if (this.#deps.logs.state === 'full') this.close()
     for (const { cut } of this.#sessions.values()) if (cut.unread.has(partition)) return true
     return partition.config.restoreId !== undefined

@@ -30,7 +30,7 @@ const markerPollMs: Millis = 3
 /** The state of a cut, from its first step until `close`. */
 export class BrokerCut {
   readonly #deps: CutDeps
-  /** The coordinators' partitions that this broker has led at the first step. */
+  /** The cuts of the internal topics' partitions that this broker led when the backup began. */
   readonly coordinated: readonly PartitionCut[]
   /** The partitions that are not completely read yet. */
   readonly unread = new Map<Partition, PartitionCut>()
@@ -48,7 +48,7 @@ export class BrokerCut {
     return led.map((partition) => new PartitionCut(partition))
   }
 
-  /** Checks that the coordinators list everything that their partitions store. */
+  /** Throws unless the group and transaction coordinators have loaded their partitions in `coordinated`. */
   requireCoordinators(): void {
     const { groups, transactions } = this.#deps
     for (const { partition } of this.coordinated) {

@@ -15,7 +15,7 @@ export interface CutPosition {
   readonly history: string
 }
 
-/** The result of a read. The caller gets a reference to each batch. */
+/** The result of a read. The caller must release each batch. */
 export interface CutRecords {
   readonly batches: readonly Buffer[]
   readonly nextOffset: Offset
@@ -34,7 +34,10 @@ export class PartitionCut {
   /** The first offset of each transaction that was open at the cut. */
   readonly #open = new Map<ProducerId, Offset>()
 
-  /** Commits must be paused, so that every marker above the high watermark is an abort marker. Throws ApiError. */
+  /**
+   * Transaction commits must be paused, so that every marker above the high watermark is an abort marker. Throws
+   * ApiError.
+   */
   constructor(partition: Partition) {
     if (!partition.isEndKnown) throw new ApiError('OFFSET_NOT_AVAILABLE', `${partition.name} has a new leader`)
     const { log } = partition
@@ -81,7 +84,8 @@ export class PartitionCut {
     const { partition } = this
     const error = partition.servingError('leader', 'now', this.leaderEpoch)
     if (error !== 'NONE') throw new ApiError(error, `${partition.name} has a new leader, or was deleted`)
-    // If a later tombstone was removed, the backup would keep the value that the tombstone has deleted.
+    // An earlier backup cannot be continued if compaction has removed a tombstone above `continuesAt`, because the
+    // backup would keep the deleted value.
     const isBroken = continuesAt > this.stableOffset || partition.log.purgedTo > continuesAt
     if (offset > this.endOffset || (continuesAt >= 0 && (isBroken || history !== this.#historyBelow(continuesAt))))
       throw new ApiError('OFFSET_OUT_OF_RANGE', `${partition.name} does not continue the records of the backup`)
@@ -89,7 +93,10 @@ export class PartitionCut {
       throw new ApiError('OFFSET_NOT_AVAILABLE', `records of ${partition.name} were deleted`)
   }
 
-  /** Two logs have the same records below an offset if the same leader wrote the last one (ADR 6). */
+  /**
+   * Returns the leader epoch and epoch id of the last record below `offset`. Two logs that agree on these have the same
+   * records below that offset (docs/adr/0006-epoch-ids.md).
+   */
   #historyBelow(offset: Offset): string {
     const { entries, ids } = this.partition.log.epochs
     const epoch = entries.findLast(({ startOffset }) => startOffset < offset)?.epoch ?? -1

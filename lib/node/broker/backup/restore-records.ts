@@ -38,7 +38,8 @@ export async function restoreRecords({ replicas, logs, clock }: RestoreDeps, req
   const last = batches.at(-1)
   const recordsEnd = last === undefined ? log.logEndOffset : recordBatch.nextOffset(last)
   if (recordsEnd < request.endOffset) {
-    // All clients skip a marker at the end of a log, whereas some keep fetching an empty batch.
+    // Extend the log to `endOffset` with a transaction marker. All clients skip a marker at the end of a log, whereas
+    // some would keep fetching an empty batch.
     const marker = buildMarker(
       { producerId: -1, producerEpoch: -1, coordinatorEpoch: 0, outcome: 'commit' },
       clock.now(),
@@ -61,7 +62,7 @@ function throwUnlessNone(error: ErrorName): void {
   if (error !== 'NONE') throw new ApiError(error)
 }
 
-/** Checks the batches as a follower does. The cluster that first stored their records has validated those. */
+/** Validates the batches as a follower does. The original cluster has already validated the records in them. */
 function validBatches(request: RestoreRequest): readonly Buffer[] {
   const { batches, trailingBytes } = splitBatches(request.batches)
   if (trailingBytes > 0 || batches.some(({ length }) => length < recordBatch.batchHeaderBytes))

@@ -27,7 +27,7 @@ interface QueuedJob {
   readonly outcome: Later<unknown>
 }
 
-/** The second job keeps the thread busy until the event loop has received the result of the first one. */
+/** The number of jobs in flight. With two, the thread stays busy while the first result returns to the event loop. */
 const maxInFlight = 2
 /** The backoff before a thread that has failed is retried. */
 const backoffMs: Millis = 60_000
@@ -43,7 +43,9 @@ export class CodecQueue {
     this.#deps = deps
   }
 
-  /** Runs a job in the turn of `owner`, usually a connection. The batch must stay valid until the job has ended. */
+  /**
+   * Queues a job, and charges its time to `owner`, usually a connection. The batch must stay valid until the job ends.
+   */
   run<Job extends keyof CodecJobs>(
     owner: object,
     job: Job,
@@ -65,7 +67,8 @@ export class CodecQueue {
       job.usage?.addWork(response.ms)
       if ('error' in response) job.outcome.reject(response.error)
       else job.outcome.resolve(response.result)
-      // The owner adds its next job in a microtask. Without this wait, it would lose the rest of its turn.
+      // Let the owner queue its next job, which it does in a microtask. Otherwise, the next owner's turn would start
+      // early.
       await Promise.resolve()
     }
     this.#inFlight--
@@ -75,7 +78,7 @@ export class CodecQueue {
     const { codecThread, clock, logger } = this.#deps
     if (codecThread !== undefined && clock.monotonic() >= this.#retryAt) {
       try {
-        // Sending the view itself would clone its whole buffer.
+        // Copy the batch, because posting a view to a thread would clone the whole underlying buffer.
         const batch = new Uint8Array(request.batch)
         return await codecThread.run({ ...request, batch }, [batch.buffer])
       } catch (error) {

@@ -8,7 +8,10 @@ const quantumMs: Millis = 1
 export class FairQueue<Job> {
   /** The owners with waiting jobs, in the order of their turns. */
   readonly #waiting = new Map<object, Job[]>()
-  /** The time that each owner has used in advance. It outlasts the jobs, because an owner may add one at a time. */
+  /**
+   * The processing time charged to each owner. Every round deducts `quantumMs`. The entry is kept while the owner has
+   * no waiting jobs, because an owner may add its jobs one at a time.
+   */
   readonly #debts = new WeakMap<object, Millis>()
 
   add(owner: object, job: Job): void {

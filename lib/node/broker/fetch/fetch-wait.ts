@@ -23,7 +23,7 @@ export interface WaitRequest {
   readonly partitions: readonly Waitable[]
   readonly committedOnly: boolean
   readonly missingBytes: number
-  /** A time of the monotonic clock. */
+  /** The time at which the wait expires, on the monotonic clock. */
   readonly deadline: Millis
   /** Called at the end of the pass in which the wait ends. */
   readonly done: (end: WaitEnd) => void
@@ -38,7 +38,7 @@ export class FetchWaits {
     this.#clock = clock
   }
 
-  /** Starts a wait for the connection that `abandoned` belongs to. */
+  /** Starts a wait. `abandoned` is the abort signal of the client's connection, and also identifies that connection. */
   wait(request: WaitRequest, abandoned: AbortSignal, now: Millis): void {
     let connection = this.#byConnection.get(abandoned)
     if (connection === undefined)
@@ -141,7 +141,8 @@ class FetchWait {
     this.#ended = true
     this.#connection.remove(this, end)
     for (const partitionWait of this.#watched) partitionWait.stop()
-    // The partition is in the middle of a change, and other partitions may change in the same pass.
+    // Defer the callback, because the partition is in the middle of a state change, and other partitions may change in
+    // the same pass.
     new Task(() => this.#request.done(end)).schedule()
   }
 }

@@ -159,7 +159,8 @@ export function endOffsetForEpoch(
   if (typeof partition === 'string') return { error: partition, leaderEpoch: -1, endOffset: -1 }
   const end = partition.endOfEpoch(leaderEpoch)
   if (end !== undefined) return { error: 'NONE', leaderEpoch: end.epoch, endOffset: end.endOffset }
-  // A consumer resets its offset if the epoch is unknown, but the epoch may belong to a new leader.
+  // An unknown epoch makes the consumer reset its offset. If this leader may have been replaced, the epoch may be the
+  // new leader's, so return a leadership error instead.
   return { error: partition.servingError('leader', 'wait'), leaderEpoch: -1, endOffset: -1 }
 }
 
@@ -197,7 +198,7 @@ export async function raiseLogStart(
       throw error
     }
   }
-  // This is also needed if an earlier request raised the log start, but a full disk prevented the flush.
+  // Report the log start even if it is unchanged: a full disk may have prevented its flush after an earlier request.
   partition.logStartRaised()
   const error = await partition.deleted(to, timeoutMs)
   return { error, logStartOffset: error === 'NONE' ? log.logStartOffset : -1 }

@@ -162,8 +162,9 @@ export class GroupCoordinatorService implements LocalGroupCoordinator {
   }
 
   /**
-   * Returns the result of a read only if this broker was still the coordinator. One that has been replaced without
-   * knowing it would return outdated offsets, from which a transactional application would process records twice.
+   * Returns the result of a read only if this broker was still the coordinator. A coordinator that has been replaced
+   * without knowing it would return outdated offsets, from which a transactional application would process records
+   * twice.
    */
   async #confirmed<R>(groupId: string, read: () => Promise<R>): Promise<R> {
     const { find, leadership } = this.#deps

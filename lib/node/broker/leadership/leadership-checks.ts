@@ -1,7 +1,7 @@
 /**
  * Determines whether the leaders on this broker may have been replaced. The broker's session with the controller
- * normally rules that out. Without a session, its followers do: the next leader comes from the ISR or the ELR, so there
- * is none while all those replicas still follow the current one.
+ * normally rules that out. Without a session, the broker polls its followers: a new leader must come from the ISR or
+ * the ELR, so no new leader exists while all those replicas still follow the current one.
  */
 import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId } from '../../../common/ids.ts'
@@ -29,7 +29,7 @@ export interface LeadershipDeps {
   readonly onChange: () => void
 }
 
-/** The times at which the polls were sent that the other replicas have last confirmed. */
+/** For each follower of a partition, the send time of the last poll in which it confirmed `leaderEpoch`. */
 interface Confirmations {
   readonly leaderEpoch: LeaderEpoch
   readonly sentAt: Map<NodeId, Millis>
@@ -67,7 +67,10 @@ export class LeadershipChecks implements ControllerContact {
     return this.#candidates(partition).some((id) => (sentAt?.get(id) ?? -Infinity) <= oldest)
   }
 
-  /** Whether this broker leads replicated partitions, and their followers have confirmed all of them. */
+  /**
+   * Whether this broker leads replicated partitions, and their followers have recently confirmed that it still leads
+   * each one.
+   */
   get isFollowed(): boolean {
     const replicated = this.#led().filter((partition) => this.#candidates(partition).length > 0)
     return replicated.length > 0 && !replicated.some((partition) => this.mayBeReplaced(partition))
@@ -91,7 +94,7 @@ export class LeadershipChecks implements ControllerContact {
 
   /**
    * Resolves with NONE once every in-sync follower has confirmed `leaderEpoch` after this call, as in Raft's ReadIndex.
-   * Whatever the leader knew before the call was then not outdated.
+   * This proves that this broker was still the leader at the time of the call.
    */
   async confirm(partition: Partition, leaderEpoch: LeaderEpoch, timeoutMs: Millis): Promise<ErrorName> {
     const { clock, nodeId } = this.#deps

@@ -24,11 +24,14 @@ export class AppendTurns<Append> {
   readonly #clock: Clock
   readonly #run: (append: Append) => Later<void> | undefined
   readonly #backlogs = new Map<object, Backlog<Append>>()
-  /** The backlogs that wait for the next turn of the event loop, which is scheduled unless this list is empty. */
+  /**
+   * The backlogs that continue in the next turn of the event loop. That turn is scheduled whenever the list is not
+   * empty.
+   */
   #ready: Backlog<Append>[] = []
   /**
-   * Time spent on appends since the last pause. It may span many turns, because noticing each new turn would cost more
-   * than a needless pause does.
+   * The time spent on appends since this class last yielded to the event loop. It may span many turns, because
+   * detecting each new turn would cost more than an occasional unnecessary yield.
    */
   #spentMs: Millis = 0
 
@@ -58,7 +61,7 @@ export class AppendTurns<Append> {
       const before = now
       now = this.#clock.monotonic()
       this.#spentMs += now - before
-      // The wait may end in the middle of a replica's state change.
+      // Resume in a separate task, because the wait may end in the middle of a replica's state change.
       if (wait !== undefined) return wait.listen(() => new Task(() => this.#serve(backlog)).schedule())
       if (++backlog.next < appends.length) continue
       backlog.requests.shift()

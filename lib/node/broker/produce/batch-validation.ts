@@ -86,7 +86,10 @@ export function validateLargeBatch(batch: Buffer, rules: BatchRules): ValidBatch
   return validateSection(batch, recordBatch.readHeader(batch), section, rules)
 }
 
-/** Takes over a result from the codec thread. Its append time is renewed, so that append times follow the offsets. */
+/**
+ * Converts a result from the codec thread. A LogAppendTime timestamp is reset to `now`, so that it is not older than
+ * the timestamps of batches that were appended in the meantime.
+ */
 export function adoptValidation(result: ValidBatch | BatchRejection, now: Timestamp): ValidBatch | BatchRejection {
   if (result.refused !== undefined) return result
   const batch = viewOf(result.batch, 0, result.batch.length)

@@ -57,7 +57,7 @@ export class LogConflicts {
     const fields = fieldsOf(replica, conflict)
     const lastUnclean = await this.#elections.lastUnclean(topicPartition)
     const wasUnclean = lastUnclean > (log.epochs.latest ?? -1)
-    // An unclean election gives up only the records of the history in which it was held.
+    // An unclean election permits the truncation, unless this log is from the other side of a fork.
     if (wasUnclean && !conflict.isOtherHistory) {
       if (conflict.isCommitted) logger.error(fields, 'committed records lost in an unclean leader election')
       return 'truncate'

@@ -11,7 +11,7 @@ const pageBytes = 1 << 20
 /** Separates a topic id from the description of the quarantined records. Topic ids do not contain it. */
 const separator = '~'
 
-/** The name that takes the place of the topic id in a metadata log that version 0.3.0 has quarantined. */
+/** The placeholder topic id under which version 0.3.0 quarantined a node's metadata log. */
 export const metadataLogName = 'metadata'
 
 /**
@@ -29,7 +29,8 @@ export function conflictTopicOf(logId: TopicId): TopicId | undefined {
 export async function quarantineRecords(logs: LogStore, source: PartitionLog, from: Offset): Promise<TopicPartition> {
   const { topicPartition, storedEndOffset: endOffset, epochs } = source
   const epoch = epochs.latest ?? 0
-  // The epoch's id keeps the records of a second restore from being taken for a finished copy.
+  // The name includes the epoch id. After a second restore, different records can have the same offsets and epoch, and
+  // would otherwise appear to be copied already.
   const history = idOfEpoch(epochs.ids, epoch).toString(36).slice(-4)
   const topicId = `${topicPartition.topicId}${separator}${from}-${endOffset}-e${epoch}-${history}`
   const copy = await logs.open({ topicId, partition: topicPartition.partition })

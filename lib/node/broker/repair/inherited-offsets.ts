@@ -1,6 +1,7 @@
 /**
- * Limits the group offsets of earlier generations to the recovery offsets of their partitions. A higher offset refers
- * to lost records, and would make the group skip the records that have taken their place.
+ * Caps the group offsets that were committed before `samsa quorum recover` at the end of the records that survived the
+ * recovery (`recoveryOffset`). A higher offset refers to lost records, and would make the group skip the records that
+ * have taken their place.
  */
 import type { OffsetFetchRequest, OffsetFetchResponse } from '../../coordinator/groups/requests.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
@@ -33,7 +34,8 @@ export async function limitInheritedOffsets(
       if (!limits.has(fetched)) return fetched
       const limit = limits.get(fetched)
       const error = limit === undefined ? 'UNSTABLE_OFFSET_COMMIT' : 'NONE'
-      // The log may lack the committed leader epoch, which a consumer would report as a truncation.
+      // Omit the committed leader epoch. The log may no longer have it, and the consumer would then report a
+      // truncation.
       return { ...fetched, offset: Math.min(fetched.offset, limit ?? -1), leaderEpoch: -1, error } as const
     }),
   }))

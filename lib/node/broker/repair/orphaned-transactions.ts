@@ -1,6 +1,6 @@
 /**
- * Aborts the transactions that an earlier generation has left open, and that no coordinator will end. They would block
- * `read_committed` consumers forever.
+ * Aborts the transactions that were left open before `samsa quorum recover`, and that no coordinator will end. They
+ * would block `read_committed` consumers forever.
  */
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { generationOf } from '../../../common/generations.ts'
@@ -75,8 +75,9 @@ export class OrphanedTransactions {
 }
 
 /**
- * Returns the marker to write to a partition. If the partition was restored from an older copy than the coordinator, its
- * open transaction may be an earlier one than the coordinator has decided. Its outcome is lost, so it is aborted.
+ * Returns the marker to write to a partition. If the partition was restored from an older copy than the coordinator,
+ * its open transaction may be older than the transaction that the marker is for. The outcome of the older transaction
+ * is unknown, so it is aborted.
  */
 export function markerFor(partition: Partition, marker: Markers): Markers {
   const decidedEpoch = marker.producerEpoch - (marker.transactionVersion >= 2 ? 1 : 0)
@@ -89,7 +90,7 @@ function isInherited({ log, leaderEpoch }: Partition, offset: Offset | undefined
   return offset !== undefined && offset < recoveryOffset(log, generationOf(leaderEpoch) - 1)
 }
 
-/** Returns the producers whose open transactions began in an earlier generation, if this replica leads. */
+/** Returns the producers whose open transactions began before the last quorum recovery, if this replica leads. */
 function inheritedOpen(partition: Partition) {
   if (partition.servingError('leader', 'now') !== 'NONE') return []
   const { producers } = partition.log

@@ -18,7 +18,7 @@ const question = message({
   topicId: [1, text],
   partition: [2, sint32],
   leaderEpoch: [3, sint32],
-  /** The generation whose recovery offset is wanted. Without it, the coordinator lists its open transactions. */
+  /** The recovery generation to pass to `recoveryOffset`. If it is omitted, the query asks for open transactions. */
   generation: [4, optional(sint32)],
 })
 const result = message({ isKnown: [1, bool], offset: [2, sint64], producerIds: [3, list(sint64)] })
@@ -31,7 +31,7 @@ type Result = ValueOf<typeof result>
 const unknown: Result = { isKnown: false, offset: -1, producerIds: [] }
 const timeoutMs: Millis = 2000
 
-/** A partition, and the generation in which a position in it was stored. */
+/** A partition, and the recovery generation in which a group stored its offset for that partition. */
 export interface InheritedPosition extends TopicPartition {
   readonly generation: number
 }
@@ -46,7 +46,10 @@ export interface RepairQueryDeps {
   readonly askNode: AskNode | undefined
 }
 
-/** Returns the recovery offset of a generation: the end of the records that its successor has inherited. */
+/**
+ * Returns the recovery offset of a generation: the end of the records that survived the quorum recovery which ended
+ * that generation. The records of later generations start at this offset.
+ */
 export function recoveryOffset({ epochs, logEndOffset }: PartitionLog, generation: number): Offset {
   return epochs.entries.find(({ epoch }) => generationOf(epoch) > generation)?.startOffset ?? logEndOffset
 }

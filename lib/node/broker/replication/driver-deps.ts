@@ -38,7 +38,7 @@ export interface ReplicaOwner {
 /** The dependencies that all replicas of a node share. */
 export interface ReplicaDeps {
   readonly nodeId: NodeId
-  /** The id of the epochs that this process leads. */
+  /** The random id with which this process marks the leader epochs that it leads. */
   readonly epochId: EpochId
   readonly limits: ReplicationLimits
   readonly logs: LogStore
@@ -49,7 +49,7 @@ export interface ReplicaDeps {
   readonly replicator: Replicator
   readonly isrChanges: Pick<IsrChanges, 'request'>
   readonly resolveConflict: ResolveConflict
-  /** Called when a log proves that this node has another history than the metadata. */
+  /** Called when a partition's log proves that this node's data and the metadata are from different sides of a fork. */
   readonly onFork: (proof: string) => void
   /** Called when the state of a replica or its log is in doubt. The node must exit. */
   readonly onFailure: (error: Error) => void

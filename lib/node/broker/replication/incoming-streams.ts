@@ -56,7 +56,8 @@ export class IncomingStreams {
 
   /** Returns the handle for a position that a fetch lists. It replaces the replica's earlier handle. */
   offer(replica: Replica, offered: FetchPosition): StreamHandle {
-    // The position predates the pushes of an active stream, so it has to be listed again.
+    // If a stream is active, its pushes have made `offered` outdated. Ending it makes the next fetch send the current
+    // position.
     this.endIfActive(replica)
     this.withdraw(replica)
     if (!this.#owner.acceptsPushes(replica)) return noHandle

@@ -26,14 +26,17 @@ export interface OutgoingStream {
   readonly opened: FetchPosition
   /** The end of the records that were pushed. */
   endOffset: Offset
-  /** The leader's offsets as the follower will know them. */
+  /** The high watermark and log start offset that were last sent to the follower. */
   highWatermark: Offset
   logStartOffset: Offset
   /** `waiting` until the first push, so that an idle partition costs nothing. */
   state: 'waiting' | 'active' | 'ended'
   /** Whether the follower has acknowledged anything since the last sweep. */
   isAlive: boolean
-  /** Whether the stream is listed for an update of the offsets, and whether it has pushed since the last round. */
+  /**
+   * `isListed`: the stream is queued to send a new high watermark or log start. `hasPushed`: it has sent a frame since
+   * that queue was last processed.
+   */
   isListed: boolean
   hasPushed: boolean
 }
@@ -43,7 +46,10 @@ export interface StreamOptions {
   readonly follower: NodeId
   readonly brokerEpoch: BrokerEpoch
   readonly link: StreamLink
-  /** An active stream ends if nothing is acknowledged for one such period, whether it is idle or has lost a frame. */
+  /**
+   * The interval of the liveness check, which ends each active stream that had no acknowledgement since the previous
+   * check. Such a stream is idle or has lost a frame.
+   */
   readonly sweepMs: Millis
   readonly limits: ReplicationLimits
 }
@@ -212,7 +218,10 @@ export class OutgoingStreams {
     })
   }
 
-  /** Sends the offsets unless the stream is busy, so that its next batch will carry them. Returns true in that case. */
+  /**
+   * Sends a changed high watermark or log start. If the stream has pushed recently, its next batch will probably carry
+   * these offsets, so this method sends nothing and returns true to be called again.
+   */
   #updateOffsets(stream: OutgoingStream): boolean {
     if (stream.state === 'ended') return false
     const { highWatermark, log } = stream.replica.state
@@ -225,8 +234,8 @@ export class OutgoingStreams {
 }
 
 /**
- * Copies pieces that use less than half of their allocations. The window counts only lengths, but a small batch keeps
- * its whole Produce request in memory for as long as it waits.
+ * Copies the pieces into one buffer if they use less than half of their underlying buffers. `pushWindowBytes` counts
+ * only their lengths, but a small batch keeps its whole Produce request in memory until it is sent.
  */
 function compactCopy(pieces: readonly Buffer[]): Buffer | undefined {
   const bytes = pieces.reduce((sum, { length }) => sum + length, 0)

@@ -79,7 +79,7 @@ export class PartitionSender {
     const { brokerEpoch } = this.#session
     const replica = this.#deps.findReplica(key.topicPartition)
     if (replica === undefined) return this.#partitions.enter(partition, { kind: 'idle' })
-    // The replica has ignored the position if it arrived before this node learned that it is the leader.
+    // Report the position again, because the replica ignored it if it arrived before this node became the leader.
     if (isNewInEpoch(position)) replica.updateFollower(this.#follower, brokerEpoch, position)
     const result = replica.pendingResponse(this.#follower, brokerEpoch, position)
     if (result !== undefined && result.kind !== 'records') return this.#session.addResult(partition, result)
@@ -92,10 +92,11 @@ export class PartitionSender {
     else if (isNewInEpoch(position) || 'until' in partition.state) this.#sendOffsets(partition, result)
   }
 
-  /** Handles a follower that has all records. `result` has the offsets that it does not know yet, if any. */
+  /** Handles a follower that has all records. `result` is set if there is a new high watermark or log start to send. */
   #advanceAtEnd(partition: FetchedPartition, replica: Replica, result: RecordsResult | undefined): void {
     const { state, position } = partition
-    // A stream carries only later offsets, so the current ones are then sent without a delay.
+    // Without a stream, delay the offset update, so that new records may carry it. With a stream, send the update now,
+    // because the stream reports only later changes.
     if (this.#openStream(partition, replica) === undefined) {
       const now = this.#deps.clock.monotonic()
       const dueAt = state.kind === 'ready' ? state.offsetsDueAt : undefined
@@ -122,8 +123,8 @@ export class PartitionSender {
   ): void {
     round.remainingBytes -= records.sizeBytes
     round.batchCount += records.batches.length
-    // Under constant load, a follower is never at the log end when it fetches. Its stream begins with the last records.
-    // Only a response can carry the ids of their epochs.
+    // Open the stream with the records that reach the log end, because under constant load a follower never fetches
+    // exactly at the end. Records that come with epoch ids need a response, because a push cannot carry those ids.
     const mayPush = records.nextOffset === result.endOffset && result.epochIds === undefined
     const stream = mayPush ? this.#openStream(partition, replica) : undefined
     if (stream === undefined) {
@@ -136,7 +137,7 @@ export class PartitionSender {
   }
 
   /**
-   * Returns the records that can be sent now, with a reference for the caller. Otherwise the partition enters the state
+   * Returns the records that can be sent now, which the caller must release. Otherwise the partition enters the state
    * in which it waits for them, or stays ready if they do not fit into this round.
    */
   #takeRecordsOrWait(
@@ -180,8 +181,8 @@ export class PartitionSender {
     assert(state.kind === 'admitted', 'a disk read needs a share of the read budget')
     const reading = { kind: 'reading', reservedBytes: state.reservedBytes } as const
     this.#partitions.enter(partition, reading)
-    // The throttle is charged in advance. Loaded records that waited for it would keep the read budget from partitions
-    // that are not throttled.
+    // Charge the throttle before the read. If records waited for the throttle after the read, they would occupy the
+    // read budget that unthrottled partitions need.
     const bucket = throttle(replica, this.#follower)
     bucket?.take(maxBytes, clock.monotonic())
     const records = await replica

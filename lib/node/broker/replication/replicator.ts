@@ -21,11 +21,14 @@ export interface Replica {
     readonly highWatermark: Offset
     readonly log: { readonly logStartOffset: Offset; readonly storedEndOffset: Offset }
   }
-  /** Follower: false while the disk is too far behind for the leader to send records unasked. */
+  /** Follower: whether the leader may push records. It is false while too many bytes wait for the local disk. */
   readonly acceptsPushes: boolean
   /** Follower: returns the next fetch, or undefined if the replica is not fetching. */
   nextFetch(): NextFetch | undefined
-  /** Follower: applies a response, and appends its batches after checking them. It retains what it keeps. */
+  /**
+   * Follower: applies a response, and appends its batches after checking them. It retains the pooled buffers that it
+   * keeps.
+   */
   applyResponse(response: FetchResponse, batches: readonly Buffer[]): void
   /** Leader: records that a follower is fetching at `position`. */
   updateFollower(from: NodeId, brokerEpoch: BrokerEpoch, position: FetchPosition): void

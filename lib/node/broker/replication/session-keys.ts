@@ -7,7 +7,7 @@ import { noHandle, type StreamHandle } from './stream-frames.ts'
 /** The maximum number of partitions in one session. */
 const maxPartitions = 1_000_000
 
-/** The follower's names for a partition. */
+/** A partition in a follower's session, with its stream handle. */
 export interface SessionKey extends OfPartition {
   /** The handle that the follower has offered with its position. */
   handle: StreamHandle

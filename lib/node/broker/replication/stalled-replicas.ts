@@ -34,7 +34,10 @@ export interface StallDeps {
   readonly replicator: Pick<Replicator, 'sendStateOf'>
 }
 
-/** The time is counted in checks, so that a pause of this process is not blamed on its followers. */
+/**
+ * The interval between checks. Stalls are measured by counting checks instead of reading the clock, so that a pause of
+ * this process is not blamed on its followers.
+ */
 const checkIntervalMs: Millis = 1000
 const stalledAfterMs: Millis = 5000
 /** The interval at which the warning about a node is repeated. */
@@ -50,7 +53,7 @@ interface Standstill {
 export class StalledReplicas {
   readonly #deps: StallDeps
   readonly #watched = new Set<WatchedReplica>()
-  /** The result of the last check. A new leader epoch has new keys, and so starts from zero. */
+  /** The lagging followers at the last check. A new leader epoch creates new keys, which resets the stall times. */
   #standstills = new Map<FollowerProgress, Standstill>()
   #stalled: readonly StalledReplica[] = []
   readonly #warnedAt = new Map<NodeId, Millis>()
@@ -95,7 +98,7 @@ export class StalledReplicas {
       const behind = followersBehind(replica.state)
       if (behind.length === 0) this.#watched.delete(replica)
       for (const progress of behind) {
-        // The controller has already reported a fenced broker.
+        // Skip fenced brokers, because the controller has already reported their failure.
         if (replica.state.cluster.brokers.get(progress.id)?.fenced !== false) continue
         const [previous, endOffset] = [this.#standstills.get(progress), progress.heldEndOffset]
         const stalledMs = previous?.endOffset === endOffset ? previous.stalledMs + checkIntervalMs : 0

@@ -12,7 +12,7 @@ import type { Offset } from '../../../common/ids.ts'
 import { batchHeaderBytes } from '../../../common/record-batch.ts'
 import { frameKinds } from '../../rpc/peer-frames.ts'
 
-/** The follower's name for a stream. A follower's process never uses the same handle for two streams. */
+/** The id that a follower assigns to a stream. No two of its open streams have the same handle. */
 export type StreamHandle = number
 
 /** The handle in a fetch of a follower that does not accept a stream. */

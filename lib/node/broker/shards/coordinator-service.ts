@@ -1,7 +1,7 @@
 /**
- * The common runtime of the group and transaction coordinators. It routes each request to the partition that stores its
- * key. It also manages what all partitions share: the timer, the appends at the end of an event loop turn, and metadata
- * changes.
+ * The common runtime of the group, transaction and share coordinators. It routes each request to the partition that
+ * stores its key. It also manages what all partitions share: the timer, the appends at the end of an event loop turn,
+ * and metadata changes.
  */
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { Millis, NodeId, TopicPartition } from '../../../common/ids.ts'

@@ -15,7 +15,7 @@ import { generationOf } from '../../../common/generations.ts'
 /** A load that can be cancelled. */
 export interface Load {
   cancelled: boolean
-  /** The generation of the leader epoch in which the shard will serve. */
+  /** The recovery generation of the leader epoch in which the shard will serve. */
   readonly generation: number
 }
 

@@ -32,7 +32,7 @@ interface QueuedCall {
 export const callTimeoutMs: Millis = 5000
 const firstBackoffMs: Millis = 10
 const maxBackoffMs: Millis = 500
-/** A message is closed once its estimated size exceeds this limit. */
+/** No more calls are added to a message once its estimated size exceeds this limit. */
 const maxMessageBytes = 256 * 1024
 
 const unavailable: CallResult = { ...emptyResult, error: 'COORDINATOR_NOT_AVAILABLE' }

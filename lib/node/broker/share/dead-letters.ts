@@ -28,7 +28,9 @@ export interface DeadLetterDeps {
 /** Archives the given offsets if they are still waiting for a dead letter, and returns how many were. */
 export type Archive = (offsets: OffsetRange, outcome: keyof UnacceptedCounts) => number
 
-/** A shorter outage of the dead-letter topic is not reported, because leader changes are normal. */
+/**
+ * How long the dead-letter topic may be unavailable before that is reported. Short outages are normal leader changes.
+ */
 const toleratedOutageMs: Millis = 5000
 const [firstBackoffMs, maxBackoffMs] = [10, 2000]
 /** Each rejected dead letter costs a request in every retry, so retries become less frequent as their number grows. */

@@ -25,7 +25,10 @@ export interface LeaderView {
   readonly nowMs: Millis
 }
 
-/** Counts are taken from the stored state, so that they never decrease after a leader change. */
+/**
+ * Describes a share partition. Counts are taken from the stored state, so that they never decrease after a leader
+ * change.
+ */
 export function inspect(stored: ShareState, view: LeaderView): Inspection {
   const { partition, settings, live, nowMs } = view
   const delivery = new DeliveryState(stored)

@@ -29,7 +29,8 @@ export function shareFetch(
   deps: ShareFetchDeps,
   abandoned: AbortSignal,
 ): Promise<readonly FetchedPartition[]> {
-  // Samsa's client fetches 0 records to open its partitions, which fixes their start offsets while it is still busy.
+  // While it is too busy for records, Samsa's client sends a fetch for 0 records. That fetch must still open the share
+  // partitions, so that their start offsets are initialized.
   const wantsRecords = limits.maxRecords > 0 && limits.maxBytes > 0
   if (partitions.length === 0 || abandoned.aborted || (!wantsRecords && limits.concurrency === 'unknown'))
     return Promise.resolve([])

@@ -110,7 +110,7 @@ export class SharePartition {
     }
     const deadLetters = new DeadLetterWriter(source, this.#deps, archive)
     this.#loaded = { stateEpoch, delivery, writer, deadLetters, recent }
-    // The first write resumes the dead letters that the previous leader did not finish.
+    // Dead letters are written after a state write, so trigger one if the previous leader left any unwritten.
     if (delivery.archivingRanges(this.#settings).length > 0) writer.changed()
     this.#endOfTurn.schedule()
   }
@@ -168,7 +168,7 @@ export class SharePartition {
 
   // Sessions and fetches
 
-  /** Whether a record is waiting that must be fetched alone. */
+  /** Whether a record that may have crashed its consumers is waiting to be delivered on its own. */
   get hasSuspect(): boolean {
     return this.#loaded?.delivery.hasSuspect === true && this.#fetchOffset(this.#settings) !== undefined
   }

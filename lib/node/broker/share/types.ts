@@ -80,7 +80,7 @@ export interface SessionResponse {
   /** Partitions without records or an error are omitted. */
   readonly fetched: readonly FetchedPartition[]
   readonly acknowledged: readonly AcknowledgedPartition[]
-  /** True if a partition of the session has a record that must be fetched alone. */
+  /** True if a partition of the session has a record that may have crashed its consumers, and must be fetched alone. */
   readonly hasSuspect: boolean
 }
 

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../common/deps.ts'
 import type { Millis } from '../../../common/ids.ts'
 
-/** A pause of the commits. */
+/** A period in which new transaction commits have to wait. */
 export interface CommitPause {
   /** False once the pause was ended, or has reached its time limit. */
   readonly isActive: () => boolean

@@ -24,7 +24,7 @@ export interface CommittedOffset {
   readonly expireTimestamp: Timestamp
   /** The zero UUID if the client sent only the name and the topic was unknown. */
   readonly topicId: TopicId
-  /** The generation of the commit, if the cluster has been recovered since. It is not stored. */
+  /** The recovery generation of the commit, if `samsa quorum recover` has run since. This field is not stored. */
   readonly inheritedFrom?: number
 }
 
@@ -151,7 +151,10 @@ export type ConsumerGroupRecord =
 /** A member of a share group, with its subscription. */
 export type ShareMember = Pick<ConsumerMember, 'rackId' | 'clientId' | 'clientHost' | 'subscribedTopicNames'>
 
-/** A topic that a share group has used, and the partitions in which it may have state. A missing topic has none. */
+/**
+ * A topic that a share group has used, and the partitions in which it may have state. A topic that does not exist has
+ * no partitions.
+ */
 export interface KnownTopic extends TopicPartitions {
   readonly topicName: string
   /** The partitions from this index on were created after the group first used the topic's name. */

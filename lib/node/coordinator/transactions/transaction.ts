@@ -39,7 +39,7 @@ export interface Transaction {
   readonly startMs: Timestamp
   /** 2 if the producer gets a new epoch with each transaction (KIP-890), else 0. */
   readonly version: number
-  /** True if an earlier generation has decided the transaction. It is not stored. */
+  /** True if the outcome was decided before the last quorum recovery. This field is not stored. */
   readonly isInherited?: true
 }
 
@@ -168,9 +168,9 @@ export function completed(transaction: Transaction, nowMs: Timestamp): Transacti
 }
 
 /**
- * Returns the part of a record that outlives a recovery. Partitions may know later epochs of the producer id, so the
- * transactional id gets a new producer id. Only a decided transaction is completed first. The partition leaders
- * abort the others.
+ * Converts a record that was written before a quorum recovery. It becomes a tombstone, so that the transactional id
+ * gets a new producer id, because partitions may have seen later epochs of the old one. A transaction whose markers are
+ * still being written is kept, so that it can complete. The partition leaders abort undecided transactions.
  */
 export function inheritedRecord({ transactionalId, value }: TransactionRecord): TransactionRecord {
   return { transactionalId, value: value !== null && isPrepared(value) ? { ...value, isInherited: true } : null }

@@ -5,7 +5,7 @@ import type { ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { findPartition, findTopic } from './shared/topics.ts'
 
-/** Larger reads would delay other requests. */
+/** The maximum size of a response. Larger reads would delay other requests. */
 const maxResponseBytes = 1 << 20
 
 export function dumpLogApi({ broker, quorum }: Services): ApiHandler {

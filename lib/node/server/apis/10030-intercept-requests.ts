@@ -10,7 +10,9 @@ import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
 import { faultsDisabled } from './10001-inject-faults.ts'
 
-/** The longest wait. A connection that its client has closed stays open until the response, and so does its session. */
+/**
+ * The maximum wait of a poll. It is short, because the session of a disconnected client ends only after the response.
+ */
 const maxPollMs: Millis = 1000
 
 export function interceptRequestsApi({ nodeId, interceptor }: Services): ApiHandler {

@@ -25,7 +25,8 @@ export function backupCutApi(services: Services): ApiHandler {
       const cut = step === 'begin' ? broker.backups.begin(context.signal) : broker.backups.cutOf(context.signal)
       switch (step) {
         case 'begin':
-          // With an unresponsive follower, markers could not be replicated, so a pause would only delay the commits.
+          // Fail early if a follower is unresponsive. Transaction markers could not be replicated, so the `pause` step
+          // would delay commits in vain.
           await cut.confirmLeadership()
           return { errorCode: 0, partitions: described(cut.coordinated), offsets: await shareOffsets(services, cut) }
         case 'pause':

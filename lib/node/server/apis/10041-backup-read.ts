@@ -5,7 +5,7 @@ import { backupRead } from '../../../protocol/schemas/10041-backup-read.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
 
-/** Larger reads would delay other requests. */
+/** The maximum size of a response. Larger reads would delay other requests. */
 const maxResponseBytes = 1 << 20
 const maxPartitions = 1000
 

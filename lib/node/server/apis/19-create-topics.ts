@@ -83,7 +83,10 @@ function withinQuota(
   return usage?.change(partitions, apiVersion >= 6)
 }
 
-/** Applies the defaults of a dedicated broker, whose config file would otherwise have no effect on this request. */
+/**
+ * Fills in the default partition count and replication factor on a node that is only a broker. Otherwise, the
+ * controller's defaults would apply instead of the ones in this broker's config file.
+ */
 function withDefaults(topic: RequestedTopic, { config }: Services): RequestedTopic {
   if (topic.assignments.length > 0 || config['process.roles'].includes('controller')) return topic
   const { partitions, replicationFactor } = topicDefaults(config)

@@ -1,4 +1,6 @@
-/** Determines the step that a request belongs to, and describes the request and its response. */
+/**
+ * Classifies a request as a `Step`, a kind of request that can have a breakpoint, and describes it and its response.
+ */
 import type { TopicId } from '../../../common/ids.ts'
 import { baseOffset, batchHeaderBytes, nextOffset } from '../../../common/record-batch.ts'
 import type { RequestedPartition, RequestFacts, Step } from '../../../common/request-steps.ts'
@@ -18,7 +20,7 @@ import { shareGroupHeartbeat } from '../../../protocol/schemas/76-share-group-he
 import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import { shareAcknowledge } from '../../../protocol/schemas/79-share-acknowledge.ts'
 
-/** The facts that depend on the API of a request. */
+/** The details of an intercepted request that depend on its API. */
 export type StepFacts = { readonly step: Step } & Partial<Omit<RequestFacts, 'breakpoint' | 'api' | 'clientId'>>
 
 /** Returns the name of a topic, or '' if the id is unknown. */
@@ -26,7 +28,7 @@ export type TopicName = (id: TopicId) => string
 
 /** Describes the requests of one API. */
 export interface StepReader<Api extends ApiSchema = ApiSchema> {
-  /** Returns undefined if the request is not a step, such as an ordinary heartbeat. */
+  /** Describes a request. Returns undefined if no breakpoint can apply to it, as for an ordinary heartbeat. */
   request(request: RequestOf<Api>, nameOf: TopicName): StepFacts | undefined
   /** Returns the records that a response delivers. */
   delivered?(response: ResponseInput<Api>, nameOf: TopicName): readonly RequestedPartition[]

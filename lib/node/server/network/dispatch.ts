@@ -156,7 +156,7 @@ export class Dispatcher {
 
   #failed(exchange: Exchange, error: unknown): Reply {
     const { handler, request, context } = exchange
-    // The handler may have left work behind that still reads the request.
+    // Keep the frame out of the buffer pool, because work that the failed handler has started may still read it.
     retain(exchange.frame)
     if (error instanceof ApiError)
       return this.#encode(exchange, handler.errorResponse(request, error.error, error.message, context))

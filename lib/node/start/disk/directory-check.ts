@@ -24,7 +24,7 @@ export interface CheckedNode {
   readonly incarnationId: Uuid
   readonly isController: boolean
   readonly dataDir: string
-  /** The origin of the cluster, if this node has just bootstrapped it. */
+  /** The id of the cluster's bootstrap (see `originOf`), if this node has just taken part in it. */
   readonly origin: string | undefined
 }
 
@@ -50,8 +50,8 @@ export async function beginRun(node: CheckedNode, deps: DirectoryCheckDeps): Pro
 }
 
 /**
- * Version 0.1.0 does not record its runs in the history, neither before an upgrade nor after a rollback. The metadata
- * log that it has written includes its last registration.
+ * Returns the stored directory history. Version 0.1.0 does not update that history, so after that version has run, the
+ * last broker epoch is taken from the metadata log.
  */
 async function storedHistory(node: CheckedNode, { store }: DirectoryCheckDeps): Promise<DirectoryHistory> {
   const history = store.history ?? { ...emptyHistory, origin: node.origin ?? null }
@@ -79,7 +79,10 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     this.#history = history
   }
 
-  /** See `DirectoryHistory.fork` and `restoredAt`. It is 0 if the directory has neither. */
+  /**
+   * The metadata offset from `DirectoryHistory.restoredAt` or `fork`, or 0 if neither is set. Metadata records below
+   * this offset cannot justify deleting a log.
+   */
   get rejoinedAt(): Offset {
     return this.#history.restoredAt ?? this.#history.fork?.rejoinedAt ?? 0
   }
@@ -96,7 +99,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     return `${waiting} Start the other voters. If the directory was moved or copied after its node had exited, stop this node and run "samsa storage trust --data ${this.#node.dataDir}".`
   }
 
-  /** Records that a peer which is not the leader has another history. */
+  /** Records that this node's log has forked from the log of a peer that is not the leader. */
   forked(proof: string): void {
     this.#forkProof = proof
   }
@@ -151,7 +154,8 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
 
   own(): PeerHistory {
     const { runNumber, origin } = this.#history
-    // A voter that is reported as outdated would wait for the vote of this node.
+    // Report no runs after leaving the cluster because of a fork. A voter that learned from them that it is outdated
+    // would wait for this node's vote, which never comes.
     const voterRuns = this.#deps.staysOut() ? [] : this.#history.voterRuns
     return { runNumber: this.#node.isController ? runNumber : 0, origin: origin ?? undefined, voterRuns }
   }

@@ -1,4 +1,4 @@
-/** Starts a new generation of a cluster from the data directory of a stopped node. */
+/** Implements `samsa quorum recover`, which starts a new quorum from the data directory of a stopped node. */
 import type { NodeId, Offset, Timestamp, Uuid } from '../../../common/ids.ts'
 import { lastCompleteReplicas, nextGenerationStart, recoveredImage } from '../../controller/forced-recovery.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
@@ -156,7 +156,8 @@ async function writeQuorum(
   }
   const seen = source.history?.voterRuns.find(({ nodeId }) => nodeId === voter.id)
   await store.saveHistory({
-    // A fixed gap would not pass the runs that followed an earlier recovery from the same backup.
+    // Base the run number on the clock. A fixed increment would not exceed the run numbers that were used after an
+    // earlier recovery from the same backup.
     ...supersede(history, Math.max(seen?.runNumber ?? 0, Math.floor(now))),
     origin: source.history?.origin ?? null,
     suspicion: null,

@@ -1,4 +1,4 @@
-/** Finds the partitions that have waited for this data directory, while the node ran on other directories. */
+/** Finds the single-replica partitions that stayed offline while the node ran on a different data directory. */
 import { type DirectoryId, type NodeId, partitionKey, type TopicPartition, type Uuid } from '../../../common/ids.ts'
 import type { Quorum } from '../../quorum/types.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Takes a node with another history out of its cluster. The process keeps running, so that no supervisor restarts it in
- * a loop. Nothing is stored, so the next startup compares the histories again.
+ * Takes a node out of its cluster because its data has forked from the cluster's history. The process keeps running, so
+ * that no supervisor restarts it in a loop. Nothing is stored, so the next startup compares the histories again.
  */
 import type { Timer } from '../../../common/deps.ts'
 import { encodeRequest } from '../../quorum/controller-codec.ts'
@@ -8,7 +8,7 @@ import { forkReportMs } from '../../quorum/quorum-requests.ts'
 import type { Voter } from '../../../../raft/replica.ts'
 import type { NodeContext } from '../context.ts'
 
-/** Closes the store and the client listeners, and keeps telling the voters why. */
+/** Closes the store and the client listeners, and periodically reports the fork to the voters. */
 export function stayOut(context: NodeContext, proof: string, leader?: Voter): void {
   const { settings, view, peers, clock, shutdown } = context
   const { nodeId, dataDir, isController } = settings
@@ -27,7 +27,7 @@ export function stayOut(context: NodeContext, proof: string, leader?: Voter): vo
   const header = encodeRequest({ kind: 'reportFork', brokerId: nodeId, message }, forkReportMs)
   let timer: Timer
   const report = (): void => {
-    // Only the active controller accepts the report, and any voter may be down.
+    // Send the report to all voters, because only the active controller accepts it, and any voter may be down.
     for (const { id, address } of voters.filter((voter) => voter.id !== nodeId))
       peers
         .request({ nodeId: id, address }, 'controller', { header, attachments: [] }, forkReportMs)

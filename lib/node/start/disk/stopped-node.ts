@@ -30,7 +30,7 @@ export interface StoppedLog {
 export interface StoppedNode {
   readonly nodeId: NodeId
   readonly logs: readonly StoppedLog[]
-  /** Reads a page of a log, in the same form as a running node's response to ReadStoredLog. */
+  /** Reads a page of a log, in the same form as a running node's response to DumpLog. */
   read(log: StoppedLog, from: Offset): Promise<LogPage>
   verify(log: StoppedLog, progress: (bytes: number) => void): Promise<readonly StoredFault[]>
   /** The aborted transactions that overlap the offsets [from, to). */
@@ -39,8 +39,8 @@ export interface StoppedNode {
   /** Deletes logs permanently. */
   remove(logs: readonly QuarantinedLog[]): Promise<void>
   /**
-   * Vouches that the directory was copied only after its node had exited. Returns the suspicion that the directory was
-   * under. `outdated` is kept, because another node has proven it.
+   * Clears the `copied` suspicion, for a directory that was copied after its node had exited. Returns the previous
+   * suspicion. `outdated` is not cleared, because another node has proven it.
    */
   trust(): Promise<DirectoryHistory['suspicion']>
   /** Plans to make this node the only voter, with the metadata of `source`. Throws StartError. */

@@ -14,7 +14,10 @@ import { replayed } from './quorum-wait.ts'
 
 /** The time limit of one attempt to catch up. */
 const limitMs: Millis = 400
-/** How long requests do not wait after an attempt has timed out. Attempts continue, and a success ends the period. */
+/**
+ * How long requests bypass the barrier after an attempt to catch up has timed out. A successful attempt ends the
+ * bypass.
+ */
 const bypassMs: Millis = 2000
 
 const describingApis: ReadonlySet<string> = new Set([
@@ -61,7 +64,8 @@ export class MetadataBarrier {
   }
 
   /**
-   * Resolves once the changes that were committed before the call are replayed. Returns undefined instead of waiting.
+   * Resolves once the changes that were committed before the call are replayed. Returns undefined if there is no active
+   * controller, if this node is the active controller, or while the barrier is bypassed.
    */
   catchUp(): Promise<void> | undefined {
     const { leader } = this.#deps.quorum
@@ -72,7 +76,7 @@ export class MetadataBarrier {
       return isBypassed ? undefined : attempt
     }
     if (isBypassed) return undefined
-    // The running attempt may have asked the controller before a change that this caller knows of.
+    // Wait for a new attempt, because the running one may have started before a change that this caller has seen.
     return (this.#next ??= this.#running.then(() => {
       this.#next = undefined
       return this.catchUp()

@@ -1,6 +1,6 @@
 /**
- * Keeps a node that has no quorum leader connecting to every voter. A voter that has lost its disk learns from these
- * connections that its cluster exists; see cluster-bootstrap.ts. Raft's own search for the leader is not enough,
+ * Connects to every voter repeatedly while this node knows no quorum leader. A voter that has lost its disk learns from
+ * these connections that its cluster exists; see cluster-bootstrap.ts. Raft's own search for the leader is not enough,
  * because it picks its peers at random, and can leave out a voter for many seconds.
  */
 import type { Millis } from '../../../common/ids.ts'

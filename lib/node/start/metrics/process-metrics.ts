@@ -72,7 +72,7 @@ export async function diskMetrics(dataDir: string, layout: StoreLayout | undefin
   const samples = await Promise.all(
     parts.map(async (part): Promise<Sample> => ({ labels: { part }, value: await sizeOf(join(dataDir, part)) })),
   )
-  // The catalogue provides this size, because listing all segment files would make every scrape slow.
+  // Use the segment size that the store tracks, because listing all segment files would make every scrape slow.
   if (layout !== undefined) samples.push({ labels: { part: 'segments' }, value: layout.segmentBytes })
   return [
     {

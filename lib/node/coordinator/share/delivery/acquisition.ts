@@ -33,7 +33,10 @@ export interface AcquireRequest {
    * delivered alone, so they cannot be added to such a response.
    */
   readonly hasOtherRecords: boolean
-  /** True if the member processes other records at the same time, and can fetch a suspect on its own instead. */
+  /**
+   * True if the member processes other records at the same time. Such a member must use a separate fetch for a record
+   * that is suspected of crashing consumers.
+   */
   readonly isShared: boolean
   /** The offset at which the read began. Offsets from there on that no batch covers were removed by compaction. */
   readonly from: Offset

@@ -22,7 +22,7 @@ export interface Acknowledgement extends OffsetRange {
   readonly type: AcknowledgeType
   /** The member's reason for rejecting or releasing the records. */
   readonly reason?: string | undefined
-  /** The attempt that is acknowledged, if the member names it. The member must then still hold exactly this lock. */
+  /** The delivery count of the acknowledged attempt, if the member sent it. It must match the member's current lock. */
   readonly deliveryCount?: number | undefined
 }
 
@@ -64,8 +64,9 @@ const abandonedReasons = {
 } as const
 
 /**
- * A record with this many excused attempts is a suspect, which is only delivered to a member that has no other records.
- * One attempt is not enough, because every killed worker would then make the group process records one at a time.
+ * A record whose `excusedCount` reaches this limit is suspected of crashing its consumers, and is only delivered to a
+ * member that has no other records. One attempt is not enough, because every killed worker would then make the group
+ * process records one at a time.
  */
 const maxExcusedAttempts = 2
 
@@ -111,7 +112,10 @@ export class DeliveryState {
     return this.#ranges.list.filter((range): range is DeliveryRange & { lock: Lock } => range.lock !== undefined)
   }
 
-  /** Whether a record is waiting that may have crashed its members. Until it is taken, shared fetches get nothing. */
+  /**
+   * Whether an available record is suspected of crashing its consumers. Until that record is acquired, fetches with
+   * `isShared` get no records.
+   */
   get hasSuspect(): boolean {
     return this.#ranges.list.some(
       ({ deliveryState, excusedCount }) => excusedCount >= maxExcusedAttempts && deliveryState === available,
@@ -238,7 +242,7 @@ export class DeliveryState {
       this.#reportFailure(kind, range)
       if (range.lock?.isShared === true)
         return { ...range, deliveryState: available, lock: undefined, excusedCount: range.excusedCount + 1 }
-      // No other record can be the cause, so the excused attempts count after all.
+      // The member was not processing other records, so all attempts count against the limit, including excused ones.
       return released(range, range.deliveryCount, rules, abandonedReasons[kind])
     })
     this.#version++

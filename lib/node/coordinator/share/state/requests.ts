@@ -18,7 +18,7 @@ export const stateOperations = ['create', 'initialize', 'read', 'write', 'summar
 export interface StateRequest {
   readonly kind: (typeof stateOperations)[number]
   readonly key: ShareKey
-  /** The partition's recovery offset, in the retry of a request that got `inheritedFrom`. */
+  /** The end of the partition's records that survived a quorum recovery. Set when retrying after `inheritedFrom`. */
   readonly recoveryOffset?: number
   readonly state: ShareState
 }
@@ -26,7 +26,10 @@ export interface StateRequest {
 /** The response to any state request. Only `read` and `summary` return the stored state. */
 export interface StateResponse {
   readonly error: ErrorName
-  /** The generation of a state that is withheld until a request has that generation's recovery offset. */
+  /**
+   * Set if the stored state predates a quorum recovery. The caller must retry with the `recoveryOffset` of this
+   * recovery generation.
+   */
   readonly inheritedFrom?: number
   readonly state: ShareState
 }
