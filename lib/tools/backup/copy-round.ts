@@ -50,7 +50,7 @@ export class CopyRound {
   /** Returns undefined if all records were copied, and otherwise the reason why a new cut is needed. */
   async run(copied: Copied): Promise<string | undefined> {
     const { connections } = this.#cut
-    // If a renewal fails, so does the next read.
+    // Empty reads keep the cut from expiring. Their errors are ignored, because the next real read would fail too.
     const renew = (): void => connections.forEach((connection) => void read(connection, []).catch(() => undefined))
     const renewals = setInterval(renew, cutExpiryMs / 4)
     try {
@@ -69,7 +69,7 @@ export class CopyRound {
 
   async #copyFrom(connection: Connection, copied: Copied): Promise<void> {
     const queue = this.#topics.flatMap(({ copies }) => copies.filter(({ cut }) => cut.connection === connection))
-    // Small partitions come first, so that their retention resumes soon.
+    // Brokers suspend a partition's retention until it is copied, so copy the small partitions first.
     queue.sort((a, b) => a.cut.sizeBytes - b.cut.sizeBytes)
     let count = maxPartitionsPerRead
     while (queue.length > 0) {

@@ -43,13 +43,13 @@ export interface CreatedBackup {
 
 const maxRounds = 10
 
-/** Throws Failure, ResponseError and ClientError. */
+/** Creates a backup while holding the location's lock. Throws Failure, ResponseError and ClientError. */
 export async function createBackup(job: BackupJob): Promise<CreatedBackup> {
   const { clusterId } = await exportMetadata(job.cluster, job.timeoutMs)
   return withLock(job.store, async (confirmLock) => {
     const created = await copyRecords(job, await startingPoint(job, clusterId), confirmLock)
     const name = manifestName(created.manifest.id)
-    // A process that has taken over the lock may have pruned the new objects.
+    // Check the lock again, because a process that has taken it over may have pruned the new objects.
     await confirmLock()
     await job.store.put(name, encodeManifest(created.manifest))
     await confirmLock()
@@ -68,7 +68,8 @@ async function startingPoint({ store, isFull, warn }: BackupJob, clusterId: stri
     if (latest !== undefined) break
     warn(`${name} is corrupt, so this backup does not continue it.`)
   }
-  // Otherwise a scheduled job would replace the backups of a lost cluster with backups of its empty successor.
+  // Reject another cluster's location. Otherwise, a scheduled job would replace the backups of a lost cluster with
+  // backups of its empty successor.
   if (latest !== undefined && latest.clusterId !== clusterId)
     throw new Failure(
       exit.conflict,

@@ -41,7 +41,7 @@ export class ExtentWriter {
     const isShared = bytes < sharedBelowBytes
     const object = isShared ? this.#shared : newObject()
     const position = object.bytes
-    // A small view would keep its whole response in memory.
+    // Copy a small extent, because its buffers are views that would keep a whole response in memory.
     for (const part of isShared ? [Buffer.concat(parts)] : parts) object.parts.push(part)
     object.bytes += bytes
     if (!isShared || object.bytes >= sharedObjectBytes) this.#upload(object)

@@ -9,7 +9,7 @@ import type { CutPartition } from './cut.ts'
 import { type ExtentWriter, objectBytes } from './extents.ts'
 import { type CopiedRecords, type SavedPartition, sizeOf } from './manifest.ts'
 
-/** A partition may have this many extents, and another one for each `bytesPerExtent` of its size. */
+/** A partition is copied again in full if it has more extents than this, plus one per `bytesPerExtent` saved. */
 const spareExtents = 32
 const bytesPerExtent = 256 << 10
 

@@ -32,7 +32,10 @@ export interface PrunePlan {
 
 const concurrentDeletions = 8
 
-/** Throws Failure if a backup that would remain is known to be unusable, because an older one may then be needed. */
+/**
+ * Chooses the backups and objects to delete. Throws Failure if a backup that would remain is known to be unusable,
+ * because an older one may then be needed.
+ */
 export async function planPruning(store: ObjectStore, { count, since }: KeptBackups): Promise<PrunePlan> {
   const stored = await store.list('data')
   const ids = await requireBackupIds(store)
@@ -59,9 +62,9 @@ export async function planPruning(store: ObjectStore, { count, since }: KeptBack
   return { kept, deleted: ids.filter((id) => !kept.includes(id)), objects, bytes }
 }
 
-/** Throws Failure. After an interruption, every listed backup is still complete. */
+/** Deletes old backups. After an interruption, every listed backup is still complete. Throws Failure. */
 export async function pruneBackups(store: ObjectStore, keep: KeptBackups, { progress }: Reporter): Promise<PrunePlan> {
-  // Taking the lock would create a misspelled folder.
+  // Check for backups first, because taking the lock would create the folder if its name is misspelled.
   await requireBackupIds(store)
   return withLock(store, async (confirmLock) => {
     const plan = await planPruning(store, keep)

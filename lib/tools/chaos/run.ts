@@ -133,7 +133,7 @@ export class ChaosRun {
       brokers: options.brokers.map(({ id }) => id),
       leaderOf: (partition: number) => this.#watcher.partitions()[partition]?.leader,
       isHealthy: (sinceMs: Millis) => this.#isHealthy(sinceMs),
-      // The next fault could end a stall before it is detected.
+      // In a mixed run, wait longer for a healthy cluster, because the next fault could end a stall undetected.
       ...(this.#mixed === undefined ? {} : { patienceMs: 2 * stallMs }),
     }
     const faultLog: FaultLog = {

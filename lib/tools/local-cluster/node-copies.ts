@@ -6,7 +6,10 @@ import { removePath, retryWhileInUse } from '../../platform/files.ts'
 import { terminationSignals } from '../../platform/signals.ts'
 import { control, type ProcessInfo, setPaused } from './processes.ts'
 
-/** Nodes recreate the disk reserve and LevelDB's lock file. Windows cannot read the lock file of a running node. */
+/**
+ * Excludes the disk reserve and LevelDB's lock file from a copy. Nodes recreate both, and Windows cannot read the lock
+ * file of a running node.
+ */
 const isCopied = (path: string): boolean => !['samsa-reserve', 'LOCK'].includes(basename(path))
 
 const maxCopies = 10

@@ -45,7 +45,7 @@ export async function markReady(dir: string, nodeId: number): Promise<void> {
   }
 }
 
-/** Searches in chunks, since the log may be larger than memory. */
+/** Returns whether a log file contains `text`. The file is read in chunks, since it may be larger than memory. */
 async function isInLog(path: string, text: string): Promise<boolean> {
   let previous = ''
   try {

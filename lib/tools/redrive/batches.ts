@@ -18,7 +18,7 @@ import { loadCodecs } from '../../protocol/records/codecs.ts'
 import { produce } from '../../protocol/schemas/00-produce.ts'
 import { initProducerId } from '../../protocol/schemas/22-init-producer-id.ts'
 
-/** Later versions of Produce have topic ids instead of names. */
+/** The last version of Produce that identifies topics by name instead of by id. */
 const produceByName = 12
 /** A larger batch is compressed from the start, because the request might exceed the broker's size limit. */
 const maxPlainBytes = 16 * 1024 * 1024

@@ -95,7 +95,7 @@ export class RedrivePlanner {
     if (this.#ledger.hasLetter(letterKey)) return { ...position, outcome: 'alreadySent' }
     const content = await this.#contentOf(record, letter)
     const { key = null, value = null } = content ?? {}
-    // A recreated topic uses the same offsets again. Without its id, only the content distinguishes the records.
+    // A recreated topic reuses offsets, so a record's identity includes the topic id, or else its key and value.
     const incarnation = sourceTopicId === undefined ? [key, value] : [sourceTopicId]
     const identity =
       source === undefined ? [letterKey] : [targetName, source.topic, source.partition, source.offset, ...incarnation]
@@ -128,7 +128,7 @@ export class RedrivePlanner {
     return content !== undefined && isSame(content.key, copy.key) && isSame(content.value, copy.value) ? content : copy
   }
 
-  /** Reads the record that has failed. A record at the same offset of a recreated topic is a different one. */
+  /** Reads the original record of a dead letter. Returns undefined if it is gone or its topic was recreated. */
   async #originalOf(
     record: ConsumedRecord,
     { source, sourceTopicId }: DeadLetter,

@@ -50,7 +50,7 @@ export class RedriveSender {
         this.#ledger.add(entries)
         continue
       }
-      // The earlier run may still be alive, so its batch is written with the same producer id.
+      // Reuse the earlier run's producer id. If that run is still alive, the leader then discards the second copy.
       const letters = await planner.reread(entries)
       const records = letters.map(({ content }) => content)
       if (records.length === 0) continue
@@ -99,7 +99,8 @@ export class RedriveSender {
       }),
     )
     const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []))
-    // After any other error, a batch may have been written, so the round must stay in the ledger.
+    // Remove the round from the ledger only for authorization errors. After any other error, a batch may have been
+    // written, and the next run must check that.
     if (errors.length > 0 && errors.every(isDenial)) await this.#ledger.commit(undefined)
     if (errors.length > 0) throw errors[0]
     for (const { target, letters, problem } of results.flatMap((result) => ('value' in result ? result.value : []))) {

@@ -111,7 +111,7 @@ export interface TriggerOptions {
 export interface Trigger {
   /** Resolves with the number of affected requests, once the trigger is used up or cancelled. */
   readonly done: Promise<number>
-  /** Disarms the trigger. Stopping or resetting the cluster also does. */
+  /** Disarms the trigger. Stopping or resetting the cluster also disarms it. */
   cancel(): Promise<void>
 }
 
@@ -150,7 +150,7 @@ export interface VerifyOptions {
   readonly lookup?: Readonly<Record<string, Readonly<Record<string, object | string>>>>
   /** Resets the worker's own data between the runs without and with faults. */
   readonly reset?: () => unknown
-  /** Requires the output of each key to be in order, even if it is not without faults. */
+  /** Requires the output of each key to be in order, even if the run without faults does not preserve that order. */
   readonly ordered?: boolean
 }
 
@@ -187,7 +187,7 @@ export interface Cluster extends AsyncDisposable {
    * `all` (the default). For `split`, it lists the sides of the network partition, such as `1,2/3`.
    */
   chaos(action: Deed, target?: string, options?: DeedOptions): Promise<void>
-  /** Makes the next matching requests fail. The error applies to the whole request, which has no effect. */
+  /** Makes the next matching requests fail. Each request fails as a whole, and is not executed. */
   fail(error: RequestError): void
   /** Arms a fault for the next matching request, like `samsa chaos at`, and resolves when it is armed. */
   at(point: CrashPoint, options?: TriggerOptions): Promise<Trigger>
@@ -267,7 +267,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
   })
 }
 
-/** Throws Failure if node:test mocked the timers before this module was loaded, because it hides the real ones. */
+/** Throws Failure if node:test mocked the timers before this module was loaded, because nodes need real timers. */
 function rejectMockedTimers(): void {
   if (![setTimeout, setInterval, setImmediate].some(({ name }) => name.startsWith('bound #create'))) return
   throw usageFailure(

@@ -22,7 +22,10 @@ const conflicts: ReadonlySet<ErrorName> = new Set([
   'UNKNOWN_TOPIC_OR_PARTITION',
 ])
 
-/** How long conflicting steps are planned again. The broker that responds may not know the other change yet. */
+/**
+ * How long to keep replanning steps that conflict with a change by another process. The responding broker may not know
+ * that change yet.
+ */
 const conflictMs = 2000
 
 /** Plans the changes that the declared topics require. With `prune`, configs that the files do not set are reset. */

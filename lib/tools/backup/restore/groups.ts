@@ -26,7 +26,7 @@ export function restoredOffsets({
   return byGroup
 }
 
-/** Throws Failure and ClientError. */
+/** Commits the saved group offsets in the target cluster. Throws Failure and ClientError. */
 export async function writeOffsets(job: RestoreJob): Promise<void> {
   const { cluster, timeoutMs, manifest } = job
   const byGroup = restoredOffsets(job)

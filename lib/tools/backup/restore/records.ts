@@ -14,11 +14,11 @@ import { type Extent, extentsOf, type SavedPartition, sizeOf } from '../manifest
 import type { RestoredTopic, RestoreJob } from './job.ts'
 
 const concurrentPartitions = 8
-/** A request ends at either limit, so that a broker never spends long on one. */
+/** The limits for the bytes and batches in one request, so that no request keeps a broker busy for long. */
 const requestBytes = 1 << 20
 const requestBatches = 1000
 
-/** Throws Failure, ResponseError and ClientError. */
+/** Writes the records of all restored topics. Throws Failure, ResponseError and ClientError. */
 export async function writeRecords(job: RestoreJob): Promise<void> {
   const tally = { records: 0, bytes: 0, expectedBytes: sizeOf(extentsOf(job)).bytes }
   const expiryTimes = await readExpiryTimes(job)

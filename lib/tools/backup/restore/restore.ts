@@ -11,10 +11,10 @@ import { unusableExtent, writeRecords } from './records.ts'
 import { writeConfigs, writeSecurity } from './settings.ts'
 import { releaseTopics, reserveTopics } from './topics.ts'
 
-/** Clients and other systems may know schema ids that were assigned after the backup. */
+/** The number of schema ids to skip after a restore. Clients may still use ids that were assigned after the backup. */
 const skippedSchemaIds = 1000
 
-/** Throws Failure, ResponseError and ClientError. */
+/** Runs all steps of a restore. Throws Failure, ResponseError and ClientError. */
 export async function restoreBackup(job: RestoreJob): Promise<void> {
   const { cluster, timeoutMs } = job
   const faultOf = await listedFaults(job.store)

@@ -49,7 +49,10 @@ export async function reserveTopics(job: RestoreJob, target: ExportedMetadata): 
   }
 }
 
-/** An existing topic must be left from the same restore, or must never have had a record. */
+/**
+ * Throws Failure for an existing topic that cannot be restored into. The topic must be left from an interrupted run of
+ * the same restore, or must never have had a record.
+ */
 async function requireUsable(
   { cluster, timeoutMs }: RestoreJob,
   { name, partitions, restoreId }: RestoredTopic,
@@ -70,7 +73,7 @@ async function requireUsable(
     throw conflict('has already been written to')
 }
 
-/** Opens the topics for producers. A single request does so, so that a restore is either finished or can be resumed. */
+/** Opens all topics for producers in a single request, so that a restore is either finished or can be resumed. */
 export async function releaseTopics({ cluster, timeoutMs, topics }: RestoreJob): Promise<void> {
   const configs = [{ name: restoringConfig, value: null, configOperation: deleteOperation }]
   const resources = topics.map(({ name }) => ({ resourceType: topicResource, resourceName: name, configs }))

@@ -20,7 +20,7 @@ export class FolderStore implements ObjectStore {
       await createFolder(dirname(path))
       await using file = await open(temporary, 'w', 0o600)
       const { bytesWritten } = await file.writev(parts)
-      // A write that fills the disk is only cut short. The next one reports the error.
+      // A write that fills the disk is cut short without an error. Writing the remainder reports the error.
       if (bytesWritten < parts.reduce((sum, { length }) => sum + length, 0))
         await file.writeFile(Buffer.concat(parts).subarray(bytesWritten))
       await file.datasync()
@@ -43,7 +43,7 @@ export class FolderStore implements ObjectStore {
     const objects: StoredObject[] = []
     for (const name of (await unlessMissing(path, readdir(path))) ?? []) {
       const stats = await unlessMissing(path, stat(join(path, name)))
-      // A lock that was renewed in the meantime has a new name, which this listing lacks.
+      // List again if a file has disappeared. It may be a lock that was renewed under a name that this listing lacks.
       if (stats === undefined && !(await readdir(path)).includes(name)) return this.list(folder)
       if (stats?.isFile() === true)
         objects.push({ name: `${folder}/${name}`, bytes: stats.size, modifiedAt: stats.mtimeMs })

@@ -34,7 +34,7 @@ export interface Attempt {
 /** How long a request is held while the application shuts down. */
 export const shutdownMs: Millis = 1500
 
-/** Returns how long a step is awaited, which exceeds the default interval of automatic commits. */
+/** Returns how long to wait for the application to reach a breakpoint: more than the default auto-commit interval. */
 export function reachMs({ latencyMs }: Profile): Millis {
   return Math.max(6500, 3 * latencyMs)
 }
@@ -51,7 +51,8 @@ export class HeldRequests<Request> {
 
   /** Waits for the first request. */
   async first({ until }: CrashPointDeps, limitMs: Millis): Promise<Request | undefined> {
-    // Polling alone would delay a kill, while the application's other threads finish their work.
+    // Wake up as soon as a request is held. Polling alone would delay a kill, and let the application's other threads
+    // finish their work.
     const added = new Promise<void>((resolve) => (this.#onAdd = resolve))
     let isOver = false
     await Promise.race([added, until(() => isOver || this.all.length > 0, limitMs)])

@@ -9,7 +9,10 @@ import { type Attempt, type CrashPointDeps, HeldRequests, shutdownMs } from './a
 /** How long connections are refused. That exhausts a few retries, and spans an automatic commit. */
 const outageMs: Millis = 8000
 
-/** A request is delayed until others have overtaken it, and a response until a timeout of 5 s has expired. */
+/**
+ * The duration of the `delay` fault: long enough for other requests to overtake a held request (`before`), and for a
+ * client timeout of 5 s to expire while a response is held (`after`).
+ */
 const delaysMs = { before: 1000, after: 6000 } as const
 
 /** Creates an attempt at a crash point of one of the run's dependencies. */

@@ -39,7 +39,8 @@ export function watchConsumption(
     isCommitted: () => hasReached((name) => groups.committedOf(name)),
     isFetched() {
       const restartedAt = seen.processes.findLast(({ what }) => what !== 'paused' && what !== 'resumed')?.t ?? 0
-      // A process that keeps running does not repeat the unchanged offsets of its fetch session.
+      // Ignore fetches from before the last restart, unless there are several processes. A process that kept running
+      // does not send its unchanged offsets again, because it uses an incremental fetch session.
       const since = seen.begun?.processes === 1 ? restartedAt : 0
       return hasReached((name) => {
         const fetch = requests.fetched.get(name)

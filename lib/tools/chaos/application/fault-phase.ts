@@ -60,26 +60,26 @@ export interface FaultPhaseDeps extends CrashPointDeps {
 const crashPointShare = 0.75
 
 /**
- * An exhaustive run lasts at least `minMs`, of which random faults get at least `randomMs`. It sends less while the
- * application lags by `lagMs`, or each point would wait for a longer backlog than the one before.
+ * An exhaustive run lasts at least `minMs`, of which random faults get at least `randomMs`. The input rate drops while
+ * the application lags by more than `lagMs`, so that the backlog does not grow from one crash point to the next.
  */
 const exhaustive = { minMs: 60_000, randomMs: 15_000, lagMs: 3000 } as const
 
 /** How long records are sent singly, so that the requests to a dependency are numbered from the start of a batch. */
 const singleMs: Millis = 1500
 
-/** The kill that is aimed at a commit that is ahead of the output, and how often it is tried. */
+/** The crash point to retry, and how often, if the application commits offsets before it writes their output. */
 const aimed = { point: 'after-offset-commit:kill', attempts: 3 } as const
 
-/** How long the records that a fault has delayed are awaited without progress, once later ones have output. */
+/** After a recovery, stop waiting for delayed records once none of them has got its output for this long. */
 const catchUpMs: Millis = 1000
 
 /** How long input is held back before a crash point, so that the fault interrupts a batch of several records. */
 const backlogMs: Millis = 500
 
 /**
- * With more records in flight, a commit is more likely to be ahead of the output. A repeat sends less while the
- * application lags, because it has no verdict until the backlog is processed.
+ * Factors for the input rate. `aiming` applies before the `aimed` kill, because with more records in flight a commit is
+ * more likely to be ahead of the output. `lagging` lets a lagging application work off its backlog.
  */
 const paces = { aiming: 5, lagging: 0.1 } as const
 
@@ -208,7 +208,7 @@ export class FaultPhase {
       while (!isDone()) await this.#try(only)
       return
     }
-    // The schedule is longer than the run, because its pauses are skipped.
+    // Draw a schedule that is much longer than the run, because this loop skips the pauses between faults.
     for (const fault of this.#draw([only], 10 * this.#plan.durationMs + 10_000)) {
       if (isDone()) return
       await injector.inject(fault)
@@ -303,7 +303,8 @@ export class FaultPhase {
     } while (pending().length < before && !this.#isOver())
     this.#fixedPace = pace
     if (this.#plan.only !== undefined) return
-    // A kill before the next commit would make the application read a record again that it has just lost.
+    // Wait until the records without output are committed. An earlier kill would make the application read them again,
+    // which would hide their loss.
     const isFinal = (input: InputEvent): boolean => input.offset < (groups.committedOf(placeName(input)) ?? 0)
     await until(() => pending().every(isFinal), commitWaitMs(this.#plan.profile))
   }

@@ -42,7 +42,7 @@ export class WatchedProcesses implements ApplicationProcesses {
   #starting: Promise<void> = Promise.resolve()
   /** The latest kill or stop of each process. A start waits for all of them. */
   readonly #ending = new Map<number, Promise<void>>()
-  /** The processes that have exited unexpectedly, and that no fault has taken over since. */
+  /** The processes that have exited unexpectedly and are waiting for their automatic restart. */
   readonly #awaitingRestart = new Map<number, ProcessEvent>()
   /** The unexpected exits of processes. */
   ended: ProcessEvent[] = []
@@ -88,7 +88,10 @@ export class WatchedProcesses implements ApplicationProcesses {
     await Promise.all([...groupIds].map((groupId) => removeAllMembers(this.#adminClient, groupId, joining(groupId))))
   }
 
-  /** Spares the application the timeouts of its members and transactions. It is safe only while no process runs. */
+  /**
+   * Removes the application's group members and aborts its transactions, so that a restart need not wait for their
+   * timeouts. Call it only while no process runs.
+   */
   async #clearLeftovers(): Promise<void> {
     const aborts = [...this.#requests.transactionalIds].map((id) => expireTransaction(this.#adminClient, id))
     for (const outcome of await Promise.allSettled([this.removeAllMembers(), ...aborts]))

@@ -13,10 +13,10 @@ export interface Replay {
   readonly profile: Profile
 }
 
-/** The number of consecutive wrong checkpoints after which the others are not compared, because each takes time. */
+/** A replay stops comparing checkpoints after this many consecutive mismatches, because each comparison takes time. */
 const maxMismatches = 4
 
-/** The longest wait after a stage that is compared, and after one that only has to be processed before the next. */
+/** How long the application may take to process a stage: with a comparison of its state afterwards, and without. */
 const [comparedMs, orderedMs]: readonly [Millis, Millis] = [30_000, 1000]
 
 /** Returns stages that end at the checkpoints of the earlier run. */

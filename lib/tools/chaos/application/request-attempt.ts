@@ -59,7 +59,8 @@ export class RequestAttempt implements Attempt {
         if (request !== undefined) await during(act)
         return request !== undefined
       }
-      // The provocation is a part of the fault, because it can also cause a loss or a duplicate.
+      // The kill or rebalance that provokes the request counts as part of the fault, because it can also cause a loss
+      // or a duplicate.
       await during(async () => {
         await (provocation === 'kill' ? this.#restart('kill') : this.#deps.processes.removeAllMembers())
         request = await this.#held.first(this.#deps, limitMs)
@@ -97,7 +98,8 @@ export class RequestAttempt implements Attempt {
         return this.#restart('stop', request)
       case 'drop':
       case 'error':
-        // A client that misses the response rejoins as another member, and the group would wait for the first one.
+        // A client that misses the JoinGroup response rejoins with a new member id. Remove the members, so that the
+        // group does not wait for the old id.
         if (phase === 'after' && step === 'join') await processes.removeAllMembers(request)
         return this.#release(action === 'drop' ? 'drop' : error)
       case 'outage':
@@ -126,7 +128,10 @@ export class RequestAttempt implements Attempt {
     return (isSettled || isBusy) && isExposed(recorder.seen, this.#armedAt, (name) => groups.committedOf(name))
   }
 
-  /** Keeps the output from being stored for one commit interval. A correct application does not commit it meanwhile. */
+  /**
+   * Waits up to one commit interval for the application to commit a record whose output is still held back. A correct
+   * application never does that.
+   */
   async #untilExposed(): Promise<void> {
     const { steps } = this.#profile
     const isAtomic = steps.includes('txn-offset-commit') && !steps.includes('offset-commit')

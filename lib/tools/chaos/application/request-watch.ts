@@ -19,7 +19,7 @@ export interface Scope {
   readonly hasGroup: (groupId: string) => boolean
 }
 
-/** The minimum time between two recorded gaps. */
+/** The minimum time between two `gap` events, which record that a broker did not report its requests. */
 const gapMs: Millis = 500
 
 /** Watches the requests of one run. */
@@ -72,7 +72,7 @@ export class RequestWatch {
     const { breakpoint, release, acks } = request
     const { step } = partsOf(breakpoint)
     const isOwn = this.#claim(request)
-    // These steps come before any request that shows whose they are.
+    // These steps may come before the application's group or transactional id is known, so record them in any case.
     const mayBeOwn = isOwn || step === 'join' || step === 'sync' || step === 'init-txn'
     if (mayBeOwn && !this.#recorder.seen.steps.some((seen) => seen.step === step && seen.acks === acks))
       this.#recorder.add({ e: 'step', t: this.#recorder.now(), step, acks })

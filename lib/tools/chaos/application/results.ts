@@ -89,7 +89,7 @@ export class Results {
     else request.orderKey = null
   }
 
-  /** Counts a request as input. Once it is accepted or has any output, it must have all of its output. */
+  /** Records a request of `--send` as an input. Its full output is expected once it is accepted or has any output. */
   #admit({ id, kind, timestamp, orderKey: key }: SentRecord): void {
     const { begun, inputs } = this.#recorder.seen
     if (begun?.sendsRequests !== true || inputs.has(id)) return

@@ -52,7 +52,7 @@ export interface ApplicationDeps extends ChaosDeps {
   /** Returns the lines that the `--result` command prints. */
   readonly results?: () => Promise<readonly string[]>
   readonly state?: StateCommand | undefined
-  /** Replaces the input topics. */
+  /** Sends each input record directly to the application (`--send`), instead of to an input topic. */
   readonly send?: SendRequest | undefined
   readonly dependencies?: ReadonlyMap<string, Dependency>
   /** Called with the application's groups if it has received no record, while it is still running. */

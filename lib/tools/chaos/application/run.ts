@@ -217,7 +217,7 @@ export class ApplicationRun {
     await schemas.open([...inputs, ...lookups.keys()], this.#options.schemas)
     schemas.check(workload)
     this.#schemas = schemas
-    // If the state is checked, each run has a new cluster.
+    // Fill the lookup topics in the first run on a cluster. If the state is checked, each run has a new cluster.
     if (faults === undefined || isRepeat === true || this.#deps.state !== undefined)
       await fill(cluster, lookups, schemas.encode)
     this.#initialEnds = await endsOfTopics(cluster)
@@ -256,7 +256,8 @@ export class ApplicationRun {
     await this.#until(() => hasJoined() || isOnItsOwn() || processes.ended.length > 0, this.#options.startMs)
     this.#throwIfExited(processes)
     if (!hasJoined() && !isOnItsOwn()) return false
-    // The application has looked up its start offsets once it fetches. A share group does that after the request.
+    // Wait briefly for a fetch of every partition, which shows that a group member has looked up its start offsets. A
+    // share group looks them up only after its fetch request, so it always gets the full second.
     await this.#until(() => processes.ended.length > 0 || (hasJoined() && fetched.size === this.#inputs().length), 1000)
     return hasJoined()
   }
@@ -364,7 +365,7 @@ export class ApplicationRun {
       }
       const output = this.#completeness(watchers)
       const isCommitted = this.#requestFeeder === undefined ? consumption.isCommitted() : output !== 'incomplete'
-      // A state that contains the current time never stops changing.
+      // Ignore state changes long after the last commit. A state that contains the current time never stops changing.
       const lastChangeAt = isCommitted ? Math.max(since, groups.committedAt) + patienceMs : Infinity
       const changedAt = Math.min(this.#state?.changedAt ?? 0, lastChangeAt)
       const progress = {
@@ -404,12 +405,16 @@ export class ApplicationRun {
     const { faults } = this.#options
     const output = this.#results.hasUnreadInput ? 'incomplete' : completeness(this.seen, faults?.normal)
     if (this.#state === undefined || output === 'incomplete') return output
-    // A state does not show whether it is complete, so after faults it gets as much time as missing output.
+    // The application's state does not show whether all input was processed. After faults, report it as incomplete if
+    // the application commits offsets, so that the run waits as long as it would for missing output.
     const awaitsCommit = faults !== undefined && this.seen.commits.size > 0
     return consumption.isFetched() && !awaitsCommit ? 'plausible' : 'incomplete'
   }
 
-  /** A repeat ends once the application cannot return to any record, because the first run ruled out late output. */
+  /**
+   * Returns whether a run that repeats a failure can end, because the application has moved past all records that lack
+   * output. The original run has already shown that such output does not arrive late.
+   */
   #isRepeatOver(waitedMs: Millis, isRejoining: boolean): boolean {
     const { isRepeat, faults } = this.#options
     if (isRepeat !== true || isRejoining || this.#results.hasUnreadInput) return false

@@ -82,7 +82,8 @@ export class StateWatch {
    */
   async settle(profile: Profile, limitMs: Millis, expected?: string): Promise<boolean> {
     const { recorder, results, consumption, clock, signal } = this.#deps
-    // A kill before the next commit would make the application read a record again that it has just lost.
+    // Allow time for the next commit. An earlier kill would make the application read a lost record again, which would
+    // hide the loss.
     const waitMs = quietMs + (profile.steps.includes('offset-commit') ? commitWaitMs(profile) : 0)
     const deadline = recorder.now() + limitMs
     let stableSince: Millis | undefined

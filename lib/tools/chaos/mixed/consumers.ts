@@ -112,7 +112,7 @@ export function startTail(session: Session, topic: TenantTopic): void {
   })
 }
 
-/** Starts a consumer that reads topics again and again. Its latency is the time to read `replayBatches` or the rest. */
+/** Starts a consumer that rereads topics in a loop. Its latency is the time to read up to `replayBatches` batches. */
 export function startReplay(session: Session, topics: readonly TenantTopic[]): void {
   const client = session.client()
   const { clock } = session

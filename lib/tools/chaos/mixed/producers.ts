@@ -16,7 +16,7 @@ export const producerSettings = {
   deliveryTimeoutMs: 600_000,
 } as const
 
-/** The delivery timer keeps a closed producer in memory until it fires. */
+/** Settings with a short delivery timeout, because the timer keeps a closed producer in memory until it fires. */
 const shortLivedSettings = { ...producerSettings, deliveryTimeoutMs: 20_000 } as const
 
 /** A tenant skips records, and counts them as failed, while this much is in flight. */

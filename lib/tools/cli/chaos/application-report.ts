@@ -40,7 +40,7 @@ export interface Outcome {
   readonly processes: CommandProcesses
   /** The output of `samsa explain group`, if the application has received no record. */
   readonly explanations: readonly string[]
-  /** Limits of the check that the history does not show. */
+  /** Warnings about gaps in the check, which cannot be derived from the history. */
   readonly warnings: readonly string[]
 }
 

@@ -119,7 +119,7 @@ export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay
   }
 }
 
-/** The limits for the number of groups that are explained, and for each request. */
+/** The maximum number of groups that are explained, and the timeout of each request. */
 const [maxExplained, explainMs] = [3, 10_000]
 
 function explainGroups({ nodes }: ClusterState, groupIds: readonly string[]): Promise<readonly string[]> {

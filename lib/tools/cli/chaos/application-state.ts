@@ -12,10 +12,10 @@ import { runShellCommand } from './application-commands.ts'
 import { announce, obstacleFailure, type Outcome, type Plan } from './application-report.ts'
 import { type RunKind, runOnce, withCluster } from './application-run.ts'
 
-/** The number of crash points that are repeated because the state was wrong only for a while, and the time for each. */
+/** Limits for repeating crash points after which the state was temporarily wrong: how many, and for how long each. */
 const suspects = { count: 3, durationMs: 4000 } as const
 
-/** Runs the application without faults. A `--check` must pass already. */
+/** Runs the application without faults. The `--check` command, if there is one, must pass in this run. */
 export async function runStateBaseline(plan: Plan): Promise<Outcome> {
   const outcome = await withCluster(plan, async (cluster) => {
     await runShellCommand('--reset', plan.flags.reset ?? '', cluster.env).catch(() =>
@@ -64,7 +64,8 @@ export async function runStateFaults(plan: Plan, faults: FaultPlan): Promise<Out
   if (!outcome.verdict.passed) return outcome
   const { checkpoints } = faulty.run.states()
   const points = suspectPoints(checkpoints, reference)
-  // Later records overwrite a wrong row in a table of latest values. It stays wrong if the input ends with the fault.
+  // In a table of latest values, later records overwrite a wrong row and hide the error. Repeat each suspect fault
+  // without later input, so that the row stays wrong.
   for (const only of faults.only === undefined ? points.slice(0, suspects.count) : []) {
     announce(plan, `The state was wrong for a while after ${only}. Repeating that fault without later input…`)
     const limits = { durationMs: suspects.durationMs, isExhaustive: false, requiresCoverage: false }

@@ -11,7 +11,7 @@ import type { Dependency, HeldCall } from '../../chaos/deps.ts'
 
 const socketOptions = { allowHalfOpen: true, noDelay: true } as const
 
-/** Forwards the connections to `address` to `target`. It refuses them until `listen` is called. */
+/** A proxy that accepts connections at `address`, once `listen` is called, and forwards them to `target`. */
 export class DependencyProxy implements Dependency {
   readonly #address: Address
   readonly #target: Address
@@ -64,7 +64,7 @@ export class DependencyProxy implements Dependency {
           this.#trap.onHeld({ release: (how) => (how === 'drop' ? cut() : forward(null, chunk)) })
         },
       })
-    // A socket that closes normally may leave data that the other one still has to write.
+    // Unless there is an error, wait until both sockets have closed, because the second may still have data to write.
     for (const socket of [client, server])
       socket.on('error', cut).on('close', () => client.closed && server.closed && cut())
     client.pipe(gate('before')).pipe(server)

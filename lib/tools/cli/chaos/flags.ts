@@ -9,10 +9,10 @@ import { integer } from '../../common/values.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { keyValue, names, positiveNumber, variableNames } from '../shared/parsers.ts'
 
-/** Declares a subcommand that injects a fault into nodes. */
+/** The name of a subcommand that injects a fault into nodes. */
 export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
 
-/** Declares a subcommand that acts on node processes. */
+/** The name of a subcommand that acts on node processes. */
 export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
 
 export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'

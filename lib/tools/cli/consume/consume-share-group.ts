@@ -101,7 +101,10 @@ function printer(write: RecordWriter): (delivery: Delivery) => Promise<void> {
   return (delivery) => (pending.push(delivery) === 1 ? (flushed = flushed.then(flush)) : flushed)
 }
 
-/** Applies `--from` to the partitions without a start offset. A group that has members applies its own config. */
+/**
+ * Applies `--from` to the partitions without a start offset. If the group already has members, its
+ * `share.auto.offset.reset` applies instead.
+ */
 async function setMissingStarts(
   cluster: Cluster,
   groupId: string,
@@ -129,7 +132,7 @@ async function untilFinished(
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    // The worker reports errors.
+    // Ignore errors here, because the share consumer reports problems with the cluster itself.
     const offsets = await describeShareOffsets(cluster, groupId, timeoutMs).catch(() => [])
     const progress = new Map(offsets.map((entry) => [partitionKey(entry), entry]))
     const isFinished = (range: Range): boolean => {

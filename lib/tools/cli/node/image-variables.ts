@@ -15,7 +15,7 @@ export type ImageVariable =
   | { readonly kind: 'irrelevant' }
   /** The variable has no effect, although its author may expect one. The hint is empty or starts with a semicolon. */
   | { readonly kind: 'unknown'; readonly hint: string }
-  /** Starting without the effect of the variable would be wrong. */
+  /** The variable is unsupported and cannot safely be ignored, so the node does not start. */
   | { readonly kind: 'rejected'; readonly reason: string }
 
 /** The prefix of Bitnami's variables, which take precedence over those with the prefix KAFKA_. */

@@ -224,7 +224,7 @@ async function listenForStop({ background, config = '' }: StartFlags): Promise<{
   if (background !== true) return { cause }
   const nodeId = Number(/(\d+)\.properties$/.exec(config)?.[1])
   await openControlChannel(nodeId, () => stop('control channel')).catch((error: unknown) => {
-    // The error is harmless on systems with a process table, where commands can find and stop the node without it.
+    // On systems with a process table, commands can find and stop the node without a control channel.
     if (hasProcessTable()) return
     throw new Failure(exit.failed, `cannot open the control channel: ${messageOf(error)}.`, { cause: error })
   })

@@ -34,7 +34,7 @@ export async function ps(flags: PsFlags): Promise<void> {
     )
 }
 
-/** Summarizes a cluster. Returns an empty list for standalone nodes whose config file only has a matching name. */
+/** Summarizes a cluster. Returns an empty list if `dir` has no readable cluster state, as for a standalone node. */
 async function clusterOf(dir: string, running: readonly RunningNode[]) {
   const state = await readState(running[0]?.folder ?? dir).catch(() => undefined)
   return state === undefined

@@ -6,7 +6,7 @@ import { ResponseError } from '../../../client/errors.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { describeLiveQuorum, electionMs } from '../shared/cluster-health.ts'
 
-/** Asks the controller that `controllers` is connected to, or else the leader that it names. Throws Failure. */
+/** Describes the quorum through a controller, and follows its redirect to the leader. Throws Failure. */
 export async function describeFromController(
   controllers: Cluster,
   timeoutMs: number,

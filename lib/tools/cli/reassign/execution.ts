@@ -22,7 +22,10 @@ export function keysIn(states: MoveStates, state: MoveState): readonly string[] 
 
 const pollMs = 500
 
-/** How long a doubtful result must persist to be trusted, because a responding broker may have stale metadata. */
+/**
+ * How long to keep polling if a move seems to have ended with other replicas than requested, or with new replicas that
+ * are not in sync. The responding broker may have stale metadata.
+ */
 const confirmationMs = 3000
 
 /** Waits up to `waitMs` for the moves to finish, and shows their progress. */
@@ -72,7 +75,7 @@ async function statesOf(
     const { replicas = [], isr = [] } = infos.get(key) ?? {}
     const state = underWay.has(key) ? 'underWay' : replicas.join() === move.replicas.join() ? 'done' : 'elsewhere'
     states.set(key, state)
-    // A partition that only gains replicas has the requested ones from the start, before they have any records.
+    // A move that only adds replicas shows the requested replica list from the start, so check the ISR too.
     const lacksRecords = move.replicas.some((id) => !move.before.includes(id) && !isr.includes(id))
     isDoubtful ||= state === 'elsewhere' || (state === 'done' && lacksRecords)
   }

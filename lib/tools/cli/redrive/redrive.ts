@@ -83,7 +83,8 @@ async function run(
     }
     if (!isExecuted) return !interrupted.happened()
     await sender.flush()
-    // A duplicate needs its own entry, because it may outlive the dead letter that was sent.
+    // Add skipped duplicates to the ledger too. The entry of the dead letter that was sent is pruned once that dead
+    // letter is deleted, and a later run would then send the duplicate.
     ledger.add(planner.duplicates.filter(({ value }) => ledger.hasRecord(value)))
     ledger.prune(topic.id, ranges)
     await ledger.commit(undefined)

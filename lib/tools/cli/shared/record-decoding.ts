@@ -7,7 +7,7 @@ import { failureOf } from '../../common/failure.ts'
 import { visible } from '../../common/visible-text.ts'
 import { say } from './output.ts'
 
-/** The number of schemas for which a problem is reported. */
+/** The maximum number of schema ids for which a decoding problem is reported. */
 const maxWarnings = 10
 
 /** Returns a chunk's records with their keys and values as JSON text, where they have a schema. */

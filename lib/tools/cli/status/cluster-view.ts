@@ -67,9 +67,9 @@ export interface ClusterView {
   readonly ignoringAcls: readonly number[]
   /** The quarantined logs of the brokers that have responded. */
   readonly quarantine: readonly QuarantineEntry[]
-  /** The nodes that stay out, because they have another history. */
+  /** The nodes that do not join the cluster, because their metadata history has diverged from the cluster's. */
   readonly forks: readonly ForkEntry[]
-  /** The stores of the brokers that have responded. */
+  /** The storage format and migration progress of each broker that has responded. */
   readonly stores: readonly StoreEntry[]
   readonly nodes: readonly NodeView[]
 }

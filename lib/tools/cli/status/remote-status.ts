@@ -42,9 +42,9 @@ interface RemoteView {
   readonly partitions: PartitionSummary | null
   /** The quarantined logs of the brokers that have responded. They do not make the cluster unhealthy. */
   readonly quarantine: readonly QuarantineEntry[]
-  /** The nodes that stay out, because they have another history. */
+  /** The nodes that do not join the cluster, because their metadata history has diverged from the cluster's. */
   readonly forks: readonly ForkEntry[]
-  /** The stores of the brokers that have responded. */
+  /** The storage format and migration progress of each broker that has responded. */
   readonly stores: readonly StoreEntry[]
   readonly nodes: readonly RemoteNode[]
 }

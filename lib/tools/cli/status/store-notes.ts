@@ -2,7 +2,7 @@
 import type { StoreEntry } from '../../../client/admin/stores.ts'
 import { bytes } from '../../../common/quantities.ts'
 
-/** Returns nothing for a cluster whose stores all have the current format. `flags` is appended to the command. */
+/** Returns the upgrade and migration notes, if there are any. `flags` is appended to the suggested command. */
 export function storeNotes(stores: readonly StoreEntry[], flags: string): readonly string[] {
   if (stores.length > 0 && stores.every(({ isFinalized, format }) => !isFinalized && format === 3))
     return [

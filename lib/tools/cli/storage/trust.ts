@@ -4,7 +4,7 @@ import { printJson, say } from '../shared/output.ts'
 import { withStoppedNode } from '../shared/stopped-directory.ts'
 import type { TrustFlags } from './flags.ts'
 
-/** Makes the vote of the directory count again. Throws Failure if the directory is known to be outdated. */
+/** Lets a stopped node's vote count in the quorum again. Throws Failure if its directory is known to be outdated. */
 export async function storageTrust({ data, json }: TrustFlags): Promise<void> {
   const suspicion = await withStoppedNode(data, (node) => node.trust())
   if (suspicion === 'outdated')

@@ -1,4 +1,4 @@
-/** Finds the records that share groups lose when a topic is deleted. Their counts are deleted with the topic. */
+/** Counts the records that share groups have not finished, and would lose if their topic were deleted. */
 import { listGroups } from '../../../client/admin/groups.ts'
 import { groupLags, totalLag } from '../../../client/admin/lag.ts'
 import type { Cluster } from '../../../client/cluster.ts'
@@ -6,7 +6,7 @@ import { KafkaError } from '../../../client/errors.ts'
 import { withTimeLimit } from '../../../client/time-limit.ts'
 import type { Millis } from '../../../common/ids.ts'
 
-/** A short limit, because an unhealthy cluster must not keep topics from being deleted. */
+/** The lookup timeout. It is short, because an unhealthy cluster must not keep topics from being deleted. */
 const limitMs: Millis = 2000
 
 /** The number of records of a topic that a share group has not finished. */

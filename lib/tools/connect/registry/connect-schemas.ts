@@ -20,7 +20,7 @@ import { jsonText } from './values.ts'
 
 /** An ISO 8601 timestamp. Unlike Connect's Timestamp, it keeps microseconds. */
 const zonedTimestamp: Schema = { type: 'string', name: 'io.debezium.time.ZonedTimestamp' }
-/** Named types can expand exponentially, so structs beyond this number become JSON text too. */
+/** The maximum number of structs per schema, as named types can expand exponentially. The rest become JSON text. */
 const maxStructs = 1000
 
 const cache = new WeakMap<object, Schema | undefined>()

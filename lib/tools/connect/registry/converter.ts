@@ -46,7 +46,7 @@ export class RegistryConverter {
     return (this.#session ?? (await this.#open(cluster))).prepareEncode(topic, part)
   }
 
-  /** The formats and their libraries are loaded with the first record. */
+  /** Returns the registry session. The schema libraries are imported only when the first record needs them. */
   async #open(cluster: Cluster): Promise<RegistrySession> {
     const { RegistrySession } = await import('./session.ts')
     return (this.#session ??= new RegistrySession(cluster, this.#settings))

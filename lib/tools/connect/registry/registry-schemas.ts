@@ -20,7 +20,7 @@ export function identifier(name: string): string {
   return name.replace(/\W/g, '_').replace(/^(?=\d|$)/, '_')
 }
 
-/** `records` has the names that are already defined, each with the fields of its definition. */
+/** Converts a schema to an Avro type. `records` maps the record names that are already defined to their fields. */
 function avroType(schema: Schema, records: Map<string, string>): unknown {
   const { type, name, parameters, optional } = schema
   if (optional === true) return ['null', avroType({ ...schema, optional: false }, records)]
@@ -64,7 +64,10 @@ function avroRecord({ name, fields = [] }: Schema, records: Map<string, string>)
   }
 }
 
-/** Objects are closed, because only then can a later version add a property. */
+/**
+ * Converts a schema to JSON Schema. Structs forbid additional properties, because only then is adding a property a
+ * compatible change.
+ */
 function jsonSchema(schema: Schema): unknown {
   const { type, name, parameters, fields } = schema
   if (schema.optional === true) return { oneOf: [{ type: 'null' }, jsonSchema({ ...schema, optional: false })] }
@@ -89,7 +92,10 @@ const logicalMessages = new Map<string | undefined, readonly [message: string, f
   [logicalTypes.timestamp.name, ['google.protobuf.Timestamp', 'google/protobuf/timestamp.proto']],
 ])
 
-/** Fields are numbered by their position. A value that is not a struct is wrapped in a message with one field. */
+/**
+ * Converts a schema to a Protobuf file. Fields are numbered by their position. A value that is not a struct is wrapped
+ * in a message with one field.
+ */
 function protobufText(root: Schema): string {
   const imports = new Set<string>()
   const message = (name: string, { fields = [] }: Schema): string => {

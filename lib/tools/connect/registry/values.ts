@@ -25,7 +25,8 @@ export const jsonText: Schema = {
 export function dataOf(json: Json, schema: Schema | undefined): Data {
   if (json === null || schema === undefined) return valueOfJson(json) as Data
   const { type, name, fields } = schema
-  // The marker tells a value that has to become text from a string that already is JSON text.
+  // Only the `jsonText` schema has this `parameters` object. Its values must be serialized, unlike strings that already
+  // contain JSON.
   if (schema.parameters === jsonText.parameters) return formatExactJson(json)
   if (name === decimalName) return typeof json === 'string' ? json : formatExactJson(json)
   if (name === logicalTypes.date.name || name === logicalTypes.timestamp.name || name === logicalTypes.time.name)
@@ -46,7 +47,10 @@ function fromText(text: string, { type }: Schema): Data {
   return Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text)
 }
 
-/** Avro has ISO 8601 text, JSON Schema has numbers, and Protobuf has messages with the parts of a date or a time. */
+/**
+ * Converts a decoded date, time or timestamp: ISO 8601 text from Avro, a number from JSON Schema, or a message with
+ * separate fields from Protobuf.
+ */
 function timeOf(json: unknown, name: string): Data {
   const isTime = name === logicalTypes.time.name
   if (typeof json === 'number' || typeof json === 'bigint')

@@ -26,7 +26,7 @@ export function synchronous<Args extends readonly unknown[], Result>(
   return Object.assign((...args: Args) => rejectPromise(callback(...args), source), { problem })
 }
 
-/** Throws ProgramError if `synchronous` has wrapped a callback of a step that would fail for every record. */
+/** Throws ProgramError if a step has a callback that `synchronous` found to be async or not a function. */
 export function checkCallbacks(step: Step): void {
   const members: readonly unknown[] = Object.values('aggregation' in step ? step.aggregation : step)
   for (const member of members)

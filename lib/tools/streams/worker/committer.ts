@@ -60,7 +60,10 @@ export class Committer {
     this.#writer = writer
   }
 
-  /** Throws KafkaError or StorageError, after which all of these tasks must restart from their last commit. */
+  /**
+   * Commits the work of these tasks in one transaction. Throws KafkaError or StorageError, after which all of the tasks
+   * must restart from their last commit.
+   */
   async commit(commits: readonly TaskCommit[], member: Membership): Promise<void> {
     const { cluster, database } = this.#deps
     const writer = this.#writer

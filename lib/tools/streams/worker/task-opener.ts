@@ -76,7 +76,7 @@ export class TaskOpener {
       part.stores.map((store) => changelogs.restore({ store, partition }, { to: startOf(store)?.offset })),
     )
     if (isCancelled()) return undefined
-    // Load the look-ahead rows before processing any record, because its row may be at the very end of the table.
+    // Load the look-ahead rows first, because the row that a record joins with may be at the very end of the table.
     await Promise.all(
       ahead.map((store) => {
         const { offset = 0, end = 0 } = startOf(store) ?? {}

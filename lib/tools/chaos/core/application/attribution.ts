@@ -1,4 +1,4 @@
-/** Finds the fault that a record met on its way, from the times at which the brokers delivered the record. */
+/** Finds the fault that affected a record, from the times at which the brokers delivered the record. */
 import type { Millis } from '../../../../common/ids.ts'
 import type { InputEvent } from './events.ts'
 import { type Observation, type Output, placeName, type SeenFault, sentAt } from './observation.ts'
@@ -29,8 +29,8 @@ export function faultInFlight(seen: Observation, input: InputEvent): SeenFault |
     const commit = seen.commits.get(placeName(input))?.find(({ offset }) => offset > input.offset)
     // A record may wait in a backlog through several faults, and then be skipped by the shutdown.
     if (commit !== undefined && isStopping(seen, commit.t)) return firstFrom(seen, commit.t)
-    // Only the end of its process explains the loss of a record that was committed before the fault began. Otherwise,
-    // the application was still handling the previous fault.
+    // If the record was committed before the next fault began, that fault explains the loss only if it ends the
+    // process. Otherwise, blame the previous fault, which the application was still handling.
     if (next === undefined || commit === undefined || commit.t >= next.t || endsProcess(next)) return next
     return lastBefore(seen, commit.t) ?? next
   }
@@ -38,7 +38,7 @@ export function faultInFlight(seen: Observation, input: InputEvent): SeenFault |
   return skip === undefined ? firstFrom(seen, sentAt(input)) : lastBefore(seen, skip.t)
 }
 
-/** Returns the fault after which a record was delivered again, or else the fault that its first output met. */
+/** Returns the fault after which a record was delivered again, or else the fault that affected its first output. */
 export function faultOfDuplicate(
   seen: Observation,
   input: InputEvent,

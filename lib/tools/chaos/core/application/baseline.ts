@@ -58,7 +58,8 @@ function unrelatedOutput({ workload, sent, links }: Baseline, destination: strin
   const { match } = workload
   const isCommand = destination === commandDestination
   const candidate = suggestMatch(match, sent, found)
-  // A row for each key is an aggregate. With unique keys it would have one line, however often a record was counted.
+  // Do not suggest `--match key` for `--result`. A row per key is an aggregate, which is printed as one line however
+  // often a record was counted, so duplicates would go unnoticed.
   const suggestion = isCommand && candidate === 'key' ? undefined : candidate
   const advice = [
     `An input record:  ${recordText(sent[0])}`,

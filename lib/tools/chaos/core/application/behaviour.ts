@@ -124,7 +124,7 @@ export interface Deviation {
   readonly isRerouted: boolean
 }
 
-/** Compares the output counts of a record with the normal behaviour. Without one, a record has exactly one output. */
+/** Compares the output counts of a record with the normal behaviour, which defaults to exactly one output. */
 export function compare(normal: Behaviour | undefined, input: InputEvent, counts: OutputCounts): Deviation {
   const known = normal?.outputs[input.kind ?? 0] ?? []
   const alternatives =

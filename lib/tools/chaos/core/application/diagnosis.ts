@@ -112,7 +112,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     (down.t - commit.t < aftermathMs || !processed.some(({ offset }) => offset > input.offset))
   const next = processed.find(({ offset }) => offset > input.offset)
   const nextAt = next === undefined ? undefined : seen.outputsOf(next).find(isDuring(tenure))?.to
-  // A send may be retried until the commit, even if later records have their output.
+  // The period in which the output was due. A send may be retried until the commit, even if later records have output.
   const dueFrom = Math.max(from, tenure.from)
   const dueTo = Math.max(dueFrom, hasSkipped ? (nextAt ?? 0) : (commit?.t ?? seen.judged?.t ?? 0))
   const sendFaults = sendFaultsDuring(seen, dueFrom - aftermathMs, dueTo + 500)
@@ -136,7 +136,7 @@ export function diagnoseMissing(subject: Case, missing: ReadonlySet<InputEvent>)
     'aborted-not-rewound': habits.isTransactional && !hasSkipped,
     'lost-state': habits.lastOutputAt < tenure.from,
     'later-stage': habits.hasStages && !hasSkipped,
-    // A record that has met an earlier fault may have been lost before the process went down.
+    // A record that an earlier fault affected may have been lost before the process went down.
     dropped:
       !hasSkipped &&
       (!wasInProgress || (!habits.commitsFirst && (faultInFlight(seen, input)?.healedAt ?? Infinity) < down.t)),
@@ -228,7 +228,8 @@ function diagnoseUnattributed({ partition, input }: Case): Diagnosis {
 export function diagnoseDoubled(subject: Case, first: Output, second: Output): Diagnosis {
   const { seen, habits, partition, input } = subject
   const { tenures } = partition
-  // An owner can have written one of the outputs only if it fetched the record, and outlived the first output's start.
+  // Find the partition owners that may have written one of the outputs. Such an owner has fetched the record, and was
+  // still alive at the earliest time at which the first output can have been written.
   const readers = tenures.filter(
     (each) =>
       each.to >= sentAt(input) &&
@@ -251,7 +252,7 @@ export function diagnoseDoubled(subject: Case, first: Output, second: Output): D
   const mayBeRetry = !one.idempotent && placeName(one) === placeName(other) && one.checksum === other.checksum
   const isSameSend = first.from === first.to && first.to === second.to
   const hasFault = sendFaultsDuring(seen, first.from - aftermathMs, other.t).length > 0
-  // A producer's retry does not survive its process. Otherwise, a handover does not rule it out.
+  // A restart between the two outputs rules out a producer retry. A mere change of the partition's owner does not.
   const isRetry = mayBeRetry && hasFault && !wasRestarted(seen, first.to, second.from)
   if (seen.begun?.sendsRequests === true)
     return conclude({ 'not-idempotent': isRetry, 'application-retry': true }, 'application-retry', period)

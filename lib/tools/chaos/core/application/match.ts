@@ -66,7 +66,7 @@ export type RecordStrings = ReadonlyMap<string, readonly string[]>
 
 const decoder = new TextDecoder()
 
-/** The depth below which the fields of a document are ignored, so that no record can overflow the stack. */
+/** Fields that are nested more deeply than this are ignored, so that no record can overflow the stack. */
 const maxDepth = 50
 
 /** Returns the strings and numbers of a record. The elements of an array share the location of the array. */

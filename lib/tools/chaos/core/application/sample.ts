@@ -137,7 +137,7 @@ function variantMaker(record: SampleRecord, { input }: Match): (serial: number) 
       ...(isKeyId ? { key: bytes } : key === undefined ? {} : { key }),
       value: replace === undefined ? value : encoder.encode(replace(id)),
       headers: [
-        // A header such as a version number can equal a short id by chance.
+        // Replace headers that repeat the id, unless the id is so short that a version number could equal it by chance.
         ...headers.map((other) =>
           other === header || (example.length > 3 && repeatsId(other.value)) ? { ...other, value: bytes } : other,
         ),

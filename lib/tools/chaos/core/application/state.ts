@@ -25,14 +25,14 @@ export interface Reference {
 
 /** A final state that is wrong. */
 export interface StateFinding {
-  /** The first rows that differ, each with the first faults near the records whose id or key it contains. */
+  /** The first rows that differ. `faults` lists faults that occurred around the records that a row mentions. */
   readonly rows: readonly { readonly text: string; readonly isMissing: boolean; readonly faults: readonly string[] }[]
   readonly others: number
   /** The faults between the last correct state and the first wrong one. */
   readonly faults: readonly Pick<SeenFault, 't' | 'kind' | 'what'>[]
 }
 
-/** The limits for the rows of each side in a history, for their length, and for the faults of a row. */
+/** The maximum number of missing rows and of extra rows in a history, of characters per row, and of faults per row. */
 const [maxRows, maxRowLength, maxFaults] = [5, 300, 3]
 
 /** A fault is near a record if the record was sent or delivered at most this long before it. */

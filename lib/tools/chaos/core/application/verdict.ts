@@ -40,7 +40,7 @@ export interface Finding {
   readonly cause: Cause | null
   /** All causes that fit the observations. */
   readonly possibleCauses: readonly Cause[]
-  /** The fault that the record met: the name of a crash point or the kind of a random fault, and its description. */
+  /** The fault that affected the record: a crash point's name or a random fault's kind, and its description. */
   readonly fault: { readonly kind: string; readonly what: string } | null
   readonly others: number
 }
@@ -48,7 +48,7 @@ export interface Finding {
 /** The crash points of a run. */
 export interface Coverage {
   readonly tried: readonly string[]
-  /** The application did not take the step while it was awaited. */
+  /** The crash points that the application did not reach before the timeout. */
   readonly unreached: readonly string[]
   /** The run had no time left for these points. */
   readonly untried: readonly string[]

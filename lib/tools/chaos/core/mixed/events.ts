@@ -46,7 +46,7 @@ export interface CatchUp {
   readonly ms: Millis
 }
 
-/** An event of the mixed workload. `total` covers all windows. */
+/** An event of the mixed workload. `window` has the statistics of one time window, and `total` of the whole run. */
 export type MixedEvent = { readonly t: Millis } & (
   | { readonly e: 'anomaly'; readonly anomaly: TenantAnomaly }
   | { readonly e: 'caughtUp'; readonly catchUp: CatchUp }

@@ -224,7 +224,10 @@ async function listFiles(folder: string): Promise<readonly Entry[]> {
   return entries
 }
 
-/** Resumes in a copy. Editors and rsync replace a file with a new one that starts with the same content. */
+/**
+ * Resumes at `mark` if `file` is a copy of the marked file, and returns whether it did. Editors and rsync replace a
+ * file with a new one that starts with the same content.
+ */
 async function resumeCopy(file: FollowedFile, mark: FileMark): Promise<boolean> {
   return isDistinctive(mark) && (await file.resume(mark))
 }

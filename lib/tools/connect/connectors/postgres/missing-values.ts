@@ -34,7 +34,8 @@ export async function readMissing(
 }
 
 /**
- * The server streams a transaction slightly before queries can see it. A snapshot has the form "XMIN:XMAX:XID,XID…".
+ * Returns whether a transaction is visible in a snapshot of the form "XMIN:XMAX:XID,XID…". The server streams a
+ * transaction slightly before queries can see it.
  */
 function isVisible(transaction: number, snapshot: string): boolean {
   const [, next = '', open = ''] = snapshot.split(':')

@@ -130,7 +130,10 @@ async function readSituation(
   return { main, insertions, tables, captured: new Set(captured), obstacleOf, ...state }
 }
 
-/** A partitioned table needs a primary key, because its future partitions inherit no other replica identity. */
+/**
+ * Returns why a table has no usable replica identity, or undefined if it has one. A partitioned table needs a primary
+ * key, because its future partitions inherit no other replica identity.
+ */
 function keyObstacle(table: Table): Obstacle | undefined {
   const { identity, hasUsableKey, keys, isPartitioned } = table
   if (isPartitioned ? identity === 'default' && hasUsableKey : identity === 'full' || hasUsableKey) return undefined
@@ -143,7 +146,7 @@ function keyObstacle(table: Table): Obstacle | undefined {
   return { reason, advice: `alter table ${quoted(table)} replica identity full` }
 }
 
-/** From PostgreSQL 18 on, a replica identity must not contain unpublished generated columns. */
+/** Checks for an unpublished generated column in a table's replica identity, which PostgreSQL 18 and later reject. */
 function generatedObstacle(table: Table, publication: string, hasGenerated: boolean): Obstacle | undefined {
   const unpublished = table.columns.filter(
     ({ name, isGenerated, isVirtual }) =>
@@ -199,7 +202,10 @@ function planMembers(situation: Situation): Omit<PublicationPlan, 'warnings'> {
   const byName = new Map(tables.map((table) => [quoted(table), table]))
   const leavesOf = leavesByName(tables)
   const homeOf = (table: Table): string => (obstacleOf(table) === undefined ? main : insertions)
-  /** Whether a table belongs in a publication as a whole. In the main one, that includes its future partitions. */
+  /**
+   * Whether a table and all its partitions belong in a publication. For the main publication, its future partitions
+   * must qualify too.
+   */
   const belongsIn = (publication: string, name: TableName): boolean =>
     [publication === main ? (byName.get(quoted(name)) ?? []) : [], leavesOf(name)]
       .flat()

@@ -1,7 +1,10 @@
 /** A bounded queue of received messages. When it is full, the socket is paused to apply backpressure. */
 import type { PgClient } from '../pg.ts'
 
-/** The reader processes all queued messages without yielding, and this many messages take a few milliseconds. */
+/**
+ * The queue length at which the socket is paused. The reader processes all queued messages without yielding, and this
+ * many take a few milliseconds.
+ */
 const maxMessages = 1000
 const maxBytes = 4 * 1024 * 1024
 

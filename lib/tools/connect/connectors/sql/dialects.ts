@@ -103,7 +103,8 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
     }),
     widen: (column, type) => `modify ${column} ${type}`,
     overriding: '',
-    // This clause fires on any unique index, so it may hit a row with another key. The guard subquery then fails.
+    // ON DUPLICATE KEY UPDATE fires on any unique index, so it may hit a row with another key. In that case, the guard
+    // subquery returns two rows, which makes the statement fail.
     replace: (keys, others, isSafe) => {
       const isSame = keys.map((name) => sameBytes(name, `values(${name})`)).join(' and ')
       const [first = ''] = keys

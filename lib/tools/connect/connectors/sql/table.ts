@@ -101,7 +101,10 @@ export class Table {
     this.#schemas = Array.from(cells.values(), ({ schema }) => schema)
   }
 
-  /** An integer never narrows a required type, because schemaless JSON may mix integers and fractions. */
+  /**
+   * Records the column type that a field requires. An integer does not replace a type that an earlier row required,
+   * because schemaless JSON may mix integers and fractions.
+   */
   #needColumn(field: string, { data, schema }: Part): void {
     const name = this.nameOf(field)
     const type = schema === undefined && isUnavailable(data) ? undefined : columnType(data, schema)
@@ -137,7 +140,8 @@ export class Table {
         const change = columns.has(this.#fold(name))
           ? (this.#dialect.widen?.(this.#quote(name), sqlType(type, this.#database.kind)) ?? '')
           : `add ${definitions[index]}`
-        // Only PostgreSQL needs the lock timeout here. On MySQL it applies only to table locks, so it is always set.
+        // PostgreSQL gets a lock timeout for this statement only. MySQL's `lock_wait_timeout` does not affect row
+        // locks, so it is set once for the whole connection.
         const timeout =
           this.#database.kind === 'postgresql' ? `set local lock_timeout = '${lockTimeoutSeconds}s'; ` : ''
         await this.#database.run(`${timeout}alter table ${this.name} ${change}`)

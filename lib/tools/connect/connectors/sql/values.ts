@@ -62,7 +62,7 @@ export function converterFor(kind: DatabaseKind, type: string): Convert {
         if (Number.isSafeInteger(cell.data)) return formatJson(cell.data)
         const value = typeof cell.data === 'boolean' ? Number(cell.data) : numberOf(cell)
         const whole = /^\s*([+-]?\d+)(\.0*)?\s*$/.exec(String(value))?.[1]
-        // Reject it here, because MySQL would round it or use only its leading digits.
+        // Reject a value that is not an integer, because MySQL would round it or use only its leading digits.
         if (whole === undefined && !/e\+/.test(String(value)))
           throw new TypeError(`"${String(value)}" is not an integer`)
         return whole ?? value
