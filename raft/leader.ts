@@ -94,7 +94,7 @@ export function advanceHighWatermark(state: State, role: Leader): void {
   if (!isVoter(state.log.voters, state.self) && state.log.voterSet.offset < state.log.highWatermark) resign(state, role)
 }
 
-/** Whether an entry of this epoch is committed. Only then does the leader know everything that is committed. */
+/** Whether an entry of this epoch is committed. Only then does the leader know which entries are committed. */
 export function hasCommittedInEpoch(state: State, role: Leader): boolean {
   return state.log.highWatermark > role.epochStartOffset
 }

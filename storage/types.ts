@@ -30,8 +30,8 @@ export interface ReadLimits {
 }
 
 /**
- * Consecutive record batches as stored. The first may begin below the requested offset. The reader has a reference to
- * each batch, which it may release (lib/common/buffer-pool.ts).
+ * Consecutive record batches as stored. The first may begin below the requested offset. The reader may `release` each
+ * batch to the buffer pool (lib/common/buffer-pool.ts).
  */
 export interface LogSlice {
   readonly batches: readonly Buffer[]
@@ -120,8 +120,8 @@ export interface PartitionLog {
    */
   append(batches: readonly Buffer[]): Promise<void>
   /**
-   * Like `append` for at least one batch, but calls `done` in the same pass as the write, and never before it returns.
-   * The batches are valid until `done` returns.
+   * Like `append`, but with a callback. `batches` must not be empty, and stay valid until `done` returns. `done` is
+   * called in the same pass (lib/io/pass.ts) as the journal write, but never before this method has returned.
    */
   write(batches: readonly Buffer[], done: WriteDone): void
 
@@ -273,7 +273,10 @@ export interface Lineage {
   readonly epochs: readonly LineageEpoch[]
   /** An offset below which all entries are committed. */
   readonly committedEnd: Offset
-  /** The log end offset at the time of the write. If it differs now, an earlier release has written since. */
+  /**
+   * The log end offset when the lineage was saved. If the log now ends elsewhere, a release that does not maintain the
+   * lineage has written to the log since.
+   */
   readonly endOffset: Offset
 }
 

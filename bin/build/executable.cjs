@@ -14,7 +14,7 @@ const { getAsset, getRawAsset } = require('node:sea')
 
 const isWindows = process.platform === 'win32'
 const runtimeName = isWindows ? 'node.exe' : 'node'
-/** An unpacking that started this long ago was interrupted. */
+/** The age at which a staging folder counts as left over from an interrupted run, and is deleted. */
 const abandonedMs = 3_600_000
 
 function cacheFolder() {
@@ -39,7 +39,7 @@ function requirePrivate(folder) {
 /** Writes a copy of this executable, and resets the flag that makes Node.js run the embedded application. */
 function writeRuntime(path) {
   const bytes = fs.readFileSync(process.execPath)
-  // The executable must contain the flag's name only once, so the asset has it in reverse.
+  // The flag's name is stored reversed, because it must occur only once in the executable.
   const flag = `${[...getAsset('reversedFlag', 'utf8')].reverse().join('')}:`
   bytes.write('0', bytes.indexOf(flag) + flag.length)
   fs.writeFileSync(path, bytes, { mode: 0o755 })

@@ -52,7 +52,10 @@ function addPackages(folders, importer, names) {
   return folders
 }
 
-/** Returns the files that the command needs. They include the connectors' drivers, which users could not add. */
+/**
+ * Returns the files that the command needs. They include the connectors' database drivers, because users cannot install
+ * packages into a single executable.
+ */
 function programFiles() {
   const drivers = ['pg', 'mysql2', ...(isBuiltin('node:sqlite') ? [] : ['libsql'])]
   const names = [...codecPackages, 'classic-level', ...drivers]

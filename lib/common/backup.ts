@@ -5,7 +5,10 @@ import type { Millis, NodeId, TopicId } from './ids.ts'
 /** The topic config that reserves a topic for a restore. Its value identifies that restore. */
 export const restoringConfig = 'samsa.restoring'
 
-/** A node forgets a cut after this time without a request, so a hung backup cannot suspend retention for long. */
+/**
+ * A node discards a backup's cut (its chosen end offsets) after this time without a request, so that a hung backup
+ * cannot suspend retention for long.
+ */
 export const cutExpiryMs: Millis = 60_000
 
 /** The longest pause of transaction commits that a node accepts. */

@@ -60,7 +60,7 @@ export function allocate(bytes: number): Buffer {
 /** Returns an uninitialized buffer with one reference. */
 export function takeBuffer(bytes: number): Buffer {
   if (bytes < smallestBytes || bytes > largestBytes) return allocate(bytes)
-  // There are four sizes for each power of two, because batches are often slightly larger than one.
+  // There are four size classes per power of two, because batches are often slightly larger than a power of two.
   const step = 1 << (29 - Math.clz32(bytes))
   const size = Math.ceil(bytes / step) * step
   const block = takeFree(size) ?? newBlock(size)
@@ -92,7 +92,7 @@ export function retain(bytes: Uint8Array): void {
   block.references++
 }
 
-/** Removes a reference. After the last one, the buffer is overwritten. */
+/** Removes a reference. After the last reference is removed, the pool may reuse the buffer. */
 export function release(bytes: Uint8Array): void {
   const block = blocks.get(bytes.buffer)
   if (block === undefined) return

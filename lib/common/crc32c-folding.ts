@@ -8,7 +8,7 @@
  */
 import { foldingBase64 } from './crc32c-folding-binary.ts'
 
-/** The highest exponent of the multiple. The others are in crc32c-folding.wat. */
+/** The highest exponent of the polynomial above. Its other exponents are in crc32c-folding.wat. */
 const windowBytes = 5275
 const vectorBytes = 16
 
@@ -18,7 +18,7 @@ const chunkBytes = 32 << 10
 const windowStart = chunkStart - windowBytes
 const restStart = 2 * chunkStart
 
-/** Inputs must be larger than the window, and smaller ones than this would gain little. */
+/** The minimum input size for folding. It must exceed `windowBytes`, and smaller inputs would gain little. */
 export const smallestFoldedBytes = 32 << 10
 
 /**
@@ -29,11 +29,14 @@ export type Fold = (data: Uint8Array, seed: number) => Uint8Array
 
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer }
-  /** For each byte from `target` to `targetEnd`, adds three bytes of the window, which starts at `window` and moves. */
+  /** XORs each byte in [target, targetEnd) with three bytes of a sliding window that initially starts at `window`. */
   readonly fold: (window: number, target: number, targetEnd: number) => void
 }
 
-/** Returns undefined if WebAssembly is disabled, or cannot reserve its 10 GB of address space. */
+/**
+ * Loads the WebAssembly module. Returns undefined if WebAssembly is disabled, or cannot reserve its 10 GB of address
+ * space.
+ */
 export function loadFolding(): Fold | undefined {
   const exports = instantiate()
   if (exports === undefined) return undefined
@@ -49,7 +52,8 @@ export function loadFolding(): Fold | undefined {
       exports.fold(windowStart, chunkStart, chunkStart + length)
       memory.copyWithin(0, length, length + chunkStart)
     }
-    // The remaining bytes receive the last folded bytes, but not each other, so the window moves over zeros.
+    // XOR the last folded bytes into the remaining bytes, which form the result. The remaining bytes must not be folded
+    // into each other, so they are placed after a run of zeros for the window to slide over.
     const restEnd = restStart + data.length - foldedBytes
     memory.fill(0, chunkStart, restStart)
     memory.set(new Uint8Array(data.buffer, data.byteOffset + foldedBytes, data.length - foldedBytes), restStart)

@@ -3,7 +3,7 @@
   (memory (export "memory") 1 1)
   (func (export "fold") (param $window i32) (param $target i32) (param $targetEnd i32)
     (loop $next
-      ;; The offsets 4508, 2751 and 0 are the lower exponents of the multiple.
+      ;; The offsets 4508, 2751 and 0 are the lower exponents of the polynomial in crc32c-folding.ts.
       (v128.store (local.get $target)
         (v128.xor
           (v128.xor (v128.load (local.get $target)) (v128.load offset=4508 (local.get $window)))

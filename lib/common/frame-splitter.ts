@@ -25,7 +25,10 @@ const trustedBytes = 8 << 20
 
 /** The size of the buffer for chunks that are not read directly into their frame. */
 const readBufferBytes = 64 << 10
-/** The part of that buffer that is used after a large frame, so that little of the next large frame is copied. */
+/**
+ * The size of the first read after a large frame. It is small because the next frame is probably large too, and the
+ * part of it that lands in the read buffer must be copied.
+ */
 const shortReadBytes = readBufferBytes >> 4
 
 /**
@@ -55,7 +58,9 @@ export class FrameSplitter {
   readonly #mayPreallocate: (bytes: number) => boolean
   #maxBytes: number
   #ownBuffers: ReadBuffers | undefined
-  /** The last read buffer, and the rest of the incomplete frame, as `nextBuffer` has returned them. */
+  /**
+   * The buffers that `nextBuffer` last returned: a general read buffer, and the unfilled part of the incomplete frame.
+   */
   #readBuffer: Buffer | undefined
   #inPlace: Buffer | undefined
   #wasLarge = false
@@ -208,7 +213,7 @@ export class FrameSplitter {
   #grow(needed: number): Buffer {
     const preferred = needed > trustedBytes ? this.#size : Math.max(preallocatedBytes, 8 * needed)
     const grown = this.#mayPreallocate(Math.min(this.#size, preferred)) ? preferred : 2 * needed
-    // Only receivers that read in place release their frames.
+    // Use the pool only if the receiver reads with `nextBuffer`, because other receivers never release their frames.
     const isForPool = grown >= this.#size && this.#readBuffer !== undefined
     const larger = isForPool ? takeBuffer(this.#size) : Buffer.allocUnsafe(Math.min(this.#size, grown))
     this.#partial?.copy(larger, 0, 0, this.#filled)

@@ -1,7 +1,9 @@
 /** The rate limit for log messages that may repeat. */
 import type { Millis } from './ids.ts'
 
-/** Bounds memory use if messages contain variable parts. */
+/**
+ * The maximum number of distinct messages that are tracked. It bounds memory use if messages contain variable parts.
+ */
 const maxMessages = 1000
 
 interface Period {

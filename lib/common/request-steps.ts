@@ -3,8 +3,8 @@ import type { ErrorName } from './errors.ts'
 import type { Offset } from './ids.ts'
 
 /**
- * The steps, each with a retriable error that a broker can return before and after the step has taken effect. An error
- * after the effect must leave the outcome open, or a client would be right to assume that nothing happened.
+ * The retriable errors to inject for each kind of request, before and after the request has taken effect. An `after`
+ * error must mean that the outcome is unknown, or the client could rightly assume that nothing happened.
  */
 export const retriableErrors = {
   fetch: { before: 'NOT_LEADER_OR_FOLLOWER', after: 'NOT_LEADER_OR_FOLLOWER' },

@@ -15,7 +15,7 @@ export const acknowledgeTypes = ['gap', 'accept', 'release', 'reject', 'renew'] 
  */
 export type AcknowledgeType = (typeof acknowledgeTypes)[number]
 
-/** A longer reason for a rejection or a release is truncated. */
+/** The maximum length of the reason that a consumer gives for rejecting or releasing a record. The rest is cut off. */
 export const maxReasonLength = 1000
 
 /** The values of `ShareAcquireMode` in ShareFetch (KIP-1206). */
@@ -55,16 +55,16 @@ export interface UnacceptedCounts {
 /** The counts of a group that has accepted every record so far. */
 export const noUnaccepted: UnacceptedCounts = { deadLettered: 0, discarded: 0, expired: 0 }
 
-/** The ways in which an attempt can fail. */
+/** The ways in which a delivery attempt can fail. */
 export type FailureKind = 'released' | 'rejected' | 'lockExpired' | 'disconnected'
 
-/** The recent failure of one kind with the highest delivery count. */
+/** Among the recent delivery failures of one kind, the failure with the highest delivery count. */
 export interface RecentFailure {
   /** A `FailureKind`. */
   readonly kind: string
   readonly offset: Offset
   readonly deliveryCount: number
-  /** True if the member was processing other records too, which may be the cause. */
+  /** True if the member was processing other records at the same time, so one of them may have caused the failure. */
   readonly isShared: boolean
   readonly reason: string | null
   readonly agoMs: Millis
@@ -91,7 +91,7 @@ export interface DeliveryActivity {
   /** The longest time that a recently accepted record was held. */
   readonly slowestAcceptedMs: Millis
   readonly fetchedAgoMs: Millis
-  /** The time since records were last found to be deleted before they were finished. */
+  /** The time since the leader last noticed that records were deleted before the group had finished processing them. */
   readonly expiredAgoMs: Millis
   /** The number of records that were dead-lettered or discarded within `recentMs`. */
   readonly recentlyGivenUp: number

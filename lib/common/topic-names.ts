@@ -48,7 +48,10 @@ function variants(name: string): string[] {
 /** The topic that stores the schema registry. */
 export const schemasTopic = '_schemas'
 
-/** Whether lists and patterns leave a topic out. The protocol does not mark `_schemas` as internal, as in Kafka. */
+/**
+ * Whether topic lists and patterns omit a topic. `_schemas` is matched by name because, as in Kafka, Metadata responses
+ * do not mark it as internal.
+ */
 export function isHiddenTopic({ name, internal }: { readonly name: string; readonly internal: boolean }): boolean {
   return internal || name === schemasTopic
 }

@@ -66,7 +66,7 @@ function runTasks(): void {
       void Promise.reject(error instanceof Error ? error : new Error(String(error)))
     }
   }
-  // Setting the length would call into V8's runtime.
+  // Popping is faster than `tasks.length = 0`, which calls into V8's runtime.
   while (tasks.length > 0) tasks.pop()
   isInPass = false
 }

@@ -7,7 +7,10 @@ import { parentPort, Worker } from 'node:worker_threads'
 import { findInstalledFile } from './installation.ts'
 import { isLinux } from './system.ts'
 
-/** The increase of the thread's nice value. The event loop gets about three times its share of a contended core. */
+/**
+ * The increase of the worker thread's nice value. On a contended core, the main thread then gets about three times as
+ * much CPU time as the worker.
+ */
 const niceness = 5
 
 /** Sends requests to a thread, which starts with the first request, and exits when it is idle. */
@@ -67,11 +70,12 @@ export function serveJobs<Request>(
   run: (request: Request) => readonly [response: unknown, transfer: readonly ArrayBuffer[]],
 ): void {
   try {
-    // On other systems, this call would affect the whole process.
+    // Only Linux sets the priority per thread. On other systems, this call would affect the whole process.
     if (isLinux) setPriority(Math.min(19, getPriority() + niceness))
   } catch {
     // Some sandboxes forbid the system call. The jobs also work at the normal priority.
   }
-  // Native packages free their buffers only between turns of the event loop, and one turn can receive many messages.
+  // Run each job from `setImmediate`. Native packages free their buffers only between turns of the event loop, and one
+  // turn can receive many messages.
   parentPort?.on('message', (request: Request) => setImmediate(() => parentPort?.postMessage(...run(request))))
 }

@@ -9,7 +9,8 @@ const maxResidentBytes = 256 * 1024 * 1024
 /** Runs the jobs that the parent sends, and resolves when the parent has exited. */
 export function serveJobs(jobs: Jobs): Promise<void> {
   volunteerForOomKiller()
-  // V8 can interrupt a script, even inside a regular expression. The limit thus also holds if the parent is killed.
+  // Jobs run inside a script because V8 can interrupt a script, even within a regular expression. The time limit
+  // therefore holds even if the parent process is killed.
   const script = new Script('work()')
   const context: { work?: () => unknown } = createContext({})
   const respond = ({ job, input }: JobRequest): JobResponse => {
@@ -19,7 +20,7 @@ export function serveJobs(jobs: Jobs): Promise<void> {
       return { kind: 'result', result: script.runInContext(context, { timeout: jobTimeLimitMs }), isLast: isLarge() }
     } catch (thrown) {
       const { code, name, message, stack } = thrown as NodeJS.ErrnoException
-      // An interrupted job may have left a cache half updated.
+      // The process must be replaced after a timeout, because the interrupted job may have left a cache half updated.
       if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return { kind: 'timeout', isLast: true }
       return { kind: 'error', name, message, stack, isLast: name === 'RangeError' || isLarge() }
     }

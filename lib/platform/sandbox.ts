@@ -8,7 +8,9 @@ import { findInstalledFile } from './installation.ts'
 /** The time limit of one job. */
 export const jobTimeLimitMs = 5000
 const heapLimitMb = 384
-/** The process enforces the time limit itself. It is killed if it has not responded after this time. */
+/**
+ * The time after which an unresponsive child process is killed. Normally, the child enforces `jobTimeLimitMs` itself.
+ */
 const unresponsiveMs = 60_000
 const idleMs = 60_000
 const maxQueuedJobs = 200
@@ -123,7 +125,7 @@ class SandboxProcess {
   exchange(request: JobRequest): Promise<JobResponse> {
     const child = this.#child
     return new Promise((resolve, reject) => {
-      // Only this timer keeps the parent alive, so an idle process does not.
+      // This timer keeps the parent process alive during a job. An idle child process does not keep the parent alive.
       const timer = setTimeout(() => {
         this.kill()
         reject(timeLimitError())
@@ -158,7 +160,10 @@ function memoryLimitError(): SandboxError {
   return new SandboxError('limit', `it needs more than ${heapLimitMb} MB of memory`)
 }
 
-/** V8 aborts or traps when it cannot allocate. Windows reports an abort as exit code 134. */
+/**
+ * Returns the error for a child process that has exited. An abort or a trap means that V8 ran out of memory. Windows
+ * reports an abort as exit code 134.
+ */
 function exitError(code: number | null, signal: NodeJS.Signals | null): SandboxError {
   return code === 134 || signal === 'SIGABRT' || signal === 'SIGTRAP'
     ? memoryLimitError()

@@ -127,7 +127,7 @@ export class Reader {
     if (length < 0 && !nullable) throw this.unexpectedNull()
     if (length < 0) return null
     const position = this.#take(length)
-    // The default encoding is UTF-8, and Node.js does not have to look it up.
+    // Passing undefined selects UTF-8, and saves Node.js from looking up the encoding by name.
     return this.bytes.toString(undefined, position, position + length)
   }
 

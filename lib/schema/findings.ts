@@ -9,7 +9,7 @@ export function incompatible(message: string): Finding {
   return { severity: 'error', message }
 }
 
-/** Returns a harmful change that the rules allow. */
+/** Creates a warning about a change that is harmful, although the compatibility rules allow it. */
 export function harmful(message: string): Finding {
   return { severity: 'warning', message }
 }

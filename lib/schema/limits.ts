@@ -11,7 +11,7 @@ export const maxNameLength = 1000
 export const maxReferenceDepth = 32
 /** The maximum number of schemas that one schema refers to, directly or indirectly. */
 export const maxReferencedSchemas = 500
-/** The maximum total size of those schemas. A schema counts once for each schema that depends on it. */
+/** The maximum total size of the referenced schemas. A schema counts once for each schema that depends on it. */
 export const maxReferencedBytes = 16_000_000
 
 const maxComparedPairs = 200_000

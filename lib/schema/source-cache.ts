@@ -5,14 +5,16 @@ import { parseSchema } from './parse.ts'
 import { mapSource, type SchemaSource } from './references.ts'
 import type { Schema } from './types.ts'
 
-/** The limit on the text of cached schemas. A parsed schema takes 20 to 100 times as much memory as its text. */
+/**
+ * The maximum total text size of all cached schemas. A parsed schema takes 20 to 100 times as much memory as its text.
+ */
 const maxCachedBytes = 1_000_000
 const entryOverheadBytes = 200
 
 interface Parsed {
   /** A hash of the text and of all texts that it refers to. */
   readonly key: string
-  /** The size of those texts, because a schema keeps its references in memory. */
+  /** The text size of the schema plus its referenced schemas, which the parsed schema keeps in memory. */
   readonly size: number
   readonly schema: Schema
 }

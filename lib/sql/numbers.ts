@@ -32,14 +32,17 @@ export class ExactNumber implements Decimal {
     return this.scale === 0 ? text : text.replace(/\.?0+$/, '')
   }
 
-  /** A field keeps its form. A result is a JSON number, unless a reader would round it. */
+  /**
+   * Returns a record's field as its original string. A calculated result becomes a JSON number, or a string if it has
+   * more digits than a double preserves.
+   */
   toJSON(): string | number {
     const isShort = this.shortest().replace(/^[-0.]+|\./g, '').length <= doubleDigits
     return this.#text === undefined && isShort ? Number(this.toString()) : this.toString()
   }
 }
 
-/** A number of either kind. */
+/** A double or an exact number. */
 export type Numeric = number | ExactNumber
 
 /** Parses a number exactly. Returns undefined if the text is not a decimal number. */
@@ -80,8 +83,8 @@ const onDoubles: Readonly<Record<Operator, (a: number, b: number) => number>> = 
 }
 
 /**
- * Applies an operator. The result is exact if an operand is, or if two integers give one too large for a double.
- * A quotient that does not terminate is a double.
+ * Applies an operator. The result is an ExactNumber if either operand is one, or if two safe integers give a result
+ * beyond the safe range. A quotient with too many decimal places, such as 1/3, is always a double.
  */
 export function calculate(operator: Operator, left: Numeric, right: Numeric): Numeric {
   const approximate = onDoubles[operator]

@@ -11,7 +11,7 @@ export interface RecordCondition {
   hint(): string | undefined
 }
 
-/** Compiles a condition for the records of one topic. It notes what it reads in `fields`. Throws SqlError. */
+/** Compiles a condition for the records of one topic. `fields` tracks the fields that it reads. Throws SqlError. */
 export function recordCondition(
   text: string,
   topic: string,

@@ -93,7 +93,9 @@ export function keyOf(value: Value): string {
   return value instanceof Date ? `@${value.getTime()}.${nanosOf(value)}` : jsonText(value)
 }
 
-/** Converts a value, including a numeric string, to a number of either kind. Returns null if that is not possible. */
+/**
+ * Converts a value, including a numeric string, to a double or an ExactNumber. Returns null if that is not possible.
+ */
 export function numericOf(value: Value): Numeric | null {
   if (value instanceof ExactNumber) return value
   return (typeof value === 'string' && value.length > 15 ? parseExact(value) : undefined) ?? numberOf(value)
@@ -124,7 +126,7 @@ export function dateOf(ms: number): Date | null {
   return Number.isNaN(date.getTime()) ? null : date
 }
 
-/** Whether a value is a number of either kind. */
+/** Whether a value is a double or an ExactNumber. */
 export function isNumeric(value: Value): value is Numeric {
   return typeof value === 'number' || value instanceof ExactNumber
 }

@@ -18,8 +18,8 @@ const slowWriteMs: Millis = 25
 const afterSlowWriteMs: Millis = 2000
 
 /**
- * The duration, beyond the expected transfer time, that indicates a stall. A disk that stalled is likely to stall
- * again.
+ * A write or fsync counts as a disk stall if it takes longer than this. An fsync is also allowed its transfer time. A
+ * disk that stalled is likely to stall again, so all writes then use the thread pool for `afterStallMs`.
  */
 const stallMs: Millis = 250
 const afterStallMs: Millis = 15 * 60_000

@@ -7,8 +7,8 @@ import type { Clock, Logger } from '../../lib/common/deps.ts'
  */
 const stallMs: Millis = 5000
 /**
- * The time is counted in steps of this length. A step that ends late counts as one step, so that the time for which the
- * process was suspended is not blamed on the disk.
+ * The duration of an operation is counted in timer steps of this length. A timer that fires late still counts as one
+ * step, so that a suspended process is not mistaken for a stalled disk.
  */
 const stepMs: Millis = 1000
 

@@ -32,7 +32,10 @@ export function markGone(log: LogNumber): Operation {
 /** The writes that save a log. The caller must report whether they succeeded. */
 export interface LogCheckpoint {
   readonly operations: readonly Operation[]
-  /** Copies of the catalogue entries that the writes change. Afterwards, the files may be cut to these lengths. */
+  /**
+   * Copies of the segment files' changed catalogue entries. Once the writes succeed, each file may be truncated to the
+   * length in its entry.
+   */
   readonly files: readonly SegmentFile[]
   readonly saved: () => void
   readonly failed: () => void
@@ -49,7 +52,7 @@ export function checkpointLog(state: LogState, format: StoreFormat, chunkProduce
   state.highWatermarkLowered = false
   const [pages, directories] = [index.unsaved.list(), index.closed.unsaved.list()]
   const tail = index.tail.endOffset > index.tail.firstOffset ? [[index.tail.firstOffset, index.tail] as const] : []
-  // Format 3 has no records for groups, so their directories stay in memory.
+  // Format 3 cannot store page groups, so their directories (the summaries of their pages) stay in memory.
   const groups = format === 3 ? [] : directories
   const snapshots = state.snapshots?.writes()
   const transactions = state.transactions.takeUnsaved()

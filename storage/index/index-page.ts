@@ -24,7 +24,10 @@ export function fileOffsetOf(address: Address): number {
 
 /** Address deltas are stored modulo this number, because replacing batches makes some deltas negative. */
 const positionModulus = 2 ** 52
-/** The byte offsets in segment files are stored as the numbers from here on, which the journal never reaches. */
+/**
+ * In a packed page, addresses from this value on stand for byte offsets in segment files. Journal positions never get
+ * this high.
+ */
 const firstFileAddress = positionModulus - 2 ** 32
 
 /** The column that all empty pages share. This saves memory, because most logs of a large cluster are empty. */

@@ -10,7 +10,7 @@ import { type DirectorySource, PageGroups } from './page-groups.ts'
 import { summarize, type Summary } from './summary.ts'
 import { UnsavedRecords } from './unsaved-records.ts'
 
-/** The fan-out of the index. */
+/** The capacities of the index's pages and page groups. */
 export interface IndexSizes {
   /** The number of batches in a full page. */
   readonly pageEntries: number

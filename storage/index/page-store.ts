@@ -18,7 +18,10 @@ import { summarize, type Summary, unpackSummaries } from './summary.ts'
 
 /** The sizes of the index and of its caches. */
 export interface PageSizes extends IndexSizes {
-  /** A cached page takes about 6 KB. The cache of directories, which take up to 30 KB each, has a quarter as many. */
+  /**
+   * The maximum number of cached index pages, of about 6 KB each. The directory cache holds a quarter as many entries,
+   * of up to 30 KB each.
+   */
   readonly cachedPages: number
 }
 
@@ -71,7 +74,10 @@ class LevelCache<T> {
   readonly #database: Database
   readonly #capacity: number
   readonly #logger: Logger
-  /** The keys include the version of the index, so an outdated record is never found. The oldest comes first. */
+  /**
+   * The cached records, least recently used first. The keys include the index version, so a lookup never returns an
+   * outdated record.
+   */
   readonly #cache = new Map<string, T>()
 
   constructor(level: Level<T>, database: Database, capacity: number, logger: Logger) {

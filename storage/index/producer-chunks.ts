@@ -52,12 +52,16 @@ export class ProducerChunks {
   }
 }
 
-/** Differences between numbers below this limit are exact. Clients may send larger ids and timestamps. */
+/**
+ * Only numbers below this limit are delta-encoded, because larger deltas could lose precision. Clients may send larger
+ * ids and timestamps.
+ */
 const exactBelow = 2 ** 50
 
 /**
  * Encodes producers as varints: six numbers for each producer, followed by five for each of its batches. A number is
- * stored as twice its difference from the same field of the previous producer, or as its sign and its magnitude.
+ * stored as its delta from the same field of the previous producer, doubled so that it is even. A number beyond
+ * `exactBelow` is stored as its sign (1 or -1, which is odd), followed by its magnitude.
  */
 export function packProducers(states: readonly ProducerState[]): Buffer {
   const writer = new VarintWriter(8 + states.reduce((sum, { batches }) => sum + 11 * (6 + 5 * batches.length), 0))

@@ -48,7 +48,10 @@ export class ProducerSnapshots {
   #current: ProducerChunks | undefined
   /** The ids of the chunks of each snapshot that has any. */
   #chunksAt: Map<Offset, readonly number[]> | undefined
-  /** New chunks, and the chunks of dropped snapshots. The next snapshot deletes those that no snapshot uses. */
+  /**
+   * The ids of the chunks that may be unused: new chunks, and the chunks of dropped snapshots. Taking the next snapshot
+   * deletes each of them that no snapshot refers to.
+   */
   #released: (readonly number[])[] = []
   readonly #unsaved = new UnsavedRecords<Buffer>()
   readonly #unsavedChunks = new UnsavedRecords<Buffer>()
@@ -91,7 +94,7 @@ export class ProducerSnapshots {
     if (ids.length < sliceSize) return
     const chunks = (this.#current = (producers.changed && this.#current) ?? new ProducerChunks())
     const changed = (producers.changed ??= new Set(ids))
-    // A truncation replaces the set.
+    // Stop if a log truncation has reset `producers.changed` between two slices.
     for (let end = sliceSize; end <= ids.length && producers.changed === changed; end += sliceSize) {
       const released = chunks.release(new Set(ids.slice(end - sliceSize, end)))
       for (const id of released) changed.delete(id)
@@ -115,7 +118,7 @@ export class ProducerSnapshots {
 
   /** Adds a snapshot at the log end. With a `chunkSize` of Infinity, it has no chunks. */
   take(producers: ProducerStates, startOffset: Offset, endOffset: Offset, chunkSize: number): void {
-    // The producers stop tracking their changes when they are cleared, which makes all chunks outdated.
+    // `producers.changed` is undefined after the producer states were cleared. No existing chunk can be reused then.
     const chunks = (producers.changed && this.#current) ?? new ProducerChunks()
     const changed = producers.changed && chunks.release(producers.changed)
     const states = changed?.flatMap((id) => producers.get(id) ?? []) ?? [...producers.all()]

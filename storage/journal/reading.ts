@@ -40,7 +40,10 @@ export interface OlderBatches extends BatchReader {
 const readBytes = 16 << 20
 const gapBytes = 128 << 10
 const readBatches = 500
-/** The number of reads in flight for the requests of one turn. More would delay other users of the thread pool. */
+/**
+ * The maximum number of concurrent reads for the requests of one event loop turn. More reads would delay other users of
+ * the thread pool.
+ */
 const concurrentReads = 2
 
 /** A scratch buffer that receives the gaps between batches. Its contents are never used, so all reads can share it. */
@@ -48,7 +51,7 @@ const unused = Buffer.allocUnsafeSlow(gapBytes)
 
 /** One call of `read`. */
 interface PendingRead {
-  /** The buffer that all its batches are views of. */
+  /** The buffer that holds all batches of this read. */
   readonly memory: Buffer
   readonly batches: (Buffer | undefined)[]
   /** The number of batches whose reads have not ended. */
@@ -89,8 +92,8 @@ export class BatchReads {
   }
 
   /**
-   * See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer.
-   * The caller gets a reference to each batch.
+   * See `Journal.read`. The returned batches are contiguous in memory, so they can be sent as one buffer. The caller
+   * may `release` each batch to the buffer pool.
    */
   read(locations: readonly BatchLocation[]): Promise<readonly (Buffer | undefined)[]> {
     return new Promise((resolve, reject) => {

@@ -29,7 +29,10 @@ export interface NewBatch {
 
 /** The approximate maximum size of the entries in one write. */
 const groupBytes = 1 << 20
-/** Direct writes are spread over several files, so their group must be larger to combine the batches of each file. */
+/**
+ * The approximate maximum size of the direct writes in one group. It exceeds `groupBytes` because direct writes are
+ * spread over several files, each of which should get several batches per write.
+ */
 const groupDirectBytes = 8 << 20
 
 interface Group {
@@ -234,7 +237,10 @@ export class WriteQueue {
     }
   }
 
-  /** Waits for `allowUntil`. A drain that makes no progress counts as a stalled disk, because clients wait for it. */
+  /**
+   * Pauses writing until the drain raises the limit with `allowUntil`. A long pause is reported as a stalled disk,
+   * because producers are waiting.
+   */
   #hold(): void {
     if (this.#held === undefined) void this.#stalls.watch((this.#held = deferred()).promise)
   }

@@ -54,11 +54,13 @@ export interface Manifest {
   readonly untoldLoss?: boolean
   /** Distinguishes the original files of the directory from copies of them. Earlier releases did not write it. */
   readonly fileId?: string | undefined
-  /** Like `fileId`, for the journal file that is being appended to, which a restore in place must replace. */
+  /** The identity of the active journal file. If it differs at startup, a backup was restored over this directory. */
   readonly journalFile?: { readonly name: string; readonly ino: number; readonly birthtimeMs: number } | undefined
-  /** Earlier releases did not write it. */
+  /** The latest epochs of the metadata log, with their ids. Earlier releases did not write this key. */
   readonly lineage?: Lineage
-  /** Absent until the node's first startup. Earlier releases did not write it. */
+  /**
+   * The run history of the directory. It is absent until the node's first startup, and in stores of earlier releases.
+   */
   readonly history?: DirectoryHistory
   /** The identity of the directory. Stores of format 1 do not have `initialVoters`. */
   readonly identity: (Omit<Identity, 'initialVoters'> & Partial<Pick<Identity, 'initialVoters'>>) | null

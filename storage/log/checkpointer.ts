@@ -30,7 +30,7 @@ export interface Checkpointed {
   readonly dropped: readonly LogState[]
 }
 
-/** A step takes no further log once it has this many bytes, which take about 20 ms to encode. */
+/** The size at which a checkpoint step stops adding logs. Encoding this many bytes takes about 20 ms. */
 const stepBytes = 96 << 10
 
 /** Writes the checkpoints of a store, one at a time. */
@@ -85,7 +85,10 @@ export class Checkpointer {
     return { changed, dropped }
   }
 
-  /** A single log may have more changed producers than a step can encode without delaying requests. */
+  /**
+   * Encodes a log's changed producer states in advance, over several turns of the event loop. Encoding many producers
+   * within one checkpoint step would delay requests.
+   */
   async #packProducers(state: LogState): Promise<void> {
     const { writer, limits } = this.#parts
     if (!state.producersChanged || state.dropped || formatOf(writer.manifest) === 3) return

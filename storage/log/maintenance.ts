@@ -10,7 +10,7 @@ import type { StoredLog } from './stored-log.ts'
 /** The store components that the background tasks use. */
 export interface MaintenanceParts
   extends DeleterParts, Omit<CheckpointerParts, 'deleter'>, Omit<DrainParts, 'undrained' | 'checkpoint'> {
-  /** The use of the journal's files in format 3, or undefined in format 4. */
+  /** The number of bytes still in use in each journal file. Only format 3 tracks this; it is undefined in format 4. */
   readonly live: LiveBytes | undefined
   /** The number of appended bytes after which a checkpoint is written. */
   readonly checkpointBytes: number
@@ -75,12 +75,12 @@ export class Maintenance {
     if (this.drain !== undefined) return
     const { journal, writer } = this.#parts
     this.drain = new Drain({ ...this.#parts, undrained: this.undrained, checkpoint: () => this.checkpoint() })
-    // The journal of the last process may have records that were deleted since.
+    // Also drain journal files of the previous process that no log uses, because they may still hold deleted records.
     if (journal.files.length > 1 || this.undrained.size > 0) this.drain.schedule()
     if (journal.bytesBelow(writer.manifest.segmentsFrom ?? 0) > 0) void this.drain.drainAll()
   }
 
-  /** Schedules a drain by age if any log has changed, and starts one if the journal is large. */
+  /** Starts the drain's timer if any log needs draining, and starts the drain immediately if the journal is large. */
   scheduleDrain(): void {
     if (this.undrained.size > 0) this.drain?.schedule()
     this.drain?.wake()
@@ -99,7 +99,7 @@ export class Maintenance {
 
   async #reclaim(): Promise<void> {
     await this.checkpoint()
-    // The deleted batches may be in the journal, and a full disk cannot wait for the next drain.
+    // The deleted batches may still take space in the journal, so drain it immediately if the disk is full.
     if (this.#parts.isFull()) await this.drain?.drainAll()
     else this.drain?.batchesDeleted()
   }

@@ -31,11 +31,14 @@ export interface DirectoryHistory {
   readonly suspicion: 'copied' | 'outdated' | null
   /** True if this directory has been in the committed voter set. Earlier releases omit this key. */
   readonly wasVoter?: boolean
-  /** The metadata offset at which version 0.3.0 rejoined another history. Earlier removals do not apply to its logs. */
+  /**
+   * The metadata offset at which this node rejoined its cluster after a fork, as written by version 0.3.0. Replica
+   * removals before this offset do not justify deleting a local log.
+   */
   readonly fork?: { readonly rejoinedAt?: Offset }
   /**
-   * The metadata offset at which the broker registered after this directory was restored. Earlier removals do not apply
-   * to its logs, because the other replicas may have been restored from older copies.
+   * The metadata offset at which the broker registered after this directory was restored. Replica removals before this
+   * offset do not justify deleting a local log, because the other replicas may have been restored from older copies.
    */
   readonly restoredAt?: Offset
   /** The latest run of each other voter that this node has been connected to. */

@@ -38,7 +38,10 @@ export async function inspectFiles(
 const statJournalFile = (directory: string, name: string) =>
   stat(join(directory, 'journal', name)).catch(() => undefined)
 
-/** Recovery replaces the files after the last checkpoint, which must not look like a restore if it is interrupted. */
+/**
+ * Clears `Manifest.journalFile` if that file starts at or after the last checkpoint. Recovery replaces such files with
+ * copies, so an interrupted recovery would otherwise look like a restore from a backup.
+ */
 export async function forgetUnsavedJournalFile(writer: IndexWriter): Promise<void> {
   const { journalFile, applied } = writer.manifest
   if (journalFile !== undefined && journalFile.name >= fileName(applied))
@@ -62,7 +65,7 @@ export async function recordJournalFiles(
     if (!isStopped) await writer.commit([], (manifest) => ({ ...manifest, journalFile }))
   }
   await record()
-  // The writer reports a failed commit itself.
+  // The error is ignored here, because the index writer reports failed commits.
   journal.onNewFile = () => (timer ??= clock.after(recordDelayMs, () => void record().catch(() => undefined)))
   return () => {
     isStopped = true

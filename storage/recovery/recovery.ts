@@ -26,7 +26,10 @@ interface RecoverySource extends SavedSource {
   readonly manifest: Manifest
 }
 
-/** @throws {StorageError} corrupt, if the index cannot be trusted */
+/**
+ * Recovers all logs.
+ * @throws {StorageError} corrupt, if the index cannot be trusted
+ */
 export async function recover(source: RecoverySource): Promise<RecoveryResult> {
   const { journal, segments, inventory, manifest, where } = source
   await journal.secure(manifest.applied)
@@ -60,7 +63,7 @@ async function recoverLogs(source: RecoverySource, references: ReferencedBatches
   const hasFailedWrites = (): boolean => journal.failedWrites.journalEnd > 0
   const hasBatch = async (entry: StoredEntry): Promise<boolean> => {
     const state = saved.logs.get(entry.log)
-    // The replay skips such an entry, and its file may have been deleted since.
+    // Do not look for the batch if the replay will skip its entry, because the segment file may have been deleted.
     return state === undefined || state.dropped || entry.position <= state.applied || references.resolve(state, entry)
   }
   const entries = scan(journal.files, { from: manifest.applied, syncedTo, hasFailedWrites, hasBatch })
@@ -76,7 +79,8 @@ async function checkFiles(source: RecoverySource, { logs, ungrouped }: SavedLogs
   const runs = completeRuns(journal)
   const mayHaveHole = ({ oldestPosition, newestPosition }: Summary): boolean =>
     oldestPosition !== Infinity &&
-    // The newest batch may be cut off, unless the run continues up to the checkpoint.
+    // `newestPosition` is only the start of the newest batch. That batch is known to be complete only if the journal
+    // files continue without a hole up to the checkpoint.
     !runs.some(({ first, end }) => first <= oldestPosition && end > newestPosition && end >= source.manifest.applied)
   for (const state of logs.values()) {
     if (state.dropped || ungrouped.has(state)) continue

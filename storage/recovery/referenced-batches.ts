@@ -20,10 +20,10 @@ export interface ReferencedBatch {
   readonly file: SegmentFile
 }
 
-/** `keep` leaves the batches in their files. It is for a disk that has no space for the copies. */
+/** Whether recovery copies directly written batches to new files, or keeps them in place because the disk is full. */
 export type ReferenceMode = 'copy' | 'keep'
 
-/** Each unsynced copy holds a file descriptor. */
+/** The maximum number of copied files that wait for an fsync. Each of them holds a file descriptor. */
 const maxUnsyncedCopies = 32
 
 /** Resolves the references of one replay. */

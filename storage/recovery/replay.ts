@@ -29,7 +29,7 @@ interface ReplaySource extends SavedSource {
 export interface RecoveryResult {
   /** The logs, keyed by log number. This includes deleted logs whose records are still in the index. */
   readonly logs: Map<LogNumber, LogState>
-  /** The use of the journal's files in format 3, or undefined in format 4. */
+  /** The number of bytes still in use in each journal file. Only format 3 tracks this; it is undefined in format 4. */
   readonly live: LiveBytes | undefined
   /** The logs that have changed since they were last saved to the index. */
   readonly changed: Set<LogState>
@@ -72,7 +72,7 @@ class Replay {
   constructor(source: ReplaySource, saved: SavedLogs) {
     this.#source = source
     this.#saved = saved
-    // These logs have yet to be saved with page groups.
+    // Mark the logs that were saved before format 4 as changed, so that the next checkpoint writes their page groups.
     if (formatOf(source.manifest) === 4) for (const state of saved.ungrouped.keys()) this.#changed.add(state)
     this.#end = source.manifest.applied
     this.#nextLog = source.manifest.nextLog

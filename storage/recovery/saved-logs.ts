@@ -40,7 +40,7 @@ export interface SavedLogs {
 
 /** Callbacks for the parts of the saved logs. */
 export interface SavedVisitor {
-  /** Called with each index page of an ungrouped log. */
+  /** Called with each index page of a log that was saved before format 4, and so has no page groups. */
   onPage(state: LogState, page: IndexPage): void
   onFile?(file: SegmentFile): void
 }

@@ -17,7 +17,10 @@ import type { SegmentFile } from './catalogue.ts'
 export interface DrainGoal {
   /** No batch may remain in the journal below this position. */
   readonly horizon: Position
-  /** Whether all stale files are rewritten, and not only those whose compacted batches are below the horizon. */
+  /**
+   * Whether to rewrite every file that contains deleted or compacted batches. If false, such a file is rewritten only
+   * if its replacement batches are in the journal below `horizon`.
+   */
   readonly rewritesStale: boolean
 }
 
@@ -25,7 +28,7 @@ export interface DrainGoal {
 export interface CopyPlan {
   readonly log: StoredLog
   readonly state: LogState
-  /** The plan is void if the log's generation changes. */
+  /** The log's generation at planning time. A truncation, reset or deletion changes it, which invalidates the plan. */
   readonly generation: number
   /** The file to append to, or undefined if a new file is needed. */
   readonly target: SegmentFile | undefined
@@ -81,12 +84,16 @@ export class CopyPlanner {
     return plan
   }
 
-  /** Returns the base offset of the first batch that ends above `from` and is below the horizon, or Infinity. */
+  /**
+   * Returns the base offset of the first batch that ends above `from` and is still in the journal below
+   * `DrainGoal.horizon`, or Infinity if there is none.
+   */
   async #firstInJournal(state: LogState, from: Offset): Promise<Offset> {
     const { horizon } = this.#goal
     let base = Infinity
     const visit = (page: IndexPage, offset: Offset): boolean => {
-      // An empty page stands in for a corrupt one, whose summary would keep the journal forever.
+      // A corrupt page is loaded as an empty page. Write the empty page to the index, because the old page's summary
+      // refers to journal files and would prevent their deletion forever.
       if (page.count === 0) state.index.rewrite(page.firstOffset, page.endOffset, state.source, () => page)
       const first = page.find(offset)
       const i = page.positions.findIndex((position, entry) => entry >= first && position >= 0 && position < horizon)
@@ -111,7 +118,8 @@ export class CopyPlanner {
   #hasRoom(used: Pick<SegmentFile, 'bytes' | 'batches'>, added: SegmentFile | undefined): boolean {
     const { fileBytes, fileBatches } = this.#limits
     if (added === undefined) return used.bytes < fileBytes && used.batches < fileBatches
-    // A stale file counts with its old size. The margin lets a full one be merged after compaction has shrunk it.
+    // A compacted file still has its old size until it is rewritten. The 25% margin lets such a file be merged even if
+    // it used to be full.
     return used.bytes + added.bytes <= 1.25 * fileBytes && used.batches + added.batches <= 1.25 * fileBatches
   }
 
@@ -127,7 +135,7 @@ export class CopyPlanner {
     const takes = (base: Offset, position: number): boolean => {
       const used = { bytes: (plan.target?.bytes ?? 0) + plan.bytes, batches: (plan.target?.batches ?? 0) + ends.length }
       if (base >= segmentEnd) return false
-      // This may be a file that compaction has emptied, and the batch follows it.
+      // The next file does not always contain the batch: if compaction has emptied that file, the batch comes after it.
       const file = state.files.after(plan.replaced.at(-1)?.from ?? from)
       if (file === undefined || file.from > base)
         return position >= 0 && position < this.#goal.horizon && this.#hasRoom(used, undefined)

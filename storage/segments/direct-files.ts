@@ -13,7 +13,10 @@ export interface DirectWrite {
   readonly batches: Buffer[]
 }
 
-/** A write to the page cache is short, so it may queue for a thread instead of for a turn of the event loop. */
+/**
+ * The maximum number of writes in flight. It exceeds the default size of the thread pool: writes to the page cache are
+ * short, so they can queue there instead of waiting for the next event loop turn.
+ */
 const concurrentWrites = 8
 
 /** The files that have received direct writes. */
@@ -42,7 +45,7 @@ export class DirectFiles {
   }
 
   #write({ file, fileOffset, batches }: DirectWrite, now: boolean): Promise<void> | undefined {
-    // A failed write needs a flush too, because the file stays open until then.
+    // Track the file before the write, because even after a failed write the file stays open until it is synced.
     if (fileOffset > 0 && !this.#unsynced.has(file)) this.#unsynced.set(file, false)
     // Add the file again after the write, because an fsync that ran concurrently may not have covered the write.
     return this.#folder
@@ -58,7 +61,7 @@ export class DirectFiles {
       try {
         await this.#folder.open(file).sync()
       } catch (error) {
-        // A file with unsynced writes is open. This one was never created, or was deleted after a rollback.
+        // A missing file has nothing to sync: it was never created, or was deleted after a rollback.
         if (!isMissing(error)) throw error
         unsynced.delete(file)
       }

@@ -13,11 +13,14 @@ import type { SegmentFolder } from './segment-folder.ts'
 
 /** The maximum number of logs that write directly. */
 const maxDirectLogs = 32
-/** No file is started while this many are waiting for a flush, because each of them holds a descriptor. */
+/** Direct writes start no new file while this many files are waiting for an fsync, because each holds a descriptor. */
 const maxUnsyncedFiles = 48
 /** The interval over which the load of a log is measured. */
 const windowMs: Millis = 10_000
-/** A log whose batches have become small stops writing directly after this many, even before the interval ends. */
+/**
+ * The number of batches after which a log's load is reevaluated even before `windowMs` has passed, so that a log whose
+ * batches have become small soon stops writing directly.
+ */
 const sampleBatches = 1024
 
 /** The recent appends of a log that has received a large batch. */

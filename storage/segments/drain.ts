@@ -31,7 +31,10 @@ export interface DrainParts extends Omit<RoundParts, 'onCopied'> {
   fail(error: StorageError): void
 }
 
-/** A round costs one fsync per log, so the journal may grow by `drainBytes` for this many logs before it starts. */
+/**
+ * The journal size that starts a round is `drainBytes` per this many undrained logs, up to `maxScale` times
+ * `drainBytes`. A round costs one fsync per log, so rounds should be rarer when there are many logs.
+ */
 const logsPerDrainBytes = 256
 const maxScale = 16
 /** Appends are slowed down once the journal is this many times as large as the size that starts a round. */
@@ -45,12 +48,15 @@ export class Drain {
   #timer: Timer | undefined
   /** True if a round must run, however small the journal is. */
   #isDue = false
-  /** True if the last round has freed nothing. Only the timer starts the next one then. */
+  /** True if the last round deleted no journal file. The journal's size then does not trigger another round. */
   #isBackingOff = false
   /** True if deletions may have left journal files unused. */
   #hasDeletions = false
   #running: Promise<void> | undefined
-  /** The smallest size that the journal has had. It is exempt from the limit, so a migration does not block appends. */
+  /**
+   * The smallest journal size since the drain started. These bytes do not count toward the throttling limit, so that a
+   * large journal from format 3 does not block appends while it is migrated.
+   */
   #backlogBytes: number
   /** The reason why the last round has left batches in the journal. */
   problem: StorageError | undefined
@@ -145,7 +151,10 @@ export class Drain {
     return problem
   }
 
-  /** Chooses the files of a round. Their batches exist twice until the round ends, so they must fit on the disk. */
+  /**
+   * Returns the last journal file that the next round drains. The round is limited by the free disk space, because its
+   * batches exist twice until it ends.
+   */
   async #lastFileOfRound(): Promise<JournalFile> {
     const { journal, reserve, limits } = this.#parts
     let left = Math.min(throttleFactor * maxScale * limits.drainBytes, (await reserve.freeBytes()) / 2)
@@ -155,7 +164,8 @@ export class Drain {
 
   async #copy(goal: DrainGoal): Promise<StorageError | undefined> {
     const { journal, queue, segments, undrained } = this.#parts
-    // Beyond its limit, the journal grows at half the speed of the drain, so the next round starts with less.
+    // Once the journal exceeds the throttling limit, allow one appended byte for every two bytes drained, so that the
+    // journal shrinks from round to round.
     const roomBytes = throttleFactor * this.#startBytes + this.#backlogBytes - this.#journalBytes
     let allowedEnd = journal.end + Math.max(0, roomBytes)
     const onCopied = (bytes: number): void => queue.allowUntil((allowedEnd += bytes / 2))
@@ -166,7 +176,8 @@ export class Drain {
         for (let moved = 0; !round.isDone && moved < batchesPerCheckpoint;)
           moved += await segments.lock.run(() => round.step())
       } finally {
-        // A checkpoint waits for the queue, so it would never end while the queue waits for the drain.
+        // Lift the throttle to avoid a deadlock: a checkpoint waits for the write queue, which would wait for the
+        // drain.
         queue.allowUntil(Infinity)
       }
       if (!round.isDone) await this.#parts.checkpoint()
@@ -179,7 +190,8 @@ export class Drain {
     const { journal, queue, writer } = this.#parts
     const oldest = this.#oldestUsedPosition()
     await this.#parts.checkpoint()
-    // The checkpoint's marker starts the file that follows a rolled one, and records the current boot id.
+    // Wait until the checkpoint's commit marker is stored. After a roll, that write creates a new journal file with the
+    // current boot id, so the previous file can be deleted.
     await queue.stored()
     const end = Math.min(oldest, writer.manifest.applied)
     const unused = journal.files.slice(0, -1).filter((file) => file.end <= end)

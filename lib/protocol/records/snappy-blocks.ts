@@ -8,7 +8,7 @@ const magic = 0x82534e41
 const magicRest = 0x50505900
 const headerBytes = 16
 
-/** A copy instruction of 3 bytes yields at most 64 bytes. */
+/** An upper bound on snappy's compression ratio: a copy instruction of 3 bytes yields at most 64 bytes. */
 const maxExpansion = 22
 
 /** Returns the raw blocks as views. Throws CodecError if a size is invalid or the output exceeds `maxOutputBytes`. */

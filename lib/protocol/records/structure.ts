@@ -35,8 +35,8 @@ export function checkStructure(batch: Buffer, section: Buffer): RecordsStructure
 }
 
 /**
- * Checks the most common records in one loop without calls: those without headers, whose varints have at most two
- * bytes. Returns undefined for all others, and for invalid records. The zigzag encoding doubles each value.
+ * The fast path of `checkStructure`, for records that have no headers and whose varints take at most two bytes. Returns
+ * undefined if any record is different or invalid. The raw varints are twice their values (zigzag encoding).
  */
 function usualStructure(bytes: Buffer, count: number): RecordsStructure | undefined {
   let at = 0

@@ -61,7 +61,7 @@ async function startWasmZstd(): Promise<Zstd> {
   }
 }
 
-/** The package never finishes loading if it cannot reserve its memory, so that is tried first. */
+/** Checks that WebAssembly can reserve memory. Without that memory, the zstd package would never finish loading. */
 function requireWasmMemory(): void {
   const { Memory } = (globalThis as unknown as { WebAssembly: { Memory: new (size: object) => object } }).WebAssembly
   try {

@@ -1,4 +1,7 @@
-/** DescribeForks (10017), version 0, a Samsa extension: lists the nodes that stay out because of another history. */
+/**
+ * DescribeForks (10017), version 0, a Samsa extension: lists the forked nodes, which do not join the cluster because
+ * their metadata log contradicts the cluster's.
+ */
 import { api, array, int16, int32, string } from '../schema.ts'
 
 export const describeForks = api(10017, 'DescribeForks', '0', '0+', {

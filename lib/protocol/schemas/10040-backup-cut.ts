@@ -12,14 +12,17 @@ export const backupCut = api(10040, 'BackupCut', '0', '0+', {
     step: int8('0+'),
     /** For `pause`: the time after which commits resume even without `finish`. */
     pauseLimitMs: int32('0+', { default: 0 }),
-    /** For `partitions`: the topics to cut. */
+    /** For `partitions`: the topics whose end offsets are chosen. */
     topicIds: listOf('0+', uuid, { default: [] }),
   },
   response: {
     throttleTimeMs: int32('0+', { default: 0 }),
     errorCode: int16('0+'),
     errorMessage: string('0+', { nullable: '0+', default: null }),
-    /** The partitions that the broker leads, in the internal topics for `begin`, or in the requested topics. */
+    /**
+     * The partitions that the broker leads. The `begin` step lists the internal topics, and the `partitions` step lists
+     * the requested topics.
+     */
     partitions: array(
       '0+',
       {

@@ -12,7 +12,7 @@ export const backupRead = api(10041, 'BackupRead', '0', '0+', {
       offset: int64('0+'),
       /** The end of the records that the backup has from earlier cuts, or -1 if it has none. */
       continuesAt: int64('0+'),
-      /** The `history` that was returned with those records. */
+      /** The `history` from the response that returned the records before `continuesAt`. */
       history: string('0+'),
     }),
   },
@@ -22,7 +22,7 @@ export const backupRead = api(10041, 'BackupRead', '0', '0+', {
     errorMessage: string('0+', { nullable: '0+', default: null }),
     /** The results for the first partitions of the request. Only the last one may have unread records left. */
     partitions: array('0+', {
-      /** OFFSET_OUT_OF_RANGE means that the earlier records cannot be continued. Other errors require a new cut. */
+      /** OFFSET_OUT_OF_RANGE means that the backup cannot resume at `continuesAt`. Other errors require a new cut. */
       errorCode: int16('0+'),
       errorMessage: string('0+', { nullable: '0+', default: null }),
       nextOffset: int64('0+', { default: -1 }),

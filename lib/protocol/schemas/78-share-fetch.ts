@@ -39,7 +39,7 @@ export const shareFetch = api(78, 'ShareFetch', '1-2', '0+', {
       }),
     }),
     nodeEndpoints,
-    /** True if a record that may have crashed its members is waiting for a member that fetches it alone. */
+    /** True if a record is suspected of crashing consumers, and waits for a fetch whose `concurrency` is `alone`. */
     hasSuspect: bool('0+', { tag: firstOwnTag }),
   },
 })

@@ -15,7 +15,10 @@ export const acknowledgementBatches = array('0+', {
   acknowledgeTypes: listOf('0+', int8),
   /** Why the records were rejected or released. Samsa writes the reason into their dead letters. */
   reason: string('0+', { nullable: '0+', default: null, tag: firstOwnTag }),
-  /** The attempt that is acknowledged. Samsa then refuses the batch unless the member still holds that lock. */
+  /**
+   * The delivery count of the attempt that is acknowledged. If it is set, Samsa rejects the acknowledgement unless the
+   * member still holds the acquisition lock of that attempt.
+   */
   deliveryCount: int16('0+', { default: -1, tag: firstOwnTag + 1 }),
 })
 

@@ -8,14 +8,17 @@ import { isAmbiguous, logicalTypeOf } from './logical-types.ts'
 import { timeWriter } from './times.ts'
 import { type AvroType, type CollectionType, type RecordType, typeName, type UnionType } from './types.ts'
 
-/** The number of records and collection items that a value may contain, beyond one for each byte of input. */
+/** The number of records and collection items that a value may contain, in addition to four per byte of input. */
 const maxEmptyItems = 100_000
 
 class AvroInput {
   readonly bytes: Buffer
   at: number
   depth = 0
-  /** Nulls and empty records take no bytes, so the input's length alone does not bound the work. */
+  /**
+   * The remaining budget of records and collection items. Nulls and empty records take no bytes, so the input's length
+   * alone does not bound the work.
+   */
   #itemsLeft: number
 
   constructor(bytes: Buffer, start: number) {

@@ -25,7 +25,10 @@ interface Mismatch {
 }
 
 type Outcome = Mismatch | undefined
-/** In a schema's defaults, bytes are Latin-1 text, and logical types have the form of their underlying type. */
+/**
+ * Whether JSON is a record's value or a field's default in a schema. In a default, bytes are Latin-1 text, and logical
+ * types have the form of their underlying type.
+ */
 type Notation = 'value' | 'default'
 
 function expected(what: string, value: Json): Mismatch {
@@ -37,7 +40,7 @@ function inside(step: string, mismatch: Mismatch): Mismatch {
   return mismatch
 }
 
-/** Encodes values. One encoder has one budget for all of its work. */
+/** Encodes values. The `maxSteps` limit applies to all values of one encoder together. */
 export class AvroEncoder {
   #bytes = Buffer.allocUnsafe(256)
   #at = 0

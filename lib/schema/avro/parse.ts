@@ -15,7 +15,7 @@ import {
 /** Named types by their full names. */
 export type TypesByName = ReadonlyMap<string, NamedType>
 
-/** Java also accepts letters and digits outside of ASCII. */
+/** Matches a valid name. Like Avro's Java library, it also accepts letters and digits outside of ASCII. */
 const identifier = /^[\p{L}_][\p{L}\p{N}_]*$/u
 const noProperties: JsonObject = new Map()
 const namedAttributes = ['type', 'name', 'namespace', 'aliases', 'doc']
@@ -166,7 +166,10 @@ function textList(json: Json | undefined, subject: string): readonly string[] {
   throw new SchemaError(`${subject} must be an array of strings.`)
 }
 
-/** Checks the names that a type declares. Other registries hold schemas with invalid names. Throws SchemaError. */
+/**
+ * Checks the names that a type declares. This is separate from parsing, because schemas from other registries may have
+ * invalid names and must stay readable. Throws SchemaError.
+ */
 export function requireIdentifiers(type: NamedType): void {
   const members =
     type.kind === 'record' ? type.fields.map(({ name }) => name) : type.kind === 'enum' ? type.symbols : []

@@ -11,7 +11,7 @@ interface Annotated {
 interface Named extends Annotated {
   /** The full name, including the namespace. */
   readonly name: string
-  /** Full names. */
+  /** The aliases of the type, each including its namespace. */
   readonly aliases: readonly string[]
   readonly doc: string | undefined
 }

@@ -71,7 +71,10 @@ function index(text: string, uri: string): { base: string; own: SchemaDocument['
   return { base: typeof root === 'boolean' ? uri : (root.__absolute_uri__ ?? uri), own }
 }
 
-/** The library takes every unknown keyword for a subschema, and so would read `id` and `$ref` in example data. */
+/**
+ * Removes example data from a schema. The validator library treats every unknown keyword as a subschema, and would
+ * interpret any `id` or `$ref` in that data.
+ */
 function dropExampleData(schema: Subschema): void {
   if (typeof schema !== 'object' || schema === null) return
   for (const keyword of ['example', 'examples', 'x-example', 'x-examples']) delete schema[keyword]

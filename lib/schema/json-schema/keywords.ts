@@ -23,7 +23,10 @@ export function subschemasOf(keyword: string, value: unknown): Map<string, unkno
   return subschemaKeywords.has(keyword) ? new Map([['', value]]) : undefined
 }
 
-/** Checks the size of a schema's index, in which each URI repeats the keys and ids around it. Throws SchemaError. */
+/**
+ * Checks the total length of the subschemas' URIs against `maxIndexLength`. Each URI repeats all enclosing keys and
+ * ids, so the total can far exceed the size of the schema. Throws SchemaError.
+ */
 export function checkIndexSize(schema: Json): void {
   let total = 0
   const visit = (value: Json, length: number): void => {
@@ -91,7 +94,7 @@ function isSchema(value: Json): boolean {
   return true
 }
 
-/** Only parses the pattern. Inline flags are accepted anywhere, because Java clients support them. */
+/** Checks the syntax of a pattern without running it. Inline flags are accepted anywhere, as in Java clients. */
 function isRegularExpression(pattern: string): boolean {
   try {
     RegExp(unicodePattern(pattern).replace(/\(\?[a-zA-Z-]+(?:\)|(?=:))/g, (flags) => (flags.endsWith(')') ? '' : '(?')))

@@ -59,7 +59,7 @@ function posixClass(part: string): string | undefined {
   return part.startsWith('\\p{') ? posixClasses.get(part.slice(3, -1)) : undefined
 }
 
-/** Unicode mode rejects needless escapes such as `\_`. */
+/** Rewrites a needless escape such as `\_`, which Unicode mode rejects, as a `\u` escape. */
 function escaped(part: string): string {
   return /^\\[^\da-zA-Z^$\\.*+?()[\]{}|/]$/.test(part) ? `\\u${part.charCodeAt(1).toString(16).padStart(4, '0')}` : part
 }

@@ -19,7 +19,7 @@ export type Structure =
 const constraint =
   /^(?:type|enum|const|not|if|pattern|multipleOf|required|contains|propertyNames|dependen\w+|(?:min|max|exclusiveM)\w+|\w*(?:[pP]roperties|[iI]tems))$/
 
-/** The other keywords that affect the result of a comparison. */
+/** The keywords besides those in `constraint` that affect the result of a comparison. */
 const relevant = /^(?:allOf|anyOf|oneOf|then|else|format|\$ref|\$recursiveRef)$/
 
 function relevantKeywords(schema: Keywords): string[] {
@@ -47,9 +47,10 @@ export class Structures {
     return structure
   }
 
-  /** Whether two subschemas differ only in annotations, such as descriptions, including what they refer to. */
+  /** Whether two subschemas, and the subschemas that they refer to, differ only in annotations such as descriptions. */
   areEquivalent(first: Keywords, second: Keywords): boolean {
-    // A pair that is being compared counts as equivalent, which ends recursion. That holds only if all pairs agree.
+    // Each visited pair is assumed to be equivalent, so that the comparison of recursive schemas terminates. If any
+    // pair turns out to differ, all these assumptions are withdrawn.
     const assumed: (readonly [Keywords, Keywords])[] = []
     const visit = (a: unknown, b: unknown): boolean => {
       if (

@@ -138,7 +138,10 @@ function compareFields(reader: DescField, writer: DescField, sides: Comparison):
   return written === 'repeated' && read !== 'repeated' ? [harmful(`${labels}, so values will be lost. ${fix}`)] : []
 }
 
-/** A reader cannot tell a removed field of a oneof from an unset oneof. Removing the whole oneof is harmless. */
+/**
+ * Reports the fields of the writer's oneof that the reader lacks, because the reader would mistake them for an unset
+ * oneof. Removing the whole oneof is harmless.
+ */
 function removedFromOneof(
   oneof: DescOneof,
   reader: DescMessage,
@@ -155,7 +158,9 @@ function removedFromOneof(
   )
 }
 
-/** A reader keeps only one field of a oneof, so the writer must not be able to set two of them. */
+/**
+ * Reports the fields of the reader's oneof that the writer can set together, because the reader would keep only one.
+ */
 function mergedIntoOneof(oneof: DescOneof, written: ReadonlyMap<number, DescField>, sides: Comparison): Finding[] {
   const originOf = ({ number }: DescField): DescOneof | DescField | undefined =>
     written.get(number)?.oneof ?? written.get(number)

@@ -94,7 +94,7 @@ class MessageDecoder {
     try {
       text = JSON.stringify(toJson(message, fromBinary(message, bytes)))
     } catch {
-      // For example, a Timestamp is beyond the year 9999.
+      // The value has no standard JSON form, for example because it is a Timestamp beyond the year 9999.
       return false
     }
     if (message.name === 'Timestamp') this.#output.mark('time')
@@ -102,7 +102,9 @@ class MessageDecoder {
     return true
   }
 
-  /** The content of a type that the schema does not import is kept as bytes. */
+  /**
+   * Writes a `google.protobuf.Any`. If the schema does not import the contained type, the content is written as base64.
+   */
   #any(url: string, bytes: Uint8Array): void {
     const output = this.#output
     if (url === '' && bytes.length === 0) return output.ascii('{}')

@@ -1,4 +1,6 @@
-/** Encodes a JSON value as a Protobuf message. The library encodes it, after the checks that it would not make. */
+/**
+ * Encodes a JSON value as a Protobuf message with @bufbuild/protobuf, and adds the validation that this library lacks.
+ */
 import { type DescMessage, fromJson, type JsonValue, type Registry, ScalarType, toBinary } from '@bufbuild/protobuf'
 import { parseDecimal, rescale, twosComplement } from '../decimal.ts'
 import { isArray, isObject, type Json, JsonNumber, quoteJson } from '../json.ts'
@@ -83,7 +85,10 @@ function unicode(text: string): string {
   return text
 }
 
-/** The library would turn February 30 into a day in March. */
+/**
+ * Returns a timestamp's text, or throws if its date does not exist. The library would turn February 30 into a day in
+ * March.
+ */
 function existingTime(text: string): string {
   const day = text.slice(0, 10)
   const ms = Date.parse(day)

@@ -109,7 +109,8 @@ function descriptorText(base64: string, referenced: ReadonlyMap<string, LoadedFi
 
 function loadText(text: string, referenced: ReadonlyMap<string, LoadedFile>): LoadedFile {
   const { file, pending, implicit } = parseProtoText(text)
-  // Only files in which a message follows a map or a group are affected by the order, and so are linked twice.
+  // Move the types that maps and groups declare after the other nested messages (see `isTextOfVersion02`). This needs a
+  // second link step, so it is skipped if they already come last.
   const misplaced = [...implicit].filter(([message, types]) => hasMessageAfter(message, (type) => types.has(type)))
   if (misplaced.length === 0) return link(file, pending, referenced)
   const inDescriptorOrder = link(file, pending, referenced)
@@ -120,9 +121,9 @@ function loadText(text: string, referenced: ReadonlyMap<string, LoadedFile>): Lo
 }
 
 /**
- * Message indexes count the `message` declarations in the text, as in Confluent's Java classes, so the types that maps
- * and groups declare come last. But Samsa 0.2 counted those types too, and records that use its texts must stay
- * readable. Its texts are recognized by their exact layout, which no later version and no other registry prints.
+ * Whether Samsa 0.2 printed this schema text, judging by its exact layout, which no later version and no other registry
+ * prints. Message indexes normally count only `message` declarations, as in Confluent's Java classes. Samsa 0.2 also
+ * counted the types that maps and groups declare, and records written with its schemas must stay readable.
  */
 function isTextOfVersion02(text: string, file: LinkedFile): boolean {
   return (['canonical', 'normalized'] as const).some((form) => printProto(file, form, 'inline') === text)

@@ -3,8 +3,8 @@ import { plural } from '../../common/quantities.ts'
 import { type Kafka, timeoutMs } from './kafka.ts'
 
 /**
- * Returns a sentence if any selected topic has a partition without a leader. Brokers list only what they lead, so such
- * a partition causes no error. `entries` names what the list contains.
+ * Returns a warning if any selected topic has a partition without a leader. Each broker reports only on the partitions
+ * that it leads, so a list would otherwise be silently incomplete. `entries` names what the list contains.
  */
 export async function offlineNotice(
   { cluster }: Kafka,

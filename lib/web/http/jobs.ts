@@ -2,7 +2,7 @@
 import { type Assignment, type PlanGoal, planMoves } from '../../client/reassign/planner.ts'
 import { recordJobs } from './records/record-jobs.ts'
 
-/** The functions by name. */
+/** The sandbox jobs of the HTTP server, keyed by name. */
 export const httpJobs = {
   ...recordJobs,
   plan: ({ partitions, goal }: { readonly partitions: readonly Assignment[]; readonly goal: PlanGoal }) =>

@@ -20,7 +20,9 @@ export const timeoutMs: Millis = 10_000
 /** The timeout of a request to the schema registry, which includes the failover of its leader. */
 const registryTimeoutMs: Millis = 20_000
 
-/** This is longer than the client needs to detect an unresponsive broker. */
+/**
+ * The time after which `hedged` resends a request. It is longer than the client needs to detect an unresponsive broker.
+ */
 const hungAfterMs: Millis = 750
 const maxAttempts = 3
 const late = Symbol('late')
@@ -92,7 +94,7 @@ export class Kafka {
 
   readonly registry = new RegistryClient(this.registryTransport)
 
-  /** The texts of the schemas that records name. Only the sandbox parses them. */
+  /** Looks up the text of the schemas that records refer to. Only the sandbox parses these schemas. */
   get schemas(): SchemaLookups<SchemaSource> {
     return (this.#schemas ??= new SchemaLookups(this.registry, this.deps.clock, (source) => source))
   }

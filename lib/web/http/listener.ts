@@ -11,8 +11,8 @@ const keepAliveMs: Millis = 60_000
 /** Connections beyond this limit are closed. */
 const maxConnections = 1000
 /**
- * The limit on connections without an admitted request. Above the limit, the oldest one is closed, so that such
- * connections cannot lock users out.
+ * The maximum number of connections that have not yet sent a request, or an authenticated one if authentication is
+ * enabled. Above the limit, the oldest one is closed, so that such connections cannot lock users out.
  */
 const maxUnadmitted = 200
 

@@ -72,7 +72,7 @@ export interface ChaosNews {
 /** The information that is available only when the server runs inside a node. */
 export interface LocalNode {
   readonly nodeId: NodeId
-  /** Returns why the node stays out of its cluster, if it does. */
+  /** Returns an explanation if the node does not join its cluster because its metadata log has forked. */
   fork(): string | undefined
   /** Returns why the node cannot serve clients, or undefined if it is ready. */
   unreadyReason(): string | undefined

@@ -2,7 +2,7 @@
 import type { Manifest } from '../../leveldb/index-writer.ts'
 import type { Sequence } from './entry-keys.ts'
 
-/** `applied` is the sequence number of the last entry that the index includes. */
+/** The manifest of format 2, in which `applied` is the sequence number of the last entry that the index includes. */
 export interface OldManifest extends Manifest {
   /** All entries up to this one survive a power loss. */
   readonly durable: Sequence

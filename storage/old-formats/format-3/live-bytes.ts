@@ -45,7 +45,7 @@ export class LiveBytes {
     }
   }
 
-  /** Whether a log has batches in a file. */
+  /** Whether any log still has batches in the file. */
   uses(file: JournalFile): boolean {
     return this.of(file).size > 0
   }

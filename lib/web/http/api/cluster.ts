@@ -104,7 +104,7 @@ export function clusterRoutes(options: HttpOptions, kafka: Kafka): Hono {
   routes.get('/cluster', async (context) => context.json(await clusterView(options, kafka)))
   routes.get('/quarantine', async (context) => context.json({ logs: await listQuarantine(kafka.cluster) }))
   routes.get('/forks', async (context) => {
-    // A node that stays out serves no clients, so its own web UI cannot ask it.
+    // A forked node serves no Kafka requests, so its own web UI reads the fork message directly from the node.
     const [nodeId, message] = [options.node?.nodeId, options.node?.fork()]
     return context.json({ forks: message === undefined ? await listForks(kafka.cluster) : [{ nodeId, message }] })
   })

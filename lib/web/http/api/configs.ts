@@ -26,7 +26,7 @@ const changes = v.record(v.string(), v.nullable(v.string()))
 export function configRoutes({ node }: HttpOptions, kafka: Kafka): Hono {
   const routes = new Hono()
   const describe = async (resource: ConfigResource): Promise<{ readonly configs: readonly ConfigJson[] }> => {
-    // Without a node, the cluster may be Apache Kafka, in which these configs do have an effect.
+    // Under `samsa http`, no config is marked as `noEffect`, because the cluster may be Apache Kafka.
     const definitions = node === undefined ? {} : (definitionsOf[resource.type] ?? {})
     const configs = await describeConfigs(kafka.cluster, resource, timeoutMs)
     const isIgnored = (name: string): boolean => ['none', 'planned'].includes(definitions[name]?.effect ?? '')

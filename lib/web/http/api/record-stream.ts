@@ -123,7 +123,8 @@ async function streamRecords(
   await selector.checkCondition()
   const whole = await rangesOf(kafka, topic, only(params.partition))
   checkPartition(topic, params.partition, whole)
-  // A tail picks up such partitions later, but an export would look complete without them.
+  // An export fails if a partition's leader is unavailable, because the output would wrongly look complete. A tail
+  // picks up that partition later.
   if (until === 'end') requireLeaders(topic, whole.silent)
   const ranges =
     params.after === undefined

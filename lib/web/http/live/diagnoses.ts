@@ -7,7 +7,10 @@ import type { Millis } from '../../../common/ids.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 
 const repeatedAfterMs: Millis = 120_000
-/** A diagnosis stays in use while it is being repeated. */
+/**
+ * The age at which a diagnosis is discarded. It exceeds `repeatedAfterMs`, so that the old diagnosis stays available
+ * while the next one runs.
+ */
 const expiredAfterMs: Millis = 180_000
 const maxKept = 100
 
@@ -58,7 +61,7 @@ export class Diagnoses {
     try {
       this.remember(groupId, await explainGroup(this.#kafka.cluster, groupId, timeoutMs))
     } catch (error) {
-      // The status from the lag readings is still shown.
+      // Without a diagnosis, the web UI shows the status that follows from the group's lag alone.
       this.remember(groupId, undefined)
       if (!(error instanceof KafkaError)) throw error
     } finally {

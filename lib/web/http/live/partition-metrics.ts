@@ -17,7 +17,10 @@ const busyMs: Millis = 200
 const quietMs: Millis = 1000
 /** Partitions count as idle after this long without a change. */
 const idleAfterMs: Millis = 3000
-/** The intervals for fetching committed offsets and, below, for finding the groups that consume the watched topics. */
+/**
+ * The interval for fetching committed offsets. `groupsMs` is the interval for finding the groups that consume the
+ * watched topics.
+ */
 const readersMs: Millis = 500
 const quietReadersMs: Millis = 2000
 const groupsMs: Millis = 5000

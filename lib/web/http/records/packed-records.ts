@@ -29,7 +29,7 @@ export function packRecords(records: readonly ConsumedRecord[]): PackedRecords {
   return { numbers: Float64Array.from(numbers), bytes: Buffer.concat(parts) }
 }
 
-/** Yields the records again. */
+/** Yields the records that `packRecords` has packed. */
 export function* unpackRecords({ numbers, bytes }: PackedRecords): Generator<ConsumedRecord> {
   let index = 0
   let at = 0

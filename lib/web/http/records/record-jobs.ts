@@ -41,7 +41,7 @@ export interface SelectInput {
   readonly fields: Map<string, FieldUse>
   /** The maximum number of matches whose JSON is needed. */
   readonly limit: number
-  /** The maximum size of a decoded key or value in that JSON. */
+  /** The maximum size of a decoded key or value in the JSON of a match. */
   readonly maxDecodedBytes: number
 }
 
@@ -76,7 +76,7 @@ function parsed(sources: ReadonlyMap<SchemaId, Lookup<SchemaSource>> = new Map()
   )
 }
 
-/** Replaces a text that is too large by an error. */
+/** Replaces a decoded key or value with an error message if it exceeds `maxBytes`. */
 function limited(part: DecodedJson | undefined, maxBytes: number): DecodedJson | undefined {
   if (part?.text === undefined || part.text.length <= maxBytes) return part
   return {
@@ -85,9 +85,9 @@ function limited(part: DecodedJson | undefined, maxBytes: number): DecodedJson |
   }
 }
 
-/** The functions by name. */
+/** The sandbox jobs for records, keyed by name. */
 export const recordJobs = {
-  /** Throws SqlError. */
+  /** Decodes and filters records, and formats the matches as JSON. Throws SqlError. */
   select({ selection, partition, records, schemas, fields, limit, maxDecodedBytes }: SelectInput): Selected {
     const { topic, nowMs, search, places = ['key', 'value', 'headers'], where, cut } = selection
     const condition = where === undefined ? undefined : recordCondition(where, topic, nowMs, fields)

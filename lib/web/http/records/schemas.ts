@@ -22,10 +22,13 @@ import type { Match, Selected, Selection } from './record-jobs.ts'
 /** The query parameter `decode`. */
 export const decodeParameter = v.optional(v.picklist(['true', 'false']))
 
-/** The size of one job. Copying its records takes a few milliseconds of the server's event loop. */
+/**
+ * The maximum number of records and bytes in one sandbox job. Copying that much to the sandbox blocks the event loop
+ * for a few milliseconds.
+ */
 const sliceRecords = 5000
 const sliceBytes = 512 * 1024
-/** The limits on the decoded text of one key or value, and of one page. */
+/** The maximum size of one decoded key or value, and of all decoded text on one page. */
 const maxPartBytes = 4 * 1024 * 1024
 const maxPageBytes = 32 * 1024 * 1024
 
@@ -58,7 +61,7 @@ export class RecordSelector {
 
   /**
    * Yields the matches among a chunk's records. If records cannot be decoded, a search fails, because it would silently
-   * miss records. Without a filter, the records carry the reason, and their bytes are still returned.
+   * miss records. A request without a filter instead gets the raw bytes together with the decoding error.
    */
   async *select(
     { partition, records }: Pick<RecordChunk, 'partition' | 'records'>,
@@ -66,7 +69,7 @@ export class RecordSelector {
     abandoned?: AbortSignal,
   ): AsyncGenerator<SelectedSlice> {
     for (let start = 0, left = limit; start < records.length;) {
-      // Records that need no sandbox are formatted here, so other work must get a turn between slices.
+      // Yield to the event loop between slices, because records that need no sandbox are formatted on the main thread.
       if (!this.#hasFilter && (start > 0 || this.#heldBytes > sliceBytes)) await delay(this.#kafka.deps.clock, 0)
       const selected = await this.#selectSlice(partition, sliceFrom(records, start), left, abandoned)
       start += selected.read

@@ -10,7 +10,10 @@ import type { Traffic } from './use-traffic.ts'
 
 const minRangeMs = 60_000
 const lagRefreshMs = 5000
-/** Lag is read only while the web UI is open, so the line is interrupted between samples that are further apart. */
+/**
+ * The lag chart shows a gap between samples that are further apart than this. Such gaps occur because lag is sampled
+ * only while the web UI is open.
+ */
 const lagGapMs = 150_000
 
 /** A time with the value of each line. Unknown values are null. */

@@ -9,7 +9,9 @@ import { mergeTraffic, type TrafficByNode, type TrafficPoint, trafficPoints } fr
 
 const refreshMs = 5000
 const maxCached = 20
-/** Nodes that start within this time of each other count as having recorded the same period. */
+/**
+ * If a node began recording more than this long after the start of the chart, a note says that its traffic is partial.
+ */
 const startupMs = 60_000
 
 /**

@@ -156,7 +156,7 @@ export class Connection {
       this.#bases = [base, ...Object.values(session.pages).filter((url) => url !== own && url !== base)]
       this.#onState()
     } catch {
-      // The event stream fails too in this case, and triggers the failover.
+      // Ignore the error. If the node is unreachable, the event stream fails too, and triggers the failover.
     }
   }
 

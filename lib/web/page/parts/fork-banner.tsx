@@ -1,11 +1,11 @@
-/** A warning about nodes that stay out of the cluster. */
+/** A warning about forked nodes, which do not join the cluster because their metadata log contradicts the cluster's. */
 import type { ForkEntry } from '../../../client/admin/forks.ts'
 import { usePolled } from './action.tsx'
 import { Icon } from './icon.tsx'
 
 const refreshMs = 15_000
 
-/** Shows nothing unless a node has another history. */
+/** A banner that lists the forked nodes. It renders nothing if there are none. */
 export function ForkBanner() {
   const { data } = usePolled<{ readonly forks: readonly ForkEntry[] }>('/api/forks', refreshMs)
   if (data === undefined || data.forks.length === 0) return null

@@ -6,7 +6,7 @@ import { Icon } from './icon.tsx'
 
 const refreshMs = 15_000
 
-/** Shows nothing unless a node has quarantined logs. */
+/** A banner about quarantined logs. It renders nothing if there are none. */
 export function QuarantineBanner() {
   const { data } = usePolled<{ readonly logs: readonly QuarantineEntry[] }>('/api/quarantine', refreshMs)
   const warnings = quarantineWarnings(data?.logs ?? [])

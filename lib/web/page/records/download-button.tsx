@@ -6,7 +6,7 @@ import { bytes } from '../parts/text.ts'
 import { store } from '../store.ts'
 import type { RecordQuery } from './use-records.ts'
 
-/** An error line is at most this long. */
+/** The number of bytes at the end of an export that are searched for an error line. */
 const tailBytes = 4096
 
 /** A button that downloads the records as JSON lines. It saves a file only if the export is complete. */

@@ -159,7 +159,10 @@ function RecordTable({
   )
 }
 
-/** Tells a decoded value from plain JSON text, which looks the same but which a consumer with a schema cannot read. */
+/**
+ * The column that shows whether a value is encoded with a schema. Plain JSON looks the same as a decoded value, but a
+ * consumer that expects a schema cannot read it.
+ */
 const encodingColumn: Column<ListedRecord> = {
   title: 'Encoding',
   cell: ({ value, decodedValue }) =>

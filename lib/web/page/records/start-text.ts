@@ -1,9 +1,12 @@
 /** Converts the start position that a user types into the form that the API expects. */
 
-/** Times without a zone use the browser's time zone, not the node's. "14:05" means its most recent occurrence. */
+/**
+ * Converts a typed start position for the API. Times without a zone use the browser's time zone, not the node's.
+ * "14:05" means its most recent occurrence.
+ */
 export function startText(typed: string, nowMs: number): string {
   const text = typed.trim()
-  // Offsets are displayed with the separators of the browser's language.
+  // Remove thousands separators, because the web UI displays offsets with them.
   if (/^-?\d{1,3}(?:[,.\s’]\d{3})+$/.test(text)) return text.replaceAll(/[^-\d]/g, '')
   const [, hours, minutes, seconds = '0'] = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(text) ?? []
   if (hours !== undefined) {

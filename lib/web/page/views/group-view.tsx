@@ -18,7 +18,10 @@ import { store, useStore, useWatch } from '../store.ts'
 import { StatusBadge } from './group-status.tsx'
 import { ResetOffsets } from './reset-offsets.tsx'
 
-/** The diagnosis is refreshed at this interval, when the members change, and when records start or stop waiting. */
+/**
+ * The refresh interval of the diagnosis. It is also refreshed when the number of members changes, and when the age of
+ * the oldest unread record crosses `waitingMs`.
+ */
 const explainedAgainMs = 60_000
 const waitingMs = 15_000
 /** The diagnosis of a share group takes only one reading, so it can be repeated more often. */

@@ -48,7 +48,8 @@ async function plan(
   const existing = all.find((quotas) => JSON.stringify(quotas.entity) === JSON.stringify(entity))
   const changes = Array.from(limits).flatMap(([key, [title, format]]) => {
     const before = quotaOf(existing, key)
-    // Only the form of an existing entry shows its quotas, so only there does an empty field remove one.
+    // An empty field removes a quota only when an entry is being edited. The form for a new entry does not show the
+    // existing quotas, so it keeps them.
     const after = parseLimit(key, title, field(key).trim()) ?? (edited === undefined ? before : undefined)
     const [from, to] = [before, after].map((value) => (value === undefined ? 'no limit' : format(value)))
     return before === after ? [] : { key, after, text: `${title}: from ${from} to ${to}` }

@@ -54,7 +54,7 @@ async function plan(): Promise<Change> {
   return { preview, apply: () => store.connection?.request('POST', '/api/rebalance', { moves }) }
 }
 
-/** The button that opens the dialog. */
+/** The button that opens the rebalance dialog. */
 export function Rebalance({ done }: { readonly done: () => void }) {
   return <ChangeButton title="Rebalance" verb="Start rebalance" plan={plan} done={done} />
 }
