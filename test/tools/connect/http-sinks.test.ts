@@ -236,6 +236,16 @@ t.test('the search sink loses no other documents when an index is blocked or one
   )
 })
 
+t.test('the search sink retries an upsert after a conflict, followed by the later upserts', async (t) => {
+  const server = await serve(t, (_, number) => {
+    const items = (number === 1 ? [200, 409, 200] : [200, 200]).map((status) => ({ update: { status } }))
+    return { status: 200, body: JSON.stringify({ items }) }
+  })
+  const { write } = await open(searchSink, { 'connection.url': server.url, 'write.method': 'upsert' })
+  await write(...[1, 2, 3].map((count) => record(count, 'a', { count })))
+  t.strictSame(server.requests.map(({ body }) => body.match(/(?<="count":)\d/g).join()), ['1,2,3', '2,3'])
+})
+
 t.test('sends the credentials of a URL as a header, and omits them from errors', async (t) => {
   const server = await serve(t, ({ line }) =>
     line === 'POST /hook' ? { status: 400 } : { status: 200, body: '{"items":[{"index":{"status":201}}]}' },

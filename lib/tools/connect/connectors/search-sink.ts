@@ -119,10 +119,13 @@ class SearchSink implements Sink {
   async #send(operations: readonly Operation[]): Promise<void> {
     const outcomes = await this.#bulk(operations)
     const left: unknown[] = []
-    for (const [position, { record, index }] of operations.entries()) {
+    for (const [position, { record, index, lines }] of operations.entries()) {
       const { status, error } = outcomes[position] ?? { status: 503 }
+      // An update has no version, so a conflict does not prove that the index has it, and a retry must keep its order.
+      const isUpdate = lines.startsWith('{"update"')
+      if (isUpdate && left.length > 0) continue
       const conflict = 409
-      const isStored = status < 300 || status === conflict || (status === 404 && error === undefined)
+      const isStored = status < 300 || (status === conflict && !isUpdate) || (status === 404 && error === undefined)
       const isStream = !this.#streams.has(index) && onlyCreates.test(error?.reason ?? '')
       if (isStream) this.#streams.add(index)
       if (!isStored && (isStream || status !== 400 || serverErrors.test(error?.type ?? ''))) left.push(error)
