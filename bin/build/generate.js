@@ -1,7 +1,14 @@
 /** Rewrites all generated files. The tests that compare them with their sources write them when UPDATE is 1. */
 import { spawnSync } from 'node:child_process'
 
-const pages = ['config/tables', 'protocol/support', 'client/reference', 'rpc/proto', 'common/folding-binary']
+const pages = [
+  'config/tables',
+  'protocol/support',
+  'client/reference',
+  'rpc/proto',
+  'common/folding-binary',
+  'bench/chart',
+]
 const scripts = [
   'raft/scripts',
   'replication/scripts',

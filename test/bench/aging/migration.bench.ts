@@ -66,7 +66,7 @@ async function migrate(probe: Probe): Promise<string> {
 const options = {
   ...earlier,
   diskMegabytes: Math.round(Number(megabytes) / 0.9),
-  set: { 'log.cleaner.backoff.ms': 1000 },
+  set: { 'log.cleaner.backoff.ms': 1000, 'transaction.max.timeout.ms': 7_200_000 },
 }
 await Probe.with(options, async (probe) => {
   await probe.create({ ...topics, load: 1 })
@@ -74,7 +74,7 @@ await Probe.with(options, async (probe) => {
   const producer = new Producer({
     bootstrapServers: probe.node.address,
     transactionalId: 'open',
-    transactionTimeoutMs: 900_000,
+    transactionTimeoutMs: 7_200_000,
   })
   await producer.initTransactions()
   await producer.transaction(async (transaction) => {
