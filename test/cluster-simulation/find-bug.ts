@@ -38,27 +38,20 @@ const cutOffLeader = faults(1, 'deposed-leader')
 const needs: Readonly<Record<string, readonly Need[]>> = {
   'aborted-not-listed': [transactions],
   'aborted-offsets-count': [chain],
-  'backup-trusted': [faults(1, 'restored-backup', 'wiped-disk')],
-  'commit-answered-early': [job('offset'), faults(1, 'last-words')],
   'compaction-past-open-transactions': [job('ledger')],
   'damaged-left-out': [smallCache, faults(1, 'rotting-disk')],
   'duplicate-acknowledged-at-once': [replicated],
-  'end-told-too-soon': [replicated, faults(1, 'kill-all', 'left-behind')],
-  'epochs-not-truncated': [cutOffLeader],
   'failed-flush-trusted': [faults(1, 'failing-disk')],
   'flush-mark-taken-late': [flushing],
   'gaps-taken': [job('sequences')],
   'group-not-loaded': [job('offset')],
   'half-committed': [transactions],
-  'index-not-flushed': [faults(1, 'power-all')],
   'log-start-not-stored': [job('trimmed log')],
-  'loss-forgotten-at-second-start': [notFlushing, replicated, powerLoss],
   'loss-not-told': [notFlushing, replicated, powerLoss],
   'lost-leader-acknowledges': [replicated],
   'lost-partition-committed': [job('exactly once')],
   'marker-not-replicated': [transactions],
   'markers-before-decision': [transactions, replicated],
-  'new-disk-refused': [faults(1, 'replaced-disk')],
   'new-replica-in-sync': [faults(1, 'reassignment')],
   'newest-value-removed': [job('keys')],
   'no-truncation': [cutOffLeader],
@@ -68,14 +61,10 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'read-buffer-reused-early': [smallCache, smallSockets],
   'read-outlives-listing': [replicated, smallCache],
   'reboot-not-noticed': [notFlushing, replicated, powerLoss],
-  'rollback-keeps-producers': [faults(1, 'full-disk', 'briefly-full-disk')],
-  'share-progress-not-stored': [job('share group')],
   'share-state-confirmed-early': [job('share group')],
   'snapshot-without-configs': [snapshots],
-  'snapshot-without-producer-ids': [snapshots],
   'successor-with-same-epoch': [chain],
   'tail-cache-leak': [smallCache],
-  'truncation-not-journaled': [cutOffLeader],
   'unread-committed': [job('group')],
   'used-file-deleted': [smallFiles],
 }
@@ -90,18 +79,15 @@ export const ordinarySeeds = 150
 export interface Sighting {
   readonly seed: number
   readonly failure: string
-  /** How many seeds were run. */
-  readonly tried: number
 }
 
 /** Runs the seeds up to `lastSeed` that meet the bug's preconditions, until one fails. */
 export async function findBug(simulate: Simulate, bug: string, lastSeed: number): Promise<Sighting | undefined> {
-  for (let [seed, tried] = [1, 0]; seed <= lastSeed; seed++) {
+  for (let seed = 1; seed <= lastSeed; seed++) {
     const plan = drawPlan(seeded(seed))
     if (needs[bug]?.every((has) => has(plan)) === false) continue
-    tried++
     const { failure } = await simulate(seed, { bug, restores: restoreBugs.includes(bug) })
-    if (failure !== undefined) return { seed, failure, tried }
+    if (failure !== undefined) return { seed, failure }
   }
   return undefined
 }

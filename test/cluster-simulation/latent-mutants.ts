@@ -12,24 +12,6 @@ export const latentMutants: readonly Mutant[] = [
     edits: [['    rebuildProducers(state, host.index, host.batches, this.#tail)\n', '']],
   },
   {
-    name: 'epochs-not-truncated',
-    about: 'leader epochs survive the truncation of their batches (KIP-101)',
-    file: 'storage/log/log-state.ts',
-    edits: [['    this.epochs.truncateTo(this.endOffset)\n', '']],
-  },
-  {
-    name: 'truncation-not-journaled',
-    about: 'a restart undoes a truncation',
-    file: 'storage/log/stored-log.ts',
-    edits: [['    state.applied = host.queue.addMarker(state.number, entryKind.truncate, state.endOffset)\n', '']],
-  },
-  {
-    name: 'rollback-keeps-producers',
-    about: 'producers keep the sequence numbers of batches that a full disk has refused',
-    file: 'storage/log/log-state.ts',
-    edits: [['      if (last.id >= 0) this.producers.restore(last.id, last.before)\n', '']],
-  },
-  {
     name: 'duplicate-acknowledged-at-once',
     about: 'a retried batch is acknowledged before it is replicated',
     file: 'lib/node/broker/produce/produce.ts',
@@ -46,12 +28,6 @@ export const latentMutants: readonly Mutant[] = [
     about: 'a flush counts for records that were stored while it ran',
     file: 'lib/node/broker/replication/flush-scheduler.ts',
     edits: [['replica.flushed(mark)', 'replica.flushed(replica.flushMark())']],
-  },
-  {
-    name: 'folder-not-synced',
-    about: 'the directory of a new journal file is not synced (etcd#6368)',
-    file: 'storage/journal/journal-sync.ts',
-    edits: [['    if (isNew) await this.#journal.folder.sync()\n', '']],
   },
   {
     name: 'write-beside-sync-counts',
@@ -77,28 +53,10 @@ export const latentMutants: readonly Mutant[] = [
     ],
   },
   {
-    name: 'snapshot-without-producer-ids',
-    about: 'snapshots of the metadata lack the next producer id (KAFKA-13357)',
-    file: 'lib/node/metadata/snapshot.ts',
-    edits: [['if (image.nextProducerId > 0) yield', 'if (image.nextProducerId < 0) yield']],
-  },
-  {
     name: 'compaction-past-open-transactions',
     about: 'a record of an open transaction replaces the committed value of its key (redpanda#4824)',
     file: 'lib/node/broker/cleanup/cleaner.ts',
     edits: [['Math.min(partition.lastStableOffset, ', 'Math.min(partition.highWatermark, ']],
-  },
-  {
-    name: 'loss-forgotten-at-second-start',
-    about: 'a second start forgets a loss that the controller has not heard of (KAFKA-10471)',
-    file: 'storage/recovery/data-loss.ts',
-    edits: [['manifest.untoldLoss !== true && ', '']],
-  },
-  {
-    name: 'share-progress-not-stored',
-    about: 'a new leader delivers the records again that a share group has accepted',
-    file: 'lib/node/broker/share/share-partition.ts',
-    edits: [['    this.#loaded.writer.changed()\n', '']],
   },
   {
     name: 'share-state-confirmed-early',

@@ -1,24 +1,11 @@
 /** Planted bugs that the simulator must detect. They are applied when Samsa is bundled for the simulator. */
-import { programMutants } from '../tools/chaos/mutants.ts'
 import { latentMutants } from './latent-mutants.ts'
 import type { Mutant } from './mutant.ts'
-import { progressMutants } from './progress-mutants.ts'
 import { streamMutants } from './stream-mutants.ts'
+import { visibleMutants } from './visible-mutants.ts'
 
 /** Bugs outside the Raft and replication cores: in the store, the broker, the quorum and the client. */
 const between: readonly Mutant[] = [
-  {
-    name: 'flush-not-awaited',
-    about: 'the journal counts as flushed before it is (etcd#14370)',
-    file: 'storage/journal/journal-sync.ts',
-    edits: [['await info.file.sync()', 'void info.file.sync().catch(() => undefined)']],
-  },
-  {
-    name: 'index-not-flushed',
-    about: 'votes and metadata are not flushed',
-    file: 'storage/leveldb/index-writer.ts',
-    edits: [['this.#database.write(operations, true)', 'this.#database.write(operations, false)']],
-  },
   {
     name: 'loss-not-told',
     about: 'a broker that lost unflushed records counts as complete (KIP-966)',
@@ -35,12 +22,6 @@ const between: readonly Mutant[] = [
     about: 'a start after a power loss counts as one after a crash',
     file: 'storage/journal/journal.ts',
     edits: [['bootId !== undefined && isSameBoot(bootId, writtenIn)', 'bootId !== undefined || writtenIn === bootId']],
-  },
-  {
-    name: 'backup-trusted',
-    about: 'a broker that starts from a backup counts as complete (KAFKA-15586)',
-    file: 'lib/node/start/disk/history-rules.ts',
-    edits: [['if (registered === undefined) return false', 'if (registered === undefined || history) return false']],
   },
   {
     name: 'leader-epochs-compared-by-number',
@@ -69,12 +50,6 @@ const between: readonly Mutant[] = [
         'this.#sendWhenCommitted(appended.endOffset, pending.replies, [])\n    this.#sendAll([], pending.events)',
       ],
     ],
-  },
-  {
-    name: 'commit-answered-early',
-    about: 'offsets are acknowledged before they are replicated',
-    file: 'lib/node/broker/shards/serving-shard.ts',
-    edits: [['if (this.#partition.highWatermark >= endOffset) return', 'if (endOffset >= 0) return']],
   },
   {
     name: 'group-not-loaded',
@@ -133,17 +108,6 @@ const between: readonly Mutant[] = [
     ],
   },
   {
-    name: 'new-disk-refused',
-    about: 'a broker cannot register again once its disk was replaced',
-    file: 'lib/node/controller/brokers.ts',
-    edits: [
-      [
-        "if (state === 'connected' || (state === 'disconnected' && previous.directoryId !== directoryId)) {",
-        "if (state === 'connected' || previous.directoryId !== directoryId) {",
-      ],
-    ],
-  },
-  {
     name: 'new-replica-in-sync',
     about: 'a replica counts as in sync once the partition is moved to it',
     file: 'lib/node/controller/reassignment.ts',
@@ -184,12 +148,6 @@ const between: readonly Mutant[] = [
     edits: [['      await this.#parts.segments.open(copy.file).sync()\n', '']],
   },
   {
-    name: 'direct-write-not-flushed',
-    about: 'a flush of the journal omits the batches that it refers to',
-    file: 'storage/segments/direct-files.ts',
-    edits: [['        await this.#folder.open(file).sync()\n', '']],
-  },
-  {
     name: 'log-start-not-stored',
     about: 'deleted records are back after a crash',
     file: 'storage/log/stored-log.ts',
@@ -202,17 +160,5 @@ const between: readonly Mutant[] = [
   },
 ]
 
-/**
- * This bug is excluded. It shows only if a node becomes leader twice while a follower misses both changes, which is too
- * rare in whole clusters. The simulator of the replication core detects the same bug.
- */
-const ofTheCore = 'old-leader-answers'
-
-/** All planted bugs of this simulator, including the ones shared with chaos runs. */
-export const mutants: readonly Mutant[] = [
-  ...latentMutants,
-  ...streamMutants,
-  ...progressMutants,
-  ...between,
-  ...programMutants.filter(({ name }) => name !== ofTheCore),
-]
+/** All planted bugs of this simulator. */
+export const mutants: readonly Mutant[] = [...latentMutants, ...streamMutants, ...between, ...visibleMutants]

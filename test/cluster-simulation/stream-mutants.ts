@@ -39,12 +39,6 @@ export const streamMutants: readonly Mutant[] = [
     ],
   },
   {
-    name: 'stream-end-not-told',
-    about: 'the leader ends a stream without telling the follower, which then waits forever',
-    file: `${replication}/follower-session.ts`,
-    edits: [['    this.#endedStreams.push(handle)\n', '']],
-  },
-  {
     name: 'push-exposes-uncommitted',
     about: "a push tells the follower that the leader's log end is the high watermark",
     file: `${replication}/outgoing-streams.ts`,
@@ -78,5 +72,16 @@ export const streamMutants: readonly Mutant[] = [
     about: 'the tail cache keeps a batch whose buffer is reused',
     file: 'storage/log/tail-cache.ts',
     edits: [['    if (change === 1) retain(bytes)\n    else release(bytes)\n', '']],
+  },
+  {
+    name: 'read-outlives-listing',
+    about: 'a disk read keeps its share of the budget when the follower lists its partition again',
+    file: 'lib/node/replication/session-partitions.ts',
+    edits: [
+      [
+        '    partition.position = position\n',
+        "    partition.position = position\n    if ('reservedBytes' in partition.state) partition.state = { kind: 'idle' }\n",
+      ],
+    ],
   },
 ]

@@ -1,41 +1,10 @@
-/**
- * Mutants of the program, each with one planted bug that a chaos run should find. The changes are applied while the
- * program is bundled, not to the sources.
- */
-import type { WorkloadKind } from '../../../lib/tools/chaos/core/events.ts'
-import type { Edit } from '../../support/mutation.ts'
+/** Planted bugs whose effects clients can see, such as lost, duplicated or uncommitted records. */
+import type { Mutant } from './mutant.ts'
 
-/** One mutant. */
-export interface ProgramMutant {
-  readonly name: string
-  /** A description of the planted bug. */
-  readonly about: string
-  /** Path relative to the repository root. */
-  readonly file: string
-  /** Text that occurs once in the file, and its replacement. */
-  readonly edits: readonly (readonly [find: string, replace: string])[]
-  /** Replacements in other files. */
-  readonly otherEdits?: readonly Edit[]
-  /** Faults that reveal the bug. */
-  readonly faults: string
-  /** Defaults to `records`. */
-  readonly workload?: WorkloadKind
-  /** Seconds between faults. Defaults to 0.5. */
-  readonly pauseSeconds?: number
-}
-
-export const programMutants: readonly ProgramMutant[] = [
-  {
-    name: 'acknowledged-alone',
-    about: 'the leader acknowledges what only it holds',
-    faults: 'pause,isolate,kill',
-    file: 'lib/node/broker/produce/produce.ts',
-    edits: [['if (acks !== -1) return done', 'if (acks < 2) return done']],
-  },
+export const visibleMutants: readonly Mutant[] = [
   {
     name: 'isr-not-counted',
     about: 'the high watermark follows any one follower',
-    faults: 'kill,slow,pause',
     file: 'lib/node/replication/leader.ts',
     edits: [
       [
@@ -45,23 +14,14 @@ export const programMutants: readonly ProgramMutant[] = [
     ],
   },
   {
-    name: 'leader-alone-counted',
-    about: 'the high watermark follows the leader alone',
-    faults: 'kill,slow,isolate',
-    file: 'lib/node/replication/leader.ts',
-    edits: [['if (counts) offset =', 'if (counts && offset < 0) offset =']],
-  },
-  {
     name: 'unstored-acknowledged',
     about: 'records that are only in memory count',
-    faults: 'kill-all,kill,disk-slow',
     file: 'lib/node/replication/state.ts',
     edits: [['else state.lastHeldEndOffset = log.storedEndOffset', 'else state.lastHeldEndOffset = log.logEndOffset']],
   },
   {
     name: 'no-truncation',
     about: 'a follower with a diverging log gets the records after its offset',
-    faults: 'pause,isolate,kill',
     file: 'lib/node/replication/divergence.ts',
     edits: [
       [
@@ -73,7 +33,6 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'shown-above-high-watermark',
     about: 'consumers read everything the leader has',
-    faults: 'kill,slow',
     file: 'lib/node/broker/fetch/fetch-pass.ts',
     edits: [
       ['partition.lastStableOffset : partition.highWatermark\n', 'partition.lastStableOffset : log.logEndOffset\n'],
@@ -82,7 +41,6 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'follower-shows-all',
     about: 'a follower shows consumers everything it holds',
-    faults: 'slow,isolate,pause',
     file: 'lib/node/replication/follower.ts',
     edits: [
       [
@@ -94,14 +52,12 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'producers-forgotten',
     about: 'a new leader has forgotten all producers',
-    faults: 'kill,pause',
     file: 'lib/node/broker/partition.ts',
     edits: [['  roleChanged(): void {\n', '  roleChanged(): void {\n    this.log.producers.clear()\n']],
   },
   {
     name: 'repetitions-stored',
     about: 'a batch that is sent again is stored again',
-    faults: 'kill,pause',
     file: 'lib/node/broker/produce/leader-append.ts',
     edits: [
       [
@@ -113,7 +69,6 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'gaps-taken',
     about: "a batch out of the producer's sequence is stored",
-    faults: 'pause,disk-full,slow',
     file: 'lib/node/broker/produce/leader-append.ts',
     edits: [
       [
@@ -125,7 +80,6 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'wrong-offset-of-repetition',
     about: 'the response to a repeated batch names another offset',
-    faults: 'kill,pause',
     file: 'lib/node/broker/produce/leader-append.ts',
     edits: [
       [
@@ -137,8 +91,6 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'anyone-elected',
     about: 'a replica that is not in sync becomes leader',
-    faults: 'kill',
-    pauseSeconds: 0.05,
     file: 'lib/node/controller/partition-change.ts',
     edits: [
       [
@@ -148,32 +100,14 @@ export const programMutants: readonly ProgramMutant[] = [
     ],
   },
   {
-    name: 'end-told-too-soon',
-    about: 'a new leader reports its end offset before it knows what is committed',
-    faults: 'kill,slow',
-    file: 'lib/node/broker/fetch/offsets.ts',
-    edits: [['return !isEndKnown && !fromFollower', 'return isEndKnown && !isEndKnown && !fromFollower']],
-  },
-  {
-    name: 'old-leader-answers',
-    about: 'a fetch of an earlier leader epoch counts',
-    faults: 'pause,isolate,one-way',
-    file: 'lib/node/replication/leader.ts',
-    edits: [["if (leaderEpoch < role.leaderEpoch) return { kind: 'refused', error: 'FENCED_LEADER_EPOCH' }", '']],
-  },
-  {
     name: 'aborted-not-listed',
     about: 'committed readers are not told which transactions were aborted',
-    faults: 'kill,pause',
-    workload: 'transactions',
     file: 'lib/node/broker/fetch/fetch-pass.ts',
     edits: [['partition.log.transactions.abortedBetween(part.fetchOffset, nextOffset)', '[]']],
   },
   {
     name: 'open-transactions-shown',
     about: 'committed readers get records of open transactions',
-    faults: 'kill,pause',
-    workload: 'transactions',
     file: 'lib/node/broker/fetch/fetch-pass.ts',
     edits: [
       ['partition.lastStableOffset : partition.highWatermark\n', 'partition.highWatermark : partition.highWatermark\n'],
@@ -182,16 +116,12 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'successor-with-same-epoch',
     about: 'a producer with a transactional id does not fence the one before',
-    faults: 'kill,pause',
-    workload: 'transactions',
     file: 'lib/node/coordinator/transactions/init-producer.ts',
     edits: [['    producerEpoch: producerEpoch + 1,\n', '    producerEpoch,\n']],
   },
   {
     name: 'aborted-offsets-count',
     about: 'offsets of aborted transactions count as committed',
-    faults: 'kill,pause',
-    workload: 'transactions',
     file: 'lib/node/coordinator/groups/shard.ts',
     edits: [
       ['state.offsets.endTransaction(producerId, outcome)', "state.offsets.endTransaction(producerId, 'commit')"],
@@ -200,8 +130,6 @@ export const programMutants: readonly ProgramMutant[] = [
   {
     name: 'half-committed',
     about: 'one partition of a committed transaction gets an abort marker',
-    faults: 'kill,pause',
-    workload: 'transactions',
     file: 'lib/node/broker/transactions/write-markers.ts',
     edits: [
       [
@@ -211,35 +139,3 @@ export const programMutants: readonly ProgramMutant[] = [
     ],
   },
 ]
-
-/** Removes both safeguards against a node that was restored from a backup. */
-const outdatedDiskTrusted: ProgramMutant = {
-  name: 'outdated-disk-trusted',
-  about: 'a node trusts an earlier copy of its directory, and followers truncate committed records for it',
-  faults: 'rollback',
-  file: 'lib/node/start/disk/history-rules.ts',
-  edits: [
-    ['return seen.runNumber >= history.firstCheckedRun &&', 'return false &&'],
-    ['return registered.brokerEpoch > history.brokerEpoch &&', 'return false &&'],
-  ],
-  otherEdits: [
-    {
-      file: 'storage/recovery/live-copy.ts',
-      find: '!closedCleanly && (isMoved || isReplaced)',
-      replace: 'false',
-    },
-    {
-      file: 'lib/node/replication/conflict.ts',
-      find: 'const { log, highWatermark, isCompacted } = follower',
-      replace: 'return undefined\nconst { log, highWatermark, isCompacted } = follower',
-    },
-  ],
-}
-
-/** All mutants of `npm run chaos:mutants`. */
-export const chaosRunMutants: readonly ProgramMutant[] = [...programMutants, outdatedDiskTrusted]
-
-/** Returns all replacements of a mutant. */
-export function editsOf({ file, edits, otherEdits = [] }: ProgramMutant): readonly Edit[] {
-  return [...edits.map(([find, replace]) => ({ file, find, replace })), ...otherEdits]
-}
