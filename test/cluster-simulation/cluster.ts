@@ -228,10 +228,11 @@ export class SimulatedCluster {
   }
 
   #configOf({ id, address, isBroker, isController }: SimulatedNode): (readonly [string, string])[] {
+    const sasl = 'sasl.enabled.mechanisms' in this.#settings ? `SASL_PLAINTEXT://127.0.0.1:${saslPort(address)},` : ''
     return Object.entries({
       'node.id': String(id),
       'process.roles': [...(isBroker ? ['broker'] : []), ...(isController ? ['controller'] : [])].join(','),
-      listeners: `${isBroker ? `PLAINTEXT://127.0.0.1:${clientPort(address)},` : ''}CONTROLLER://127.0.0.1:${peerPort(address)}`,
+      listeners: `${isBroker ? `PLAINTEXT://127.0.0.1:${clientPort(address)},${sasl}` : ''}CONTROLLER://127.0.0.1:${peerPort(address)}`,
       'controller.listener.names': 'CONTROLLER',
       'controller.quorum.bootstrap.servers': this.#voters.map(({ address }) => address).join(','),
       'controller.quorum.auto.join.enable': String(isController),
@@ -266,7 +267,8 @@ export class SimulatedCluster {
   }
 }
 
-const clientPort = (address: number): number => 9000 + address
+export const saslPort = (address: number): number => 9200 + address
+export const clientPort = (address: number): number => 9000 + address
 const peerPort = (address: number): number => 9100 + address
 
 function fieldsText(fields: object): string {

@@ -65,6 +65,21 @@ export const latentMutants: readonly Mutant[] = [
     edits: [["when: 'committed' }", "when: request.kind === 'write' ? 'now' : 'committed' }"]],
   },
   {
+    name: 'poll-joins-request-in-flight',
+    about: 'a coordinator confirms its leadership with an answer from before the question',
+    file: 'lib/node/broker/leadership/follower-polls.ts',
+    edits: [
+      ['      waiting.clear()\n', ''],
+      ['      for (const [i, { resolve }]', '      waiting.forEach((question, key) => questions.includes(question) && waiting.delete(key))\n      for (const [i, { resolve }]'],
+    ],
+  },
+  {
+    name: 'reopened-transaction-is-newest',
+    about: 'the last stable offset passes a transaction whose marker was rolled back',
+    file: 'storage/log/producer-states.ts',
+    edits: [[') this.#isOpenSorted = false', ' && !this.get(producerId)) this.#isOpenSorted = false']],
+  },
+  {
     name: 'tail-cache-leak',
     about: 'a read during a write pins all later batches of a log in memory (a bug of Samsa)',
     file: 'storage/log/tail-cache.ts',

@@ -1,5 +1,6 @@
 /** Generates the plan of a seed: its machines, configs, workloads and faults. */
 import type { Millis } from '../../lib/common/ids.ts'
+import { standardAuthorizer } from '../../lib/config/security-configs.ts'
 import type { NodeLimits } from '../../lib/node/start/types.ts'
 import type { Seeded } from '../support/seed.ts'
 import { drawMoments, drawSteadyMoments } from './moments.ts'
@@ -9,7 +10,10 @@ import { replicationConfigs, type ShapeName, shapes } from './shape.ts'
 /** The jobs that can run alongside the chaos workload. */
 export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics', 'ledger', 'sequences'] as const
 
-export type JobName = (typeof jobNames)[number] | 'exactly once' | 'share group'
+/** A history runs at most one of these jobs, which take turns by seed. The seeds 4 to 6 run one each. */
+const rotatingJobs = ['permissions', 'stable offsets', 'failed markers'] as const
+
+export type JobName = (typeof jobNames | typeof rotatingJobs)[number] | 'exactly once' | 'share group'
 
 /** Duration of the fault phase of a history. */
 export const durationMs: Millis = 60_000
@@ -55,6 +59,13 @@ const shareConfigs = {
   'group.share.session.timeout.ms': '6000',
   'group.share.min.heartbeat.interval.ms': '2000',
   'group.share.heartbeat.interval.ms': '2000',
+}
+
+/** Adds a SASL listener and an authorizer. The clients of the plaintext listener keep all permissions. */
+export const securityConfigs = {
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+  'authorizer.class.name': standardAuthorizer,
+  'super.users': 'User:ANONYMOUS',
 }
 
 /** Each of these makes a short history reach a code path that would otherwise need megabytes of data or minutes. */
@@ -139,10 +150,11 @@ export function drawPlan(choice: Seeded, upgrades = false) {
   const transactionVersion = isOneIn(4) ? 1 : 2
   // The read budget of a follower's session is twice this size.
   const responseBytes = { 'replica.fetch.response.max.bytes': String(choice.pick([100, 1000, 2 << 20])) }
+  const rotating = upgrades ? undefined : rotatingJobs[(choice.seed + 4) % 8]
   return {
     ...plan,
     configs: { ...plan.configs, ...responseBytes },
-    jobs: allJobs,
+    jobs: rotating === undefined ? allJobs : [...allJobs, rotating],
     transactionVersion,
     limits: { ...drawNodeLimits(choice), ...drawStoreLimits(choice, plan) },
   }

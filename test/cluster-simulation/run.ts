@@ -9,7 +9,7 @@ import { chaosClient } from '../../lib/tools/chaos/clients.ts'
 import type { ChaosDeps } from '../../lib/tools/chaos/deps.ts'
 import { ChaosRun } from '../../lib/tools/chaos/run.ts'
 import { type Seeded, seeded } from '../support/seed.ts'
-import { random, SimulatedCluster, type Trace } from './cluster.ts'
+import { random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
 import type { Scene } from './faults/scene.ts'
 import { interruptStarts, schedule } from './faults/schedule.ts'
 import { Internals } from './invariants/internals.ts'
@@ -19,18 +19,21 @@ import { outlastFault } from './lasting-fault.ts'
 import { untilNext } from './moments.ts'
 import { judgeNodes } from './node-errors.ts'
 import { Operator } from './operator.ts'
-import { drawPlan, durationMs, type JobName, mainTopic, type Plan, quietPlan, restorePlan } from './plan.ts'
+import { drawPlan, durationMs, type JobName, mainTopic, type Plan, quietPlan, restorePlan, securityConfigs } from './plan.ts'
 import { mayLosePower, type PlannedFault } from './planned-fault.ts'
 import { current, earlier } from './releases.ts'
 import { playRestores } from './restores/scenario.ts'
 import { shapes } from './shape.ts'
 import { exactlyOnce } from './jobs/exactly-once.ts'
+import { failedMarkers } from './jobs/failed-markers.ts'
 import { consumerGroup } from './jobs/group.ts'
 import { eventually, type Finish, type Job, type JobDeps } from './jobs/job.ts'
 import { ledger } from './jobs/ledger.ts'
+import { permissions } from './jobs/permissions.ts'
 import { compareReplicas } from './jobs/replicas.ts'
 import { sequences } from './jobs/sequences.ts'
 import { shareGroup } from './jobs/share-group.ts'
+import { stableOffsets } from './jobs/stable-offsets.ts'
 import { briefTopics } from './jobs/topics.ts'
 import { trimmedLog } from './jobs/trimmed-log.ts'
 import { committedOffset, compactedKeys, topicConfig } from './jobs/values.ts'
@@ -101,6 +104,9 @@ const jobs: Readonly<Record<JobName, Job>> = {
   sequences,
   'exactly once': exactlyOnce,
   'share group': shareGroup,
+  permissions,
+  'stable offsets': stableOffsets,
+  'failed markers': failedMarkers,
 }
 
 /** The globals that edits.ts and switches.ts use or define. */
@@ -182,9 +188,8 @@ export const simulate: Simulate = async (seed, options = {}) => {
 function planOf(choice: Seeded, { wrongDisk, restores }: SimulationOptions): Plan {
   const drawn = drawPlan(choice, earlier !== undefined)
   if (restores === true) return restorePlan(drawn, choice)
-  return wrongDisk === undefined
-    ? drawn
-    : { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
+  if (wrongDisk !== undefined) return { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
+  return drawn.jobs.includes('permissions') ? { ...drawn, configs: { ...drawn.configs, ...securityConfigs } } : drawn
 }
 
 function play(seed: number, { wrongDisk }: SimulationOptions, plan: Plan, scene: Scene, deps: JobDeps): Promise<void> {
@@ -207,6 +212,12 @@ function jobDeps(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) =
     compactedTo: (name) => internals.compactedTo(name),
     newClient: (connect) => newClient(cluster, connect),
     bootstrapServers: cluster.brokers.map(formatAddress),
+    brokerIds: cluster.brokers.map(({ id }) => id),
+    imageOf: (id) => cluster.nodes[id - 1]?.running?.quorum.image,
+    failNextMarker(id) {
+      const node = cluster.nodes[id - 1] as SimulatedNode
+      internals.onNext(node, 'marker requested', () => (node.machine.disk.isFullOnce ||= world.events.now < durationMs))
+    },
     startProcess: (name, main) => world.start(name, scene.clients, main),
     wasAlone: (port, since) => cluster.wasAlone(port, since),
     isUpgraded: () => cluster.nodes.every(({ runsEarlierRelease }) => !runsEarlierRelease),

@@ -3,6 +3,12 @@ import type { Mutant } from './mutant.ts'
 
 export const visibleMutants: readonly Mutant[] = [
   {
+    name: 'permission-outlives-acl',
+    about: 'an open connection keeps its write permission until a topic changes',
+    file: 'lib/node/server/apis/shared/writable-topics.ts',
+    edits: [['quorum.subscribe(() => (', 'quorum.subscribe((delta) => delta.topics.size > 0 && (']],
+  },
+  {
     name: 'isr-not-counted',
     about: 'the high watermark follows any one follower',
     file: 'lib/node/replication/leader.ts',

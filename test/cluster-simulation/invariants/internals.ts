@@ -27,7 +27,7 @@ export interface Invariants extends Partial<Probes> {
 export type Fail = (why: string) => void
 
 /** An event inside a node after which a fault is most likely to expose a bug. */
-export type CriticalMoment = 'store opened' | 'log shortened'
+export type CriticalMoment = 'store opened' | 'log shortened' | 'marker requested'
 
 interface Inside {
   readonly store: NodeLogStore
@@ -95,6 +95,10 @@ export class Internals implements Invariants {
 
   logShortened(): void {
     this.#reached('log shortened')
+  }
+
+  markersRequested(): void {
+    this.#reached('marker requested')
   }
 
   /** Calls `call` the next time that the node reaches this moment. */

@@ -48,6 +48,8 @@ function inconsistency(log: StoredLog): string | undefined {
   const marker = transactions.aborted.at(-1)?.lastOffset ?? -1
   if (marker >= end) return `a transaction is aborted at ${marker}`
   const open = producers.firstOpenOffset ?? Infinity
+  const oldest = Math.min(...Array.from(producers.all(), (state) => state.currentTransactionFirstOffset ?? Infinity))
+  if (open !== oldest) return `its first open offset is ${open}, and its oldest transaction starts at ${oldest}`
   if (cleanedTo > Math.max(open, logStartOffset))
     return `it is compacted to ${cleanedTo}, past an open transaction at ${open}`
   return undefined

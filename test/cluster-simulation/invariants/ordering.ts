@@ -2,7 +2,7 @@
  * Checks that nothing leaves a node before the write that it depends on is durable or committed. Such a bug does harm
  * only if a crash or a failover hits a window of milliseconds, but these rules fail every time.
  */
-import { type Offset, partitionKey } from '../../../lib/common/ids.ts'
+import { type NodeId, type Offset, partitionKey } from '../../../lib/common/ids.ts'
 import { addTo } from '../../../lib/common/lists.ts'
 import { stateFormat } from '../../../lib/node/broker/share/state-format.ts'
 import { transactionFormat } from '../../../lib/node/broker/transactions/transaction-format.ts'
@@ -115,6 +115,18 @@ export function isrOrdering(internals: Internals, fail: Fail): Invariants {
         if (member.log.storedEndOffset < leader.highWatermark && !internals.hasSnapshotDisk)
           fail(`node ${id} is in the ISR of ${leader.name}, but lacks committed records below ${leader.highWatermark}`)
       }
+    },
+  }
+}
+
+/** A follower's confirmation of a leader counts only if the follower gave it after the question arose. */
+export function pollOrdering(internals: Internals, fail: Fail): Invariants {
+  const answeredAt = new Map<NodeId, number>()
+  return {
+    pollAnswered: () => void answeredAt.set(internals.node.id, currentWorld().events.count),
+    leaderConfirmed(follower, askedAt) {
+      if (earlier === undefined && (answeredAt.get(follower) ?? -1) < askedAt)
+        fail(`node ${internals.node.id} relies on a confirmation that node ${follower} gave before it was asked`)
     },
   }
 }

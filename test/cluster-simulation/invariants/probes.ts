@@ -6,6 +6,7 @@
 import { poisonReleasedBuffers } from '../../../lib/common/buffer-pool.ts'
 import type { NodeId, Offset, ProducerId, TopicPartition } from '../../../lib/common/ids.ts'
 import { lastOffsetDelta } from '../../../lib/common/record-batch.ts'
+import { FollowerPolls, responseCodec as pollResponses } from '../../../lib/node/broker/leadership/follower-polls.ts'
 import { Partition } from '../../../lib/node/broker/partition.ts'
 import { ProduceService } from '../../../lib/node/broker/produce/produce.ts'
 import { ProducerIds } from '../../../lib/node/broker/produce/producer-ids.ts'
@@ -56,6 +57,10 @@ export interface Probes {
   markersRequested(markers: Markers): void
   /** The share coordinator confirms a write. */
   shareStateWritten(request: StateRequest): void
+  /** The node tells a leader whether it still follows. */
+  pollAnswered(): void
+  /** A follower has confirmed a leader, which asked for that in the event number `askedAt`. */
+  leaderConfirmed(follower: NodeId, askedAt: number): void
   metadataOpened(store: StoredMetadata): void
   raftMessageSent(envelope: Envelope): void
   metadataReplayed(image: MetadataImage): void
@@ -129,6 +134,11 @@ after(ServingShard.prototype, 'handle', (_, [handled], handling) => {
   onSuccess(handling as Promise<StateResponse>, ({ error }) =>
     error === 'NONE' ? report('shareStateWritten', request) : undefined,
   )
+})
+after(pollResponses, 'encode', () => report('pollAnswered'))
+after(FollowerPolls.prototype, 'ask', (_, [follower], asking) => {
+  const askedAt = currentWorld().events.count
+  onSuccess(asking, (result) => (result === 'follows' ? report('leaderConfirmed', follower, askedAt) : undefined))
 })
 after(StoredMetadata, 'open', (_, __, opening) => onSuccess(opening, (store) => report('metadataOpened', store)))
 after(RaftSender.prototype, 'send', (_, [envelope]) => report('raftMessageSent', envelope))

@@ -7,7 +7,7 @@ import { Durability } from './durability.ts'
 import type { Fail, Invariants } from './internals.ts'
 import { logStates } from './log-state.ts'
 import { Metadata, uniqueProducerIds } from './metadata.ts'
-import { isrOrdering, markerOrdering, raftOrdering, shareStateOrdering } from './ordering.ts'
+import { isrOrdering, markerOrdering, pollOrdering, raftOrdering, shareStateOrdering } from './ordering.ts'
 import { listen } from './probes.ts'
 import { Recovery } from './recovery.ts'
 import { replicationProgress } from './replication-progress.ts'
@@ -31,6 +31,7 @@ export function watchInvariants({ internals, later }: Scene, plan: Plan, fail: F
           isrOrdering(internals, fail),
         ]),
     raftOrdering(internals, fail),
+    pollOrdering(internals, fail),
     uniqueProducerIds(fail),
     logStates(internals, fail),
     segments(internals, fail),

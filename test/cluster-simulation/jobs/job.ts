@@ -8,8 +8,9 @@ import { Fetcher } from '../../../lib/client/consumer/fetcher.ts'
 import type { ConsumedRecord } from '../../../lib/client/consumer/fetched-batches.ts'
 import type { Connect } from '../../../lib/client/deps.ts'
 import { BatchingProducer } from '../../../lib/client/producer/producer.ts'
-import type { Millis, Offset } from '../../../lib/common/ids.ts'
+import type { Millis, NodeId, Offset } from '../../../lib/common/ids.ts'
 import type { Clock } from '../../../lib/common/deps.ts'
+import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { delay } from '../../../lib/tools/chaos/deps.ts'
 import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
 import type { Seeded } from '../../support/seed.ts'
@@ -27,6 +28,11 @@ export interface JobDeps {
   readonly newClient: (connect?: Connect) => Cluster
   /** The addresses of all brokers, for clients of the public API. */
   readonly bootstrapServers: readonly string[]
+  readonly brokerIds: readonly NodeId[]
+  /** Returns the metadata that a node has right now, or undefined if the node is not running. */
+  readonly imageOf: (id: NodeId) => MetadataImage | undefined
+  /** Makes a broker's disk reject the write of its next transaction marker, unless the faults have ended by then. */
+  readonly failNextMarker: (id: NodeId) => void
   /** Starts an application process on the clients' machine. The job can pause or kill it. */
   readonly startProcess: (name: string, main: () => void) => Process
   /** Whether the broker at this port was paused or cut off from the quorum at any time after `since`. */
@@ -120,7 +126,7 @@ export function despiteDiskFaults<T>(cluster: Cluster, change: (timeoutMs: Milli
   )
 }
 
-const hasCode = (error: unknown, code: string): boolean => error instanceof ResponseError && error.error === code
+export const hasCode = (error: unknown, code: string): boolean => error instanceof ResponseError && error.error === code
 
 /** Creates an idempotent producer whose delivery timeout is longer than any fault. */
 export const patientProducer = (cluster: Cluster): BatchingProducer =>
