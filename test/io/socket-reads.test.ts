@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { setImmediate as turn } from 'node:timers/promises'
+import { TLSSocket } from 'node:tls'
 import t from 'tap'
 import { Later } from '../../lib/io/later.ts'
 import { runPass, Task } from '../../lib/io/pass.ts'
@@ -92,4 +93,18 @@ t.test('a Later calls its listeners synchronously and once, and an exception in 
   t.strictSame(values, [2, 1])
   await assertRejects(t, Promise.resolve(failing), SyntaxError)
   t.equal(await failing.map(String, () => 'recovered'), 'recovered')
+})
+
+t.test('only a plaintext socket may share its read buffer, because TLS also delivers data during writes', async (t) => {
+  const [plain, accepted] = await socketPair(t)
+  await until('the connection', () => !plain.connecting)
+  const encrypted = new TLSSocket(accepted, { isServer: true })
+  t.teardown(() => encrypted.destroy())
+  const requests: boolean[] = []
+  const nextBuffer = (mayShare: boolean): Buffer => {
+    requests.push(mayShare)
+    return Buffer.alloc(4)
+  }
+  for (const socket of [plain, encrypted]) readSocket(socket, { nextBuffer }, () => undefined)
+  t.strictSame(requests, [true, false])
 })

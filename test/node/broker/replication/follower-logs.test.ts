@@ -1,5 +1,6 @@
 /** Tests follower logs that are damaged, outdated, on a full disk, or removed. */
 import t from 'tap'
+import { idOfEpoch } from '../../../../lib/common/epoch-ids.ts'
 import { computedCrc, storedCrc } from '../../../../lib/common/record-batch.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize } from '../batches.ts'
@@ -215,4 +216,29 @@ t.test('a removed replica deletes its log, and starts empty when it is added aga
   await settled()
   t.strictSame(contents(w, 3, a), ['0@3', '1@3', '2@3'])
   t.strictSame(w.partition(a).isr, [1, 2, 3], 'it rejoins the ISR once it has caught up')
+})
+
+t.test('followers know the id of every epoch in their logs, whether or not pushes overtake responses', async (t) => {
+  for (const isOvertaken of [false, true]) {
+    const w = await world(3)
+    const a = await w.topic('a')
+    const seen = new Set<string>()
+    for (const [id, replicator] of w.replicators)
+      replicator.deliver = (replica, response, batches) => {
+        // A push carries the same records as the response, but no ids.
+        if (isOvertaken && batches.length > 0)
+          replica.applyResponse({ ...response, result: { ...response.result, epochIds: undefined } }, batches)
+        replica.applyResponse(response, batches)
+        const { entries, ids } = w.log(id, a).epochs
+        for (const { epoch } of entries) seen.add(`${epoch}: ${idOfEpoch(ids, epoch)}`)
+      }
+    const issued: string[] = []
+    for (const leader of [2, 3, 3, 1]) {
+      w.lead(a, leader)
+      await w.produce(leader, a, batchOf(1))
+      const { leaderEpoch } = w.partition(a)
+      issued.push(`${leaderEpoch}: ${idOfEpoch(w.log(leader, a).epochs.ids, leaderEpoch)}`)
+    }
+    t.strictSame([...seen], issued)
+  }
 })

@@ -37,6 +37,8 @@ export class MemoryReplicator implements Replicator {
   messages = 0
   /** If set, changes the batches that a leader sends. */
   corrupt: ((batches: readonly Buffer[]) => readonly Buffer[]) | undefined
+  /** Passes a response to its follower. A test can replace it. */
+  deliver = (replica: Replica, response: FetchResponse, batches: readonly Buffer[]): void => replica.applyResponse(response, batches)
 
   constructor(id: NodeId, brokerEpoch: BrokerEpoch, findReplica: FindReplica, network: MemoryNetwork) {
     this.#id = id
@@ -173,7 +175,7 @@ export class MemoryReplicator implements Replicator {
     )
     for (const { key, response: one } of this.#leaders.get(from)?.receive(response) ?? []) {
       const replica = this.#find(key)
-      if (replica?.nextFetch()?.leader === from) replica.applyResponse(one, records.get(key) ?? [])
+      if (replica?.nextFetch()?.leader === from) this.deliver(replica, one, records.get(key) ?? [])
     }
   }
 }
