@@ -70,7 +70,10 @@ export const latentMutants: readonly Mutant[] = [
     file: 'lib/node/broker/leadership/follower-polls.ts',
     edits: [
       ['      waiting.clear()\n', ''],
-      ['      for (const [i, { resolve }]', '      waiting.forEach((question, key) => questions.includes(question) && waiting.delete(key))\n      for (const [i, { resolve }]'],
+      [
+        '      for (const [i, { resolve }]',
+        '      waiting.forEach((question, key) => questions.includes(question) && waiting.delete(key))\n      for (const [i, { resolve }]',
+      ],
     ],
   },
   {

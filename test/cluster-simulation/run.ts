@@ -19,7 +19,16 @@ import { outlastFault } from './lasting-fault.ts'
 import { untilNext } from './moments.ts'
 import { judgeNodes } from './node-errors.ts'
 import { Operator } from './operator.ts'
-import { drawPlan, durationMs, type JobName, mainTopic, type Plan, quietPlan, restorePlan, securityConfigs } from './plan.ts'
+import {
+  drawPlan,
+  durationMs,
+  type JobName,
+  mainTopic,
+  type Plan,
+  quietPlan,
+  restorePlan,
+  securityConfigs,
+} from './plan.ts'
 import { mayLosePower, type PlannedFault } from './planned-fault.ts'
 import { current, earlier } from './releases.ts'
 import { playRestores } from './restores/scenario.ts'

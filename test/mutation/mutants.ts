@@ -49,7 +49,8 @@ function needsParent(node: ts.Node): boolean {
 }
 
 function place(node: ts.Node, replacement: string): Placement | undefined {
-  if (ts.isBlock(node) || ts.isCaseOrDefaultClause(node)) return { start: node.statements.pos, end: node.statements.end }
+  if (ts.isBlock(node) || ts.isCaseOrDefaultClause(node))
+    return { start: node.statements.pos, end: node.statements.end }
   if (!ts.isExpression(node)) return undefined
   let host: ts.Node = node
   while (needsParent(host)) host = host.parent

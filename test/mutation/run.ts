@@ -45,7 +45,12 @@ const tests = listFiles(['test'])
   .filter((test) => new RegExp(options.tests).test(test))
 if (tests.length === 0) fail(`No test of the fast tier matches "${options.tests}".`)
 
-const workspace = await openWorkspace({ seed: options.seed, count: readNumber('count'), paths, commits: options.commits })
+const workspace = await openWorkspace({
+  seed: options.seed,
+  count: readNumber('count'),
+  paths,
+  commits: options.commits,
+})
 const mutants = workspace.mutants.filter(({ id }) => options.only?.split(',').includes(id) ?? true)
 if (mutants.length === 0) fail('The selected code has no mutants.')
 

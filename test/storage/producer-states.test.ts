@@ -15,7 +15,9 @@ interface Write {
 
 /** Returns the offset of the first batch that no marker of its producer follows, or -1. */
 const firstUndecided = (log: readonly Write[]): number =>
-  log.findIndex(({ producerId }, offset) => !log.slice(offset).some((later) => later.isMarker && later.producerId === producerId))
+  log.findIndex(
+    ({ producerId }, offset) => !log.slice(offset).some((later) => later.isMarker && later.producerId === producerId),
+  )
 
 t.test('the first open offset is the first batch without a marker, after any appends and rollbacks', async (t) => {
   const random = seeded(chooseSeed())

@@ -36,8 +36,12 @@ export const failedMarkers: Job = async (deps) => {
     await eventually(deps, limitMs, async () => {
       // New producers end the transactions that earlier ones may have left open.
       for (const producer of newProducers()) await producer.begin()
-      const visible = (await readTopic(cluster, topic, 'readCommitted')).records.map(({ value }) => Number(String(value)))
-      const wrong = outcomes.findIndex((outcome, index) => outcome === (visible.includes(index) ? 'not committed' : 'committed'))
+      const visible = (await readTopic(cluster, topic, 'readCommitted')).records.map(({ value }) =>
+        Number(String(value)),
+      )
+      const wrong = outcomes.findIndex(
+        (outcome, index) => outcome === (visible.includes(index) ? 'not committed' : 'committed'),
+      )
       return wrong < 0 ? undefined : `transaction ${wrong} was ${outcomes[wrong]}, but ${topic} shows ${visible.join()}`
     })
   }

@@ -41,7 +41,11 @@ export const permissions: Job = async (deps) => {
     const input = { transactionalId: null, acks: -1, timeoutMs: 1500, topicData }
     const { responses } = await connection.request(produce, input, { maxVersion: 12 })
     const error = errorName(responses[0]?.partitionResponses[0]?.errorCode ?? -1)
-    if (acls !== undefined && acls === imageOf(id)?.security.acls && (error === 'TOPIC_AUTHORIZATION_FAILED') !== (acls.size === 0))
+    if (
+      acls !== undefined &&
+      acls === imageOf(id)?.security.acls &&
+      (error === 'TOPIC_AUTHORIZATION_FAILED') !== (acls.size === 0)
+    )
       fail(`broker ${id} has ${acls.size} ACLs that allow a write, but responded with ${error}`)
   }
   const authenticate = async (id: NodeId, client: Cluster, password: string): Promise<boolean> => {
@@ -53,7 +57,9 @@ export const permissions: Job = async (deps) => {
     if (stored === undefined || stored !== imageOf(id)?.security.credentials) return isAccepted
     // Each password is its own salt, so the metadata shows which one is valid.
     const salt = Buffer.from(password).toString('base64')
-    const isValid = [...stored.values()].some((credential) => credential.mechanism === mechanism && credential.salt === salt)
+    const isValid = [...stored.values()].some(
+      (credential) => credential.mechanism === mechanism && credential.salt === salt,
+    )
     if (isAccepted !== isValid) fail(`broker ${id} ${isValid ? 'rejected a valid' : 'accepted an invalid'} password`)
     return isAccepted
   }
@@ -80,6 +86,8 @@ export const permissions: Job = async (deps) => {
   const stop = repeat(deps, topic, 4, async () => void (await runSession(choice.pick(passwords))))
   return async (limitMs) => {
     await stop()
-    await eventually(deps, limitMs, async () => ((await runSession('the last password')) ? undefined : 'a new password is not accepted'))
+    await eventually(deps, limitMs, async () =>
+      (await runSession('the last password')) ? undefined : 'a new password is not accepted',
+    )
   }
 }

@@ -23,7 +23,9 @@ export const stableOffsets: Job = async (deps) => {
   const coordinator = new GroupCoordinator(writer, groupId)
   const register = new Register('the stable offset')
   // Each broker has two readers, so that one asks while the leadership check of the other is in flight.
-  const readers = [...brokerIds, ...brokerIds].map((id) => chaosClient([{ host: '127.0.0.1', port: clientPort(id) }], writer.deps))
+  const readers = [...brokerIds, ...brokerIds].map((id) =>
+    chaosClient([{ host: '127.0.0.1', port: clientPort(id) }], writer.deps),
+  )
 
   /** Returns whether the broker has responded with an offset. */
   const read = async (reader: Cluster): Promise<boolean> => {
@@ -39,7 +41,9 @@ export const stableOffsets: Job = async (deps) => {
   }
   const commitAndRead = async (): Promise<boolean> => {
     await register.write((offset) =>
-      sent.count(offsetCommit, async () => throwError(await commitOffsets(coordinator, [{ topic, partition: 0, offset }], 5000))),
+      sent.count(offsetCommit, async () =>
+        throwError(await commitOffsets(coordinator, [{ topic, partition: 0, offset }], 5000)),
+      ),
     )
     return (await Promise.all(readers.map((reader) => read(reader).catch(() => false)))).includes(true)
   }

@@ -9,7 +9,11 @@ const failures = [new PeerError('unsupported', 'an earlier release'), new PeerEr
 
 t.test('each question gets the answer to the first request that is sent after it', async (t) => {
   const random = seeded(chooseSeed())
-  const drawRole = () => random.pick([undefined, ...['leader', 'follower', 'follower'].map((kind) => ({ kind, leaderEpoch: random.below(2) }))])
+  const drawRole = () =>
+    random.pick([
+      undefined,
+      ...['leader', 'follower', 'follower'].map((kind) => ({ kind, leaderEpoch: random.below(2) })),
+    ])
   const drawAnswer = () => ({ roles: [drawRole(), drawRole()], failure: failures[random.below(8)] })
   const followers = [0, 1].map(() => ({ next: drawAnswer(), inFlight: [] as (() => void)[] }))
   let mostInFlight = 0
@@ -25,7 +29,8 @@ t.test('each question gets the answer to the first request that is sent after it
   for (let step = 0; step < 500 * rounds(1); step++) {
     const [id, partition, leaderEpoch] = [random.below(2), random.below(2), random.below(2)]
     const { roles, failure } = followers[id].next
-    const follows = failure === undefined && roles[partition]?.kind === 'follower' && roles[partition].leaderEpoch === leaderEpoch
+    const follows =
+      failure === undefined && roles[partition]?.kind === 'follower' && roles[partition].leaderEpoch === leaderEpoch
     if (failure?.kind === 'unsupported') expected.push('unsupported')
     else expected.push(follows ? 'follows' : 'unconfirmed')
     void polls.ask(id, { topicId: 'a', partition, leaderEpoch }).then((result) => (results[step] = result))
@@ -34,6 +39,10 @@ t.test('each question gets the answer to the first request that is sent after it
   }
   await turn()
   for (const { inFlight } of followers) for (; inFlight.length > 0; await turn()) inFlight.shift()?.()
-  t.equal(expected.findIndex((result, step) => results[step] !== result), -1, 'no question has a wrong answer')
+  t.equal(
+    expected.findIndex((result, step) => results[step] !== result),
+    -1,
+    'no question has a wrong answer',
+  )
   t.strictSame({ mostInFlight, kinds: new Set(results).size }, { mostInFlight: 1, kinds: 3 })
 })

@@ -30,6 +30,7 @@ const bugs: Readonly<Record<string, Edit & { readonly killedBy?: number }>> = {
     replace: '[]',
   },
   'a commit of an aborted transaction succeeds': {
+    killedBy: 33,
     file: `${core}/end.ts`,
     find: "outcomeOf(current) === 'abort') return 'PRODUCER_FENCED'",
     replace: "outcomeOf(current) === 'abort') return 'NONE'",
@@ -51,6 +52,7 @@ const bugs: Readonly<Record<string, Edit & { readonly killedBy?: number }>> = {
     replace: "case undefined:\n      case 'NONE':",
   },
   'markers do not include the leader epoch': {
+    killedBy: 50,
     file: `${broker}/marker-sender.ts`,
     find: 'const { leader, leaderEpoch } = image',
     replace: 'const { leader, leaderEpoch } = { ...image, leaderEpoch: -1 }',
@@ -74,6 +76,8 @@ const bugs: Readonly<Record<string, Edit & { readonly killedBy?: number }>> = {
 
 testPlantedBugs(
   Object.entries(bugs).map(([about, edit]) => ({ ...edit, about, edits: [edit] })),
-  'test/node/coordinator/transaction-history.ts', 500,
-  async (histories: { runTransactionHistory: typeof runTransactionHistory }, seed) => void (await histories.runTransactionHistory(seed)),
+  'test/node/coordinator/transaction-history.ts',
+  500,
+  async (histories: { runTransactionHistory: typeof runTransactionHistory }, seed) =>
+    void (await histories.runTransactionHistory(seed)),
 )

@@ -38,7 +38,8 @@ export class MemoryReplicator implements Replicator {
   /** If set, changes the batches that a leader sends. */
   corrupt: ((batches: readonly Buffer[]) => readonly Buffer[]) | undefined
   /** Passes a response to its follower. A test can replace it. */
-  deliver = (replica: Replica, response: FetchResponse, batches: readonly Buffer[]): void => replica.applyResponse(response, batches)
+  deliver = (replica: Replica, response: FetchResponse, batches: readonly Buffer[]): void =>
+    replica.applyResponse(response, batches)
 
   constructor(id: NodeId, brokerEpoch: BrokerEpoch, findReplica: FindReplica, network: MemoryNetwork) {
     this.#id = id

@@ -41,6 +41,7 @@ const bugs = [
 
 testPlantedBugs(
   bugs.map(([about, file, find, replace]) => ({ about, edits: [{ file, find, replace }] })),
-  'test/node/coordinator/share/history.ts', 150,
+  'test/node/coordinator/share/history.ts',
+  150,
   (histories: { runShareHistory: typeof runShareHistory }, seed) => void histories.runShareHistory(seed),
 )

@@ -22,8 +22,16 @@ t.test('a cached decision equals a fresh one after any changes of topics, ACLs a
     for (const listener of listeners)
       listener({ brokers: new Set(), topics: new Set(topics), deletedTopics: [], configs: new Set() })
   }
-  const authorizer = new StandardAuthorizer({ superUsers: [], allowsWithoutAcls: true }, () => quorum.image.security.acls)
-  const connections = principals.map((principal) => ({ principal, host: '::1', authorizer, signal: new AbortController().signal }))
+  const authorizer = new StandardAuthorizer(
+    { superUsers: [], allowsWithoutAcls: true },
+    () => quorum.image.security.acls,
+  )
+  const connections = principals.map((principal) => ({
+    principal,
+    host: '::1',
+    authorizer,
+    signal: new AbortController().signal,
+  }))
   const changeTopics = (): void => {
     const shift = random.below(3)
     const topics = names
@@ -56,5 +64,10 @@ t.test('a cached decision equals a fresh one after any changes of topics, ACLs a
     deepStrictEqual(cache.find(...request), expected)
     errors.add(error)
   }
-  t.strictSame([...errors].sort(), ['NONE', 'TOPIC_AUTHORIZATION_FAILED', 'UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION'])
+  t.strictSame([...errors].sort(), [
+    'NONE',
+    'TOPIC_AUTHORIZATION_FAILED',
+    'UNKNOWN_TOPIC_ID',
+    'UNKNOWN_TOPIC_OR_PARTITION',
+  ])
 })
