@@ -7,25 +7,35 @@ export type Verdict =
   | { readonly kind: 'survived' | 'unreached' }
   | { readonly kind: 'undecided'; readonly test: string; readonly timeoutMs: number; readonly spentMs: number }
 
-/** Ranks a test by its duration. Each word that its path shares with the mutated file makes it a likelier detector. */
-function rank(file: string, { test, durationMs }: Run): number {
+/**
+ * Estimates the time that a test needs for one detection. A test is a likelier detector if it has detected other
+ * mutants, and for each word that its path shares with the mutated file.
+ */
+function expectedCost(file: string, { test, durationMs }: Run, runs: readonly Run[]): number {
   const words = new Set(test.split(/\W/))
-  return durationMs / 3 ** file.split(/\W/).filter((word) => words.has(word)).length
+  const nearness = 3 ** file.split(/\W/).filter((word) => words.has(word)).length
+  const tries = runs.filter((run) => run.test === test)
+  const detectionRate = (tries.filter(({ outcome }) => outcome === 'failed').length + 1) / (tries.length + 1)
+  return Math.max(1000, durationMs) / nearness / detectionRate
 }
 
 /** Judges a mutant. A failure or a timeout counts only if it repeats, and the repetition gets twice the time. */
 export function judge({ id, file }: Pick<SampledMutant, 'id' | 'file'>, runs: readonly Run[]): Verdict {
   const reaching = runs.filter(({ outcome, reached }) => outcome === 'passed' && reached.includes(id))
   const own = runs.filter(({ mutant }) => mutant === id)
-  let spentMs = 0
-  for (const { test, durationMs } of reaching.sort((a, b) => rank(file, a) - rank(file, b))) {
-    spentMs += durationMs
-    const outcomes = own.filter((run) => run.test === test).map(({ outcome }) => outcome)
-    if (outcomes.includes('passed')) continue
-    if (outcomes.length >= 2) return { kind: outcomes.includes('failed') ? 'detected' : 'timeout', test }
-    return { kind: 'undecided', test, timeoutMs: (3000 + 3 * durationMs) * (1 + outcomes.length), spentMs }
-  }
-  return { kind: reaching.length === 0 ? 'unreached' : 'survived' }
+  const [next] = reaching
+    .map((coverage) => ({
+      ...coverage,
+      cost: expectedCost(file, coverage, runs),
+      outcomes: own.filter(({ test }) => test === coverage.test).map(({ outcome }) => outcome),
+    }))
+    .filter(({ outcomes }) => !outcomes.includes('passed'))
+    .sort((a, b) => b.outcomes.length - a.outcomes.length || a.cost - b.cost)
+  if (next === undefined) return { kind: reaching.length === 0 ? 'unreached' : 'survived' }
+  const { test, outcomes, durationMs } = next
+  if (outcomes.length >= 2) return { kind: outcomes.includes('failed') ? 'detected' : 'timeout', test }
+  const spentMs = own.reduce((sum, run) => sum + (run.outcome === 'passed' ? run.durationMs : 0), 0)
+  return { kind: 'undecided', test, timeoutMs: (3000 + 3 * durationMs) * (1 + outcomes.length), spentMs }
 }
 
 /** Counts verdicts. The score is a range while some mutants are undecided. */
