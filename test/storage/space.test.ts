@@ -5,6 +5,7 @@ import t from 'tap'
 import { baseOffset } from '../../lib/common/record-batch.ts'
 import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
+import { DiskReserve } from '../../storage/disk/disk-reserve.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
 import type { PartitionLog, Store, StoreFormat } from '../../storage/types.ts'
 import { seeded } from '../support/seed.ts'
@@ -109,4 +110,18 @@ t.test('format 3: live batches are moved in groups of about 1 MiB, and each move
   const size = batch(0).length
   t.strictSame(await moveBatches(store.logs as NodeLogStore, log, 0, [0, Infinity]), { next: 2, bytes: 2 * size })
   t.strictSame(await moveBatches(store.logs as NodeLogStore, log, 2, [0, Infinity]), { next: 3, bytes: size })
+})
+
+t.test('the reserve occupies its configured size while it is held, whatever an earlier process has left', async (t) => {
+  const directory = temporaryDirectory()
+  const usedBytes = (): number =>
+    readdirSync(directory, { recursive: true, encoding: 'utf8' })
+      .map((name) => statSync(join(directory, name)))
+      .reduce((sum, stats) => sum + (stats.isFile() ? stats.size : 0), 0)
+  for (const bytes of [1600, 1600, 1_120_000, 160]) {
+    const reserve = new DiskReserve(directory, bytes)
+    t.strictSame([await reserve.hold(100), usedBytes()], [true, bytes])
+    t.strictSame([await reserve.release(), usedBytes()], [true, 0])
+    t.strictSame([await reserve.hold(0), usedBytes()], [true, bytes])
+  }
 })

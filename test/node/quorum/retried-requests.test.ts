@@ -64,3 +64,18 @@ t.test('a retried controller request keeps its error if the first attempt did no
   })
   t.end()
 })
+
+t.test('a rejected retry of a voter change succeeds only if the rejection shows the requested state', async (t) => {
+  const voters = [1, 2].flatMap((id) => ['old', 'new'].map((directoryId) => ({ id, directoryId })))
+  const image = { ...cluster().image, voters: { offset: 0, voters: [voters[0], voters[3]] } }
+  for (const voter of voters)
+    for (const name of ['DUPLICATE_VOTER', 'VOTER_NOT_FOUND', 'INVALID_REQUEST'] as const) {
+      const rejection: RequestOutcome = { kind: 'refused', error: new ApiError(name), endOffset: 1 }
+      t.strictSame(
+        (['addVoter', 'removeVoter'] as const).map(
+          (kind) => outcomeOfRetry({ kind, voter }, rejection, image, image).kind === 'answered',
+        ),
+        [name === 'DUPLICATE_VOTER' && image.voters.voters.includes(voter), name === 'VOTER_NOT_FOUND'],
+      )
+    }
+})

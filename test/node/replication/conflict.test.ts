@@ -1,8 +1,11 @@
 /** Tests the truncations that a follower rejects because its leader is missing records that it should have. */
 import t from 'tap'
+import { LogConflicts } from '../../../lib/node/broker/recovery/log-conflicts.ts'
+import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { conflictOf, nextEpochStart } from '../../../lib/node/replication/conflict.ts'
 import { compare } from '../../../lib/node/replication/divergence.ts'
 import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
+import { silent } from '../broker/fixture.ts'
 
 /** Parses a log such as "11..2": the epoch of each record, and dots for records that compaction has removed. */
 function logOf(text, logStartOffset = 0) {
@@ -77,5 +80,48 @@ t.test(
     t.equal(conflict(logOf('1133'), 0, logOf('12'), { unverifiedEnd: 2 }), undefined, 'the leader has another epoch')
     t.equal(conflict(logOf('1111'), 0, logOf('1', 1), { unverifiedEnd: 2 }), undefined, 'deleted records would return')
     t.end()
+  },
+)
+
+t.test('every record of another history that a leader would remove counts as committed', async (t) => {
+  for (const start of [0, 2]) {
+    const follower = { log: logOf('111', start), highWatermark: start, isCompacted: false, isOtherHistory: true }
+    const offsets = [0, 1, 2, 3, 4, 5, 6]
+    const keptFrom = (from) => (from < start + 3 ? { from, isCommitted: true, replaceableIn: undefined } : undefined)
+    t.strictSame(
+      offsets.map((endOffset) => conflictOf(follower, { kind: 'diverging', epoch: 1, endOffset })),
+      offsets.map((endOffset) => keptFrom(Math.max(start, endOffset))),
+    )
+    t.strictSame(
+      offsets.map((logStartOffset) => conflictOf(follower, { kind: 'outOfRange', logStartOffset })),
+      offsets.map(() => keptFrom(start)),
+    )
+  }
+})
+
+t.test(
+  'a follower yields only to a leader that was elected again after a challenge for the same records',
+  async (t) => {
+    const first = { leader: 1, from: 1, leaderEpoch: 1, isCommitted: false, replaceableIn: 7 }
+    const replica = { topicPartition: { topicId: 'a', partition: 0 }, log: logOf('111') }
+    for (const leader of [1, 2])
+      for (const from of [1, 2])
+        for (const leaderEpoch of [1, 3]) {
+          const challenges = []
+          const request = async ({ challenge }) => {
+            challenges.push(challenge.leaderEpoch)
+            return {}
+          }
+          const { resolve } = new LogConflicts({
+            quorum: { image: emptyImage, history: () => [], request },
+            logger: silent,
+          })
+          await resolve(replica, first)
+          const isRepeated = leader === first.leader && from === first.from
+          t.strictSame(
+            [await resolve(replica, { ...first, leader, from, leaderEpoch }), challenges],
+            [isRepeated && leaderEpoch > 1 ? 'truncate' : 'refetch', isRepeated ? [1] : [1, leaderEpoch]],
+          )
+        }
   },
 )
