@@ -10,15 +10,17 @@ const simulate = await loadSimulator('planted bugs', switchable(mutants))
 
 t.setTimeout(600_000)
 
+const hashes = new Map<number, string>()
+
 t.test('simulations with the first few seeds violate no invariant', async (t) => {
   for (let seed = 1; seed <= 6; seed++) {
-    const { failure } = await simulate(seed)
+    const { failure, hash } = await simulate(seed)
+    hashes.set(seed, hash)
     t.equal(failure, undefined, `seed ${seed}; repeat with: npm run simulate:cluster -- --seed ${seed} --trace`)
   }
 })
 
 t.test('simulations with the same seed produce the same history', async (t) => {
-  const [first, other, again] = [await simulate(2), await simulate(3), await simulate(2)]
-  t.equal(again.hash, first.hash)
-  t.not(other.hash, first.hash)
+  t.equal((await simulate(4)).hash, hashes.get(4))
+  t.equal(new Set(hashes.values()).size, hashes.size)
 })
