@@ -76,10 +76,15 @@ export const shareConfigs = {
   'group.share.assignors': define('list', 'simple', 'Kafka: assignors of share groups. Samsa has only `simple`.', {
     effect: 'none',
   }),
-  'group.share.delivery.count.limit': define('int', '5', 'Number of failed attempts after which a record is given up.', {
-    min: 2,
-    max: 10,
-  }),
+  'group.share.delivery.count.limit': define(
+    'int',
+    '5',
+    'Number of failed attempts after which a record is given up.',
+    {
+      min: 2,
+      max: 10,
+    },
+  ),
   'group.share.min.delivery.count.limit': define(
     'int',
     '2',

@@ -84,7 +84,7 @@ function interfaceMembers(declaration: ts.InterfaceDeclaration): readonly Member
 }
 
 function section(name: string, declaration: Named | ts.VariableStatement): string {
-  const parts = [`## ${name}\n`, `${docOf(declaration).replaceAll(/\. (?=[A-Z])/g, '.\n')}\n`]
+  const parts = [`## ${name}\n`, `${docOf(declaration).replaceAll(/\. (?=[A-Z`])/g, '.\n')}\n`]
   if (ts.isClassDeclaration(declaration)) parts.push(...formatMembers(classMembers(declaration)))
   else if (ts.isInterfaceDeclaration(declaration)) {
     const base = declaration.heritageClauses?.flatMap(({ types }) =>

@@ -14,6 +14,7 @@ import { sameReplica } from '../../../raft/replica.ts'
 import { MalformedMessageError } from '../rpc/message-codec.ts'
 import { PeerError, type Payload, type PeerHandlers, type PeerIdentity, type Peers } from '../rpc/types.ts'
 import type { ActiveController } from './active-controller.ts'
+import { isAllowed } from './allowed-requests.ts'
 import {
   decodeOutcome,
   decodeRequest,
@@ -478,24 +479,3 @@ const unknownKind = refused(
 )
 
 const notOwnBroker = refused('INVALID_REQUEST', 'a node must not send requests for another broker')
-
-/** Whether a node may send this request. A request on behalf of a broker must come from that broker's own node. */
-function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest): boolean {
-  switch (request.kind) {
-    case 'registerBroker':
-    case 'brokerHeartbeat':
-    case 'allocateProducerIds':
-    case 'alterPartition':
-    case 'reportLogs':
-    case 'challengeLeader':
-    case 'resignReplicas':
-    case 'reportFork':
-      return request.brokerId === nodeId
-    case 'fenceBroker':
-    case 'balanceLeaders':
-    case 'compareLogs':
-      return false
-    default:
-      return true
-  }
-}

@@ -172,7 +172,7 @@ t.test('a restore writes each record once although its leader is killed', async 
   const stored = (node) => readdirSync(node.dataDir, { recursive: true }).some((name) => name.includes('a-0'))
   await until('the restore has begun', () => cluster.nodes.some(stored))
   await cluster.node((await client.topic('a')).partitions[0].leader).kill()
-  t.equal(await Promise.race([restored, 'running']), 'running')
+  t.equal(await Promise.race([restored, Promise.resolve('running')]), 'running')
   await restored
   const digest = (records) => createHash('sha256').update(JSON.stringify(records)).digest('hex')
   t.equal(digest(await recordsOf(client, 'a')), digest(await source.records('a')))

@@ -243,7 +243,10 @@ t.test('the search sink retries an upsert after a conflict, followed by the late
   })
   const { write } = await open(searchSink, { 'connection.url': server.url, 'write.method': 'upsert' })
   await write(...[1, 2, 3].map((count) => record(count, 'a', { count })))
-  t.strictSame(server.requests.map(({ body }) => body.match(/(?<="count":)\d/g).join()), ['1,2,3', '2,3'])
+  t.strictSame(
+    server.requests.map(({ body }) => body.match(/(?<="count":)\d/g).join()),
+    ['1,2,3', '2,3'],
+  )
 })
 
 t.test('sends the credentials of a URL as a header, and omits them from errors', async (t) => {

@@ -135,9 +135,9 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
     return this.#history.recentRuns.includes(incarnationId)
   }
 
-  /** Records a registration. `before` is the metadata at the time of the request. */
+  /** Records a registration, whose epoch is its offset. `before` is the metadata at the time of the request. */
   registered(brokerEpoch: BrokerEpoch, before: MetadataImage): void {
-    void this.#save({ ...this.#history, brokerEpoch, ...(this.isRestored(before) && { restoredAt: brokerEpoch }) })
+    void this.#save({ ...this.#history, brokerEpoch, ...(this.isRestored(before) && { restoredAt: Number(brokerEpoch) }) })
   }
 
   get wasVoter(): boolean {
