@@ -1,4 +1,4 @@
-/** Builds the dead letters of records in a partition's log (KIP-1191). */
+/** Reads failed records from a partition's log, and builds the records for the dead-letter topic (KIP-1191). */
 import type { Offset } from '../../../common/ids.ts'
 import { batchHeaderBytes, isControl, nextOffset } from '../../../common/record-batch.ts'
 import {

@@ -41,7 +41,7 @@ export function digestOf(rows: readonly string[]): string {
   return createHash('sha256').update(rows.toSorted().join('\n')).digest('base64')
 }
 
-/** The state of the application in one run. */
+/** Reads the application's state during one run, and records checkpoints of that state. */
 export class StateWatch {
   readonly #command: StateCommand
   readonly #deps: StateWatchDeps

@@ -26,7 +26,7 @@ export function reportWaiting(cluster: Cluster, consumer: GroupConsumer, groupId
     if (reason === undefined) scheduleCheck()
     else say(`samsa: ${reason}`)
   }
-  // The consumer itself reports problems with the cluster.
+  // A failed check is retried silently, because the consumer itself reports problems with the cluster.
   const scheduleCheck = (): void => {
     if (isWaiting()) timer = setTimeout(() => void check().catch(scheduleCheck), reportDelayMs)
   }
