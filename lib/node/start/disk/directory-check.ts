@@ -137,7 +137,11 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
 
   /** Records a registration, whose epoch is its offset. `before` is the metadata at the time of the request. */
   registered(brokerEpoch: BrokerEpoch, before: MetadataImage): void {
-    void this.#save({ ...this.#history, brokerEpoch, ...(this.isRestored(before) && { restoredAt: Number(brokerEpoch) }) })
+    void this.#save({
+      ...this.#history,
+      brokerEpoch,
+      ...(this.isRestored(before) && { restoredAt: Number(brokerEpoch) }),
+    })
   }
 
   get wasVoter(): boolean {
