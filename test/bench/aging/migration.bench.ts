@@ -10,10 +10,12 @@ import { statfsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Producer } from '../../../lib/client/index.ts'
+import { errorCode } from '../../../lib/common/errors.ts'
 import { nextOffset } from '../../../lib/common/record-batch.ts'
 import { describeStore } from '../../../lib/protocol/schemas/10009-describe-store.ts'
 import { seeded } from '../../support/seed.ts'
 import { endOffset, fetchOnce } from '../../support/topics.ts'
+import { until } from '../../support/waiting.ts'
 import { batchOf, Probe } from './probe.ts'
 
 const [release = '', megabytes = '5000'] = process.argv.slice(2)
@@ -44,21 +46,35 @@ async function digest(probe: Probe): Promise<string> {
   return `${latest.size} keys, ${hash.update([...latest].map(String).sort().join()).digest('hex')}`
 }
 
+/** Writes an idempotent batch, and retries like a client while the node does not lead the partition. */
+async function writeOnce(probe: Probe, baseSequence: number): Promise<void> {
+  const load = [batchOf(8000, undefined, { producerId: 1e6, producerEpoch: 0, baseSequence })]
+  await until('the batch is written', () =>
+    probe
+      .write(1, () => ({ load }))
+      .then(
+        () => true,
+        (error) => (error.code === errorCode('NOT_LEADER_OR_FOLLOWER') ? false : Promise.reject(error)),
+      ),
+  )
+}
+
 async function migrate(probe: Probe): Promise<string> {
   const begun = performance.now()
   await probe.command('cluster', 'finalize-upgrade')
   let [kills, written, fullest] = [0, 0, 0]
-  for (let killAt = begun + 3000; ; written += 20) {
-    await Promise.all([sleep(20), probe.write(20, () => ({ load: [batchOf(1000)] }))])
+  // Kills follow the node's CPU time, so that a busy machine makes the same progress between them.
+  for (let killAt = probe.cpuMs + 2000; ;) {
+    await Promise.all([sleep(10), writeOnce(probe, written++)])
     fullest = Math.max(fullest, usedShare(probe))
     const { format, unmigratedBytes } = await probe.wire.request(describeStore, 0, {})
     if (format === 4 && unmigratedBytes === 0) break
-    if (performance.now() < killAt) continue
+    if (probe.cpuMs < killAt) continue
     console.error(`  ${(unmigratedBytes / 1e6).toFixed(0)} MB are left at kill ${++kills}`)
     await probe.restart('kill')
-    killAt = performance.now() + 1000 + random.below(6000)
+    killAt = probe.cpuMs + 1000 + random.below(6000)
   }
-  assert.equal(await endOffset(probe.wire, 'load', 0), written + 20)
+  assert.equal(await endOffset(probe.wire, 'load', 0), written)
   const seconds = ((performance.now() - begun) / 1000).toFixed(0)
   return `Migrated in ${seconds} s with ${kills} kills. The disk was at most ${(100 * fullest).toFixed(0)}% full.`
 }
