@@ -14,7 +14,7 @@ import { errorCode } from '../../../lib/common/errors.ts'
 import { nextOffset } from '../../../lib/common/record-batch.ts'
 import { describeStore } from '../../../lib/protocol/schemas/10009-describe-store.ts'
 import { seeded } from '../../support/seed.ts'
-import { endOffset, fetchOnce } from '../../support/topics.ts'
+import { endOffset, fetchOnce, type ResponseError } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 import { batchOf, Probe } from './probe.ts'
 
@@ -54,7 +54,7 @@ async function writeOnce(probe: Probe, baseSequence: number): Promise<void> {
       .write(1, () => ({ load }))
       .then(
         () => true,
-        (error) => (error.code === errorCode('NOT_LEADER_OR_FOLLOWER') ? false : Promise.reject(error)),
+        (error: ResponseError) => (error.code === errorCode('NOT_LEADER_OR_FOLLOWER') ? false : Promise.reject(error)),
       ),
   )
 }

@@ -15,7 +15,8 @@ for (let seed = chooseSeed(), end = seed + rounds(10); seed < end; seed++) {
     const quorum = { history: () => log, image: undefined }
     const history = new ElectionHistory(quorum)
     const partitions = [7, 20].map((leaderEpoch) => ({ leaderEpoch, lastUnclean: -1 }))
-    const [lookups, expected] = [[], []]
+    const lookups: Promise<number>[] = []
+    const expected = []
     for (const { offset, records } of log) {
       const [{ partition, leader, election }] = records
       if (leader !== undefined) partitions[partition].leaderEpoch++
