@@ -75,7 +75,7 @@ export class Maintenance {
     if (this.drain !== undefined) return
     const { journal, writer } = this.#parts
     this.drain = new Drain({ ...this.#parts, undrained: this.undrained, checkpoint: () => this.checkpoint() })
-    // Also drain journal files of the previous process that no log uses, because they may still hold deleted records.
+    // Drain even journal files of the previous process that no log uses, because they may still hold deleted records.
     if (journal.files.length > 1 || this.undrained.size > 0) this.drain.schedule()
     if (journal.bytesBelow(writer.manifest.segmentsFrom ?? 0) > 0) void this.drain.drainAll()
   }

@@ -95,7 +95,7 @@ t.test('an index page survives packing, and answers like a scan of its batches',
   t.not(splits, 0, 'some offsets were inside batches')
 })
 
-t.test('after a truncation and a deletion, the leader epochs are those of the remaining batches', async (t) => {
+t.test('after a truncation and a deletion, the leader epochs match the remaining batches', async (t) => {
   const random = seeded(chooseSeed())
   let dropped = 0
   for (let round = 0; round < 300 * rounds(1); round++) {

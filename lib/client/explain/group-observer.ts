@@ -30,7 +30,7 @@ export class GroupObserver {
   readonly #timeoutMs: Millis
   readonly #log: GroupLog
   #previous: GroupEvidence | undefined
-  // Whether the history is readable. If the first snapshot cannot read it, later snapshots do not try again, because
+  // Whether the history is readable. If the first snapshot cannot read it, later snapshots do not retry, because
   // brokers log denied and unsupported requests.
   #hasHistory: boolean | undefined
   #hasActivity: boolean | undefined

@@ -11,7 +11,7 @@ import { RegistryResponseError } from './errors.ts'
 import { isNotFound, type RegistryClient } from './registry-client.ts'
 import { framedPart, partSchemaId, type RecordBytes, type RecordPart, type SchemaId } from './wire-format.ts'
 
-/** The maximum total size of the cache, estimated from the length of the schema texts. */
+/** The maximum total size of the cache, estimated from the length of the schema strings. */
 const maxCachedBytes = 4_000_000
 const entryOverheadBytes = 200
 /** An unknown id is looked up again after this time, because its schema may have been imported since. */

@@ -98,7 +98,7 @@ export class VoterJoin {
     }
     if (!autoJoin || this.#wasVoter) return undefined
     // If the node has run on another directory in the meantime, the node itself has probably removed this directory
-    // from the voters. That was not an operator's decision, so the directory may join again.
+    // from the voters. That was not an operator's decision, so the directory may rejoin.
     if (registered !== undefined || this.#isRestored) this.#history.setWasVoter(false)
     if (registered !== undefined) return { kind: 'removeVoter', id: registered.id, directoryId: registered.directoryId }
     if (!this.#history.wasVoter) return { kind: 'addVoter', voter: self }
@@ -112,7 +112,7 @@ export class VoterJoin {
   }
 
   #rejoinAfterRecovery({ epoch, voters }: MetadataImage): void {
-    // A quorum recovery removes all other voters. Unlike voters that an operator has removed, they should join again.
+    // A quorum recovery removes all other voters. Unlike voters that an operator has removed, they should rejoin.
     if (generationOf(epoch) > generationOf(this.#before.epoch) && this.#before.isVoter) {
       this.#wasVoter = false
       this.#history.setWasVoter(false)

@@ -57,7 +57,7 @@ export interface Probes {
   markersRequested(markers: Markers): void
   /** The share coordinator confirms a write. */
   shareStateWritten(request: StateRequest): void
-  /** The node tells a leader whether it still follows. */
+  /** The node reports to a leader whether it still follows. */
   pollAnswered(): void
   /** A follower has confirmed a leader, which asked for that in the event number `askedAt`. */
   leaderConfirmed(follower: NodeId, askedAt: number): void

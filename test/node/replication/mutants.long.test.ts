@@ -117,7 +117,7 @@ const bugs: readonly PlantedBug[] = [
   },
   {
     killedBy: 13,
-    about: 'a follower of a new leader truncates to its high watermark at once (before KIP-101)',
+    about: 'a follower of a new leader truncates to its high watermark immediately (before KIP-101)',
     edits: [
       edit(
         'follower.ts',

@@ -81,7 +81,7 @@ const bugs: readonly PlantedBug[] = [
   },
   {
     killedBy: 30,
-    about: 'a damaged replica counts as recovered before it has all it may have acknowledged',
+    about: 'a corrupt replica counts as recovered before it has all it may have acknowledged',
     edits: [
       {
         file: 'raft/follower.ts',
@@ -92,7 +92,7 @@ const bugs: readonly PlantedBug[] = [
   },
   {
     killedBy: 217,
-    about: 'a damaged replica waits for an offset that a later leader truncated (found by the simulator)',
+    about: 'a corrupt replica waits for an offset that a later leader truncated (found by the simulator)',
     edits: [
       {
         file: 'raft/follower.ts',

@@ -106,7 +106,7 @@ export function createShard(deps: ShardDeps): Shard {
 
 function withGeneration(record: CoordinatorRecord, generation: number | undefined): CoordinatorRecord {
   if (generation === undefined || record.kind !== 'offsetCommit' || record.value === null) return record
-  // Also consider the committed leader epoch. After a quorum recovery by version 0.3.0, the epochs of newly created
+  // The committed leader epoch counts too. After a quorum recovery by version 0.3.0, the epochs of newly created
   // topics are one recovery generation ahead of the epochs of the offsets topic.
   const inheritedFrom = Math.max(generation, generationOf(record.value.leaderEpoch))
   return { ...record, value: { ...record.value, inheritedFrom } }
