@@ -302,7 +302,10 @@ export class ChaosRun {
         'recovery',
         `some partitions are not in sync or not writable after ${this.#options.recoveryMs} ms`,
       )
-    if (!isSettled) this.#recorder.trouble('recovery', `${workload.unanswered} records still have no outcome`)
+    if (!isSettled) {
+      this.#recorder.trouble('recovery', `${workload.unanswered} records still have no outcome`)
+      this.#recorder.add({ e: 'unsettled', t: this.#recorder.now() })
+    }
     return isHealthy && isSettled && areTenantsSettled
   }
 

@@ -403,3 +403,16 @@ t.test('records above the reported high watermark are an anomaly only for Samsa 
   t.equal(check(ofPeer).anomalyCount, 0, again)
   t.end()
 })
+
+t.test('records that are stored during the final read of an unsettled run are not a shrunk log', async (t) => {
+  const world = goodWorld(1)
+  const time = world.now + 1
+  const highWatermark = world.logs[0].length + 5
+  const mark = { e: 'mark', t: time, asked: time, broker: 1, partition: 0, epoch: 1000, highWatermark }
+  const unsettled = { e: 'unsettled', t: time }
+  const anomaliesAfter = (...events) =>
+    check(ended({ ...world, events: [...world.events, ...events] })).anomalies.map(({ kind }) => kind)
+  t.strictSame(anomaliesAfter(unsettled, mark), [])
+  t.strictSame(anomaliesAfter(mark, unsettled), ['shrunk'], 'earlier observations still count')
+  t.strictSame(anomaliesAfter(mark), ['shrunk'])
+})

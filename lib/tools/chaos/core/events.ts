@@ -127,6 +127,12 @@ export interface StagesReadEvent {
   readonly t: Millis
 }
 
+/** The run has stopped waiting for records that are in flight. They may still be stored during the final read. */
+export interface UnsettledEvent {
+  readonly e: 'unsettled'
+  readonly t: Millis
+}
+
 /** A leader returned its high watermark (ListOffsets, latest). */
 export interface MarkEvent {
   readonly e: 'mark'
@@ -207,6 +213,7 @@ export type ChaosEvent =
   | TransactionStateEvent
   | CopiesEvent
   | StagesReadEvent
+  | UnsettledEvent
   | MarkEvent
   | ViewEvent
   | FaultEvent
@@ -312,6 +319,7 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
   },
   copies: { t: isNumber, reader: isText, stage: integerFrom(1, 100), partition, runs: listOf(isCopyRun) },
   stagesRead: { t: isNumber },
+  unsettled: { t: isNumber },
   mark: { t: isNumber, asked: isNumber, broker: isNumber, partition, epoch: isNumber, highWatermark: integerFrom(-1) },
   view: { t: isNumber, broker: isNumber, partition, leader: isNumber, epoch: isNumber, isr: listOf(isNumber) },
   ...faultShapes,

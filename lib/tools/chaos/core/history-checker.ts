@@ -105,6 +105,9 @@ export class HistoryChecker {
         return this.#transactions.read(event, line)
       case 'stagesRead':
         return this.#transactions.finish(line)
+      case 'unsettled':
+        for (const partition of this.#partitions.values()) partition.allowGrowth()
+        return
       case 'mark':
         return this.#partition(event.partition).mark(event, line)
       case 'view':

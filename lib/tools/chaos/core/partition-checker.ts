@@ -57,6 +57,7 @@ export class PartitionChecker {
   readonly #marks = new Map<LeaderEpoch, Marks>()
   readonly #leaders = new Map<LeaderEpoch, { readonly leader: NodeId; readonly line: number }>()
   #highestVisible = { offset: 0, line: 0 }
+  #mayGrow = false
   /** The range that the final reader has read without a gap. */
   #final: { readonly start: Offset; end: Offset; line: number } | undefined
 
@@ -180,6 +181,11 @@ export class PartitionChecker {
       const text = `leader epoch ${epoch} is led by node ${first.leader}, but according to broker ${broker} by node ${leader}`
       this.#report({ kind: 'leaders', producer: -1, place: epoch, offset: -1, text, lines: [first.line, line] })
     }
+  }
+
+  /** Allows records that become visible from now on to be beyond the end offset of the final read. */
+  allowGrowth(): void {
+    this.#mayGrow = true
   }
 
   /** Runs the checks that need the complete history. Returns the number of records. */
@@ -333,7 +339,7 @@ export class PartitionChecker {
   }
 
   #recordVisible(offset: Offset, line: number): void {
-    if (offset > this.#highestVisible.offset) this.#highestVisible = { offset, line }
+    if (!this.#mayGrow && offset > this.#highestVisible.offset) this.#highestVisible = { offset, line }
   }
 
   #track(producer: number): Track {
