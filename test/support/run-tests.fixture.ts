@@ -1,7 +1,7 @@
 /** The entry point of the test runner. bin/build/tests.js selects and builds the files, and then calls one function. */
 import { randomInt } from 'node:crypto'
 import { appendFileSync, readFileSync } from 'node:fs'
-import { runTests, type TestRun } from './test-runs.ts'
+import { isExclusive, runTests, type TestRun } from './test-runs.ts'
 
 const failedSeedsPath = 'test/support/failed-seeds.txt'
 
@@ -24,6 +24,8 @@ const slowestFirst = [
 ]
 
 function rank({ name }: TestRun): number {
+  // At the start, an exclusive test does not have to wait for others.
+  if (isExclusive({ name })) return -1
   const index = slowestFirst.findIndex((part) => new RegExp(`/${part}([/.]|$)`).test(`/${name}`))
   return index === -1 ? slowestFirst.length : index
 }

@@ -25,6 +25,13 @@ const resultsPath = 'dist-test/results.tap'
 /** Tests of clusters spend about half of their time waiting, so more files than cores run concurrently. */
 const jobs = Math.min(12, Math.ceil(1.5 * availableParallelism()))
 
+
+/**
+ * Whether a test must run while no other test does. The mixed workload is a constant load that can need most of two
+ * cores, so its cluster might never catch up next to another test.
+ */
+export const isExclusive = ({ name }: TestRun): boolean => name === 'tools/cli/chaos/mixed.long'
+
 /** Node.js parses these certificates at every start, which is slow. Only package managers need them; see packed.ts. */
 const { NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env
 
@@ -105,14 +112,18 @@ function printSummary(results: readonly TestResult[]): void {
 export async function runTests(runs: IterableIterator<TestRun>, onFailure?: (run: TestRun) => void): Promise<void> {
   writeFileSync(resultsPath, 'TAP version 14\n')
   const results: TestResult[] = []
-  const work = async (): Promise<void> => {
-    for (const run of runs) {
-      const result = await runAndReport(run)
+  const running = new Set<Promise<void>>()
+  for (const run of runs) {
+    if (isExclusive(run)) await Promise.all(running)
+    const job = runAndReport(run).then((result) => {
+      running.delete(job)
       results.push(result)
       if (result.failed > 0) onFailure?.(run)
-    }
+    })
+    running.add(job)
+    if (isExclusive(run) || running.size >= jobs) await Promise.race(running)
   }
-  await Promise.all(Array.from({ length: jobs }, work))
+  await Promise.all(running)
   appendFileSync(resultsPath, `1..${results.length}\n`)
   printSummary(results)
   process.exitCode = results.length > 0 && results.every(({ failed }) => failed === 0) ? 0 : 1
