@@ -2,6 +2,7 @@
  * Checks that the state derived from a log's batches agrees with the log, and with every replica that has the same
  * batches. Clients would notice a wrong state only after its replica became the leader.
  */
+import { idOfEpoch } from '../../../lib/common/epoch-ids.ts'
 import { addTo } from '../../../lib/common/lists.ts'
 import { type Offset, partitionKey } from '../../../lib/common/ids.ts'
 import type { StoredLog } from '../../../storage/log/stored-log.ts'
@@ -18,13 +19,14 @@ export function logStates(internals: Internals, fail: Fail): Invariants {
       check(id, internals.replica(id, log.topicPartition)?.partition.name ?? partitionKey(log.topicPartition), log)
     },
     sweep() {
-      // Logs whose last batches have the same offset and epoch are equal, apart from retention and compaction.
+      // Logs whose last batches have the same offset, epoch and epoch id are equal, apart from retention and compaction.
       const byLastBatch = new Map<string, LiveReplica[]>()
       for (const replica of internals.replicasByNode().flat()) {
         const { node, partition, log } = replica
         if (log.isDamaged) continue
         check(node.id, partition.name, log)
-        addTo(byLastBatch, `${partitionKey(log.topicPartition)} ${log.logEndOffset} ${log.epochs.latest}`, replica)
+        const epoch = `${log.epochs.latest} ${idOfEpoch(log.epochs.ids, log.epochs.latest ?? -1)}`
+        addTo(byLastBatch, `${partitionKey(log.topicPartition)} ${log.logEndOffset} ${epoch}`, replica)
       }
       for (const [first, ...others] of byLastBatch.values())
         for (const other of others) {
