@@ -20,7 +20,7 @@ type Response = ResponseInput<typeof electLeaders>
 type TopicResponse = Response['replicaElectionResults'][number]
 
 /** Election types, indexed by protocol code. Version 0 always uses the first type. */
-const electionTypes: readonly ElectionType[] = ['preferred', 'unclean']
+export const electionTypes: readonly ElectionType[] = ['preferred', 'unclean']
 
 export function electLeadersApi({ quorum }: Services): ApiHandler {
   return defineApi({

@@ -8,11 +8,13 @@ import { offsetCommit } from '../../../protocol/schemas/08-offset-commit.ts'
 import { createTopics } from '../../../protocol/schemas/19-create-topics.ts'
 import { deleteTopics } from '../../../protocol/schemas/20-delete-topics.ts'
 import { deleteRecords } from '../../../protocol/schemas/21-delete-records.ts'
+import { writeTxnMarkers } from '../../../protocol/schemas/27-write-txn-markers.ts'
 import { createAcls } from '../../../protocol/schemas/30-create-acls.ts'
 import { deleteAcls } from '../../../protocol/schemas/31-delete-acls.ts'
 import { alterConfigs } from '../../../protocol/schemas/33-alter-configs.ts'
 import { createPartitions } from '../../../protocol/schemas/37-create-partitions.ts'
 import { deleteGroups } from '../../../protocol/schemas/42-delete-groups.ts'
+import { electLeaders } from '../../../protocol/schemas/43-elect-leaders.ts'
 import { incrementalAlterConfigs } from '../../../protocol/schemas/44-incremental-alter-configs.ts'
 import { alterPartitionReassignments } from '../../../protocol/schemas/45-alter-partition-reassignments.ts'
 import { offsetDelete } from '../../../protocol/schemas/47-offset-delete.ts'
@@ -22,10 +24,19 @@ import { updateFeatures } from '../../../protocol/schemas/57-update-features.ts'
 import { unregisterBroker } from '../../../protocol/schemas/64-unregister-broker.ts'
 import { addRaftVoter } from '../../../protocol/schemas/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../../protocol/schemas/81-remove-raft-voter.ts'
-import { resourceTypeCode } from '../apis/shared/config-resources.ts'
+import { initializeShareGroupState } from '../../../protocol/schemas/83-initialize-share-group-state.ts'
+import { writeShareGroupState } from '../../../protocol/schemas/85-write-share-group-state.ts'
+import { deleteShareGroupState } from '../../../protocol/schemas/86-delete-share-group-state.ts'
+import { alterShareGroupOffsets } from '../../../protocol/schemas/91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsets } from '../../../protocol/schemas/92-delete-share-group-offsets.ts'
+import { transferLeadership } from '../../../protocol/schemas/10000-transfer-leadership.ts'
+import { injectFaults } from '../../../protocol/schemas/10001-inject-faults.ts'
+import { removeQuarantine } from '../../../protocol/schemas/10018-remove-quarantine.ts'
+import { schemaRegistry } from '../../../protocol/schemas/10020-schema-registry.ts'
 import { backupMetadata } from '../../../protocol/schemas/10042-backup-metadata.ts'
 import { restoreCredential } from '../../../protocol/schemas/10044-restore-credential.ts'
-import { removeQuarantine } from '../../../protocol/schemas/10018-remove-quarantine.ts'
+import { electionTypes } from '../apis/43-elect-leaders.ts'
+import { resourceTypeCode } from '../apis/shared/config-resources.ts'
 
 /** Describes the changes that a request made, if any. `response` is undefined if the whole request failed. */
 type Describe = (request: unknown, response: unknown) => readonly string[]
@@ -44,6 +55,15 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   ),
   auditEntry(deleteRecords, ({ topics }) => topics.map(({ name }) => name)),
   auditEntry(alterPartitionReassignments, ({ topics }) => topics.map(({ name }) => name)),
+  auditEntry(electLeaders, ({ electionType, topicPartitions }) => {
+    const targets = topicPartitions?.map(({ topic, partitions }) => `${topic}/${partitions.join(',')}`)
+    return (targets ?? ['all partitions']).map((target) => `${electionTypes[electionType] ?? electionType} ${target}`)
+  }),
+  auditEntry(writeTxnMarkers, ({ markers }) =>
+    markers.map(
+      ({ transactionResult, producerId }) => `${transactionResult ? 'commit' : 'abort'} producer ${producerId}`,
+    ),
+  ),
   auditEntry(alterConfigs, configNames),
   auditEntry(incrementalAlterConfigs, configNames),
   auditEntry(createAcls, ({ creations }) => creations.map(aclText)),
@@ -73,6 +93,11 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   ),
   auditEntry(deleteGroups, ({ groupsNames }) => groupsNames),
   auditEntry(offsetDelete, ({ groupId }) => [groupId]),
+  auditEntry(alterShareGroupOffsets, ({ groupId }) => [groupId]),
+  auditEntry(deleteShareGroupOffsets, ({ groupId }) => [groupId]),
+  auditEntry(initializeShareGroupState, ({ groupId }) => [groupId]),
+  auditEntry(writeShareGroupState, ({ groupId }) => [groupId]),
+  auditEntry(deleteShareGroupState, ({ groupId }) => [groupId]),
   // Only commits without a member id are audited. These come from admin tools and from manually assigned consumers.
   auditEntry(offsetCommit, ({ groupId, memberId, generationIdOrMemberEpoch }) =>
     memberId === '' && generationIdOrMemberEpoch < 0 ? [groupId] : [],
@@ -84,6 +109,16 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   auditEntry(removeQuarantine, ({ ids }) => ids),
   auditEntry(addRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
   auditEntry(removeRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
+  auditEntry(transferLeadership, ({ voterId }) => [`voter ${voterId}`]),
+  auditEntry(injectFaults, ({ heal, healPeers, faults }) => [
+    ...(heal ? ['heal all'] : (healPeers ?? []).map((id) => `heal link to node ${id}`)),
+    ...faults.map(({ kind }) => kind),
+  ]),
+  // POST requests are not audited, because serializers send them routinely to look up and register schemas.
+  auditEntry(schemaRegistry, ({ method, path }, response) => {
+    const isRejected = (response?.status ?? 0) >= 400
+    return (method === 'PUT' || method === 'DELETE') && !isRejected ? [`${method} ${path}`] : []
+  }),
   // This request changes nothing, but it exports the credentials.
   auditEntry(backupMetadata, () => ['export']),
   auditEntry(restoreCredential, ({ user }) => [`set ${user}`]),
