@@ -30,10 +30,10 @@ export function healthRoutes(unreadyReason: () => Promise<string | undefined>, n
 }
 
 /**
- * Runs one check at a time, so that unauthenticated requests cannot flood the controller. Callers that arrive during a
+ * Runs one check at a time, so that unauthenticated requests cannot flood the cluster. Callers that arrive during a
  * check share the next one, because the running check may have missed a failure that they already know about.
  */
-function batched<T>(check: () => Promise<T>): () => Promise<T> {
+export function batched<T>(check: () => Promise<T>): () => Promise<T> {
   let previous: Promise<unknown> = Promise.resolve()
   let next: Promise<T> | undefined
   return () => {

@@ -6,7 +6,8 @@ import type { Socket } from 'node:net'
 import type { Context, Hono } from 'hono'
 import { Api } from './api.ts'
 import { createApp } from './guard.ts'
-import { healthRoutes } from './health.ts'
+import { batched, healthRoutes } from './health.ts'
+import { Kafka } from './kafka.ts'
 import { pageRoutes } from './page-files.ts'
 import { type AppBindings, AppServer } from './app-server.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
@@ -28,9 +29,11 @@ export class HttpServer {
       admit()
       return api.app
     }
+    const unreachableReason =
+      apis instanceof Api ? () => apis.kafka.unreachableReason() : batched(() => probeWithoutCredentials(options, deps))
     // `samsa http` has no node, so it is ready when a broker responds.
     const unreadyReason = async (): Promise<string | undefined> =>
-      node === undefined && apis instanceof Api ? apis.kafka.unreachableReason() : node?.unreadyReason()
+      node === undefined ? unreachableReason() : node.unreadyReason()
     this.#apis = apis
     const app = createApp(options, deps.logger)
     // The web UI's files and the health checks are public. All other routes may require authentication.
@@ -49,4 +52,13 @@ export class HttpServer {
     this.#apis.close()
     this.#server.close()
   }
+}
+
+/**
+ * Returns why no broker responds to ApiVersions, which needs no authentication, or undefined if one does. The
+ * connection is not reused, because brokers time out unauthenticated connections and log a warning.
+ */
+function probeWithoutCredentials(options: HttpOptions, deps: HttpDeps): Promise<string | undefined> {
+  const kafka = new Kafka(options, { ...deps, login: undefined })
+  return kafka.unreachableReason().finally(() => kafka.close())
 }

@@ -119,20 +119,9 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
     administration(t, url, admin, app),
   )
 
-  await t.test('the standalone samsa http server also authenticates users and applies their ACLs', async (t) => {
-    const bootstrap = parseAddresses(cluster.bootstrap)
-    const logIn = clusterLogin(bootstrap, clientDeps())
-    const options = { bootstrap: () => bootstrap, allowedHosts: [], node: undefined, logIn }
-    const server = new HttpServer(options, { ...clientDeps(), logger: silentLogger })
-    const listener = new HttpListener(() => Promise.resolve(server), silentLogger)
-    t.teardown(() => listener.stop())
-    const askStandalone = askAt(`http://127.0.0.1:${await listener.bind({ host: '127.0.0.1', port: 0 })}`)
-    const topicsOf = (headers = {}) => askStandalone('GET', '/topics', undefined, headers)
-    t.strictSame((await topicsOf(headersOf('admin'))).json, ['orders', 'secrets'])
-    t.strictSame((await topicsOf(headersOf('app'))).json, ['orders'])
-    t.equal((await topicsOf(headersOf('app', 'wrong'))).status, 401)
-    t.equal((await topicsOf()).status, 401)
-  })
+  await t.test('the standalone samsa http server also authenticates users and applies their ACLs', (t) =>
+    standaloneServer(t, cluster.bootstrap),
+  )
 
   await t.test('hides a REST consumer from other users', async (t) => {
     t.equal((await admin('POST', '/consumers/g', { name: 'one' })).status, 200)
@@ -140,6 +129,24 @@ t.test('authenticates cluster users and applies their ACLs', async (t) => {
     t.equal((await app('GET', '/consumers/g/instances/one/subscription')).status, 404)
   })
 })
+
+async function standaloneServer(t, addresses: string): Promise<void> {
+  let bootstrap = parseAddresses(addresses)
+  const logIn = clusterLogin(bootstrap, clientDeps())
+  const options = { bootstrap: () => bootstrap, allowedHosts: [], node: undefined, logIn }
+  const server = new HttpServer(options, { ...clientDeps(), logger: silentLogger })
+  const listener = new HttpListener(() => Promise.resolve(server), silentLogger)
+  t.teardown(() => listener.stop())
+  const askStandalone = askAt(`http://127.0.0.1:${await listener.bind({ host: '127.0.0.1', port: 0 })}`)
+  const topicsOf = (headers = {}) => askStandalone('GET', '/topics', undefined, headers)
+  t.strictSame((await topicsOf(headersOf('admin'))).json, ['orders', 'secrets'])
+  t.strictSame((await topicsOf(headersOf('app'))).json, ['orders'])
+  t.equal((await topicsOf(headersOf('app', 'wrong'))).status, 401)
+  t.equal((await topicsOf()).status, 401)
+  t.equal((await askStandalone('GET', '/ready')).status, 200, 'ready without credentials')
+  bootstrap = parseAddresses(`127.0.0.1:${await freePort()}`)
+  t.equal((await askStandalone('GET', '/ready')).status, 503, 'not ready without a broker')
+}
 
 async function administration(t, url: string, admin: Ask, app: Ask): Promise<void> {
   const statuses = (who: Ask) =>
