@@ -67,12 +67,14 @@ export function reportOpenListeners(config: BrokerConfig, logger: Logger): void 
 
 function warnOfOpenHttp(config: BrokerConfig, setting: HttpListenerSetting, logger: Logger): void {
   const http = httpListener(config, setting)
-  if (typeof http !== 'object' || http.name === 'HTTPS' || isLoopback(http)) return
+  if (typeof http !== 'object' || isLoopback(http)) return
+  const requiresAuthentication = httpRequiresAuthentication(config)
+  if (requiresAuthentication && http.name === 'HTTPS') return
   logger.warn(
-    { listener: 'HTTP', setting },
-    httpRequiresAuthentication(config)
+    { listener: http.name, setting },
+    requiresAuthentication
       ? `anyone on the network can read passwords that are sent over HTTP: set ${setting}=https://…`
-      : 'anyone on the network can use the HTTP listener without authentication: bind it to loopback, or require clients to authenticate',
+      : `anyone on the network can use the ${http.name} listener without authentication: bind it to loopback, or require clients to authenticate with SASL`,
   )
 }
 

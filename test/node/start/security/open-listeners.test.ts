@@ -44,3 +44,14 @@ t.test('warns about listeners on which no client can authenticate', (t) => {
   t.strictSame(warned({ 'sasl.enabled.mechanisms': 'SCRAM-SHA-512,PLAIN', ...users }), [])
   t.end()
 })
+
+t.test('warns about an HTTPS listener only if it does not authenticate clients', async (t) => {
+  const setting = 'samsa.http.listener'
+  const warningsWith = (protocol: string) =>
+    warnings({
+      [setting]: 'https://0.0.0.0:8443',
+      'listener.security.protocol.map': `PLAINTEXT:${protocol},CONTROLLER:SSL`,
+    })
+  t.strictSame(warningsWith('SSL'), [{ listener: 'HTTPS', setting }])
+  t.strictSame(warningsWith('SASL_SSL'), [])
+})
