@@ -5,6 +5,7 @@ import { usageFailure } from '../../common/failure.ts'
 import { planOf } from '../../streams/plan.ts'
 import type { ConnectorFile } from '../../connect/config.ts'
 import { readConnectorFile } from '../connect/config-files.ts'
+import { say } from '../shared/output.ts'
 import { loadProgram } from '../stream/load-program.ts'
 import { parseHost, principalOf } from './syntax.ts'
 
@@ -60,11 +61,16 @@ const requiredRules = {
     return [...streamRules(graph.name), ...inputs.flatMap(reads), ...outputs.flatMap(writes)]
   },
 
-  async connect(name: string): Promise<readonly Rule[]> {
+  async connect(name: string, on: readonly string[]): Promise<readonly Rule[]> {
     const file = existsSync(name) ? await readConnectorFile(name) : undefined
     const { name: connector, config }: ConnectorFile = file ?? { name, config: {} }
     const listed = (key: string): readonly string[] =>
       (config[key] ?? '').split(',').flatMap((topic) => topic.trim() || [])
+    const regex = config['topics.regex'] ?? ''
+    if (regex !== '' && on.length === 0)
+      say(
+        `These ACLs do not cover topics.regex "${regex}", because ACLs match only names and prefixes. List the topics after "on", as in "on orders,payments-*".`,
+      )
     const prefix = config['topic.prefix']
     return [
       ...rules('group', 'connect-cluster', 'read'),

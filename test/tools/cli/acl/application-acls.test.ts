@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { describeAcl } from '../../../../lib/tools/cli/acl/syntax.ts'
 import { programAcls } from '../../../../lib/tools/cli/acl/application-acls.ts'
-import { assertRejects } from '../../../support/assertions.ts'
+import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 
 const rulesOf = async (...words: string[]): Promise<readonly string[]> =>
   (await programAcls(['app', 'to', 'run', ...words])).map((acl) =>
@@ -32,4 +32,22 @@ t.test('derives ACLs for the topics in the application file or on the command li
   includes(await rulesOf('mirror', 'copies'), 'write transactional-id copies-*', 'read topic *')
   await assertRejects(t, rulesOf('stream', 'fraud'), /cannot determine the topics of stream application "fraud"/)
   await assertRejects(t, rulesOf('party', 'fraud'), /expected "run", then stream, connect or mirror/)
+})
+
+t.test('warns about topics.regex unless the command lists the topics', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-acls-'))
+  t.teardown(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'orders.json')
+  writeFileSync(file, JSON.stringify({ name: 'copy', config: { 'topics.regex': 'orders.*', 'connector.class': 'x' } }))
+  const { write } = process.stderr
+  let stderr = ''
+  process.stderr.write = (text) => {
+    stderr += String(text)
+    return true
+  }
+  t.teardown(() => void (process.stderr.write = write))
+  await rulesOf('connect', file, 'on', 'orders*')
+  t.equal(stderr, '')
+  await rulesOf('connect', file)
+  assertMatch(t, stderr, /do not cover topics\.regex "orders\.\*"/)
 })
