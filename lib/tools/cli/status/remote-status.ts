@@ -8,6 +8,7 @@ import { formatAddress } from '../../../common/address.ts'
 import { plural } from '../../../common/quantities.ts'
 import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import { exit } from '../../common/failure.ts'
+import { describeFullDisks } from '../../local-cluster/full-disks.ts'
 import { noControllerText, type QuorumHealth, quorumHealth } from '../shared/cluster-health.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
 import { type PartitionSummary, summarizePartitions } from '../shared/partition-summary.ts'
@@ -60,7 +61,8 @@ export async function remoteStatus(flags: StatusFlags): Promise<number> {
   })
 }
 
-async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<RemoteView> {
+/** Queries the nodes, the quorum and the partitions of a cluster. */
+export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<RemoteView> {
   const health = await quorumHealth(cluster, 'new', timeoutMs)
   // Fail if the user may not describe the quorum, because there is then no way to tell whether the metadata is current.
   // Other errors are tolerated, because a ZooKeeper cluster has no quorum.
@@ -95,7 +97,7 @@ async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<R
     ...(health.kind === 'noLeader' ? [noControllerText(health.reason)] : []),
     ...forks.map(({ message }) => message),
     ...nodes.filter(({ id }) => !forks.some(({ nodeId }) => nodeId === id)).flatMap(nodeProblems),
-    ...(isCurrent ? await fullDisks(cluster) : []).map((id) => `The disk of node ${id} is full.`),
+    ...(isCurrent ? await fullDisks(cluster) : []).flatMap((id) => describeFullDisks([id], []) ?? []),
     ...(partitions === null ? [] : partitionProblems(partitions)),
   ]
   return {

@@ -1,0 +1,17 @@
+/** Tests the problems that `samsa status --bootstrap` reports. */
+import t from 'tap'
+import { clientDeps } from '../../../../lib/client/api/open-cluster.ts'
+import { Cluster } from '../../../../lib/client/cluster.ts'
+import { describeLogDirs } from '../../../../lib/protocol/schemas/35-describe-log-dirs.ts'
+import { viewRemoteCluster } from '../../../../lib/tools/cli/status/remote-status.ts'
+import { testNode } from '../../../node/server/node.ts'
+
+t.test('gives advice for a full disk', async (t) => {
+  const full = { errorCode: 0, results: [{ errorCode: 0, logDir: 'data', topics: [], usableBytes: 0 }] }
+  const wrapApi = (api) => (api.schema === describeLogDirs ? { ...api, handle: () => full } : api)
+  const { port } = await testNode(t, {}, { wrapApi })
+  const cluster = new Cluster({ bootstrap: [{ host: '127.0.0.1', port }] }, clientDeps())
+  t.teardown(() => cluster.close())
+  const { problems } = await viewRemoteCluster(cluster, 10_000)
+  t.strictSame(problems, ['The disk of node 1 is full. Free some space, and the node will resume.'])
+})
