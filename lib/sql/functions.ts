@@ -17,7 +17,10 @@ function text(
   change: (text: string, ...rest: readonly Value[]) => Value,
   args: RowFunction['args'] = [1, 1],
 ): RowFunction {
-  return { args, of: ([first = null, ...rest]) => (first === null ? null : change(textOf(first), ...rest)) }
+  return {
+    args,
+    of: ([first = null, ...rest]) => (first === null || rest.includes(null) ? null : change(textOf(first), ...rest)),
+  }
 }
 
 function number(change: (value: Numeric) => Numeric): RowFunction {
@@ -101,9 +104,16 @@ export const functions: Readonly<Record<string, RowFunction>> = {
     },
     [2, 3],
   ),
-  replace: text((value, from, to) => value.replaceAll(textOf(from ?? null), () => textOf(to ?? null)), [3, 3]),
+  replace: text(
+    (value, from, to) => (from === '' ? value : value.replaceAll(textOf(from ?? null), () => textOf(to ?? null))),
+    [3, 3],
+  ),
   split_part: text(
-    (value, separator, position) => value.split(textOf(separator ?? null))[whole(position, 1) - 1] ?? '',
+    (value, separator, position) => {
+      const parts = separator === '' ? [value] : value.split(textOf(separator ?? null))
+      const index = whole(position, 1)
+      return parts[index < 0 ? parts.length + index : index - 1] ?? ''
+    },
     [3, 3],
   ),
   starts_with: text((value, start) => value.startsWith(textOf(start ?? null)), [2, 2]),

@@ -47,6 +47,13 @@ const examples: readonly (readonly [string, unknown, (readonly SqlRecord[])?])[]
   ],
   ["select substr('hello', 0, 3) a, substr('hello', -1) b from orders limit 1", [{ a: 'he', b: 'hello' }]],
   ["select id from orders where note ilike 'IT%'", [{ id: 3 }]],
+  [
+    String.raw`select 'a_%' like 'a\_\%' a, 'ab' like 'a\_' b, 'a\b' like '%\\_' c, 'd.' like '\d\.' d from orders limit 1`,
+    [{ a: true, b: false, c: true, d: true }],
+  ],
+  ["select split_part('a.b', '.', -1) a, split_part('a.b', '.', -3) b from orders limit 1", [{ a: 'b', b: '' }]],
+  ["select split_part('ab', '', 1) a, replace('ab', '', '-') b from orders limit 1", [{ a: 'ab', b: 'ab' }]],
+  ["select split_part('a', null, 1) a, starts_with('a', null) b from orders limit 1", [{ a: null, b: null }]],
   ["select count(*) n from orders where _headers.trace-id = 'a-1' or _headers.trace = 'x1'", [{ n: 4 }]],
   ['select id from orders order by id limit 2 offset 1', [{ id: 2 }, { id: 3 }]],
   ['select customer.country c, count(*) n from orders group by c having n > 1 and not c is null', [{ c: 'DE', n: 2 }]],
