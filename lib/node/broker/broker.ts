@@ -63,8 +63,8 @@ export interface BrokerOptions {
   readonly brokerEpoch: BrokerEpoch
   /** The random id with which this process marks the leader epochs that it leads. */
   readonly epochId: EpochId
-  /** See `DirectoryCheck.rejoinedAt`. */
-  readonly rejoinedAt?: Offset
+  /** See `DirectoryCheck.removalsTrustedFrom`. */
+  readonly removalsTrustedFrom?: Offset
   /** The maximum size of a Fetch response: the smaller of `fetch.max.bytes` and `samsa.fetch.response.bytes`. */
   readonly fetchMaxBytes: number
   /** `replica.lag.time.max.ms` */
@@ -229,7 +229,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
 }
 
 function localReplicas(
-  { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware, rejoinedAt = 0 }: BrokerOptions,
+  { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware, removalsTrustedFrom = 0 }: BrokerOptions,
   { quorum, recovery, logs, logger }: BrokerDeps,
   deps: PartitionDeps,
 ): LocalReplicas {
@@ -238,7 +238,7 @@ function localReplicas(
     {
       ...options,
       provenRemoved: (strays, scope) =>
-        provenRemoved(recovery, nodeId, strays, { ...scope, from: Math.max(scope.from, rejoinedAt) }),
+        provenRemoved(recovery, nodeId, strays, { ...scope, from: Math.max(scope.from, removalsTrustedFrom) }),
     },
     quorum.image,
   )

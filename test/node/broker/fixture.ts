@@ -328,6 +328,7 @@ export type FetchOptions = Partial<Omit<FetchRequest, 'partitions'>> & {
 
 /** Options of `heldBroker` and `brokerOver`. */
 export interface FixtureOptions {
+  readonly removalsTrustedFrom?: number
   readonly flushBeforeAck?: boolean
   readonly maxSectionBytes?: number
   readonly codecThread?: CodecThread
@@ -385,6 +386,7 @@ export async function brokerOver<Logs extends LogStore>(
       replicaLagMs: 30_000,
       highWatermarkSaveMs: 5000,
       rackAware: options.rackAware ?? false,
+      removalsTrustedFrom: options.removalsTrustedFrom ?? 0,
       epochId: 1,
       fetchMaxBytes: 57_671_680,
       producerExpirationMs: 86_400_000,

@@ -83,7 +83,7 @@ export class DirectoryCheck implements HistoryCheck, VotingHistory {
    * The metadata offset from `DirectoryHistory.restoredAt` or `fork`, or 0 if neither is set. Metadata records below
    * this offset cannot justify deleting a log.
    */
-  get rejoinedAt(): Offset {
+  get removalsTrustedFrom(): Offset {
     return this.#history.restoredAt ?? this.#history.fork?.rejoinedAt ?? 0
   }
 
