@@ -23,7 +23,7 @@ export interface TransactionControl {
 /**
  * A set of records and consumer offsets that are committed atomically. Consumers with `isolation: 'read-committed'` see
  * the records only after the commit. If the transaction is declared with `await using`, it is aborted at the end of the
- * block unless it was committed. `sendOffsets`, `commit` and `abort` throw TransactionError, whose `remedy` tells you
+ * block unless it was committed. `sendOffsets`, `commit` and `abort` throw TransactionError, whose `remedy` indicates
  * how to recover.
  */
 export class Transaction<Key, Value, Header> implements AsyncDisposable {
