@@ -43,8 +43,11 @@ export class DrainRound {
   constructor(parts: RoundParts, logs: Iterable<StoredLog>, goal: DrainGoal) {
     this.#parts = parts
     this.#planner = new CopyPlanner(parts.pages, parts.limits, goal)
-    // Logs that were created together are usually written together, so their batches are adjacent in the journal.
-    this.#cursors = new Map([...logs].sort((a, b) => a.state.number - b.state.number).map((log) => [log, 0]))
+    // Logs whose oldest batches are adjacent in the journal are usually written by the same requests, so a step can
+    // read their other batches with shared system calls too.
+    const starts = Array.from(logs, (log) => ({ log, position: Math.min(log.state.index.oldestPosition, goal.horizon) }))
+    starts.sort((a, b) => a.position - b.position)
+    this.#cursors = new Map(starts.map(({ log }) => [log, 0]))
   }
 
   get isDone(): boolean {

@@ -98,6 +98,17 @@ t.test('a read takes one call and only its own bytes, even while other ranges ar
   t.strictSame([io.reads, io.read], [1, 30_000])
 })
 
+t.test('the drain reads the journal once if logs are written in another order than they were created', async (t) => {
+  const { store, io } = await countingStore(t, { limits: { copyBytes: 80_000 } })
+  const logs = await Promise.all(Array.from({ length: 200 }, (_, i) => store.logs.open(partition(i))))
+  const byLeader = [0, 1, 2].flatMap((leader) => logs.filter((_, i) => i % 3 === leader))
+  await fill(byLeader, 4, 1000)
+  Object.assign(io, { reads: 0, read: 0 })
+  await drain(store)
+  t.ok(io.read < 1.1 * 800_000, `${io.read} bytes are read`)
+  t.equal(io.reads, 40, 'each of the ten steps reads four ranges')
+})
+
 t.test('a read succeeds if its file is rewritten and deleted in the meantime', async (t) => {
   const { store, log, hooks } = await countingStore(t)
   await fill([log], 20)
