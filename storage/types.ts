@@ -219,6 +219,8 @@ export interface LogStore {
   readonly isStalled: boolean
   /** The size of the appends of all logs that are not stored yet. */
   readonly unstoredBytes: number
+  /** The number of logs that `partitions` lists. */
+  readonly logCount: number
   /** Lists all logs of the node, whether or not they are open. */
   partitions(): readonly TopicPartition[]
   /** Opens a log, or creates an empty one at offset 0. The same partition always returns the same object. */

@@ -118,6 +118,9 @@ export function nullLogs(): LogStore {
     state: 'open',
     isStalled: false,
     unstoredBytes: 0,
+    get logCount() {
+      return logs.size
+    },
     partitions: () => [...logs.values()].map((log) => log.topicPartition),
     open: (topicPartition) => {
       let log = logs.get(keyOf(topicPartition))

@@ -54,6 +54,10 @@ export class HeldLogs implements LogStore {
   flushesHeld = false
   #flushing: (() => void)[] = []
 
+  get logCount(): number {
+    return this.#logs.size
+  }
+
   partitions(): readonly TopicPartition[] {
     return [...this.#logs.values()].map((log) => log.topicPartition)
   }
