@@ -271,18 +271,14 @@ function like({ isNot, ignoresCase }: Like, of: Compute, pattern: Compute): Comp
     const text = textOf(patternValue)
     if (text !== cachedPattern) {
       cachedPattern = text
-      expression = new RegExp(`^${likeSource(text)}$`, ignoresCase ? 'iu' : 'u')
+      const source = text
+        .replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+        .replaceAll('%', '[^]*')
+        .replaceAll('_', '[^]')
+      expression = new RegExp(`^${source}$`, ignoresCase ? 'iu' : 'u')
     }
     return expression.test(textOf(value)) !== isNot
   }
-}
-
-/** Converts a `like` pattern to the source of a regular expression. A backslash escapes the next character. */
-function likeSource(pattern: string): string {
-  return pattern.replace(/\\?([^])/gu, (token, character: string) => {
-    if (token === '%') return '[^]*'
-    return token === '_' ? '[^]' : character.replace(/[\\^$.*+?()[\]{}|]/, '\\$&')
-  })
 }
 
 function branches(expression: Expression & { readonly kind: 'case' }, scope: Scope): Compute {

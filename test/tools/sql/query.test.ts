@@ -47,10 +47,7 @@ const examples: readonly (readonly [string, unknown, (readonly SqlRecord[])?])[]
   ],
   ["select substr('hello', 0, 3) a, substr('hello', -1) b from orders limit 1", [{ a: 'he', b: 'hello' }]],
   ["select id from orders where note ilike 'IT%'", [{ id: 3 }]],
-  [
-    String.raw`select 'a_%' like 'a\_\%' a, 'ab' like 'a\_' b, 'a\b' like '%\\_' c, 'd.' like '\d\.' d from orders limit 1`,
-    [{ a: true, b: false, c: true, d: true }],
-  ],
+  [String.raw`select 'C:\logs' like 'C:\%' a, 'a_' like 'a\_' b from orders limit 1`, [{ a: true, b: false }]],
   ["select split_part('a.b', '.', -1) a, split_part('a.b', '.', -3) b from orders limit 1", [{ a: 'b', b: '' }]],
   ["select split_part('ab', '', 1) a, replace('ab', '', '-') b from orders limit 1", [{ a: 'ab', b: 'ab' }]],
   ["select split_part('a', null, 1) a, starts_with('a', null) b from orders limit 1", [{ a: null, b: null }]],
