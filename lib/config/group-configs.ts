@@ -71,10 +71,12 @@ export const groupConfigs = {
   'offset.metadata.max.bytes': define('int', '4096', 'Maximum length of the metadata string in an offset commit.', {
     importance: 'high',
   }),
-  'offsets.retention.minutes': define('int', '10080', 'How long the offsets of an empty group are retained.', {
-    min: 1,
-    importance: 'high',
-  }),
+  'offsets.retention.minutes': define(
+    'int',
+    '10080',
+    'How long the offsets of an empty group or of an unsubscribed topic are retained, unless the commit sets a retention time.',
+    { min: 1, importance: 'high' },
+  ),
   'offsets.retention.check.interval.ms': define('long', '600000', 'Interval at which expired offsets are removed.', {
     min: 1,
     importance: 'high',

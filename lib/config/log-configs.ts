@@ -208,7 +208,7 @@ export const logConfigs = {
   'log.flush.interval.ms': define(
     'long',
     null,
-    'Default for the topic config flush.ms; overrides log.flush.scheduler.interval.ms.',
+    'Default for the topic config flush.ms. If it is not set, log.flush.scheduler.interval.ms is the default.',
     {
       min: 0,
       scope: 'cluster-wide',

@@ -188,7 +188,7 @@ export const networkConfigs = {
   'inter.broker.listener.name': define(
     'string',
     null,
-    'Listener whose host is used for inter-broker traffic. That traffic uses the port of the listener in controller.listener.names, so both listeners must have the same host.',
+    'Listener whose host is used for inter-broker traffic. That traffic uses the port of the listener in controller.listener.names, so the two listeners must not be bound to different hosts.',
   ),
   'early.start.listeners': define('list', null, 'Kafka: listeners that open before the node is ready.', {
     importance: 'low',

@@ -54,7 +54,7 @@ export const tlsConfigs = {
   'ssl.client.auth': define(
     'string',
     'none',
-    'Whether clients must present a certificate: required, requested (optional) or none. Other nodes must always present one.',
+    'Whether clients must present a certificate: required, requested (optional) or none. Other nodes that connect with TLS must always present one.',
     { oneOf: ['required', 'requested', 'none'] },
   ),
   'ssl.enabled.protocols': define('list', 'TLSv1.2,TLSv1.3', 'Enabled TLS versions.', {

@@ -71,7 +71,7 @@ export const topicConfigs = {
   'flush.ms': define(
     'long',
     maxLongText,
-    'Maximum time that a record stays unflushed before a background fsync. If log.flush.scheduler.interval.ms is set to a larger value, that value applies. If log.flush.scheduler.interval.ms is set and larger, that interval applies instead.',
+    'Maximum time that a record stays unflushed before a background fsync. If log.flush.scheduler.interval.ms is set to a larger value, that value applies.',
     { min: 0 },
   ),
   'follower.replication.throttled.replicas': define(
@@ -103,7 +103,7 @@ export const topicConfigs = {
   'max.compaction.lag.ms': define(
     'long',
     maxLongText,
-    'Maximum time that a record remains ineligible for compaction.',
+    'Record age at which a closed segment is compacted regardless of min.cleanable.dirty.ratio. It also caps segment.ms of a compacted topic.',
     { min: 1 },
   ),
   'max.decompressed.message.bytes': define(
@@ -115,7 +115,7 @@ export const topicConfigs = {
   'max.message.bytes': define(
     'int',
     '1048588',
-    'Maximum size of a record batch as the producer sends it, that is, after compression.',
+    'Maximum size of a record batch after compression, both as it is sent and as it is stored.',
     { min: 0, importance: 'high' },
   ),
   'message.timestamp.after.max.ms': define(
@@ -139,10 +139,10 @@ export const topicConfigs = {
   'min.cleanable.dirty.ratio': define(
     'double',
     '0.5',
-    'Fraction of a log that must be uncompacted before the log is compacted again.',
+    'Fraction of a log that must be uncompacted to trigger a compaction. See also max.compaction.lag.ms.',
     { min: 0, max: 1 },
   ),
-  'min.compaction.lag.ms': define('long', '0', 'Minimum time that a record remains uncompacted.', { min: 0 }),
+  'min.compaction.lag.ms': define('long', '0', 'Minimum age of a record before it is compacted.', { min: 0 }),
   'min.insync.replicas': define(
     'int',
     '1',
@@ -183,10 +183,10 @@ export const topicConfigs = {
   'retention.bytes': define(
     'long',
     '-1',
-    'Size above which the oldest records of a partition are deleted; -1 means no limit.',
+    'Size down to which the delete policy removes the oldest segments of a partition; -1 means no limit.',
     { min: -1, importance: 'high' },
   ),
-  'retention.ms': define('long', '604800000', 'Age at which records are deleted; -1 means never.', {
+  'retention.ms': define('long', '604800000', 'Age after which the delete policy can remove records; -1 means never.', {
     min: -1,
     importance: 'high',
   }),

@@ -233,7 +233,10 @@ export class Admin implements AsyncDisposable {
     return this.#call(() => describeConfigs(this.#cluster, resource, this.#timeoutMs), subjectOf(resource))
   }
 
-  /** Changes the given configs and leaves all others unchanged. A null value resets a config to its default. */
+  /**
+   * Changes the given configs and leaves all others unchanged. A null value resets a config to its inherited or default
+   * value.
+   */
   alterConfigs(resource: ConfigResource, configs: Readonly<Record<string, string | null>>): Promise<void> {
     return this.#call(async () => {
       const changes = Object.entries(plainConfigs(configs)).map(([name, value]) => ({ name, value }))

@@ -52,7 +52,7 @@ export interface ClientOptions {
   readonly clientId?: string
   /** Timeout for establishing a connection. Defaults to 10,000 (`socket.connection.setup.timeout.ms`). */
   readonly connectTimeoutMs?: number
-  /** How long to wait for a broker's response. Defaults to 30,000. */
+  /** How long to wait for a broker's response. Requests that wait on the broker get extra time. Defaults to 30,000. */
   readonly requestTimeoutMs?: number
   /** A connection that has been idle for this long is replaced. Defaults to 180,000; Kafka's default is 540,000. */
   readonly connectionsMaxIdleMs?: number

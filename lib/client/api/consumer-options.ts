@@ -11,7 +11,7 @@ export type RebalanceListener = (partitions: readonly TopicPartition[]) => void 
 export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
   /**
    * The consumer group to join. Its members divide the partitions among themselves. Without a group, this consumer
-   * reads all partitions.
+   * reads all partitions that exist when it starts.
    */
   readonly groupId?: string | undefined
   /**
@@ -42,7 +42,10 @@ export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
   readonly isolation?: 'read-uncommitted' | 'read-committed'
   /** The rebalance protocol. Defaults to `consumer` (KIP-848) if the cluster supports it, and `classic` otherwise. */
   readonly groupProtocol?: 'classic' | 'consumer'
-  /** Enables static membership: the consumer keeps its partitions if it restarts within the session timeout. */
+  /**
+   * Enables static membership: the consumer keeps its partitions if it restarts within the session timeout. It also
+   * keeps them for that long after `close` or after exceeding `maxPollIntervalMs`.
+   */
   readonly groupInstanceId?: string
   /** The server-side assignor for the consumer protocol, such as `uniform` (`group.remote.assignor`). */
   readonly groupRemoteAssignor?: string
@@ -53,7 +56,7 @@ export interface ConsumerOptions<Key, Value, Header> extends ClientOptions {
    * 45,000.
    */
   readonly sessionTimeoutMs?: number
-  /** Interval between heartbeats. Classic protocol only. Defaults to 3,000. */
+  /** Interval between heartbeats. Classic protocol only. Defaults to 3,000, or less with a short session timeout. */
   readonly heartbeatIntervalMs?: number
   /**
    * Maximum time that the loop of a group member may spend on one record or batch. After this time, the consumer leaves

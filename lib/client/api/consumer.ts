@@ -220,8 +220,8 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   }
 
   /**
-   * Commits the offsets of all records delivered so far, including the current one. With `upTo`, commits only up to the
-   * given records, batches or positions. Throws KafkaError.
+   * Commits the offsets of all records delivered so far, including the current one except in `forEach`. With `upTo`,
+   * commits only up to the given records, batches or positions. Throws KafkaError.
    */
   async commit(upTo?: Committable | readonly Committable[]): Promise<void> {
     if (this.#groupId === '') throw new TypeError('Only a consumer with a groupId can commit.')
@@ -278,9 +278,9 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   }
 
   /**
-   * Commits the offsets of processed records (unless `autoCommit` is false), leaves the group and ends the loop.
-   * In-flight `forEach` handlers get one second to finish. For a graceful shutdown that waits for them without a time
-   * limit, abort the `signal` option instead.
+   * Commits the offsets of processed records (unless `autoCommit` is false), leaves the group and ends the loop. A
+   * failure of that commit is ignored. In-flight `forEach` handlers get one second to finish. For a graceful shutdown
+   * that waits for them without a time limit, abort the `signal` option instead.
    */
   close(): Promise<void> {
     return this.#lifetime.close()

@@ -29,8 +29,9 @@ export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
    */
   readonly lingerMs?: number
   /**
-   * Maximum size of a batch in bytes, before compression. A larger record gets its own batch, and a batch that is
-   * too large for its topic is split. Defaults to 262,144, or to Kafka's default of 16,384 with `acks: 0`.
+   * Maximum size of a batch in bytes, before compression. A larger record gets its own batch, and a batch that is too
+   * large for its topic is split, unless `acks` is 0. Defaults to 262,144, or to Kafka's default of 16,384 with `acks:
+   * 0`.
    */
   readonly batchSize?: number
   /** `send` and `enqueue` wait while more than this many bytes are unacknowledged. Defaults to 33,554,432. */
@@ -39,7 +40,10 @@ export interface ProducerOptions<Key, Value, Header> extends ClientOptions {
   readonly maxRequestSize?: number
   /** Maximum number of unacknowledged requests per broker. Defaults to 5 (`max.in.flight.requests.per.connection`). */
   readonly maxInFlightRequests?: number
-  /** Timeout for delivering a record or beginning a transaction, including retries. Defaults to 120,000. */
+  /**
+   * Timeout for delivering a record, including retries. Beginning a transaction takes at most this long. Defaults to
+   * 120,000.
+   */
   readonly deliveryTimeoutMs?: number
   /** Whether sending to a missing topic creates it, if the brokers allow that. Defaults to false. */
   readonly allowAutoTopicCreation?: boolean

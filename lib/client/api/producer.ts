@@ -151,7 +151,7 @@ export class Producer<
   /**
    * Adds a record to the send buffer without waiting for its acknowledgement, which is the fastest way to send many
    * records. Await the result for backpressure: it resolves when the buffer has space for the next record. Delivery
-   * errors are thrown by `flush` and `close`.
+   * errors are thrown by `flush` and `close`, or by a transaction's `commit`.
    */
   async enqueue(topic: string, record: ProducerRecord<Key, Value, Header>): Promise<void> {
     checkName('topic', topic, 'enqueue(topic, record)')

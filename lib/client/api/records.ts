@@ -24,7 +24,9 @@ export interface ProducerRecord<Key, Value, Header> {
 export interface RecordMetadata extends TopicPartition {
   /** The record's offset, or -1 if the broker has not reported it, as with `acks: 0`. */
   readonly offset: number
-  /** Milliseconds since the Unix epoch, or -1 with `acks: 0`. */
+  /**
+   * Milliseconds since the Unix epoch: the append time if the broker has reported one, or else the record's timestamp.
+   */
   readonly timestamp: number
 }
 
@@ -67,7 +69,7 @@ export interface Truncation extends TopicPartition {
   readonly from: number
   /** The offset at which the consumer resumes. It is lower than `from`. */
   readonly to: number
-  /** True if the topic was deleted and recreated. False if a replica that was missing the records became leader. */
+  /** True if the topic was deleted and recreated. False after other causes, such as an unclean leader election. */
   readonly isNewTopic: boolean
 }
 

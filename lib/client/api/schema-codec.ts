@@ -32,8 +32,8 @@ export interface SchemaCodec<Value> extends Codec<Value> {
 }
 
 /**
- * Creates a codec that uses a schema registry. The codec does not have to be closed. Rejects if the registry is
- * unavailable, the subject does not exist, or the registry rejects the schema.
+ * Creates a codec that uses a schema registry. The codec does not have to be closed. Rejects if the schema to encode
+ * with cannot be loaded or registered.
  */
 export async function schemaCodec<Value = unknown>(options: SchemaCodecOptions): Promise<SchemaCodec<Value>> {
   const { openCodec } = await import('../schemas/registry-codec.ts')

@@ -57,7 +57,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer, Header = string> implem
   /**
    * Calls `work` for each record, for up to `concurrency` records at a time. The record is accepted when `work` returns
    * and released for another attempt when it throws, unless it has called `accept`, `release` or `reject` itself. The
-   * consumer renews the lock meanwhile. Resolves when the consumer is closed. Throws KafkaError.
+   * consumer renews the lock meanwhile, if the broker allows that. Resolves when the consumer is closed. Throws
+   * KafkaError.
    */
   async forEach(
     work: (record: ShareRecord<Key, Value, Header>) => unknown,
