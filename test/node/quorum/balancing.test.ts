@@ -1,7 +1,11 @@
-/** The active controller elects preferred replicas at regular intervals (`auto.leader.rebalance.enable`). */
+/** Tests the timers of the active controller: automatic leader balancing, and the expiry of broker sessions. */
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
 import type { PartitionImage } from '../../../lib/node/metadata/image.ts'
+import { SessionMonitor } from '../../../lib/node/quorum/session-monitor.ts'
+import { SimulatedClock } from './simulated-time.ts'
+import { checkCombinations } from '../../support/combinations.ts'
 import { QuorumWorld } from './quorum-world.ts'
 
 type Settings = Partial<Record<BrokerConfigName, string>>
@@ -25,36 +29,41 @@ async function unbalancedPartition(settings: Settings) {
   ]
   await world.done('created', world.quorum(b).request({ kind: 'createTopics', validateOnly: false, topics }))
   const partition = (): PartitionImage => world.quorum(b).image.topicsByName.get('t')?.partitions[0] as PartitionImage
-  world.kill(a)
-  await world.clock.until('another leads', () => partition().leader === b)
-  await world.start(a)
-  await world.broker(a)
-  const { brokers, topicsByName } = world.quorum(b).image
-  const member = (id: number) => ({ id, brokerEpoch: brokers.get(id)?.brokerEpoch ?? -1 })
-  const { leaderEpoch, partitionEpoch } = partition()
-  const change = {
-    topicId: topicsByName.get('t')?.topicId ?? '',
-    partition: 0,
-    leaderEpoch,
-    partitionEpoch,
-    isr: [a, b, leader].map(member),
+  const unbalance = async (): Promise<void> => {
+    world.kill(a)
+    await world.clock.until('another leads', () => partition().leader === b)
+    await world.start(a)
+    await world.broker(a)
+    const { brokers, topicsByName } = world.quorum(b).image
+    const member = (id: number) => ({ id, brokerEpoch: brokers.get(id)?.brokerEpoch ?? -1 })
+    const { leaderEpoch, partitionEpoch } = partition()
+    const change = {
+      topicId: topicsByName.get('t')?.topicId ?? '',
+      partition: 0,
+      leaderEpoch,
+      partitionEpoch,
+      isr: [a, b, leader].map(member),
+    }
+    const brokerEpoch = brokers.get(b)?.brokerEpoch ?? -1
+    await world.done(
+      'in sync',
+      world.quorum(b).request({ kind: 'alterPartition', brokerId: b, brokerEpoch, partitions: [change] }),
+    )
+    await world.clock.until('all are in sync', () => partition().isr.length === 3)
   }
-  const brokerEpoch = brokers.get(b)?.brokerEpoch ?? -1
-  await world.done(
-    'in sync',
-    world.quorum(b).request({ kind: 'alterPartition', brokerId: b, brokerEpoch, partitions: [change] }),
-  )
-  await world.clock.until('all are in sync', () => partition().isr.length === 3)
-  return { world, leader, a, b, partition }
+  await unbalance()
+  return { world, leader, a, b, partition, unbalance }
 }
 
 t.test('automatic leader balancing elects the preferred replica within the check interval', async (t) => {
-  const { world, a, b, partition } = await unbalancedPartition({})
+  const { world, a, b, partition, unbalance } = await unbalancedPartition({})
   t.equal(partition().leader, b, 'not immediately')
   await world.clock.until('the preferred one leads', () => partition().leader === a, 10_500)
   const { partitionEpoch } = partition()
   await world.clock.pass(30_000)
   t.equal(partition().partitionEpoch, partitionEpoch, 'no more changes are written')
+  await unbalance()
+  await world.clock.until('a later check elects the preferred one again', () => partition().leader === a, 10_500)
 })
 
 t.test('a new active controller balances leaders too', async (t) => {
@@ -71,4 +80,39 @@ t.test('leadership does not move if automatic balancing is disabled', async (t) 
   const { world, b, partition } = await unbalancedPartition({ 'auto.leader.rebalance.enable': 'false' })
   await world.clock.pass(60_000)
   t.equal(partition().leader, b)
+})
+
+t.test('a broker is fenced when its session expires, unless the controller itself was suspended', async (t) => {
+  // The events are 10 ms apart, and a number suspends the process for that many ms.
+  // A session without a heartbeat lasts half of the timeout.
+  const fencedAt = {
+    begin: [500],
+    'begin touch': [1010],
+    'begin disconnected': [110],
+    'disconnected begin': [110],
+    'begin disconnected connected': [500],
+    'disconnected connected begin': [520],
+    'begin forget': [],
+    'begin end disconnected': [],
+    'begin 500': [1000],
+    'begin 501': [1501],
+  }
+  await checkCombinations(t, { events: Object.keys(fencedAt) }, async ({ events }) => {
+    const [timers, fenced] = [new SimulatedClock(), []]
+    let suspendedMs = 0
+    const clock = { monotonic: () => timers.monotonic() + suspendedMs, after: (ms, call) => timers.after(ms, call) }
+    const deps = {
+      clock,
+      brokers: () => [{ brokerId: 0, brokerEpoch: 7 }],
+      fence: () => fenced.push(clock.monotonic()),
+    }
+    const monitor = new SessionMonitor({ timeoutMs: 1000, graceMs: 100 }, deps)
+    for (const event of events.split(' ')) {
+      if (event in monitor) monitor[event](0, 7)
+      else suspendedMs = Number(event)
+      await timers.pass(10)
+    }
+    await timers.pass(3000)
+    deepStrictEqual(fenced, fencedAt[events])
+  })
 })

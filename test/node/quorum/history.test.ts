@@ -1,4 +1,5 @@
 /** Reading the metadata log history: committed entries with their timestamps, starting at the log start. */
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
@@ -6,6 +7,7 @@ import { readHistory } from '../../../lib/node/quorum/history.ts'
 import { decodeEntry, encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import type { MetadataReplica } from '../../../lib/node/quorum/replica-types.ts'
 import type { HistoryEntry } from '../../../lib/node/quorum/types.ts'
+import { checkCombinations } from '../../support/combinations.ts'
 import { create, QuorumWorld } from './quorum-world.ts'
 import { ReplicaWorld, set, setting } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
@@ -170,4 +172,27 @@ t.test('entries are timestamped by the active controller; old-format entries hav
   t.equal(decodeEntry(encodeRecords([{ type: 'noOp' }], 5)).timestamp, 5)
   const ofTheFirstFormat = Uint8Array.from([0x08, 1, 0x12, 2, 0x5a, 0])
   t.strictSame(decodeEntry(ofTheFirstFormat), { timestamp: -1, records: [{ type: 'noOp' }] })
+})
+
+t.test('the history reads only pages with committed entries, and yields to the event loop after each', async (t) => {
+  const log = Array.from({ length: 6 }, (_, i) => ({ epoch: 1, bytes: setting(`k${i}`, '') }))
+  const choices = { from: [0, 1, 3, 5, 9], startOffset: [0, 2], endOffset: [2, 5, 6], pageSize: [1, 2, 9] }
+  await checkCombinations(t, choices, async ({ from, pageSize, ...extent }) => {
+    const events: string[] = []
+    const read = async (offset: number) => {
+      events.push(`read ${offset}`)
+      return log.slice(offset, offset + pageSize)
+    }
+    const pause = () => Promise.resolve().then(() => void events.push('pause'))
+    for await (const { records } of readHistory(
+      { store: { read }, pause, extent: () => extent, epochAt: () => 1 },
+      from,
+    ))
+      events.push(records[0].name)
+    const wanted = [...log.keys()].slice(Math.max(from, extent.startOffset), extent.endOffset)
+    const expected: string[] = []
+    while (wanted.length > 0)
+      expected.push(`read ${wanted[0]}`, ...wanted.splice(0, pageSize).map((offset) => `k${offset}`), 'pause')
+    deepStrictEqual(events, expected)
+  })
 })

@@ -1,0 +1,127 @@
+/** Tests what a replica of the metadata log writes to its store, keeps in memory, and restores at startup. */
+import { deepStrictEqual } from 'node:assert'
+import t from 'tap'
+import { emptyImage } from '../../../lib/node/metadata/image.ts'
+import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
+import { LogLineage } from '../../../lib/node/quorum/lineage.ts'
+import { LogWriter } from '../../../lib/node/quorum/log-writer.ts'
+import { encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
+import { tickMs } from '../../../lib/node/quorum/replica-options.ts'
+import { restoreReplica } from '../../../lib/node/quorum/restore.ts'
+import { encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
+import { booleans, checkCombinations } from '../../support/combinations.ts'
+
+/** Creates a log writer whose store records all writes. */
+function recordingWriter({ raft = {}, recovering = false, ...deps }) {
+  const writes = []
+  const store = { write: async (write) => writes.push(write), latestSnapshot: async () => ({ endOffset: 9 }) }
+  const defaults = { raft, store, lineage: {}, logger: silentLogger, onPersisted() {} }
+  return { writes, writer: new LogWriter({ ...defaults, ...deps }, { epoch: 1, recovering }) }
+}
+
+t.test('a write is stalled after the configured time, and after at most two seconds on a full disk', async (t) => {
+  const choices = { stallMs: [1000, 5000], isFull: booleans, ticksLeft: [0, 1], kind: ['leader', 'follower'] }
+  await checkCombinations(t, choices, async ({ stallMs, isFull, ticksLeft, kind }) => {
+    const raft = { role: { kind }, resign: () => (raft.role.kind = 'resigned') }
+    const { writer } = recordingWriter({ raft, stallMs, isDiskFull: () => isFull })
+    writer.write({}, {})
+    writer.tick((isFull && stallMs > 2000 ? 2000 : stallMs) / tickMs - ticksLeft)
+    writer.resignIfStalled()
+    const stalled = [isFull ? 'full' : 'slow', kind === 'leader' ? 'resigned' : kind]
+    deepStrictEqual([writer.stall, raft.role.kind], ticksLeft === 0 ? stalled : [undefined, kind])
+    await writer.close()
+    writer.tick(1e6)
+    deepStrictEqual(writer.stall, undefined)
+  })
+})
+
+t.test('the quorum state is written once for each vote, and once for the end of a recovery', async (t) => {
+  const choices = { recovering: booleans, isRecovering: booleans, first: ['nothing', 'entries', 'vote'] }
+  await checkCombinations(t, choices, async ({ recovering, isRecovering, first }) => {
+    const { writer, writes } = recordingWriter({ raft: { log: {}, status: () => ({ isRecovering }) }, recovering })
+    if (first === 'entries') writer.write({}, {})
+    if (first === 'vote') writer.write({}, { hardState: { epoch: 2, votedFor: { id: 3, directoryId: 'd' } } })
+    writer.saveRecovery()
+    writer.saveRecovery()
+    await writer.close()
+    const voted = [{ epoch: 2, votedFor: 3, votedForDirectory: 'd', recovering: recovering && isRecovering }]
+    const recovered = recovering && !isRecovering ? [{ epoch: 1, recovering: false }] : []
+    deepStrictEqual(
+      writes.flatMap(({ quorumState }) => quorumState ?? []),
+      first === 'vote' ? voted : recovered,
+    )
+    deepStrictEqual(writes.length, first === 'nothing' ? recovered.length : 1)
+  })
+})
+
+t.test('a downloaded snapshot is kept until it is written, and any other is read from the store', async (t) => {
+  await checkCombinations(t, { endOffset: [8, 9] }, async ({ endOffset }) => {
+    const { writer, writes } = recordingWriter({})
+    const [downloaded, stored] = [{ endOffset, bytes: Buffer.of(1) }, { endOffset: 9 }]
+    writer.installed(downloaded)
+    for (const install of [undefined, stored, stored]) {
+      writer.write({}, { install })
+      await writer.close()
+    }
+    deepStrictEqual(
+      writes.map(({ install }) => install),
+      [undefined, endOffset === 9 ? downloaded : stored, stored],
+    )
+  })
+})
+
+t.test('the cache evicts its oldest entries down to its limit, except those that must still be written', async (t) => {
+  const entries = [0, 1, 2].flatMap((offset) => [1, 2].map((epoch) => ({ offset, epoch, bytes: Buffer.of(0) })))
+  const choices = { limit: [0, 2, 3, 4, 5, 6], durableEndOffset: [0, 1, 2], endOffset: [2, 3] }
+  await checkCombinations(t, choices, ({ limit, ...log }) => {
+    const cache = new EntryCache(limit)
+    for (const entry of [...entries, ...entries]) cache.put(entry.offset, entry)
+    cache.trim({ ...log, epochAt: () => 2 })
+    const unwritten = entries.filter(({ epoch }) => epoch === 2).slice(log.durableEndOffset, log.endOffset)
+    const keptFrom = (first) => entries.filter((entry) => entry.offset >= first || unwritten.includes(entry))
+    const kept = [0, 1, 2].map(keptFrom).find(({ length }) => length <= limit) ?? unwritten
+    deepStrictEqual([entries.filter(({ offset, epoch }) => cache.get(offset, epoch)), cache.bytes], [kept, kept.length])
+  })
+})
+
+t.test('the lineage keeps compacted epochs, unless an earlier release has written the log since', async (t) => {
+  const epochs = [1, 2, 3, 4].map((epoch) => ({ epoch, startOffset: 2 * epoch - 2, id: 10 + epoch }))
+  const inLog = [
+    { epoch: 2, startOffset: 3 },
+    { epoch: 3, startOffset: 4 },
+  ]
+  const choices = { endOffset: [6, 7], committedEnd: [0, 4, 7], highWatermark: [3, 5] }
+  await checkCombinations(t, choices, ({ highWatermark, ...saved }) => {
+    const log = { startOffset: 3, endOffset: 6, highWatermark, epochs: { epochAt: () => 2, slice: () => inLog } }
+    const { stored, recent } = new LogLineage(log, { endOffset: 6, lineage: { epochs, ...saved } })
+    const committedEnd = Math.min(6, Math.max(highWatermark, saved.committedEnd))
+    deepStrictEqual(stored, { epochs: epochs.slice(saved.endOffset === 6 ? 0 : 1, 3), committedEnd, endOffset: 6 })
+    deepStrictEqual(recent, { epochs: epochs.slice(committedEnd > 4 ? 2 : 1, 3), committedEnd })
+  })
+})
+
+t.test('a replica with lost entries starts unless the newest known voters are only this node', async (t) => {
+  const [self, other] = [1, 2].map((id) => ({ id, directoryId: `${id}`.padEnd(22, 'A'), address: `n${id}:1` }))
+  const sets = [[], [self], [other], [self, other]]
+  const choices = { inLog: sets, inSnapshot: sets, initial: sets, vote: [self, other] }
+  await checkCombinations(t, choices, async ({ inLog, inSnapshot, initial, vote }) => {
+    const bytes = await encodeSnapshot({ ...emptyImage, voters: { offset: 0, voters: inSnapshot } }, async () => {})
+    const record = inLog.length > 0 ? { type: 'voters', voters: inLog } : { type: 'noOp' }
+    const store = {
+      startOffset: 1,
+      endOffset: 2,
+      quorumState: { epoch: 1, votedFor: vote.id, votedForDirectory: vote.directoryId, recovering: true },
+      latestSnapshot: async () => ({ endOffset: 1, epoch: 1, bytes }),
+      read: async () => [{ epoch: 1, bytes: encodeRecords([record]) }],
+    }
+    const result = await restoreReplica(store, self, initial).then(
+      ({ restored: { damaged, log } }) => [damaged, log.bootstrapVoters, log.snapshot.voterSet],
+      (error) => error.kind ?? error,
+    )
+    // A release that did not record voters ran only single nodes, which voted for themselves.
+    const newest = [inLog, inSnapshot, initial, [vote]].find(({ length }) => length > 0)
+    const voterSet = inSnapshot.length > 0 ? { offset: 0, voters: inSnapshot } : { offset: -1, voters: initial }
+    deepStrictEqual(result, newest.includes(other) ? [true, initial, voterSet] : 'corrupt')
+  })
+})
