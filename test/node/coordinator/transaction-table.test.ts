@@ -1,8 +1,9 @@
 /**
  * Compares the coordinator's responses with kafka-transactions.txt, which was recorded from three nodes of Apache Kafka
- * 4.4.0. Each intended difference is listed here with its reason.
+ * 4.4.0. Each intended difference is listed here with its reason. Also tests the format of stored transactions.
  */
 import { readFileSync } from 'node:fs'
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import type { TransactionResponse, TransactionRequest } from '../../../lib/node/coordinator/transactions/requests.ts'
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
@@ -11,6 +12,9 @@ import type {
   TransactionResult,
   WriteMarkersEvent,
 } from '../../../lib/node/coordinator/transactions/shard-types.ts'
+import { decodeTransaction, encodeTransaction } from '../../../lib/node/broker/transactions/transaction-format.ts'
+import { transactionStates } from '../../../lib/node/coordinator/transactions/transaction.ts'
+import { checkCombinations } from '../../support/combinations.ts'
 import { type Answer, cells, type Coordinator, type Identity, lastEpoch, read } from './transaction-table.ts'
 
 const transactionalId = 'x'
@@ -143,4 +147,27 @@ t.test("transaction coordinator responses match Kafka's, except for the document
   }
   t.strictSame(actual, expected)
   for (const difference of differences) if (difference.answer !== undefined) t.ok(used.has(difference), difference.why)
+})
+
+t.test('a stored transaction keeps its fields, and the epoch before its end if it has version 2', async (t) => {
+  const producers = [
+    { previousProducerId: 7, producerEpoch: 0, lastProducerEpoch: -1 },
+    { previousProducerId: 7, producerEpoch: 5, lastProducerEpoch: 4 },
+    { previousProducerId: 6, producerEpoch: 0, lastProducerEpoch: 32_766 },
+    { previousProducerId: 6, producerEpoch: 1, lastProducerEpoch: 0 },
+  ]
+  const choices = { state: transactionStates, version: [0, 1, 2], producer: producers }
+  await checkCombinations(t, choices, ({ state, version, producer }) => {
+    const partitions = state === 'Empty' ? [] : [{ topic: 'orders', partitions: [0, 3] }]
+    const times = { timeoutMs: 100, startMs: 200, lastUpdateMs: 300 }
+    const stored = { state, version, producerId: 7, nextProducerId: 8, partitions, ...times, ...producer }
+    const { key, value } = encodeTransaction({ transactionalId: 'id', value: stored })
+    const read = version === 2 && /Commit|Abort/.test(state) ? stored : { ...stored, lastProducerEpoch: -1 }
+    deepStrictEqual(decodeTransaction(key, value), { kind: 'record', record: { transactionalId: 'id', value: read } })
+    const ofUnknownState = encodeTransaction({ transactionalId: 'id', value: { ...stored, state: 'Unknown' } }).value
+    for (const bytes of [value.subarray(0, -1), ofUnknownState])
+      deepStrictEqual(decodeTransaction(key, bytes).kind, 'damaged')
+  })
+  t.strictSame(decodeTransaction(null, null), { kind: 'damaged', why: 'no key' })
+  t.strictSame(decodeTransaction(Buffer.of(0, 1), null), { kind: 'other', type: 1 })
 })

@@ -1,4 +1,6 @@
 /** Tests the encoding of fetch session messages with round trips and invalid messages. */
+import { deepStrictEqual, throws } from 'node:assert'
+import { isDeepStrictEqual } from 'node:util'
 import t, { type Test } from 'tap'
 import {
   decodeResponse,
@@ -6,12 +8,14 @@ import {
   encodeResponse,
   encodeRequest,
   type OfPartition,
+  responseCodec,
 } from '../../../../lib/node/broker/replication/replica-codec.ts'
 import { list, message, sint64, text } from '../../../../lib/common/message.ts'
 import { MalformedMessageError, messageCodec } from '../../../../lib/node/rpc/message-codec.ts'
 import type { FetchPosition, FetchResult } from '../../../../lib/node/replication/fetch-messages.ts'
 import type { Payload } from '../../../../lib/node/rpc/types.ts'
 import { assertThrows } from '../../../support/assertions.ts'
+import { checkCombinations } from '../../../support/combinations.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
 
 const seed = chooseSeed()
@@ -32,6 +36,9 @@ t.test('requests and responses survive a round trip', async (t) => {
   const number = (least: number): number =>
     random.pick([least, 0, 1, 127, 128, random.below(2 ** 31), 2 ** 32, 2 ** 40 + random.below(1000), largest])
   const small = (least: number): number => random.pick([least, 0, random.below(1000), 0x7fffffff])
+  // tap reports only a difference, because its comparison is slow.
+  const isSame = (actual: unknown, expected: unknown): boolean =>
+    isDeepStrictEqual(actual, expected) || t.strictSame(actual, expected, repeat)
   for (let round = 0; round < 300; round++) {
     const topicPartition = () => ({
       topicId: random.pick(['AAAAAAAAAAAAAAAAAAAAAg', 'ABEiM0RVZneImaq7zN3u_w']),
@@ -68,7 +75,7 @@ t.test('requests and responses survive a round trip', async (t) => {
       changed: changed.map(({ key, position }) => ({ key: key.topicPartition, position })),
       forgotten: forgotten.map((key) => key.topicPartition),
     }
-    if (!t.strictSame(request, { request: plain, limits, handles }, repeat)) return
+    if (!isSame(request, { request: plain, limits, handles })) return
 
     const batches = new Map<OfPartition, readonly Buffer[]>()
     const result = (key: OfPartition, fetchOffset: number): FetchResult => {
@@ -101,16 +108,16 @@ t.test('requests and responses survive a round trip', async (t) => {
       encodeResponse({ ...numbers, unknown: round % 2 === 0, partitions }, (key) => batches.get(key) ?? []),
     )
     const keyed = partitions.map(({ key, response: one }) => ({ key: key.topicPartition, response: one }))
-    if (!t.strictSame(response.response, { ...numbers, unknown: round % 2 === 0, partitions: keyed }, repeat)) return
+    if (!isSame(response.response, { ...numbers, unknown: round % 2 === 0, partitions: keyed })) return
     if (
-      !t.strictSame(
+      !isSame(
         response.batches,
         partitions.map(({ key }) => batches.get(key) ?? []),
-        repeat,
       )
     )
       return
   }
+  t.pass('no message has changed')
 })
 
 t.test('batches are encoded and decoded without being copied', async (t) => {
@@ -228,4 +235,28 @@ t.test('random bytes are either decoded or rejected as malformed', async (t) => 
 t.test('a response whose header exceeds 16 MiB is rejected before it is decoded', async (t) => {
   const header = Buffer.alloc((16 << 20) + 1)
   assertThrows(t, () => decodeResponse({ header, attachments: [] }), /response has a header of 16777217 bytes/)
+})
+
+t.test("the leader's log state is valid only for a truncation, and epoch ids only for records", async (t) => {
+  const results: FetchResult[] = [
+    { kind: 'records', endOffset: 4, highWatermark: 4, logStartOffset: 0 },
+    { kind: 'diverging', epoch: 1, endOffset: 2 },
+    { kind: 'outOfRange', logStartOffset: 9 },
+    { kind: 'refused', error: 'FENCED_LEADER_EPOCH' },
+  ]
+  const partitions = results.map((result, partition) => ({
+    key: { topicPartition: { topicId: 'AAAAAAAAAAAAAAAAAAAAAg', partition } },
+    response: { leaderEpoch: 3, fetchOffset: 4, lastFetchedEpoch: 1, result },
+  }))
+  const plain = encodeResponse({ brokerEpoch: 1, sessionId: 1, sequence: 0, unknown: false, partitions }, () => [])
+  const offsets = { logStartOffset: 2, highWatermark: 3, nextEpochStart: 4, unverifiedEnd: -1 }
+  const [leader, ids] = [{ partitionEpoch: 1, isOtherHistory: true, ...offsets }, [{ epoch: 1, id: 11 }]]
+  const additions = { leaderLogs: [undefined, { leader }, { leader }], epochIds: [{ epochIds: ids }] }
+  await checkCombinations(t, { field: ['leaderLogs', 'epochIds'], row: [0, 1, 2, 3, 4] }, ({ field, row }) => {
+    const header = responseCodec.encode({ ...responseCodec.decode(plain.header), [field]: [{ row, leader, ids }] })
+    const decode = () => decodeResponse({ ...plain, header }).response.partitions.map(({ response }) => response.result)
+    const added = additions[field][row]
+    if (added === undefined) throws(decode, MalformedMessageError)
+    else deepStrictEqual(decode(), results.with(row, { ...results[row], ...added }))
+  })
 })

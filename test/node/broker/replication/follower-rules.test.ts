@@ -1,0 +1,430 @@
+/** Tests how a follower handles pushes, storage errors, a damaged log, and conflicts with its leader's log. */
+import { deepStrictEqual } from 'node:assert'
+import { setImmediate as turn } from 'node:timers/promises'
+import t from 'tap'
+import { ApiError } from '../../../../lib/common/errors.ts'
+import { generationSize } from '../../../../lib/common/generations.ts'
+import { LogConflicts } from '../../../../lib/node/broker/recovery/log-conflicts.ts'
+import { quarantinedLogs } from '../../../../lib/node/broker/recovery/quarantined-logs.ts'
+import { Resignations } from '../../../../lib/node/broker/recovery/resignations.ts'
+import { TruncationGuard } from '../../../../lib/node/broker/recovery/truncation-guard.ts'
+import { IncomingStreams } from '../../../../lib/node/broker/replication/incoming-streams.ts'
+import { ReplicaDriver } from '../../../../lib/node/broker/replication/replica-driver.ts'
+import { decodeAcks, encodePushHeader, noHandle } from '../../../../lib/node/broker/replication/stream-frames.ts'
+import { silentLogger as logger } from '../../../../lib/node/start/process/logger.ts'
+import { LeaderEpochs } from '../../../../storage/log/leader-epochs.ts'
+import { StorageError } from '../../../../storage/types.ts'
+import { booleans, checkCombinations } from '../../../support/combinations.ts'
+import { tinyBatch } from '../../../support/tiny-batch.ts'
+import { SimulatedClock } from '../../quorum/simulated-time.ts'
+
+const topicPartition = { topicId: 'a', partition: 0 }
+const broker = { brokerId: 1, brokerEpoch: 7 }
+const full = new StorageError('full', 'full')
+const corrupt = new StorageError('corrupt', 'corrupt')
+const closed = new StorageError('closed', 'closed')
+const bug = new Error('bug')
+const ignore = () => {}
+
+/** Creates a log with four records of epoch 1. */
+function fourRecords() {
+  const epochs = new LeaderEpochs()
+  epochs.assign(1, 0, 0)
+  return { topicPartition, logStartOffset: 0, logEndOffset: 4, storedEndOffset: 4, cleanedTo: 0, purgedTo: 0, epochs }
+}
+
+function incoming() {
+  const events = []
+  const streams = new IncomingStreams(2, {
+    acceptsPushes: ({ accepts }) => accepts,
+    ended: () => events.push('ended'),
+    storedFetched: () => events.push('stored fetched'),
+  })
+  const links = [0, 1].map((id) => ({
+    sendFrames: ([frame]) => events.push({ link: id, acks: decodeAcks(frame.subarray(4)) }),
+  }))
+  /** Offers a stream for a replica whose log ends at offset 4. */
+  const offer = (heldEndOffset = 4) => {
+    const epochs = { leaderEpoch: 3, partitionEpoch: 1, lastFetchedEpoch: 1 }
+    const position = { ...epochs, fetchOffset: 4, heldStartOffset: 0, heldEndOffset }
+    const replica = {
+      accepts: true,
+      leader: 2,
+      nextFetch: () => replica.leader && { leader: replica.leader, position },
+      applyResponse: ({ result }) => (position.fetchOffset = result.endOffset),
+    }
+    const handle = streams.offer(replica, { ...position })
+    const push = (fetchOffset, link = 0) => {
+      const batch = tinyBatch({ base: fetchOffset, count: 2, epoch: 3 })
+      const header = encodePushHeader({ handle, fetchOffset, highWatermark: 0, logStartOffset: 0, batch })
+      streams.receive(Buffer.concat([header.subarray(4), batch]), links[link])
+    }
+    return { replica, position, handle, push }
+  }
+  return { streams, offer, takeEvents: () => turn().then(() => events.splice(0)) }
+}
+
+t.test('a stream acknowledges all progress, and wakes the fetcher only for records that were fetched', async (t) => {
+  await checkCombinations(t, { held: [2, 3, 4], first: [0, 1], second: [0, 1] }, async ({ held, first, second }) => {
+    const { streams, offer, takeEvents } = incoming()
+    const { replica, position, handle, push } = offer(held)
+    push(4)
+    for (const stored of [first, second]) {
+      const woken = position.heldEndOffset < 4 ? ['stored fetched'] : []
+      const heldEndOffset = (position.heldEndOffset += stored)
+      streams.changed(replica)
+      deepStrictEqual(await takeEvents(), stored ? [...woken, { link: 0, acks: [{ handle, heldEndOffset }] }] : [])
+    }
+  })
+})
+
+t.test('any change other than progress ends a stream once, and later pushes are ignored', async (t) => {
+  const fields = ['leaderEpoch', 'partitionEpoch', 'heldStartOffset', 'fetchOffset']
+  const changes = {
+    ...Object.fromEntries(fields.map((field) => [field, ({ position }) => position[field]++])),
+    lostRecords: ({ position }) => (position.heldEndOffset = 3),
+    otherLeader: ({ replica }) => (replica.leader = 3),
+    noLeader: ({ replica }) => (replica.leader = undefined),
+    lostFrame: ({ push }) => push(8),
+    repeatedFrame: ({ push }) => push(4),
+    otherConnection: ({ push }) => push(6, 1),
+    backpressure: ({ replica, push }) => {
+      replica.accepts = false
+      push(6)
+    },
+    endedByLeader: ({ handle }, streams) => streams.endedByLeader(handle),
+    endedSession: (_, streams) => streams.endAll(),
+    newOffer: ({ replica, position }, streams) => streams.offer(replica, position),
+  }
+  await checkCombinations(t, { change: Object.keys(changes) }, async ({ change }) => {
+    const { streams, offer, takeEvents } = incoming()
+    const [stream, unused] = [offer(), offer()]
+    stream.push(4)
+    stream.position.heldEndOffset = 6
+    changes[change](stream, streams)
+    deepStrictEqual(await takeEvents(), ['ended'])
+    stream.push(6)
+    streams.endedByLeader(stream.handle)
+    deepStrictEqual(stream.position.fetchOffset, change === 'fetchOffset' ? 7 : 6)
+    deepStrictEqual([streams.changed(stream.replica), streams.changed(unused.replica)], [false, false])
+    deepStrictEqual(await takeEvents(), [])
+  })
+  t.equal(incoming().streams.offer({ accepts: false }, {}), noHandle)
+})
+
+t.test('acknowledgements use the connection of their stream, and neighbours share a frame', async (t) => {
+  await checkCombinations(t, { a: [0, 1], b: [0, 1], c: [0, 1] }, async (links) => {
+    const { offer, takeEvents } = incoming()
+    const frames = []
+    for (const link of Object.values(links)) {
+      const { position, handle, push } = offer()
+      push(4, link)
+      position.heldEndOffset = 6
+      if (frames.at(-1)?.link !== link) frames.push({ link, acks: [] })
+      frames.at(-1).acks.push({ handle, heldEndOffset: 6 })
+    }
+    deepStrictEqual(await takeEvents(), frames)
+  })
+})
+
+/** Creates a follower of node 2 in epoch 3. `store` decides the result of each change of its log. */
+function follower({ store = async () => {}, highWatermark = 0, resolveConflict } = {}) {
+  const [clock, events, log] = [new SimulatedClock(), [], fourRecords()]
+  const logs = { state: 'open', partitions: () => [1, 2] }
+  const change = (logStartOffset, end) => {
+    if (logs.state === 'full') return Promise.reject(full)
+    Object.assign(log, { logStartOffset, logEndOffset: end, storedEndOffset: end })
+    return store()
+  }
+  log.truncateTo = (to) => change(log.logStartOffset, to)
+  log.resetTo = (to) => change(to, to)
+  log.deleteTo = (to) => change(to, log.logEndOffset)
+  const owner = {
+    config: { flushMs: Infinity },
+    highWatermarkRaised: ignore,
+    roleChanged: ignore,
+    logTruncated: ignore,
+    offline: (error) => events.push(['offline', error]),
+    report: (error) => events.push(['reported', error]),
+  }
+  const services = { remove: ignore, endStreams: ignore, scheduleFetch: ignore, flush: ignore }
+  const options = { minInSyncReplicas: 1, lagMs: 1000, flushMessages: Infinity, isCompacted: false, isrRetryMs: 1 }
+  const driver = new ReplicaDriver(owner, log, highWatermark, options, {
+    nodeId: 1,
+    clock,
+    logs,
+    resolveConflict,
+    ticks: services,
+    stalls: services,
+    replicator: services,
+    flushes: services,
+    onFailure: (error) => events.push(['fatal', error]),
+  })
+  const cluster = { ownBrokerEpoch: 7, brokers: new Map([1, 2].map((id) => [id, { brokerEpoch: 7, fenced: false }])) }
+  const assign = (leaderEpoch) =>
+    driver.applyAssignment({ leader: 2, leaderEpoch, partitionEpoch: leaderEpoch, replicas: [1, 2], isr: [2] }, cluster)
+  assign(3)
+  const respond = (result, batches = [], at = {}) =>
+    driver.applyResponse({ leaderEpoch: 3, fetchOffset: 4, lastFetchedEpoch: 1, ...at, result }, batches)
+  const nextFetchAt = () => clock.until('a fetch', () => driver.nextFetch() && clock.monotonic())
+  return { driver, log, logs, clock, events, assign, respond, nextFetchAt }
+}
+
+const diverging = { kind: 'diverging', epoch: 1, endOffset: 2 }
+const outOfRange = { kind: 'outOfRange', logStartOffset: 9 }
+const records = { kind: 'records', endOffset: 4, highWatermark: 4, logStartOffset: 2 }
+
+t.test('a log that rejects a change goes offline, and only an unexpected error of the write is fatal', async (t) => {
+  const choices = { result: [diverging, outOfRange, records], error: [full, corrupt, bug], isImmediate: booleans }
+  await checkCombinations(t, choices, async ({ result, error, isImmediate }) => {
+    const store = () => {
+      if (isImmediate) throw error
+      return Promise.reject(error)
+    }
+    const { driver, events, respond } = follower({ store })
+    respond(result)
+    await turn()
+    deepStrictEqual(events, isImmediate ? [['offline', error]] : error === bug ? [['fatal', bug]] : [])
+    deepStrictEqual(driver.nextFetch() !== undefined, events.length === 0)
+  })
+})
+
+t.test('a reset is stored again after each full disk, and stays pending until it succeeds', async (t) => {
+  await checkCombinations(t, { fullDisks: [0, 1, 2], last: [undefined, closed, bug] }, async ({ fullDisks, last }) => {
+    let writes = 0
+    const store = async () => {
+      const error = writes++ < fullDisks ? full : last
+      if (error !== undefined) throw error
+    }
+    const { driver, events, respond } = follower({ store })
+    respond(outOfRange)
+    for (let i = 0; i < 4; i++) await turn().then(() => driver.storeOpened())
+    deepStrictEqual([writes, driver.state.pendingResets], [fullDisks + 1, last === undefined ? 0 : 1])
+    deepStrictEqual(events, last === bug ? [['fatal', bug]] : [])
+  })
+})
+
+t.test('a truncation that a full disk blocks defers fetches and assignments until there is space', async (t) => {
+  await checkCombinations(t, { result: [diverging, outOfRange], isClosed: booleans }, ({ result, isClosed }) => {
+    const { driver, log, logs, assign, respond } = follower()
+    const state = () => [log.logEndOffset, driver.role.leaderEpoch, driver.nextFetch()?.leader]
+    logs.state = 'full'
+    respond(result)
+    assign(4)
+    driver.storeOpened()
+    deepStrictEqual(state(), [4, 3, undefined])
+    if (isClosed) driver.close()
+    logs.state = 'open'
+    driver.storeOpened()
+    deepStrictEqual(state(), isClosed ? [4, 3, undefined] : [result === diverging ? 2 : 9, 4, 2])
+  })
+})
+
+t.test('every read error reaches the caller, and an open replica reports corruption', async (t) => {
+  await checkCombinations(t, { error: [corrupt, closed, bug], isClosed: booleans }, async ({ error, isClosed }) => {
+    const { driver, log, events } = follower()
+    log.read = () => Promise.reject(error)
+    const reading = driver.read(0, {})
+    if (isClosed) driver.close()
+    deepStrictEqual(await Promise.allSettled([reading]), [{ status: 'rejected', reason: error }])
+    deepStrictEqual(events, error === corrupt && !isClosed ? [['reported', error]] : [])
+  })
+})
+
+t.test('a follower backs off after a failure, until the leader epoch changes or the disk has space', async (t) => {
+  const receiveOnFullDisk = ({ logs, respond }) => {
+    logs.state = 'full'
+    respond({ ...records, endOffset: 5 }, [tinyBatch({ base: 4, epoch: 1 })])
+  }
+  const failures = [
+    [1000, ({ respond }) => respond(records, [Buffer.of(1)])],
+    [0, ({ respond }) => respond(records, [Buffer.of(1)], { fetchOffset: 3 })],
+    [0, ({ respond }) => respond(records, [Buffer.of(1)], { leaderEpoch: 2 })],
+    [1000, ({ driver }) => driver.appendFailed(corrupt)],
+    [0, ({ driver }) => driver.appendFailed(full)],
+    [1100, receiveOnFullDisk],
+  ]
+  const choices = { failure: failures, relief: ['none', 'epoch', 'space'] }
+  await checkCombinations(t, choices, async ({ failure: [backoffMs, fail], relief }) => {
+    const replica = follower()
+    fail(replica)
+    if (relief === 'epoch') replica.assign(4)
+    if (relief === 'space') replica.driver.storeOpened()
+    deepStrictEqual(await replica.nextFetchAt(), relief === 'none' ? backoffMs : 0)
+  })
+})
+
+t.test('committed records are truncated only as far as a resolution in the same epoch allows', async (t) => {
+  const choices = { resolution: ['truncate', 'refetch'], leaderEpoch: [3, 4], endOffset: [1, 2, 3] }
+  await checkCombinations(t, choices, async ({ resolution, leaderEpoch, endOffset }) => {
+    let conflicts = 0
+    const resolveConflict = () => new Promise((resolve) => clock.after(50 * ++conflicts, () => resolve(resolution)))
+    const { log, clock, assign, respond, nextFetchAt } = follower({ highWatermark: 4, resolveConflict })
+    respond({ ...diverging, endOffset: 1 }, [], { leaderEpoch: 2 })
+    respond(diverging)
+    respond(diverging)
+    assign(leaderEpoch)
+    deepStrictEqual(await nextFetchAt(), resolution === 'refetch' && leaderEpoch === 3 ? 1050 : 50)
+    respond({ ...diverging, endOffset }, [], { leaderEpoch })
+    const isAllowed = resolution === 'truncate' && leaderEpoch === 3 && endOffset >= 2
+    deepStrictEqual([log.logEndOffset, conflicts], isAllowed ? [endOffset, 1] : [4, 2])
+  })
+})
+
+t.test('a leader describes its log as unverified until it has shared an ISR', async (t) => {
+  const choices = {
+    earlier: ['idle', 'follower', 'leader'],
+    isr: [[1], [1, 2], [2, 3]],
+    result: [diverging, outOfRange, undefined],
+    id: [11, 12],
+  }
+  await checkCombinations(t, choices, ({ earlier, isr, result, id }) => {
+    const replica = { log: fourRecords(), role: { kind: earlier }, highWatermark: 3 }
+    replica.log.epochs.ids = [{ epoch: 1, id: 11 }]
+    const guard = new TruncationGuard(replica, false)
+    guard.assigned(1, { isr, partitionEpoch: 5 })
+    replica.role = { kind: 'leader', epochStartOffset: 4 }
+    guard.assigned(1, { isr: [1], partitionEpoch: 6 })
+    const unverifiedEnd = earlier !== 'idle' && isr.join() === '1,2' ? -1 : 4
+    const history = { isOtherHistory: id === 12, nextEpochStart: id === 12 ? 0 : 4 }
+    const leader = { partitionEpoch: 6, logStartOffset: 0, highWatermark: 3, unverifiedEnd, ...history }
+    const described = guard.describe(result, { lastFetchedEpoch: 1, lastFetchedEpochId: id })
+    deepStrictEqual(described, result && { ...result, leader })
+  })
+})
+
+t.test('uncommitted records are guarded after a recovery, and after a fork until the logs agree', async (t) => {
+  const choices = { isForked: booleans, next: ['follower', 'leader', 'records'], leaderEpoch: [3, generationSize] }
+  await checkCombinations(t, choices, ({ isForked, next, leaderEpoch }) => {
+    const role = { kind: 'follower', leader: 2, leaderEpoch }
+    const guard = new TruncationGuard({ log: fourRecords(), role, highWatermark: 0 }, false)
+    guard.conflictIn({ ...diverging, leader: { isOtherHistory: isForked } })
+    if (next === 'records') guard.conflictIn(records)
+    else role.kind = next
+    guard.assigned(1, { isr: [] })
+    role.kind = 'follower'
+    const isOtherHistory = isForked && next === 'follower'
+    const conflict = { from: 2, isCommitted: true, replaceableIn: undefined, leader: 2, leaderEpoch, isOtherHistory }
+    deepStrictEqual(guard.conflictIn(diverging), isOtherHistory || leaderEpoch > 3 ? conflict : undefined)
+  })
+})
+
+/** Resolves a conflict at offset 2, and returns the steps that were completed before the resolution. */
+async function resolveSteps({ uncleanEpoch = 0, isDamaged, challenged, readError, ...conflict }) {
+  const steps = []
+  const election = { type: 'partitionChange', ...topicPartition, leader: 2, election: 'unclean' }
+  const quorum = {
+    image: { endOffset: 1, topicsById: new Map([['a', { partitions: [{ leaderEpoch: uncleanEpoch }] }]]) },
+    history: () => [{ offset: 0, records: [election] }],
+    request: async () => {
+      steps.push('challenge')
+      if (challenged instanceof Error) throw challenged
+      return { failed: challenged && { error: challenged } }
+    },
+  }
+  const copy = {
+    topicPartition,
+    logEndOffset: 0,
+    resetTo: (to) => turn().then(() => (copy.logEndOffset = to)),
+    append: ([batch]) => turn().then(() => steps.push(`copy ${batch[0]} to ${copy.logEndOffset++}`)),
+  }
+  const logs = { open: async () => copy, flush: () => turn().then(() => steps.push('flush')) }
+  const read = async (offset) => {
+    if (offset === 3 && readError !== undefined) throw readError
+    return { batches: [Buffer.of(offset)] }
+  }
+  const replica = { topicPartition, log: { ...fourRecords(), isDamaged, read } }
+  const { resolve } = new LogConflicts({ ...broker, quorum, logs, logger })
+  const resolution = await resolve(replica, { leader: 2, leaderEpoch: 3, from: 2, ...conflict })
+  return [...steps, resolution]
+}
+
+const quarantine = ['copy 2 to 2', 'copy 3 to 3', 'flush']
+
+t.test('committed records are discarded only after a later unclean election, or from a damaged log', async (t) => {
+  const flags = { isCommitted: booleans, isOtherHistory: booleans, isDamaged: booleans }
+  await checkCombinations(t, { ...flags, uncleanEpoch: [0, 1, 2], replaceableIn: [undefined, 5] }, async (row) => {
+    const steps = await resolveSteps(row)
+    if (row.isDamaged || (row.uncleanEpoch === 2 && !row.isOtherHistory)) deepStrictEqual(steps, ['truncate'])
+    else if (row.replaceableIn === 5 && row.uncleanEpoch < 2) deepStrictEqual(steps, ['challenge', 'refetch'])
+    else deepStrictEqual(steps, [...(row.isCommitted ? quarantine : []), 'truncate'])
+  })
+})
+
+t.test('a follower keeps its records after a failed challenge or quarantine that may succeed later', async (t) => {
+  const outcomes = [
+    ['ELECTION_NOT_NEEDED', ['truncate'], [...quarantine, 'truncate']],
+    ['FENCED_LEADER_EPOCH', ['refetch'], ['refetch']],
+    [new ApiError('UNSUPPORTED_VERSION', 'old'), ['truncate'], ['refetch']],
+    [new ApiError('NOT_CONTROLLER', 'none'), ['refetch'], ['refetch']],
+  ]
+  await checkCombinations(t, { outcome: outcomes, isCommitted: booleans }, async ({ outcome, isCommitted }) => {
+    const [challenged, ifUncommitted, ifCommitted] = outcome
+    const steps = await resolveSteps({ challenged, isCommitted, replaceableIn: 5 })
+    deepStrictEqual(steps, ['challenge', ...(isCommitted ? ifCommitted : ifUncommitted)])
+  })
+  await checkCombinations(t, { readError: [corrupt, closed, bug] }, async ({ readError }) => {
+    const steps = await resolveSteps({ readError, isCommitted: true })
+    deepStrictEqual([steps[0], steps.at(-1)], [quarantine[0], readError === corrupt ? 'truncate' : 'refetch'])
+  })
+})
+
+t.test('every log that is not assigned to the node is listed as quarantined, with its reason', async (t) => {
+  const image = { topicsById: new Map([['a', { name: 'orders', partitions: [{ replicas: [1] }, { replicas: [2] }] }]]) }
+  const sizes = { startOffset: 1, endOffset: 4, sizeBytes: 70 }
+  const expected = [
+    ['a', 1, 'orders', 'notAssigned', 9],
+    ['a', 2, 'orders', 'notAssigned', 9],
+    ['a~2-4', 0, 'orders', 'conflict', -1],
+    ['b', 0, null, 'unknownTopic', -1],
+    ['b~2-4', 1, null, 'conflict', 9],
+    ['metadata~1', 0, null, 'metadata', -1],
+  ].map(([topicId, partition, topic, reason, maxTimestamp]) => ({
+    topicPartition: { topicId, partition },
+    topic,
+    reason,
+    maxTimestamp,
+    ...sizes,
+  }))
+  const open = async (id) => {
+    const segments = (id.partition === 0 ? [] : [5, 9, 7]).map((maxTimestamp) => ({ maxTimestamp }))
+    return { topicPartition: id, logStartOffset: 1, storedEndOffset: 4, sizeBytes: 70, segments }
+  }
+  const partitions = () => [topicPartition, ...expected.map((log) => log.topicPartition).reverse()]
+  t.strictSame(await quarantinedLogs({ partitions, open }, 1, image), expected)
+})
+
+t.test('a defective replica resigns, unless it is the only one, or is offline and already dispensable', async (t) => {
+  const dispensable = { replicas: [0, 1], leader: 0, isr: [0], elr: [], partitionEpoch: 5 }
+  const needed = [{ leader: -1 }, { leader: 1 }, { isr: [0, 1] }, { elr: [1] }].map((it) => ({ ...dispensable, ...it }))
+  const images = [undefined, { ...dispensable, replicas: [1], leader: 1 }, dispensable, ...needed]
+  const choices = { image: images, defect: [undefined, 'unreadable', 'damaged', 'offline'] }
+  await checkCombinations(t, choices, async ({ image, defect }) => {
+    const [clock, requests] = [new SimulatedClock(), []]
+    const quorum = { request: async (request) => requests.push(request) }
+    new Resignations({ ...broker, quorum, clock, logger }).add({ topicPartition, image, defect })
+    await clock.pass(0)
+    const resigns = defect !== undefined && (needed.includes(image) || (image === dispensable && defect !== 'offline'))
+    const replicas = [{ ...topicPartition, partitionEpoch: 5, isWritable: defect === 'unreadable' }]
+    deepStrictEqual(requests, resigns ? [{ kind: 'resignReplicas', ...broker, replicas }] : [])
+  })
+})
+
+t.test('a resignation is repeated a second after each response, until the repair or the shutdown', async (t) => {
+  await checkCombinations(t, { fails: booleans, closedAt: [5, 500, 5500] }, async ({ fails, closedAt }) => {
+    const [clock, times] = [new SimulatedClock(), []]
+    const request = async () => {
+      times.push(clock.monotonic())
+      await new Promise((resolve) => clock.after(10, resolve))
+      if (fails) throw new ApiError('NOT_CONTROLLER', 'none')
+    }
+    const resignations = new Resignations({ ...broker, quorum: { request }, clock, logger })
+    const replica = { topicPartition, image: { replicas: [1, 2] } }
+    const damage = () => resignations.add(Object.assign(replica, { defect: 'damaged' }))
+    for (const at of [0, 2, 100, 5000]) if (at < closedAt) clock.after(at, damage)
+    clock.after(2500, () => (replica.defect = undefined))
+    clock.after(closedAt, () => resignations.close())
+    await clock.pass(9000)
+    deepStrictEqual(times, closedAt < 1000 ? [0] : [0, 1010, 2020, 5000])
+  })
+})
