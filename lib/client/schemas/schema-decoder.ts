@@ -5,7 +5,7 @@ import { JsonOutput, type TypedString } from '../../schema/json-output.ts'
 import type { Schema } from '../../schema/types.ts'
 import type { ConsumedRecord } from '../consumer/fetched-batches.ts'
 import { parseSource, type RegistryClient } from './registry-client.ts'
-import { type Lookup, schemaIdsOf, SchemaLookups } from './schema-lookups.ts'
+import { type Lookup, type OnDenied, schemaIdsOf, SchemaLookups } from './schema-lookups.ts'
 import {
   framedPart,
   partSchemaId,
@@ -52,8 +52,8 @@ export class SchemaDecoder {
   readonly #lookups: SchemaLookups<Schema>
   #loading: Promise<void> = Promise.resolve()
 
-  constructor(registry: RegistryClient, clock: Pick<Clock, 'monotonic'>) {
-    this.#lookups = new SchemaLookups(registry, clock, parseSource)
+  constructor(registry: RegistryClient, clock: Pick<Clock, 'monotonic'>, onDenied?: OnDenied) {
+    this.#lookups = new SchemaLookups(registry, clock, parseSource, onDenied)
   }
 
   /**

@@ -32,6 +32,9 @@ export function failedLookup(id: SchemaId, reason: string): { readonly problem: 
   return { problem: `Schema ${id} cannot be loaded. ${reason}` }
 }
 
+/** Whether a missing permission for a schema is reported as a problem of its records, or rejects the lookup. */
+export type OnDenied = 'report' | 'reject'
+
 /** A cache of schemas by id and subject. The subject selects the context of an id. */
 export class SchemaLookups<Loaded> {
   readonly #registry: RegistryClient
@@ -40,6 +43,7 @@ export class SchemaLookups<Loaded> {
   readonly #cache = new BoundedCache<string, { readonly lookup: Lookup<Loaded>; readonly until: Millis }>(
     maxCachedBytes,
   )
+  readonly #onDenied: OnDenied
   #implausibleLookups = 0
 
   /** `prepare` converts a schema to the form that is cached, and may throw SchemaError. */
@@ -47,10 +51,12 @@ export class SchemaLookups<Loaded> {
     registry: RegistryClient,
     clock: Pick<Clock, 'monotonic'>,
     prepare: (source: SchemaSource) => Loaded | Promise<Loaded>,
+    onDenied: OnDenied = 'report',
   ) {
     this.#registry = registry
     this.#clock = clock
     this.#prepare = prepare
+    this.#onDenied = onDenied
   }
 
   /** Returns the last result for an id, even if it is a failed lookup whose cache entry has expired. */
@@ -91,7 +97,7 @@ export class SchemaLookups<Loaded> {
       size += json.schema.length
       lookup = { schema: await this.#prepare(source) }
     } catch (error) {
-      if (!isAboutSchema(error)) throw error
+      if (!isAboutSchema(error, this.#onDenied)) throw error
       const isUnknown = isNotFound(error) && !isKnown
       if (isUnknown && isImplausible) this.#implausibleLookups++
       lookup = isUnknown
@@ -111,10 +117,10 @@ export function schemaIdsOf(records: readonly RecordBytes[], part: RecordPart): 
 }
 
 /** Whether an error concerns one schema, and not the registry as a whole. */
-function isAboutSchema(error: unknown): boolean {
+function isAboutSchema(error: unknown, onDenied: OnDenied): boolean {
   return (
     error instanceof SchemaError ||
     isNotFound(error) ||
-    (error instanceof RegistryResponseError && error.status === 403)
+    (error instanceof RegistryResponseError && error.status === 403 && onDenied === 'report')
   )
 }

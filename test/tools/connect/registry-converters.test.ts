@@ -1,4 +1,6 @@
 /** The Avro, Protobuf and JSON Schema converters, with the registry of a running node. */
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import t from 'tap'
 import { openCluster } from '../../../lib/client/api/open-cluster.ts'
 import { schemaCodec } from '../../../lib/client/index.ts'
@@ -125,3 +127,18 @@ t.test('hides the credentials of a registry', async (t) => {
     'value.converter.basic.auth.user.info': '[hidden]',
   })
 })
+
+for (const status of [401, 403])
+  t.test(`a sink does not skip a record if the registry responds with ${status}`, async (t) => {
+    const server = createServer((_, response) =>
+      response.writeHead(status).end(JSON.stringify({ error_code: status, message: 'Denied' })),
+    )
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+    t.teardown(() => server.close())
+    const { read } = converters('denied', {
+      'value.converter': 'AvroConverter',
+      'value.converter.schema.registry.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+      'errors.tolerance': 'all',
+    })
+    await assertRejects(t, read(Buffer.of(0, 0, 0, 0, 1, 2)), { status })
+  })

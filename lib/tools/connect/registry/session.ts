@@ -39,7 +39,7 @@ export class RegistrySession {
   constructor(cluster: Cluster, settings: RegistrySettings) {
     this.#settings = settings
     this.#registry = openRegistry(cluster, settings.url)
-    this.#decoder = new SchemaDecoder(this.#registry, cluster.deps.clock)
+    this.#decoder = new SchemaDecoder(this.#registry, cluster.deps.clock, 'reject')
     this.#textOf = perSchema((schema) => registrySchemaText(settings.type, schema))
   }
 
