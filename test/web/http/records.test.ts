@@ -1,5 +1,6 @@
 /** Tests the record routes: pagination by time, resumable streams, search, and access to single records. */
 import t from 'tap'
+import { Cluster } from '../../../lib/client/cluster.ts'
 import { Producer } from '../../../lib/client/index.ts'
 import type { RecordJson } from '../../../lib/client/consumer/record-json.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
@@ -202,4 +203,31 @@ t.test('accepts requests from an allowed origin', async (t) => {
   const allowed = await from('http://localhost:5173')
   assertMatch(t, allowed, { status: 200, headers: { 'access-control-allow-origin': 'http://localhost:5173' } })
   assertMatch(t, await from('http://localhost:5174'), { status: 403, json: { message: /samsa.http.allowed.origins/ } })
+})
+
+t.test('keeps the position of a partition that has no leader at a reconnect', async (t) => {
+  await ask('POST', '/api/topics', { name: 'outage', partitions: 1 })
+  for (const value of ['seen', 'missed']) await ask('POST', '/topics/outage/records', value)
+  const path = '/topics/outage/records?from=beginning'
+  const isRecord = ({ event }: Event): boolean => event === 'message'
+  const id = (await follow(path, '', isRecord)).at(-1)?.id ?? ''
+  let hasLeader = false
+  const metadata = Reflect.get(Cluster.prototype, 'metadata')
+  t.capture(Cluster.prototype, 'metadata', async function (this: Cluster, ...args: Parameters<Cluster['metadata']>) {
+    const result = await metadata.apply(this, args)
+    const topics = result.topics.map((topic) => ({
+      ...topic,
+      partitions: topic.partitions.map((partition) => ({ ...partition, leader: -1 })),
+    }))
+    return hasLeader ? result : { ...result, topics }
+  })
+  assertMatch(t, await page(`/api/topics/outage/records?after=${id}`), { newer: id, silent: [{ partition: 0 }] })
+  const [unstarted] = await follow(path, '', () => true)
+  const events = await follow(path, id, (event) => {
+    hasLeader = true
+    return isRecord(event)
+  })
+  t.strictSame([events[0]?.id, events.at(-1)?.data.value], [id, 'missed'])
+  const started = await follow(path, unstarted?.id ?? '', (event) => isRecord(event) || event.data.done === true)
+  t.equal(started.at(-1)?.data.value, 'seen', 'a partition without a position starts at `from`')
 })

@@ -5,21 +5,21 @@
  */
 import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
-import { rangesFrom } from '../../../client/consumer/ranges.ts'
 import { isTransient } from '../../../client/errors.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { bodyBytes, numberText, query } from '../input.ts'
-import { type Kafka, timeoutMs } from '../kafka.ts'
+import type { Kafka } from '../kafka.ts'
 import { followRecords } from '../records/following.ts'
 import { positionsAround, positionsText } from '../records/positions.ts'
 import { Progress } from '../records/progress.ts'
 import {
   checkPartition,
   only,
-  rangesAfter,
+  positionsAfter,
   rangesOf,
   readOnOwnClient,
   requireLeaders,
+  resumedRanges,
   startAt,
 } from '../records/reading.ts'
 import { decodeParameter, encodeWith, RecordSelector } from '../records/schemas.ts'
@@ -106,11 +106,11 @@ async function streamRecords(
   kafka: Kafka,
   streams: StreamDeps,
   context: Context,
-  { until, limit = Infinity, cut, ...params }: StreamParams,
+  { after, until, limit = Infinity, cut, ...params }: StreamParams,
 ): Promise<Response> {
   const topic = context.req.param('topic') ?? ''
   const { clock } = kafka.deps
-  const start = startAt(params.from ?? (until === 'end' ? 'beginning' : 'end'), clock.now())
+  const start = startAt(params.from ?? (until === 'end' && after === undefined ? 'beginning' : 'end'), clock.now())
   const { search, where, decode } = params
   const selector = new RecordSelector(kafka, {
     topic,
@@ -126,15 +126,12 @@ async function streamRecords(
   // An export fails if a partition's leader is unavailable, because the output would wrongly look complete. A tail
   // picks up that partition later.
   if (until === 'end') requireLeaders(topic, whole.silent)
-  const ranges =
-    params.after === undefined
-      ? await rangesFrom(kafka.cluster, whole.ranges, start, timeoutMs)
-      : rangesAfter(whole, params.after)
+  const ranges = await resumedRanges(kafka, whole, start, after)
   const hasEvents = context.req.header('accept')?.includes(eventType) === true
   context.header('Content-Type', hasEvents ? eventType : 'application/x-ndjson')
   return streamed(context, streams, async (write, ended) => {
     const positions = new Map<number, Offset | null>([
-      ...whole.silent.map((unavailable) => [unavailable.partition, null] as const),
+      ...positionsAfter(whole.topicId, whole.silent, after),
       ...ranges.map((range) => [range.partition, range.from] as const),
     ])
     const progress = new Progress(clock, hasEvents ? write : undefined, ranges, () => selector.hint)
@@ -144,7 +141,12 @@ async function streamRecords(
     const chunks =
       until === 'end'
         ? readOnOwnClient(kafka, ranges, false, ended)
-        : followRecords(kafka, { topic, partition: params.partition, start, silent: whole.silent }, positions, ended)
+        : followRecords(
+            kafka,
+            { topic, partition: params.partition, start, after, silent: whole.silent },
+            positions,
+            ended,
+          )
     for await (const chunk of chunks) {
       const idAt = positionsAround(whole.topicId, positions, chunk.partition)
       let found = 0

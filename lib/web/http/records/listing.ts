@@ -6,7 +6,7 @@ import { numberText } from '../input.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import { type PlacedRecord, recordPage } from './merged.ts'
 import { positionsText } from './positions.ts'
-import { checkPartition, only, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
+import { checkPartition, only, positionsAfter, rangesAfter, rangesOf, startAt, type TopicRanges } from './reading.ts'
 import { decodeParameter, RecordSelector } from './schemas.ts'
 
 /** The query parameters of the record list. */
@@ -40,7 +40,7 @@ export async function listRecords(
   const isForward = params.from !== undefined || params.after !== undefined
   const page = await recordPage(kafka, ranges, isForward ? 'oldest' : 'newest', params.limit, stopped)
   const cursor = (offsetIn: (range: Range) => Offset): string => {
-    const silent = topicRanges.silent.map(({ partition }) => [partition, null] as const)
+    const silent = positionsAfter(topicRanges.topicId, topicRanges.silent, isForward ? params.after : params.before)
     return positionsText(
       topicRanges.topicId,
       new Map([...silent, ...ranges.map((range) => [range.partition, offsetIn(range)] as const)]),

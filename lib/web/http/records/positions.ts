@@ -5,7 +5,7 @@
 import type { Offset, TopicId } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
 
-/** The next offset of each partition. null means "from the end", and is used until a leader reports the end offset. */
+/** The next offset of each partition. It is null until a leader has resolved the start position. */
 export type Positions = ReadonlyMap<number, Offset | null>
 
 /** The length of the topic id prefix in a cursor. It is enough to detect that the topic was recreated. */

@@ -1,12 +1,12 @@
 /** Reads the records of a topic without a consumer group. */
 import { partitionBounds } from '../../../client/admin/group-offsets.ts'
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
-import { parseStart, type Range, readRanges, type Start } from '../../../client/consumer/ranges.ts'
+import { parseStart, type Range, rangesFrom, readRanges, type Start } from '../../../client/consumer/ranges.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import type { Millis, NodeId, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import { HttpFailure } from '../failure.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
-import { parsePositions } from './positions.ts'
+import { parsePositions, type Positions } from './positions.ts'
 
 /** Parses a start position in the same syntax as the command line. Throws HttpFailure. */
 export function startAt(text: string, nowMs: Timestamp): Start {
@@ -85,13 +85,40 @@ export function requireLeaders(topic: string, silent: readonly SilentPartition[]
  * the beginning, and so are all partitions if the topic was recreated. Throws HttpFailure.
  */
 export function rangesAfter({ topicId, ranges }: TopicRanges, text: string): readonly Range[] {
-  const isOffset = /^\d{1,16}$/.test(text)
-  const positions = isOffset
-    ? new Map(ranges.map(({ partition }) => [partition, Number(text)]))
-    : parsePositions(text, topicId)
-  const next = ({ partition, from, to }: Range): Offset =>
-    positions?.has(partition) === true ? (positions.get(partition) ?? to) : from
+  const positions = positionsAfter(topicId, ranges, text)
+  const next = ({ partition, to }: Range): Offset => positions.get(partition) ?? to
   return ranges.map((range) => ({ ...range, from: Math.min(Math.max(next(range), range.from), range.to) }))
+}
+
+/** Returns the positions that an offset or a cursor gives to partitions, or nulls without one. Throws HttpFailure. */
+export function positionsAfter(
+  topicId: TopicId,
+  partitions: readonly { readonly partition: number }[],
+  text: string | undefined,
+): Positions {
+  if (text === undefined) return new Map(partitions.map(({ partition }) => [partition, null]))
+  if (/^\d{1,16}$/.test(text)) return new Map(partitions.map(({ partition }) => [partition, Number(text)]))
+  const cursor = parsePositions(text, topicId)
+  return new Map(
+    partitions.map(({ partition }) => [
+      partition,
+      cursor?.has(partition) === true ? (cursor.get(partition) ?? null) : 0,
+    ]),
+  )
+}
+
+/** Starts each range at its position in `after`, or at `start` if that position is unknown. */
+export async function resumedRanges(
+  { cluster }: Kafka,
+  whole: TopicRanges,
+  start: Start,
+  after: string | undefined,
+): Promise<readonly Range[]> {
+  if (after === undefined) return rangesFrom(cluster, whole.ranges, start, timeoutMs)
+  const positions = positionsAfter(whole.topicId, whole.ranges, after)
+  const isUnknown = ({ partition }: Range): boolean => positions.get(partition) === null
+  const started = await rangesFrom(cluster, whole.ranges.filter(isUnknown), start, timeoutMs)
+  return [...rangesAfter(whole, after).filter((range) => !isUnknown(range)), ...started]
 }
 
 /** Runs `readRanges` on a dedicated client. */
