@@ -157,6 +157,10 @@ t.test("reports a group's lag, and resets its offsets after a preview", async (t
   }
   assertMatch(t, await lag(), { topic: 'orders', partition: 1, committed: 2, end: 5, lag: 3, lagMs: Number })
   assertMatch(t, (await reset(false)).json, { executed: false, offsets: [{ partition: 1, before: 2, after: 5 }] })
+  const preview = (partitions: readonly number[]) =>
+    ask('POST', '/api/groups/billing/reset', { to: { kind: 'latest' }, partitions })
+  assertMatch(t, (await preview([1])).json, { offsets: [{ partition: 1 }] })
+  t.equal((await preview([99])).status, 404, 'partitions are also selected without a topic')
   assertMatch(t, await lag(), { committed: 2 }, 'a preview commits nothing')
   assertMatch(t, (await reset(true)).json, { executed: true })
   assertMatch(t, await lag(), { committed: 5, lag: 0, lagMs: 0 })

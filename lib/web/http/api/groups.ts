@@ -106,12 +106,14 @@ async function planReset(
   { topic, partitions }: { readonly topic?: string | undefined; readonly partitions?: readonly number[] | undefined },
 ): Promise<readonly PlannedOffset[]> {
   const committed = await groupPositions(cluster, group, timeoutMs)
-  let named: readonly NamedPartition[] = committed
+  let named: readonly NamedPartition[] = committed.filter(({ partition }) => partitions?.includes(partition) ?? true)
   if (topic !== undefined) {
     const all = partitions ?? (await cluster.topic(topic)).partitions.map(({ partition }) => partition)
     named = all.map((partition) => ({ topic, partition }))
   }
-  if (named.length === 0) throw new HttpFailure(404, 'GROUP_ID_NOT_FOUND', `Group "${group.groupId}" has no offsets.`)
+  const scope = partitions === undefined ? '' : ' in these partitions'
+  if (named.length === 0)
+    throw new HttpFailure(404, 'GROUP_ID_NOT_FOUND', `Group "${group.groupId}" has no offsets${scope}.`)
   const plan = (await currentOffsets(cluster, named, committed, to, timeoutMs)).map((current) =>
     planOffset(to, current),
   )
