@@ -1,5 +1,5 @@
 /** Tests the file connectors with files from spreadsheets, Windows tools and applications. */
-import { readFile, writeFile } from 'node:fs/promises'
+import { type FileHandle, open, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { fileSink } from '../../../lib/tools/connect/connectors/files/sink.ts'
@@ -147,4 +147,24 @@ t.test('the sink appends whole lines, and requests a retry when the disk is full
   t.equal(await readFile(path, 'utf8'), 'name,id\nAda,1\n')
   if (process.platform !== 'linux') return void t.pass('a full disk', { skip: 'only Linux has /dev/full' })
   await assertRejects(t, write('/dev/full'), { name: 'RetryError', message: /^Cannot write to \/dev\/full: ENOSPC/ })
+})
+
+t.test('the sink fsyncs each write, and repeats the whole write after a failed fsync', async (t) => {
+  const path = join(folder, 'synced.csv')
+  const handle = await open(path, 'w')
+  await handle.close()
+  const synced: string[] = []
+  t.capture(Object.getPrototypeOf(handle) as FileHandle, 'datasync', async () => {
+    if (synced.push(await readFile(path, 'utf8')) === 1) throw new Error('EIO')
+  })
+  const sink = await fileSink.open({
+    ...{ name: 'file', task: 0, texts: new Map(), logger: silentLogger, clock: systemClock },
+    config: { file: path, format: 'csv', 'csv.delimiter': ',' },
+    ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
+  })
+  t.teardown(() => sink.close?.())
+  const record = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: { data: null }, value: { data: { id: 1 } } }
+  await assertRejects(t, sink.write([record], []), { name: 'RetryError' })
+  await sink.write([record], [])
+  t.strictSame(synced, ['id\n1\n', 'id\n1\n'])
 })

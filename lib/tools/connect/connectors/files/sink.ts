@@ -1,5 +1,6 @@
 /** Appends records to a file: lines, NDJSON or CSV. */
 import { type FileHandle, open } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { formatJson } from '../../json.ts'
 import { toJson } from '../../schema-json.ts'
 import { defineSink, RetryError, setting, type SinkRecord } from '../../types.ts'
@@ -19,6 +20,10 @@ export const fileSink = defineSink({
   async open({ config, reject }) {
     const { file: path, format, 'csv.delimiter': delimiter } = config
     const file = await open(path, 'a+')
+    // Pipes and devices, such as /dev/stdout, do not support fsync.
+    const isRegular = (await file.stat()).isFile()
+    // Not every directory can be synced: Windows rejects the call, and the read permission may be missing.
+    if (isRegular) await syncDirectory(dirname(path)).catch(() => undefined)
     let names = format === 'csv' ? await readColumnNames(file, delimiter) : undefined
     if (await endsWithinLine(file)) await file.appendFile('\n')
     const csvRow = ({ value: { data } }: SinkRecord): string => {
@@ -33,6 +38,7 @@ export const fileSink = defineSink({
       `${format === 'lines' && typeof data === 'string' ? data : formatJson(toJson(data, schema))}\n`
     return {
       async write(records) {
+        const namesBefore = names
         const lines: string[] = []
         for (const record of records) {
           try {
@@ -44,9 +50,11 @@ export const fileSink = defineSink({
         const { size } = await file.stat()
         try {
           await file.appendFile(lines.join(''))
+          if (isRegular) await file.datasync()
         } catch (error) {
           // A full disk may accept only some of the lines. Remove them, because the whole write is retried.
           await file.truncate(size).catch(() => undefined)
+          names = namesBefore
           throw new RetryError(`Cannot write to ${path}: ${(error as Error).message}`, { cause: error })
         }
       },
@@ -54,6 +62,12 @@ export const fileSink = defineSink({
     }
   },
 })
+
+/** Makes the name of a new file durable. */
+async function syncDirectory(path: string): Promise<void> {
+  const directory = await open(path, 'r')
+  await directory.sync().finally(() => directory.close())
+}
 
 /** Reads the column names from the header of an existing CSV file. */
 async function readColumnNames(file: FileHandle, delimiter: string): Promise<readonly string[] | undefined> {
