@@ -323,3 +323,21 @@ for (const [name, server, options] of [
     )
   })
 }
+
+/** Opens a sink whose writes fail if a record is rejected. */
+async function strictSink(config: Readonly<Record<string, string>>): Promise<Sink> {
+  const texts = new Map(Object.entries(config))
+  return sqlSink.open({
+    ...{ name: 'strict', task: 0, texts, logger: silentLogger, clock: systemClock },
+    config: settingValues(sqlSink.settings, texts) as SinkContext<typeof sqlSink.settings>['config'],
+    ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
+  })
+}
+
+t.test('a sink does not start without its offsets table while the database is locked', async (t) => {
+  const url = `jdbc:sqlite:${file('locked.db')}`
+  const database = await openDatabase(parseAddress(url))
+  t.teardown(() => database.close())
+  await database.run('begin immediate')
+  await assertRejects(t, strictSink({ 'connection.url': url }), { message: /locked/ })
+})

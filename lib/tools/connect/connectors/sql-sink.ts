@@ -13,7 +13,7 @@ import { type DatabaseAddress, parseAddress } from './sql/address.ts'
 import { applySteps, idOf, type Step } from './sql/apply.ts'
 import { type Change, toChange } from './sql/changes.ts'
 import type { Database } from './sql/database.ts'
-import { classifyError, isDisconnected } from './sql/error-kinds.ts'
+import { classifyError, isDisconnected, isTemporary } from './sql/error-kinds.ts'
 import { OffsetTable } from './sql/offsets.ts'
 import { sqlSettings } from './sql/settings.ts'
 import { type InsertMode, Table } from './sql/table.ts'
@@ -69,7 +69,7 @@ async function offsetTable({ config, logger, name }: Context, database: Database
     await offsets?.create(database)
     return offsets
   } catch (error) {
-    if (isDisconnected(error)) throw error
+    if (isTemporary(error)) throw error
     logger.warn(
       { reason: String(error) },
       'cannot create the offsets table; records may be written twice after a failure',

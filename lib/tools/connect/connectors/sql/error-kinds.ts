@@ -60,6 +60,13 @@ export function classifyError(error: unknown): ErrorKind {
   return find(sqlite, String(message))
 }
 
+/** Returns whether an error is temporary. A missing permission is not, because it may be intended. */
+export function isTemporary(error: unknown): boolean {
+  const { code, errno } = error as { readonly code?: unknown; readonly errno?: unknown }
+  const isDenied = code === '42501' || [1044, 1142, 1143, 1227].includes(Number(errno))
+  return !isDenied && classifyError(error) === 'pause'
+}
+
 /** Returns whether an error means that the connection is lost. */
 export function isDisconnected(error: unknown): boolean {
   const { code, message } = error as { readonly code?: unknown; readonly message?: unknown }

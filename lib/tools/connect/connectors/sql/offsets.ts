@@ -6,6 +6,7 @@ import { type NamedPartition, partitionKey } from '../../../../client/topic-part
 import type { Progress } from '../../types.ts'
 import type { Database } from './database.ts'
 import { dialects } from './dialects.ts'
+import { isTemporary } from './error-kinds.ts'
 
 /** The offset rows of one sink. */
 export class OffsetTable {
@@ -28,8 +29,8 @@ export class OffsetTable {
       await database.run(sql)
     } catch (error) {
       // The table may exist anyway, created by a concurrent task or by an administrator.
-      await this.read(database, []).catch(() => {
-        throw error
+      await this.read(database, []).catch((readError: unknown) => {
+        throw isTemporary(readError) ? readError : error
       })
     }
   }
