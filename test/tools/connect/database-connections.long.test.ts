@@ -11,7 +11,7 @@ import { parseAddress } from '../../../lib/tools/connect/connectors/sql/address.
 import { type Database, openDatabase } from '../../../lib/tools/connect/connectors/sql/database.ts'
 import { maxConnections } from '../../../lib/tools/connect/connectors/sql/task-connection.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
-import type { Data, Sink, SinkContext } from '../../../lib/tools/connect/types.ts'
+import { type Data, OrderError, type Sink, type SinkContext } from '../../../lib/tools/connect/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { withoutOpenssl } from '../../support/certificates.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
@@ -340,4 +340,25 @@ t.test('a sink does not start without its offsets table while the database is lo
   t.teardown(() => database.close())
   await database.run('begin immediate')
   await assertRejects(t, strictSink({ 'connection.url': url }), { message: /locked/ })
+})
+
+t.test('an upsert does not overwrite a row that shares a unique part of its key', withMariadb, async (t) => {
+  const url = mariadb?.url ?? ''
+  const database = await openDatabase(parseAddress(url))
+  t.teardown(() => database.close())
+  await database.run('create table pairs (a int unique, b varbinary(4), note text, primary key (a, b))')
+  const sink = await strictSink({
+    'connection.url': url,
+    'insert.mode': 'upsert',
+    'pk.mode': 'record_value',
+    'pk.fields': 'a,b',
+  })
+  t.teardown(() => sink.close?.())
+  const record = { topic: 'pairs', partition: 0, offset: 0, timestamp: 0, key: { data: null } }
+  const write = (byte: number, note: string) =>
+    sink.write([{ ...record, value: { data: { a: 1, b: Buffer.of(byte), note } } }], [])
+  await write(0xff, 'inserted')
+  await write(0xff, 'updated')
+  t.type(await write(0xfe, 'other').catch((error: unknown) => error), OrderError)
+  t.equal(await valueOf(database, 'select note from pairs'), 'updated')
 })

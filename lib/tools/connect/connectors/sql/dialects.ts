@@ -106,7 +106,7 @@ export const dialects: Readonly<Record<DatabaseKind, Dialect>> = {
     // ON DUPLICATE KEY UPDATE fires on any unique index, so it may hit a row with another key. In that case, the guard
     // subquery returns two rows, which makes the statement fail.
     replace: (keys, others, isSafe) => {
-      const isSame = keys.map((name) => sameBytes(name, `values(${name})`)).join(' and ')
+      const isSame = keys.map((name) => `cast(${name} as binary) <=> cast(values(${name}) as binary)`).join(' and ')
       const [first = ''] = keys
       const guard = isSafe ? [] : [`${first} = if(${isSame}, ${first}, (select 1 union all select 2))`]
       const changes = (others.length === 0 ? keys : others).map((name) => `${name} = values(${name})`)

@@ -274,6 +274,8 @@ export class Table {
 
   /** Returns whether an insert can conflict only with the row that has exactly the same key. */
   #hasOnlyExactKeys(): boolean {
+    // A unique index may cover only a part of a composite key.
+    if (this.#keys.length > 1) return false
     const isKey = (name: string): boolean => this.#keys.some((key) => this.#fold(key) === name)
     return [...(this.#columns ?? [])].every(([name, { isUnique, isLoose }]) => (isKey(name) ? !isLoose : !isUnique))
   }
