@@ -7,6 +7,7 @@ import { type Context, Hono } from 'hono'
 import * as v from 'valibot'
 import { isTransient } from '../../../client/errors.ts'
 import type { Offset } from '../../../common/ids.ts'
+import { HttpFailure } from '../failure.ts'
 import { bodyBytes, numberText, query } from '../input.ts'
 import type { Kafka } from '../kafka.ts'
 import { followRecords } from '../records/following.ts'
@@ -102,6 +103,17 @@ function resumedWith(params: StreamParams, id: string): StreamParams {
   return { ...params, after, limit: left === undefined ? params.limit : Number(left) }
 }
 
+/** Parses the parameter `in`. Throws HttpFailure. */
+function searchFields(list: string): readonly SearchField[] {
+  const names = list.split(/[, ]/).filter((name) => name !== '')
+  if (names.length > 0 && names.every((name) => name === 'key' || name === 'value' || name === 'headers')) return names
+  throw new HttpFailure(
+    400,
+    'INVALID_REQUEST',
+    `"${list}" is not a valid value for "in". Use one or more of key, value and headers, separated by commas.`,
+  )
+}
+
 async function streamRecords(
   kafka: Kafka,
   streams: StreamDeps,
@@ -115,7 +127,7 @@ async function streamRecords(
   const selector = new RecordSelector(kafka, {
     topic,
     search,
-    places: params.in.split(',') as SearchField[],
+    places: search === undefined || search === '' ? [] : searchFields(params.in),
     where,
     decode,
     cut,
