@@ -125,3 +125,20 @@ t.test('a changed topology keeps compatible state, starts new stores empty, and 
     { message: /State "new" was created by count and is incompatible with count in windows of 1 h 0 min/ },
   )
 })
+
+t.test('warns if the state shapes are too large for the offset metadata', async (t) => {
+  await using cluster = await createCluster({ topics: { orders: {} } })
+  const stateDir = await temporaryFolder()
+  t.teardown(() => removeFolder(stateDir))
+  const shop = program('large')
+  const orders = shop.stream('orders', json<number>())
+  for (let index = 0; index < 40; index++) orders.count(`count-${index}`.padEnd(90, 'x'))
+  const ended = new AbortController()
+  const messages: string[] = []
+  const onMessage = (message: string): void => {
+    messages.push(message)
+    ended.abort()
+  }
+  await shop.run({ bootstrapServers: cluster.bootstrap, stateDir, signal: ended.signal, onMessage })
+  assertMatch(t, messages[0], /^The list of state stores is too long/)
+})

@@ -1,7 +1,7 @@
 /** Runs a program in this process until it is stopped. */
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Millis } from '../../../common/ids.ts'
+import type { Millis, Timestamp } from '../../../common/ids.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { hasTransactions } from '../../../client/producer/transactional-producer.ts'
@@ -14,8 +14,8 @@ import { PartitionsAddedError, checkTables, taskCount } from './added-partitions
 import { createInternalTopics } from './internal-topics.ts'
 import { inputSchemaLoading } from './schemas.ts'
 import { Standbys } from './standbys.ts'
-import { compareShapes, lastShapes } from './state-shapes.ts'
-import { fetchNotes } from './task-notes.ts'
+import { collectShapes, compareShapes, lastShapes, type StateShapes } from './state-shapes.ts'
+import { fetchNotes, hasRoomFor } from './task-notes.ts'
 import { Worker } from './worker.ts'
 
 /** Settings for `runTasks`. */
@@ -63,8 +63,7 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     const plan = await planIn(cluster, graph)
     const committed = await fetchNotes(cluster, plan.program, requestMs)
     checkTables(plan, committed)
-    const before = lastShapes(committed)
-    if (before !== undefined) for (const message of compareShapes(plan, before)) say(message)
+    for (const message of stateMessages(plan, lastShapes(committed), clock.now())) say(message)
     await createInternalTopics(cluster, plan.topics)
     const isTransactional = await cluster.retry(requestMs, () => hasTransactions(cluster))
     if (!isTransactional)
@@ -119,6 +118,15 @@ async function runPlan(graph: Graph, settings: RunSettings): Promise<void> {
     cluster.close()
     changelogCluster.close()
   }
+}
+
+/** Yields the startup messages about the program's state. Throws ProgramError if the state is incompatible. */
+function* stateMessages(plan: Plan, before: StateShapes | undefined, at: Timestamp): Generator<string> {
+  if (before !== undefined) yield* compareShapes(plan, before)
+  // A task that reads a repartition topic commits one time for each upstream task.
+  const times = plan.parts.length > 1 ? Math.max(...plan.parts.map(({ partitions }) => partitions)) : 1
+  if (!hasRoomFor({ at, shapes: collectShapes(plan) }, times))
+    yield 'The list of state stores is too long to be committed with the offsets, so the next run may not detect incompatible state, and "samsa stream state" may not work. Use shorter store names, or split the program.'
 }
 
 /** Builds the plan for the cluster's current topics. Throws KafkaError or ProgramError. */

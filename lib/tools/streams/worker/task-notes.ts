@@ -37,6 +37,12 @@ export interface CommittedNotes extends TaskNotes {
 /** Brokers accept at most 4096 bytes of offset metadata. */
 const maxLength = 4000
 
+/** Returns whether the state shapes leave enough room for the counts of a task and this many stream times. */
+export function hasRoomFor(state: StartedWith, times: number): boolean {
+  const [countsBytes, timeBytes] = [100, 9]
+  return Buffer.byteLength(JSON.stringify(state)) + countsBytes + times * timeBytes <= maxLength
+}
+
 /** Serializes the metadata of an offset. `state` is a `StartedWith` as JSON. */
 export function formatNotes(notes: Omit<TaskNotes, 'state'>, state: string | undefined): string {
   const { late, unmatched, failed, partitions, metadata } = notes
