@@ -47,7 +47,7 @@ export class DiskReserve implements SpaceReserve {
   async hold(spareBytes: number): Promise<boolean> {
     // Do not try to write if the file system reports too little space, because that would fill the disk for other
     // processes.
-    if ((await this.freeBytes()) < this.#missingBytes() + spareBytes) return false
+    if ((await this.freeBytes()) < (await this.#missingBytes()) + spareBytes) return false
     if (spareBytes > 0 && !(await this.#canWrite(spareBytes))) return false
     if (this.#fileBytes === 0) return true
     this.#isHeld = await this.#writeFiles()
@@ -55,10 +55,11 @@ export class DiskReserve implements SpaceReserve {
   }
 
   async release(): Promise<boolean> {
-    if (!this.#isHeld) return this.#canWrite((await this.#logBytes()) + openingBytes)
+    const wasHeld = this.#isHeld
     this.#isHeld = false
+    // Even if the reserve is not held, an earlier process may have left a part of it.
     await rm(this.#folder, { recursive: true, force: true })
-    return true
+    return wasHeld || this.#canWrite((await this.#logBytes()) + openingBytes)
   }
 
   async #writeFiles(): Promise<boolean> {
@@ -94,8 +95,14 @@ export class DiskReserve implements SpaceReserve {
     return bytes
   }
 
-  #missingBytes(): number {
-    return this.#isHeld ? 0 : this.#fileBytes * files
+  /** Size of the part of the reserve that is not on disk. The files survive a restart. */
+  async #missingBytes(): Promise<number> {
+    let bytes = 0
+    for (let i = 0; i < files; i++) {
+      const stats = await stat(join(this.#folder, String(i))).catch(() => undefined)
+      bytes += Math.max(0, this.#fileBytes - (stats?.size ?? 0))
+    }
+    return bytes
   }
 
   async freeBytes(): Promise<number> {

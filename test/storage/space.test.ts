@@ -1,5 +1,5 @@
 /** The space of deleted data is freed soon and without a restart, and other data is not affected. */
-import { readdirSync, statSync } from 'node:fs'
+import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { baseOffset } from '../../lib/common/record-batch.ts'
@@ -123,5 +123,17 @@ t.test('the reserve occupies its configured size while it is held, whatever an e
     t.strictSame([await reserve.hold(100), usedBytes()], [true, bytes])
     t.strictSame([await reserve.release(), usedBytes()], [true, 0])
     t.strictSame([await reserve.hold(0), usedBytes()], [true, bytes])
+  }
+})
+
+t.test('a restart on a nearly full disk can release the earlier reserve', async (t) => {
+  const directory = temporaryDirectory()
+  mkdirSync(join(directory, 'index'))
+  for (const bytes of [1600, 3200]) {
+    await new DiskReserve(directory, 1600).hold(0)
+    const restarted = new DiskReserve(directory, bytes)
+    restarted.freeBytes = () => Promise.resolve(100)
+    t.equal(await restarted.hold(0), bytes === 1600)
+    t.strictSame([await restarted.release(), readdirSync(directory)], [true, ['index']])
   }
 })
