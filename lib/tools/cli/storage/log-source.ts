@@ -18,8 +18,15 @@ export interface StoredReplica {
 
 /** Access to stored logs. */
 export interface LogSource {
-  /** Finds replicas, leaders first. An undefined argument selects all topics or partitions. Throws Failure. */
-  find(topic: string | undefined, partition: number | undefined): Promise<readonly StoredReplica[]>
+  /**
+   * Finds online replicas, leaders first, and passes the others to `onOffline`. An undefined `topic` or `partition`
+   * selects all. Throws Failure.
+   */
+  find(
+    topic: string | undefined,
+    partition: number | undefined,
+    onOffline?: (replica: StoredReplica) => void,
+  ): Promise<readonly StoredReplica[]>
   read(replica: StoredReplica, from: number): Promise<LogPage>
   verify(replica: StoredReplica, onProgress: (bytes: number) => void): Promise<readonly StoredFault[]>
 }
@@ -49,22 +56,22 @@ export async function withLogs<T>(flags: LogFlags, work: (source: LogSource) => 
 
 function runningNodes(cluster: Cluster, flags: LogFlags, timeoutMs: number): LogSource {
   return {
-    async find(topic, partition) {
+    async find(topic, partition, onOffline) {
       const topics = await existingTopics(cluster, topic === undefined ? null : [topic], timeoutMs)
       const partitions = topics[0]?.partitions.length ?? 0
       if (topic !== undefined && partition !== undefined && partition >= partitions)
         throw noSuchPartition(topic, partition, partitions)
-      const replicas = topics.flatMap((info) =>
-        info.partitions
-          .filter((candidate) => partition === undefined || candidate.partition === partition)
-          .flatMap((candidate) =>
-            [candidate.leader, ...candidate.replicas.filter((id) => id !== candidate.leader)]
-              .filter(
-                (id) => id >= 0 && !candidate.offline.includes(id) && (flags.node === undefined || id === flags.node),
-              )
-              .map((nodeId) => ({ nodeId, topic: info.name, partition: candidate.partition })),
-          ),
-      )
+      const replicas: StoredReplica[] = []
+      for (const info of topics)
+        for (const candidate of info.partitions) {
+          if (partition !== undefined && candidate.partition !== partition) continue
+          for (const nodeId of new Set([candidate.leader, ...candidate.replicas])) {
+            if (nodeId < 0 || (flags.node !== undefined && nodeId !== flags.node)) continue
+            const replica = { nodeId, topic: info.name, partition: candidate.partition }
+            if (candidate.offline.includes(nodeId)) onOffline?.(replica)
+            else replicas.push(replica)
+          }
+        }
       if (replicas.length === 0 && topic !== undefined) throw noReplica(topic, partition, flags)
       return replicas
     },

@@ -15,7 +15,9 @@ interface VerifiedReplica extends StoredReplica {
 /** Verifies logs, and lists any corruption. */
 export async function logVerify(target: TopicOrPartition | undefined, flags: LogFlags): Promise<number> {
   return withLogs(flags, async (source) => {
-    const replicas = [...(await source.find(target?.topic, target?.partition))].sort(byName)
+    const offline = new Map<number, number>()
+    const onOffline = ({ nodeId }: StoredReplica): void => void offline.set(nodeId, (offline.get(nodeId) ?? 0) + 1)
+    const replicas = [...(await source.find(target?.topic, target?.partition, onOffline))].sort(byName)
     const verified: VerifiedReplica[] = []
     for (const [index, replica] of replicas.entries()) {
       const of = replicas.length === 1 ? '' : `, log ${index + 1} of ${replicas.length}`
@@ -25,7 +27,7 @@ export async function logVerify(target: TopicOrPartition | undefined, flags: Log
     }
     const corrupt = verified.filter(({ faults }) => faults.length > 0)
     if (flags.json === true) printJson({ logs: verified.map(({ nodeId, ...log }) => ({ ...log, node: nodeId })) })
-    else if (verified.length === 0) say('There are no logs.')
+    else if (verified.length === 0) say(offline.size === 0 ? 'There are no logs.' : 'No logs were verified.')
     else {
       const result = (faults: number): string =>
         faults === 0 ? styled('ok', 'green') : styled(plural(faults, 'error'), 'red')
@@ -49,6 +51,9 @@ export async function logVerify(target: TopicOrPartition | undefined, flags: Log
             `${log.topic}/${log.partition} on node ${log.nodeId}${from < 0 ? '' : `, offsets ${from} to ${to}`}: ${fault}`,
           )
     }
+    for (const [nodeId, count] of offline)
+      say(`samsa: ${plural(count, 'offline replica')} on node ${nodeId} cannot be verified.`)
+    if (offline.size > 0) say('  --data DIRECTORY reads the data of a stopped node.')
     return corrupt.length === 0 ? exit.ok : exit.failed
   })
 }
