@@ -10,6 +10,7 @@ import { latestTimestamp, listOffsets } from '../../lib/client/admin/offsets.ts'
 import { BatchingProducer } from '../../lib/client/producer/producer.ts'
 import { connectTcp } from '../../lib/client/tcp.ts'
 import { systemClock, systemRandom } from '../../lib/common/system-deps.ts'
+import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch } from '../support/assertions.ts'
 import { runCommand } from '../support/commands.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
@@ -267,3 +268,18 @@ t.test(
     t.comment(`${load.count} records acknowledged`)
   },
 )
+
+t.test('commands account for a replica that is being added to a stopped broker', async (t) => {
+  const cluster = await createCluster({ nodes: 3, topics: { t: { partitions: 1 } } })
+  t.teardown(() => cluster.stop())
+  const run = (words: string, input = '') =>
+    runCommand(words.split(' '), { input, env: { SAMSA_BOOTSTRAP: cluster.bootstrap } })
+  const plan = (replicas: readonly number[]) =>
+    JSON.stringify({ version: 1, partitions: [{ topic: 't', partition: 0, replicas }] })
+  assertMatch(t, await run('reassign execute - --wait 30', plan([1])), { code: 0 })
+  await cluster.chaos('stop', '3')
+  assertMatch(t, await run('reassign execute -', plan([1, 3])), { code: 0 })
+  await until('the reassignment is listed', async () => (await run('reassign status --json')).stdout.includes('"t"'))
+  assertMatch(t, await run('storage verify t'), { code: 0, stderr: /1 offline replica on node 3 cannot be verified/ })
+  assertMatch(t, await run('reassign plan --topics t --drain 3'), { code: 0, stdout: /t +0 +1 +1,2\n/ })
+})

@@ -5,6 +5,7 @@ import { cordonedBrokers } from '../../client/admin/log-dirs.ts'
 import { existingTopics } from '../common/existing-topics.ts'
 import { currentAssignments, withSizes } from '../../client/reassign/assignments.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
+import { partitionKey } from '../../client/topic-partition.ts'
 import { plural } from '../../common/quantities.ts'
 import type { PlanBroker } from '../../client/reassign/placement.ts'
 import { type Assignment, type Move, planMoves } from '../../client/reassign/planner.ts'
@@ -27,7 +28,12 @@ export function requestsPlan({ topics, brokers, drain, replicationFactor }: Plan
 /** Returns the moves that satisfy the flags. Throws Failure. */
 export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeoutMs: number): Promise<readonly Move[]> {
   const { topics: names, drain = [], replicationFactor } = flags
-  const partitions = await assignmentsOf(cluster, names ?? null, timeoutMs, flags.resumes ? 'removing' : 'adding')
+  const current = await assignmentsOf(cluster, names ?? null, timeoutMs, flags.resumes ? 'removing' : 'adding')
+  // A running reassignment whose target includes a drained broker is planned from that target. The others are planned
+  // from their origin, so that a repeated drain still has moves to wait for.
+  const targets = drain.length === 0 ? [] : await assignmentsOf(cluster, names ?? null, timeoutMs, 'removing')
+  const redirected = byPartition(targets.filter(({ replicas }) => replicas.some((id) => drain.includes(id))))
+  const partitions = current.map((assignment) => redirected.get(partitionKey(assignment)) ?? assignment)
   const brokers = await targetBrokers(cluster, flags, partitions, timeoutMs)
   const maxReplicas = replicationFactor ?? Math.max(0, ...partitions.map(({ replicas }) => replicas.length))
   if (maxReplicas > brokers.length) {
@@ -40,11 +46,17 @@ export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeout
       advice: 'Start more nodes, or use a lower --replication-factor.',
     })
   }
-  return planMoves(await withSizes(cluster, partitions, timeoutMs), {
+  const moves = planMoves(await withSizes(cluster, partitions, timeoutMs), {
     brokers,
     replicationFactor,
     isBalanced: drain.length === 0 && replicationFactor === undefined,
   })
+  const origins = byPartition(current)
+  return moves.map((move) => ({ ...move, before: origins.get(partitionKey(move))?.replicas ?? move.before }))
+}
+
+function byPartition(assignments: readonly Assignment[]): ReadonlyMap<string, Assignment> {
+  return new Map(assignments.map((assignment) => [partitionKey(assignment), assignment]))
 }
 
 /**
