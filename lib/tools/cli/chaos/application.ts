@@ -23,6 +23,7 @@ import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
 import { type Learned, parseOnly, readBaseline } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
+import { requireState } from '../../local-cluster/cluster-state.ts'
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
 import { plural } from '../../../common/quantities.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
@@ -145,8 +146,9 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
   validateFlags(flags)
   requireCommand(command)
   const dependencies = parseDependencies(flags.dependency ?? [])
+  const nodes = flags.dir === '' ? flags.nodes : (await requireState(flags.dir)).nodes.length
   const only = parseOnly(
-    flags,
+    { ...flags, nodes },
     dependencies.map(({ name }) => name),
   )
   await Promise.all(dependencies.map(requireReachable))
@@ -171,7 +173,7 @@ async function buildPlan(command: readonly string[], flags: ChaosAppFlags): Prom
     command,
     flags,
     seed,
-    kinds: parseKinds(flags),
+    kinds: parseKinds({ ...flags, nodes }),
     only,
     learned,
     dependencies,

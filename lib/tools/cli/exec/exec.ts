@@ -21,7 +21,8 @@ import { Watchdog } from './watchdog.ts'
 export async function exec(command: readonly string[], flags: ExecFlags): Promise<number> {
   rejectReservedKeys(flags.set ?? [])
   requireCommand(command)
-  if (flags.faults !== undefined) nodeFaults(flags.faults, flags.nodes ?? 1)
+  // The size of a saved cluster is not known yet, so `startFaults` checks it.
+  if (flags.faults !== undefined) nodeFaults(flags.faults, flags.from === undefined ? (flags.nodes ?? 1) : Infinity)
   const createTopics = await topicCreator(flags.topics, flags.timeout)
   const dir = await mkdtemp(join(tmpdir(), 'samsa-exec-'))
   const watchdog = new Watchdog(dir)

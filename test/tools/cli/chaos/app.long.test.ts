@@ -85,6 +85,8 @@ t.test('on a running cluster, chaos app needs its topics, and chaos at fails the
   const dir = join(folder, 'running')
   t.equal((await samsa(['up', '--nodes', '1', '--port', '0', '--dir', dir], { env })).code, 0)
   t.teardown(() => samsa(['down', '--wipe', '--dir', dir], { env }))
+  const isolate = ['chaos', 'app', '--dir', dir, '--only', 'isolate', '--in', 'a', '--out', 'b', '--', 'true']
+  assertMatch(t, await samsa(isolate, { env }), { code: 2, stderr: /isolate needs more than one node/ })
   const words = ['chaos', 'app', '--dir', dir, '--in', 'orders', '--out', 'orders', '--', 'true']
   assertMatch(t, await samsa(words, { env }), { code: 5, stderr: /topic "orders" does not exist/ }, 'the command exits')
 

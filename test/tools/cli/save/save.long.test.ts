@@ -46,6 +46,8 @@ t.test('copies of a cluster that was saved during writes contain all acknowledge
   const args = ['exec', '--from', 'shop', '--', 'sh', '-c', command, process.execPath, program]
   const copies = await samsa(args, { cwd: join(home, 'below') })
   assertMatch(t, copies, { code: 0, stdout: /^coffee\ntea\n[^]*shop/ })
+  const withFaults = ['exec', '--from', 'shop', '--faults', 'isolate', '--', 'true']
+  assertMatch(t, await samsa(withFaults, { cwd: home }), { code: 0 })
   await must('down --wipe')
   await must('up --from shop --port 0')
   assertMatch(t, await must('consume orders --from beginning --max 2'), 'coffee\ntea\n')
