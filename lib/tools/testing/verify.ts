@@ -66,9 +66,8 @@ export async function verify(nodes: TestNodes, options: VerifyOptions, start: St
   if (!clean.verdict.passed) throw verdictFailure(clean, 'This failed with no faults injected.')
   await options.reset?.()
   // An in-process worker can only be stopped gracefully, not killed or paused.
-  const kinds = possibleKinds(requested, nodes.ids.length).filter(
-    (kind) =>
-      kind !== 'kill-all' && (workers.areProcesses ? canInject(kind) : kind !== 'app-kill' && kind !== 'app-pause'),
+  const kinds = possibleKinds(requested, nodes.ids.length).filter((kind) =>
+    workers.areProcesses ? canInject(kind) : kind !== 'app-kill' && kind !== 'app-pause',
   )
   const { normal } = baseline.learned
   const profile = profileOf(baseline.seen)
