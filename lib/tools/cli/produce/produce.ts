@@ -85,10 +85,12 @@ export async function produce(topic: string, files: readonly string[], flags: Pr
       inputFailure = error instanceof Error ? error : new Error(String(error))
     }
     await producer.flush()
-    if (tally.failure === undefined && inputFailure === undefined) await transactions?.commit()
+    const isComplete = tally.failure === undefined && inputFailure === undefined
+    if (isComplete) await transactions?.commit()
     else await transactions?.abort()
     progress.clear()
-    summarize(topic, flags, tally)
+    if (isComplete || transactions === undefined || flags.json === true) summarize(topic, flags, tally)
+    else if (flags.quiet !== true) say(`The transaction was aborted, so no records were committed to "${topic}".`)
     if (tally.failure !== undefined) throw deliveryFailure(topic, tally)
     if (inputFailure !== undefined) throw inputFailure
   }

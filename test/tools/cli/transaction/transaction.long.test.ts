@@ -29,3 +29,8 @@ t.test('an open transaction is listed with the partition that it blocks, and can
   t.equal((await run('transaction describe unknown')).code, 5)
   await producer.close()
 })
+
+t.test('an invalid line is reported as an aborted transaction', async (t) => {
+  const { stderr } = await run('produce orders --transaction --input json', '{"value":"a"}\n{"vlaue":"b"}\n')
+  t.equal(stderr.split('\n')[0], 'The transaction was aborted, so no records were committed to "orders".')
+})
