@@ -124,7 +124,7 @@ async function copyRecords(job: BackupJob, start: Checkpoint, confirmLock: Confi
     await saveProgress(topics)
     if (rounds === maxRounds)
       throw new Failure(exit.failed, `the backup is incomplete after ${maxRounds} attempts: ${obstacle}.`, {
-        advice: 'Run the command again. It keeps the records that it has copied.',
+        advice: `Run the command again${job.isFull ? ' without --full' : ''}. It keeps the records that it has copied.`,
       })
     job.warn(`${obstacle}. The backup continues with newer offsets.`)
   }
