@@ -79,8 +79,9 @@ export async function printVerdict(verdict: Verdict, { history, repeat }: Verdic
   }
   printMixedReport(verdict.mixed)
   for (const anomaly of anomalies.slice(0, maxAnomalies)) await printAnomaly(anomaly, history)
+  const kept = anomalies.length < anomalyCount ? `${count(anomalies.length)} in total` : 'all'
   if (anomalyCount > maxAnomalies)
-    print(`… and ${plural(anomalyCount - maxAnomalies, 'more anomaly', 'more anomalies')}; --json prints all.\n`)
+    print(`… and ${plural(anomalyCount - maxAnomalies, 'more anomaly', 'more anomalies')}; --json prints ${kept}.\n`)
   const unknown = records.sent - records.acknowledged - records.refused
   const details = [
     `${count(records.acknowledged)} acknowledged`,
