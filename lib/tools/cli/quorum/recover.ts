@@ -83,7 +83,7 @@ function planLines({ clusterId, nodeId, removedVoters, metadata, topics, partiti
 
 function confirmation({ nodeId }: RecoveryPlan): string[] {
   return [
-    'Nothing was changed. If several directories have survived, run this command on each, and choose the highest offset.',
+    'The quorum was not changed. If several directories have survived, run this command on each, and choose the highest offset.',
     `Stop all other nodes, copy the directory of node ${nodeId}, and then add --execute.`,
   ]
 }
