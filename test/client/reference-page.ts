@@ -78,7 +78,10 @@ function classMembers(declaration: ts.ClassDeclaration): readonly Member[] {
 /** Returns the members of an interface. The `?` of an optional field already implies `| undefined`. */
 function interfaceMembers(declaration: ts.InterfaceDeclaration): readonly Member[] {
   return declaration.members.map((member) => ({
-    signature: oneLine(member).replace(/^(\w+\?: .*) \| undefined$/, '$1'),
+    signature:
+      ts.isPropertySignature(member) && member.type !== undefined && ts.isUnionTypeNode(member.type)
+        ? oneLine(member).replace(/^(\w+\?: .*) \| undefined$/, '$1')
+        : oneLine(member),
     doc: docOf(member),
   }))
 }

@@ -30,7 +30,8 @@ You can set them in four ways:
 The \`server.properties\`, \`broker.properties\` and \`controller.properties\` files that ship with Kafka work unchanged, but files for ZooKeeper mode do not.
 Files can be encoded in UTF-8 or UTF-16, with any line endings.
 If a key is repeated, a properties file uses the last value, and a YAML file is rejected.
-A node reports unknown keys and invalid values together, and checks for conflicts between keys once those errors are fixed.
+A node reports unknown keys and most invalid values together.
+Once those errors are fixed, it reports conflicts between keys, and then invalid values that an earlier release accepted.
 
 The order of precedence is: topic or group config, dynamic config of one broker, dynamic config of the cluster, file or command line, default.
 \`samsa config describe\` shows the source of each value.
@@ -55,8 +56,9 @@ A node whose file has another value logs a warning with the command that changes
 
 - If Samsa cannot honour a key that affects durability, a limit, a policy or the network, it rejects the key and reports the reason.
 - Other Kafka keys [without effect](#keys-without-effect) are accepted, and a single warning at startup lists those with non-default values.
-- An unknown key is rejected, and the error suggests a similar known key if there is one.
+- An unknown key in a file or on the command line is rejected, and the error suggests a similar known key if there is one.
   Keys of Kafka's plugins and optional features (\`metrics.…\`, \`share.…\`, \`remote.…\`) only cause the warning.
+- An unknown key in an environment variable only causes a warning.
 - After an upgrade, an existing node still starts with values that its earlier release accepted and the new release rejects.
   It replaces invalid values with the defaults, and logs a warning at every startup.
 
