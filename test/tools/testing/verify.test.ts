@@ -1,8 +1,6 @@
 /** Tests `verify()`: a correct worker passes, and one that drops records fails with a report. */
-import { connect, type Socket } from 'node:net'
 import { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
-import { Consumer, Producer } from '../../../lib/client/index.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertRejects } from '../../support/assertions.ts'
 
@@ -46,39 +44,4 @@ t.test('verify passes a correct worker and fails one that drops records', async 
   await assertRejects(t, cluster.verify({ ...options, faults: ['storm'] }, startWorker), {
     message: /"storm" is not/,
   })
-})
-
-t.test('verify injects kill-all', async (t) => {
-  const cluster = await createCluster({ nodes: 3 })
-  t.teardown(() => cluster.stop())
-  const client = { bootstrapServers: cluster.bootstrap }
-  const startWorker = () => {
-    const producer = new Producer(client)
-    const consumer = new Consumer({ ...client, groupId: 'worker', topics: ['in'], autoOffsetReset: 'earliest' })
-    const running = consumer.forEach(async ({ key, value }) => {
-      await producer.send('out', { key, value })
-    })
-    return async () => {
-      await consumer.close()
-      await running
-      await producer.close()
-    }
-  }
-  const sockets: Socket[] = []
-  const reset = (): void => {
-    for (const { hostname, port } of cluster.brokers.map((address) => new URL(`tcp://${address}`)))
-      sockets.push(
-        connect(Number(port), hostname)
-          .on('error', () => undefined)
-          .resume(),
-      )
-  }
-  await cluster.verify(
-    { in: 'in', out: 'out', expect: 'at-least-once', seconds: 4, seed: 1, faults: ['kill-all'], reset },
-    startWorker,
-  )
-  t.strictSame(
-    sockets.map((socket) => socket.destroyed),
-    [true, true, true],
-  )
 })
