@@ -106,6 +106,8 @@ export class FaultPhase {
   #endsAt: Millis = Infinity
   /** The time at which the last breakpoint was set. */
   #armedAt: Millis = 0
+  /** Whether the last crash point removes the members from their group. */
+  #isRebalance = false
   /** The time at which the last fault was over. */
   #healedAt: Millis = 0
   /** A pace that overrides all others. Input is held at the start, so that no request can miss the first breakpoint. */
@@ -126,12 +128,13 @@ export class FaultPhase {
 
   /** The pace at which input must be sent now. */
   get pace(): Pace {
-    const { recorder, results, injector } = this.#deps
+    const { recorder, results, injector, requests } = this.#deps
     const { only, isExhaustive, profile } = this.#plan
     if (this.#fixedPace !== undefined) return this.#fixedPace
     const isInjecting = injector.inForce.length > 0
-    // Later records could overwrite the effect of the fault before the state is read.
-    if (this.#hasOnlyState && isInjecting) return 0
+    // Later records could overwrite the effect of the fault before the state is read. A rebalance takes effect only at
+    // the next heartbeat, so the input continues until then, or the application would have no work in progress.
+    if (this.#hasOnlyState && isInjecting) return this.#isRebalance && requests.joinedAt <= this.#armedAt ? 1 : 0
     if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
     const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
     if (isExhaustive === true && lagMs > exhaustive.lagMs) return paces.lagging
@@ -237,11 +240,12 @@ export class FaultPhase {
     const attempt = this.#nextAttempt(point)
     const isSingle = isCallPoint(point) && splitCallPoint(point).number > 1
     this.#fixedPace = isSingle ? 0 : { held: isBatchPoint(point) ? this.#batchFactor : 1 }
-    // If only the state is checked, the application is idle here, and gets no input during the fault.
+    // If only the state is checked, the application is idle here, so it needs a backlog for the fault to interrupt.
     if (this.#hasOnlyState ? !isSingle : isCallPoint(point) || needsBacklog(point)) await until(() => false, backlogMs)
     await attempt.arm()
     this.#fixedPace = undefined
     this.#armedAt = recorder.now()
+    this.#isRebalance = actionOf(point) === 'rebalance'
     const isAiming = point === aimed.point && (only !== undefined || this.#hasUnprovenWindow())
     this.#armedPace = isSingle ? 'single' : isAiming ? paces.aiming : 1
     const isReached = await attempt.run(reachMs(profile) + extraMs)
