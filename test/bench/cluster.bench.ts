@@ -142,7 +142,11 @@ async function measureSteadyLoad(cluster: Cluster, figures: Figures): Promise<vo
 async function measureKill(cluster: Cluster, figures: Figures): Promise<void> {
   const [leader] = await createTopicOn(cluster, 'kill', 1)
   const nodeId = 1 + cluster.addresses.indexOf(leader?.address ?? '')
-  await using producer = new Producer({ bootstrapServers: cluster.addresses.join(','), retryBackoffMs: 20 })
+  await using producer = new Producer({
+    bootstrapServers: cluster.addresses.join(','),
+    retryBackoffMs: 20,
+    retryBackoffMaxMs: 20,
+  })
   const write = () => producer.send('kill', { value: 'x' })
   await write()
   await cluster.kill(nodeId)
