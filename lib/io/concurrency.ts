@@ -1,4 +1,4 @@
-/** Limits the calls in flight, for example because all disk calls share the four I/O threads of Node.js. */
+/** Limits the calls in flight, for example because all disk calls share the few I/O threads of Node.js. */
 
 /** Runs `work` for each item, at most `limit` at a time. A failure is reported once no call is running. */
 export async function forEachLimited<T>(

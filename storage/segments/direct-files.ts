@@ -14,8 +14,8 @@ export interface DirectWrite {
 }
 
 /**
- * The maximum number of writes in flight. It exceeds the default size of the thread pool: writes to the page cache are
- * short, so they can queue there instead of waiting for the next event loop turn.
+ * The maximum number of writes in flight. They may take the whole thread pool: writes to the page cache are short, so
+ * they can queue there instead of waiting for the next event loop turn.
  */
 const concurrentWrites = 8
 

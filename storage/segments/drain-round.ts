@@ -45,7 +45,10 @@ export class DrainRound {
     this.#planner = new CopyPlanner(parts.pages, parts.limits, goal)
     // Logs whose oldest batches are adjacent in the journal are usually written by the same requests, so a step can
     // read their other batches with shared system calls too.
-    const starts = Array.from(logs, (log) => ({ log, position: Math.min(log.state.index.oldestPosition, goal.horizon) }))
+    const starts = Array.from(logs, (log) => ({
+      log,
+      position: Math.min(log.state.index.oldestPosition, goal.horizon),
+    }))
     starts.sort((a, b) => a.position - b.position)
     this.#cursors = new Map(starts.map(({ log }) => [log, 0]))
   }

@@ -25,7 +25,6 @@ const resultsPath = 'dist-test/results.tap'
 /** Tests of clusters spend about half of their time waiting, so more files than cores run concurrently. */
 const jobs = Math.min(12, Math.ceil(1.5 * availableParallelism()))
 
-
 /**
  * Whether a test must run while no other test does. The mixed workload is a constant load that can need most of two
  * cores, so its cluster might never catch up next to another test.

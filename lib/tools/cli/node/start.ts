@@ -10,6 +10,7 @@ import { decodeTextFile } from '../../../common/text-file.ts'
 import type { ConfigEntry, ParsedConfig } from '../../../config/parse.ts'
 import { collectWhenQuiet, limitHeapGrowth } from '../../../node/start/process/garbage-collection.ts'
 import { LogFile } from '../../../node/start/process/log-file.ts'
+import { sizeThreadPool } from '../../../node/start/process/thread-pool.ts'
 import type { ChaosNews, CommandOutcome } from '../../../web/http/types.ts'
 import type { RunningNode } from '../../../node/start/types.ts'
 import { withClientPort } from '../../local-cluster/client-port.ts'
@@ -35,6 +36,7 @@ type Entries = Map<string, ConfigEntry>
 
 /** Runs a node until SIGINT, SIGTERM or SIGHUP. A second signal terminates the process immediately. */
 export async function nodeStart(flags: StartFlags): Promise<void> {
+  sizeThreadPool()
   const [{ resolveConfig, ConfigError }, { startNode }, { StartError }, { createLogger }] = await Promise.all([
     import('../../../config/resolve.ts'),
     import('../../../node/start/start.ts'),
