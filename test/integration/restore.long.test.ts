@@ -86,8 +86,10 @@ t.test('a running broker stays out of a restored cluster, and the operator recov
     broker.dataDir,
     '--execute',
   )
-  await startAll([one, broker])
+  // Node 2 starts first, so that it only asks for votes by the time that node 1 responds.
   await two.begin()
+  await logged(two, 'waiting for the metadata quorum')
+  await startAll([one, broker])
   await logged(two, 'Node 2 stays out')
   t.strictSame(await two.stop(), { code: 0, signal: null }, 'a node that stays out during its startup can be stopped')
   await two.wipe()

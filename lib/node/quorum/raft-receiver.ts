@@ -2,6 +2,7 @@
  * Receives Raft messages: decodes and validates them before the core handles them, caches fetched entries, and
  * downloads snapshots.
  */
+import { generationOf } from '../../common/generations.ts'
 import type { Uuid } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -87,7 +88,7 @@ export class RaftReceiver {
       const received = decodeMessage(payload)
       const { to, message } = received
       const { clusterId, self } = this.#deps
-      if (deliveryError(clusterId, self, { clusterId, to }) !== undefined)
+      if (deliveryError(clusterId, self, { clusterId, to }) !== undefined && !this.#isFromFormerVoter(received))
         return this.#logDropped(from, `the message is addressed to replica ${to.id}@${to.directoryId ?? '?'}`)
       if (this.#handleOtherHistory(from, received)) return
       const contradiction = this.#contradiction(message)
@@ -96,6 +97,16 @@ export class RaftReceiver {
     } catch (error) {
       this.#logDropped(from, error instanceof MalformedMessageError ? error.message : `unexpected ${String(error)}`)
     }
+  }
+
+  /**
+   * Whether a voter from before a quorum recovery asks this leader for a vote. After a recovery into a new directory,
+   * that voter still addresses the lost directory, and only the rejection of its request can inform it of the leader.
+   */
+  #isFromFormerVoter({ to, message }: ReceivedMessage): boolean {
+    const { raft, self } = this.#deps
+    const isOlder = generationOf(message.epoch) < generationOf(raft.epoch)
+    return isOlder && message.type === 'voteRequest' && raft.role.kind === 'leader' && to.id === self.id
   }
 
   /**

@@ -2,6 +2,7 @@
 import { deepStrictEqual } from 'node:assert'
 import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
+import { generationSize } from '../../../lib/common/generations.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
 import { encodeMessage, noAttachment, decodeMessage } from '../../../lib/node/quorum/raft-codec.ts'
@@ -161,6 +162,16 @@ t.test('fetched entries are cached only if they extend the log and their leader 
     receive({ type: 'fetchResponse', epoch, position: { offset, epoch: 2 }, result }, { attached })
     const cached = [0, 1].flatMap((i) => cache.get(offset + i, 2 + i)?.bytes[0] ?? [])
     deepStrictEqual(cached, epoch >= 5 && offset === 10 ? [7, 8] : [])
+  })
+})
+
+t.test('a recovered leader answers former voters that still address its lost directory', async (t) => {
+  const recovered = generationSize + 1
+  const choices = { state: roles, epoch: [5, recovered - 1], id: [1, 3], type: ['voteRequest', 'fetchRequest'] }
+  await checkCombinations(t, choices, ({ state: { role }, epoch, id, type }) => {
+    const { receive, steps } = receiverIn(role, { raft: { role, epoch: recovered } })
+    receive({ type, epoch, position, preVote: true, highWatermark: 0 }, { to: { id, directoryId: 'lost' } })
+    deepStrictEqual(steps.length, Number(role.kind === 'leader' && epoch === 5 && id === 1 && type === 'voteRequest'))
   })
 })
 
