@@ -5,6 +5,7 @@
  */
 import t from 'tap'
 import { baseOffset, storedCrc } from '../../lib/common/record-batch.ts'
+import { deferred } from '../../storage/deferred.ts'
 import { type Database, openMemory } from '../../storage/leveldb/database.ts'
 import { type PartitionLog, StorageError, type Store } from '../../storage/types.ts'
 import { fileHeaderBytes } from '../../storage/journal/journal-file.ts'
@@ -43,6 +44,8 @@ class Machine {
   )
   metadataEnd = 0
   hasFailed = false
+  /** Resolves soon after the process has failed. Operations that still wait for its disk then never complete. */
+  exited = deferred()
   readonly #index: Database
   #process: Process = { writesLeft: 0 }
   #boot = 0
@@ -56,6 +59,7 @@ class Machine {
 
   open(): Promise<Store> {
     const process = (this.#process = { writesLeft: Infinity })
+    const exited = (this.exited = deferred())
     this.hasFailed = false
     return openTestStore(undefined, {
       ...small,
@@ -69,6 +73,7 @@ class Machine {
       onFailure: () => {
         this.hasFailed ||= process.writesLeft > 0
         process.writesLeft = 0
+        setTimeout(exited.resolve, 500)
       },
     })
   }
@@ -189,7 +194,7 @@ async function historyOf(seed: number, seen: Map<string, number>): Promise<strin
       disk.isFailing = false
       if (!store.keptLogs) count('reported loss')
       await check(machine, store, mayLoseLogs)
-      await live(machine, store).catch((error: unknown) => {
+      await Promise.race([live(machine, store), machine.exited.promise]).catch((error: unknown) => {
         if (!machine.hasFailed) throw error
       })
     } catch (error) {
