@@ -112,6 +112,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/client',
     'lib/tools/common',
     'lib/node/start/process/garbage-collection.ts', // flags of the processes that it starts
+    'lib/node/start/process/thread-pool.ts',
     'lib/node/start/types.ts',
   ],
   'lib/tools/chaos': ['lib/common', 'lib/io/delay.ts', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
@@ -223,6 +224,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/streams',
     ...nodeStart,
     'lib/node/start/process/garbage-collection.ts',
+    'lib/node/start/process/thread-pool.ts',
     'lib/node/start/process/log-file.ts',
     'lib/node/start/disk/stopped-node.ts', // reads the data directory of a stopped node
     'lib/node/broker/recovery/quarantined-logs.ts',

@@ -19,7 +19,7 @@ export function logStates(internals: Internals, fail: Fail): Invariants {
       check(id, internals.replica(id, log.topicPartition)?.partition.name ?? partitionKey(log.topicPartition), log)
     },
     sweep() {
-      // Logs whose last batches have the same offset, epoch and epoch id are equal, apart from retention and compaction.
+      // Logs that end with the same offset, epoch and epoch id are equal, apart from retention and compaction.
       const byLastBatch = new Map<string, LiveReplica[]>()
       for (const replica of internals.replicasByNode().flat()) {
         const { node, partition, log } = replica

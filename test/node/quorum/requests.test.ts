@@ -317,7 +317,7 @@ function joining({ entry, autoJoin = true, wasVoter = false, isRestored = false,
   quorum.request = async ({ kind, voter }) => {
     const error: unknown = errors[requests.push(`${kind}@${clock.monotonic()}`) - 1]
     await new Promise((resolve) => clock.after(10, resolve))
-    if (error !== undefined) throw error
+    if (error !== undefined) throw error as Error
     if (kind !== 'describeQuorum') commit(voter, quorum.image.epoch)
     return quorum.image.voters
   }

@@ -329,7 +329,7 @@ async function strictSink(config: Readonly<Record<string, string>>): Promise<Sin
   const texts = new Map(Object.entries(config))
   return sqlSink.open({
     ...{ name: 'strict', task: 0, texts, logger: silentLogger, clock: systemClock },
-    config: settingValues(sqlSink.settings, texts) as SinkContext<typeof sqlSink.settings>['config'],
+    config: settingValues(sqlSink.settings, texts),
     ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
   })
 }

@@ -130,7 +130,7 @@ t.test('acknowledgements use the connection of their stream, and neighbours shar
 /** Creates a follower of node 2 in epoch 3. `store` decides the result of each change of its log. */
 function follower({ store = async () => {}, highWatermark = 0, resolveConflict } = {}) {
   const [clock, events, log] = [new SimulatedClock(), [], fourRecords()]
-  const logs = { state: 'open', partitions: () => [1, 2] }
+  const logs = { state: 'open', logCount: 2 }
   const change = (logStartOffset, end) => {
     if (logs.state === 'full') return Promise.reject(full)
     Object.assign(log, { logStartOffset, logEndOffset: end, storedEndOffset: end })
