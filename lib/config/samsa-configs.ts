@@ -89,7 +89,7 @@ export const samsaConfigs = {
   'samsa.http.listener': define(
     'string',
     null,
-    'Address of the HTTP listener, such as `http://127.0.0.1:8080`, which serves the web UI, metrics, health checks and the REST API. With `https://`, it uses the same keystore as the Kafka listeners. It requires authentication if a client listener uses SASL or, on a dedicated controller, if an authorizer is set. It is disabled if not set; `samsa up` sets it.',
+    'Address of the HTTP listener, such as `http://127.0.0.1:8080`, which serves the web UI, metrics, health checks and the REST API. With `https://`, it uses the keystore in `listener.name.https.ssl.keystore.*`, or else in `ssl.keystore.*`. It requires authentication if a client listener uses SASL or, on a dedicated controller, if an authorizer is set. It is disabled if not set; `samsa up` sets it.',
   ),
   'samsa.http.allowed.hosts': define(
     'list',

@@ -278,9 +278,10 @@ export class Consumer<Key = Buffer, Value = Buffer, Header = string>
   }
 
   /**
-   * Commits the offsets of processed records (unless `autoCommit` is false), leaves the group and ends the loop. A
-   * failure of that commit is ignored. In-flight `forEach` handlers get one second to finish. For a graceful shutdown
-   * that waits for them without a time limit, abort the `signal` option instead.
+   * Commits the offsets of processed records (unless `autoCommit` is false), leaves the group (unless
+   * `groupInstanceId` is set) and ends the loop. A failure of that commit is ignored. In-flight `forEach` handlers get
+   * one second to finish. For a graceful shutdown that waits for them without a time limit, abort the `signal` option
+   * instead.
    */
   close(): Promise<void> {
     return this.#lifetime.close()

@@ -187,7 +187,8 @@ export class FaultPhase {
   #hasFailed(): boolean {
     const { recorder, patienceMs } = this.#deps
     if (this.#plan.isExhaustive !== true) return false
-    // A record that is in progress also lacks output, so the same records must stay wrong for some time.
+    // A record that is still being processed has no output yet. Report a failure only if the output of the same
+    // records has been missing or incorrect for longer than `patienceMs`.
     const now = recorder.now()
     const countAt = (since: Millis) => ({ since, pending: pendingInputs(recorder.seen, -Infinity, since).length })
     const earlier = this.#wrong

@@ -21,7 +21,7 @@ const outage = { minMs: 6500, maxMs: 12_000, attempts: 6 } as const
 /** How long a removed member may take to rejoin. It finds out with its next heartbeat, by default within 3 s. */
 const rejoinMs: Millis = 4000
 
-/** One attempt to inject the fault of a crash point at a Kafka request. */
+/** One attempt to test a crash point: holds a matching Kafka request, and injects the fault while it waits. */
 export class RequestAttempt implements Attempt {
   readonly #point: RequestPoint
   readonly #profile: Profile
