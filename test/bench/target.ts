@@ -1,5 +1,5 @@
 /** Functions for measuring a cluster, which is identified by its node addresses and, if known, its process ids. */
-import { readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
@@ -133,6 +133,21 @@ export async function settledCpuSeconds(pids: readonly number[], intervalMs = 50
     before = now
   }
   return before
+}
+
+/** CPU seconds that the JIT compiler threads of JVMs have used so far. It is 0 for other processes. */
+export function compilerSeconds(pids: readonly number[]): number {
+  let nanoseconds = 0
+  for (const folder of pids.map((pid) => `/proc/${pid}/task`).filter((path) => existsSync(path)))
+    for (const thread of readdirSync(folder)) {
+      try {
+        if (/^C[12] Compiler/.test(readFileSync(`${folder}/${thread}/comm`, 'utf8')))
+          nanoseconds += Number.parseInt(readFileSync(`${folder}/${thread}/schedstat`, 'utf8'))
+      } catch {
+        // The thread has exited.
+      }
+    }
+  return nanoseconds / 1e9
 }
 
 /** Returns the number of read and write system calls of the processes so far. */

@@ -5,15 +5,20 @@
  * cluster fences its brokers and elects new leaders, which would affect the next run.
  */
 import { describeStore } from '../../lib/protocol/schemas/10009-describe-store.ts'
-import { connectTo, cpuSeconds, median, type Target } from './target.ts'
+import { compilerSeconds, connectTo, cpuSeconds, median, type Target } from './target.ts'
 import type { PreparedWorkload, Trial, Workload } from './workloads.ts'
+
+/** A run, with the share of the nodes' CPU time that the JVM spent compiling. */
+export interface Run extends Trial {
+  readonly compilerShare: number
+}
 
 /** The results of one cluster on one workload. */
 export interface Series {
   readonly target: Target
   /** The runs of the warm-up. The first one is the cold result. */
-  readonly warmUp: Trial[]
-  readonly warm: Trial[]
+  readonly warmUp: Run[]
+  readonly warm: Run[]
   warmUpSeconds: number
   /** The fraction of a core that the idle cluster used during each warm run of this cluster. */
   readonly idleLoad: number[]
@@ -38,6 +43,8 @@ export interface Schedule {
 
 const windowRuns = 3
 const tolerance = 0.03
+/** On few cores, a JVM's results can stay level for minutes while its compiler works through a queue of methods. */
+const maxCompilerShare = 0.05
 
 /** Returns whether the median cost of the last runs is at most 3 % below the median cost of the runs before them. */
 function isLevel(costs: readonly number[]): boolean {
@@ -45,19 +52,27 @@ function isLevel(costs: readonly number[]): boolean {
   return median(costs.slice(-windowRuns)) >= (1 - tolerance) * median(costs.slice(-2 * windowRuns, -windowRuns))
 }
 
-/** Returns whether the results have stopped improving. The check must pass twice, because one run can be an outlier. */
-export function hasConverged(trials: readonly Trial[]): boolean {
+/**
+ * Returns whether the JVM has finished compiling, and the results have stopped improving. The second check must pass
+ * twice, because one run can be an outlier.
+ */
+export function hasConverged(trials: readonly Run[]): boolean {
   const costs = trials.map(({ cost }) => cost)
-  return isLevel(costs) && isLevel(costs.slice(0, -1))
+  const isCompiling = median(trials.slice(-windowRuns).map(({ compilerShare }) => compilerShare)) > maxCompilerShare
+  return !isCompiling && isLevel(costs) && isLevel(costs.slice(0, -1))
 }
 
 const secondsSince = (begun: number): number => (performance.now() - begun) / 1000
 
-async function runOnce(prepared: PreparedWorkload, label: string): Promise<Trial> {
+async function runOnce(prepared: PreparedWorkload, { name, pids }: Target, label: string): Promise<Run> {
+  const [compilerBefore, cpuBefore] = [compilerSeconds(pids), cpuSeconds(pids)]
   const trial = await prepared.run()
+  // The difference is negative if a compiler thread has exited, which must not pass for an idle compiler.
+  const compilerShare = Math.abs(compilerSeconds(pids) - compilerBefore) / (cpuSeconds(pids) - cpuBefore)
   const results = Object.entries(trial.results).map(([what, value]) => `${what}: ${value.toFixed(1)}`)
-  console.error(`  ${label}: ${results.join('; ')}`)
-  return trial
+  if (compilerShare > 0) results.push(`compiling: ${(100 * compilerShare).toFixed(0)} %`)
+  console.error(`  ${name}, ${label}: ${results.join('; ')}`)
+  return { ...trial, compilerShare }
 }
 
 async function isDiskSlow(address: string): Promise<boolean> {
@@ -82,7 +97,7 @@ export async function compare(
   do {
     for (const { series, prepared } of improving) {
       const begun = performance.now()
-      series.warmUp.push(await runOnce(prepared, `${series.target.name}, warm-up ${series.warmUp.length + 1}`))
+      series.warmUp.push(await runOnce(prepared, series.target, `warm-up ${series.warmUp.length + 1}`))
       series.warmUpSeconds += secondsSince(begun)
     }
     improving = improving.filter(
@@ -93,7 +108,7 @@ export async function compare(
     for (const { series, prepared } of round % 2 === 0 ? entries : entries.toReversed()) {
       const idlePids = targets.filter((target) => target !== series.target).flatMap(({ pids }) => pids)
       const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
-      series.warm.push(await runOnce(prepared, `${series.target.name}, round ${round + 1}`))
+      series.warm.push(await runOnce(prepared, series.target, `round ${round + 1}`))
       series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
       if (series.target.name === 'Samsa' && series.target.clientSettings === undefined)
         series.slowDisks.push(...(await Promise.all(series.target.addresses.map(isDiskSlow))))
