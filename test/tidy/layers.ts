@@ -130,6 +130,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/tools/connect': [
     'lib/common',
+    'lib/platform/files.ts', // the file sink syncs its directory
     'lib/io/delay.ts',
     'lib/schema',
     'lib/config',

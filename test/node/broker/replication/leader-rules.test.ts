@@ -240,7 +240,7 @@ t.test('a leader without a session needs every electable replica to confirm its 
   })
 })
 
-t.test('followers are polled every 250 ms while a heartbeat is overdue, and a denial counts at once', async (t) => {
+t.test('followers are polled every 250 ms while a heartbeat is overdue, and a denial is not delayed', async (t) => {
   await checkCombinations(t, { isSessionExpired: booleans, closes: booleans }, async ({ isSessionExpired, closes }) => {
     const session = { isSessionExpired, isHeartbeatOverdue: true }
     const { checks, partition, clock, polls, changes } = polling((_, now) => (now < 500 ? 3 : 4), session)

@@ -117,6 +117,7 @@ t.test('requests and responses survive a round trip', async (t) => {
     )
       return
   }
+  // `isSame` fails the test at the first difference, and reports nothing for equal messages.
   t.pass('no message has changed')
 })
 

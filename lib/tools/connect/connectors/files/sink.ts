@@ -1,6 +1,7 @@
 /** Appends records to a file: lines, NDJSON or CSV. */
 import { type FileHandle, open } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { syncDirectory } from '../../../../platform/files.ts'
 import { formatJson } from '../../json.ts'
 import { toJson } from '../../schema-json.ts'
 import { defineSink, RetryError, setting, type SinkRecord } from '../../types.ts'
@@ -22,7 +23,7 @@ export const fileSink = defineSink({
     const file = await open(path, 'a+')
     // Pipes and devices, such as /dev/stdout, do not support fsync.
     const isRegular = (await file.stat()).isFile()
-    // Not every directory can be synced: Windows rejects the call, and the read permission may be missing.
+    // A directory cannot be synced without the read permission, which the sink does not otherwise need.
     if (isRegular) await syncDirectory(dirname(path)).catch(() => undefined)
     let names = format === 'csv' ? await readColumnNames(file, delimiter) : undefined
     if (await endsWithinLine(file)) await file.appendFile('\n')
@@ -62,12 +63,6 @@ export const fileSink = defineSink({
     }
   },
 })
-
-/** Makes the name of a new file durable. */
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, 'r')
-  await directory.sync().finally(() => directory.close())
-}
 
 /** Reads the column names from the header of an existing CSV file. */
 async function readColumnNames(file: FileHandle, delimiter: string): Promise<readonly string[] | undefined> {
