@@ -137,6 +137,8 @@ export interface PartitionLog {
    * whose message includes the partition and the offsets.
    */
   read(from: Offset, limits: ReadLimits): Promise<LogSlice>
+  /** Changes whenever batches are truncated, replaced or moved, which may outdate the result of an earlier read. */
+  readonly revision: number
 
   /**
    * Removes all batches that end above `offset`, including the batch that contains it. If `offset` is in a gap, the log

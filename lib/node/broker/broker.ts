@@ -15,6 +15,7 @@ import { type CleanupOptions, startCleanup } from './cleanup/cleanup.ts'
 import { CodecQueue, type CodecThread } from './codecs/codec-queue.ts'
 import { fetch, type FetchDeps } from './fetch/fetch.ts'
 import { FetchWaits } from './fetch/fetch-wait.ts'
+import { ReadAhead } from './fetch/read-ahead.ts'
 import type { FindPartition } from './shards/coordinator-service.ts'
 import { deleteRecords, endOffsetForEpoch, listOffset } from './fetch/offsets.ts'
 import { consumerProtocol } from './groups/consumer-protocol.ts'
@@ -334,7 +335,13 @@ function clientRequests(
   const { quorum, logs, clock } = deps
   const producerIds = new ProducerIds(quorum, nodeId)
   const produces = new ProduceService({ nodeId, replicas, logs, clock, maxSectionBytes, joins, codecs })
-  const fetchDeps: FetchDeps = { replicas, clock, waits: new FetchWaits(clock), maxBytes: fetchMaxBytes }
+  const fetchDeps: FetchDeps = {
+    replicas,
+    clock,
+    waits: new FetchWaits(clock),
+    readAhead: new ReadAhead(clock),
+    maxBytes: fetchMaxBytes,
+  }
   return {
     nodeId,
     produce: produces.produce.bind(produces),

@@ -203,6 +203,7 @@ export class HeldLog implements PartitionLog {
   purgedTo = 0
   /** Number of replacements by compaction. */
   replacements = 0
+  revision = 0
   #segments = new Segments(0)
   #limits: SegmentLimits = defaultSegmentLimits
   readonly #store: HeldLogs
@@ -301,6 +302,7 @@ export class HeldLog implements PartitionLog {
       this.#maxBetween(low, high),
     )
     this.replacements++
+    this.revision++
     return Promise.resolve(true)
   }
 
@@ -343,6 +345,7 @@ export class HeldLog implements PartitionLog {
   }
 
   revert(): void {
+    this.revision++
     this.batches = this.batches.filter((batch) => recordBatch.nextOffset(batch) <= this.storedEndOffset)
     this.logEndOffset = this.storedEndOffset
     this.epochs.truncateTo(this.logEndOffset)
@@ -401,6 +404,7 @@ export class HeldLog implements PartitionLog {
   #cutTo(kept: Buffer[], endOffset: Offset): void {
     const before = this.batches
     this.batches = kept
+    this.revision++
     this.logEndOffset = endOffset
     this.storedEndOffset = Math.min(this.storedEndOffset, endOffset)
     // Pending writes count only up to the truncation, regardless of what is appended afterwards.

@@ -360,6 +360,25 @@ t.test('a delayed fetch completes when minBytes is reached, maxWaitMs expires or
   t.strictSame(bases(racing.result()!), [22])
 })
 
+t.test('a sequential consumer gets records that were read ahead, if it fetches only one partition', async (t) => {
+  const f = await heldBroker()
+  const [a, b] = [await f.topic('a'), await f.topic('b')]
+  for (let i = 0; i < 6; i++) await f.produce(a, batchOf(1))
+  f.logs.cached = false
+  const fetchInTurn = async (...others: (readonly [TopicPartition, number])[]) => {
+    const results = []
+    for (const offset of [0, 1, 2]) {
+      const before = f.logs.diskReads
+      const [result] = await fetchMany(f, [[a, offset, batchOf(1).length], ...others])
+      results.push({ bases: bases(result), reads: f.logs.diskReads - before })
+    }
+    return results
+  }
+  const expected = (...reads: number[]) => reads.map((count, offset) => ({ bases: [offset], reads: count }))
+  t.strictSame(await fetchInTurn([b, 0]), expected(1, 1, 1))
+  t.strictSame(await fetchInTurn(), expected(1, 2, 1))
+})
+
 t.test('a completed delayed fetch removes its callbacks', async (t) => {
   const clock = new HeldClock()
   const logs = new HeldLogs()
