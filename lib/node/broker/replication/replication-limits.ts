@@ -22,5 +22,8 @@ export const defaultReplicationLimits: ReplicationLimits = {
   maxUnstoredBytes: 8 << 20,
   maxResponsePartitions: 5000,
   maxResponseBatches: 16_384,
-  offsetUpdateDelayMs: 5,
+  offsetUpdateDelayMs: 25,
 }
+
+/** The limits of a leader that redirects consumers to followers. Those consumers wait for each offset update. */
+export const rackAwareReplicationLimits: ReplicationLimits = { ...defaultReplicationLimits, offsetUpdateDelayMs: 5 }
