@@ -1,5 +1,5 @@
 /** Writes the protocol's primitive types. A frame is a list of buffers, so that large buffers need not be copied. */
-import { assert, AssertionError } from '../common/assert.ts'
+import { AssertionError } from '../common/assert.ts'
 import { putInt32, putInt64 } from '../common/big-endian.ts'
 import { allocate, viewOf } from '../common/buffer-pool.ts'
 
@@ -123,7 +123,7 @@ export class Writer {
 
   uuid(value: string): void {
     const position = this.#reserve(16)
-    assert(this.#buffer.write(value, position, 16, 'base64url') === 16, `not a uuid: ${value}`)
+    if (this.#buffer.write(value, position, 16, 'base64url') !== 16) throw new AssertionError(`not a uuid: ${value}`)
   }
 
   uvarint(value: number): void {

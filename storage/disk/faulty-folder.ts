@@ -1,12 +1,12 @@
 /** Injected disk faults: writes fail or are delayed, as on a full or slow disk. */
 import type { Clock } from '../../lib/common/deps.ts'
 import { type DiskFaults, StorageError } from '../types.ts'
-import { changedFile, type FileFolder, wrapFolder } from './folder.ts'
+import { changedFile, type FileFolder, type GrowingFile, wrapFolder } from './folder.ts'
 
 /** Wraps a folder so that writes to its files are subject to `faults`. */
 export function faultyFolder(folder: FileFolder, faults: DiskFaults, clock: Clock): FileFolder {
   const delay = (delayMs: number): Promise<void> => new Promise((resolve) => void clock.after(delayMs, resolve))
-  return wrapFolder(folder, (file) =>
+  const withFaults = (file: GrowingFile): GrowingFile =>
     changedFile(file, {
       write(parts, offset, now) {
         const fault = faults.write()
@@ -19,6 +19,12 @@ export function faultyFolder(folder: FileFolder, faults: DiskFaults, clock: Cloc
         if (typeof fault === 'object') await delay(fault.delayMs)
         await file.sync()
       },
-    }),
-  )
+    })
+  // A segment file is looked up for every read and write, so its wrapper is reused.
+  const wrappers = new WeakMap<GrowingFile, GrowingFile>()
+  return wrapFolder(folder, (file) => {
+    let wrapper = wrappers.get(file)
+    if (wrapper === undefined) wrappers.set(file, (wrapper = withFaults(file)))
+    return wrapper
+  })
 }

@@ -143,10 +143,11 @@ export class Partition implements ReplicaOwner {
 
   /** The log. Use it only after `servingError` returned NONE. */
   get log(): PartitionLog {
-    return this.#opened.log
+    return this.#openReplica().log
   }
 
-  get #opened(): ReplicaDriver {
+  // This is a method because V8 calls a private getter through its runtime, which is slow.
+  #openReplica(): ReplicaDriver {
     if (this.#replica === undefined) throw new AssertionError(`the log of ${this.name} is not open`)
     return this.#replica
   }
@@ -339,7 +340,7 @@ export class Partition implements ReplicaOwner {
     // only at the beginning of a new partition epoch.
     const isRepairable = this.defect === 'damaged' || (this.defect === 'unreadable' && hasSpareCopies(image.isr))
     if (isRepairable && image.partitionEpoch > before.partitionEpoch && this.#mayResetLog) {
-      this.#opened.close()
+      this.#openReplica().close()
       this.#state = 'opening'
       this.#resetLog(this.log)
     }
@@ -370,12 +371,12 @@ export class Partition implements ReplicaOwner {
    * producer sequences checked before this returns, so batches keep the order of the calls.
    */
   append(batch: Buffer): Appended {
-    return appendAsLeader(this.#replica ?? this.#opened, batch)
+    return appendAsLeader(this.#replica ?? this.#openReplica(), batch)
   }
 
   /** Appends a marker, after `servingError` returned NONE. */
   appendMarker(marker: TransactionMarker, transactionVersion: number): Appended {
-    return appendMarker(this.#opened, marker, transactionVersion, this.#deps.clock.now())
+    return appendMarker(this.#openReplica(), marker, transactionVersion, this.#deps.clock.now())
   }
 
   /** Calls `done` when this replica has stored an append, or with an error as soon as another replica may lead. */
@@ -396,7 +397,7 @@ export class Partition implements ReplicaOwner {
     )
       done('NOT_LEADER_OR_FOLLOWER')
     else if (!isReplicated) this.#ackWaits.add(endOffset, timeoutMs, done)
-    else done(this.#opened.isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' : 'NONE')
+    else done(this.#openReplica().isUnderMinIsr ? 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' : 'NONE')
   }
 
   /** Resolves with the result of `whenReplicated`. */
@@ -437,7 +438,7 @@ export class Partition implements ReplicaOwner {
   deleted(offset: Offset, timeoutMs: Millis): Promise<ErrorName> {
     const error = this.servingError('leader', 'wait')
     if (error !== 'NONE') return Promise.resolve(error)
-    const { role } = this.#opened
+    const { role } = this.#openReplica()
     if (role.kind === 'leader' && role.lowWatermark >= offset) return Promise.resolve('NONE')
     const waits = (this.#deletionWaits ??= new AckWaits(this.#deps.clock))
     return new Promise((resolve) => waits.add(offset, timeoutMs, resolve))
@@ -447,7 +448,7 @@ export class Partition implements ReplicaOwner {
 
   highWatermarkRaised(to: Offset): void {
     this.#ackWaits.end('NONE', to)
-    const { log } = this.#replica ?? this.#opened
+    const { log } = this.#replica ?? this.#openReplica()
     log.transactions.replicated(to)
     this.#readers.highWatermarkRaised(to, lastStableOffset(log, to))
     this.#deps.highWatermarks.schedule(this)
@@ -458,7 +459,7 @@ export class Partition implements ReplicaOwner {
   }
 
   roleChanged(): void {
-    logRole(this.#deps.logger, this.name, this.#opened, this.#image)
+    logRole(this.#deps.logger, this.name, this.#openReplica(), this.#image)
     this.#endWaits()
   }
 

@@ -43,7 +43,7 @@ interface Plan {
 
 export function fetchApi(services: Services): ApiHandler {
   const { broker, quorum, fetchSessions, clock } = services
-  // Most requests change nothing in their session, so its plan can be reused.
+  // The requests of an idle consumer change nothing in their session, so its plan can be reused.
   const plans = new WeakMap<readonly RequestedPartition[], Plan>()
 
   const planOf = (requested: readonly RequestedPartition[], context: RequestContext): Plan => {
@@ -85,7 +85,11 @@ export function fetchApi(services: Services): ApiHandler {
         )
         return buildResponse(scope, partitionResponses, new Set<number>(), quorum.image, context)
       }
-      const plan = planOf(scope.partitions, context)
+      // A request that lists partitions replaces the session's list, so a cached plan would rarely be used again.
+      const plan =
+        request.topics.length > 0
+          ? planFetch(scope.partitions, quorum.image, context)
+          : planOf(scope.partitions, context)
       if (plan.partitions.length === 0) return merge(scope, plan, [], quorum.image, context)
       const pending = broker.fetch(
         {
