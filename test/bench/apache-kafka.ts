@@ -10,6 +10,7 @@ import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
 import type { Cluster } from './clusters.ts'
 import { connectTo } from './target.ts'
+import type { TlsListeners } from './tls-listeners.ts'
 
 const kafkaVersion = '4.4.0'
 const clusterId = 'c2Ftc2EtYmVuY2htYXJrcw'
@@ -72,17 +73,20 @@ interface KafkaNode {
   readonly configFile: string
 }
 
-function configOf(node: KafkaNode, nodes: readonly KafkaNode[], set: Configs): string {
+function configOf(node: KafkaNode, nodes: readonly KafkaNode[], set: Configs, tls?: TlsListeners): string {
+  const listeners = [`PLAINTEXT://${node.address}`, `CONTROLLER://${node.controllerAddress}`]
+  if (tls !== undefined) listeners.push(tls.listenerOf(node.id))
   return Object.entries({
     'node.id': node.id,
     'process.roles': 'broker,controller',
-    listeners: `PLAINTEXT://${node.address},CONTROLLER://${node.controllerAddress}`,
+    listeners: listeners.join(','),
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': nodes.map(({ id, controllerAddress }) => `${id}@${controllerAddress}`).join(','),
     'log.dirs': escapeProperty(`${node.configFile}.data`),
     'offsets.topic.replication.factor': Math.min(3, nodes.length),
     // By default, the files of a deleted topic would be removed a minute later, during another measurement.
     'log.segment.delete.delay.ms': 250,
+    ...tls?.nodeConfigs,
     ...set,
   })
     .map(([key, value]) => `${key}=${value}\n`)
@@ -99,7 +103,7 @@ async function countBrokers(address: string): Promise<number> {
 }
 
 /** Starts a new cluster from the jars in `libs`, and waits until every node knows all brokers. */
-export async function startKafka(libs: string, count: number, set: Configs = {}): Promise<Cluster> {
+export async function startKafka(libs: string, count: number, set: Configs = {}, tls?: TlsListeners): Promise<Cluster> {
   const folder = await temporaryFolder()
   const nodes: KafkaNode[] = []
   for (let id = 1; id <= count; id++) {
@@ -108,7 +112,7 @@ export async function startKafka(libs: string, count: number, set: Configs = {})
   }
   const children = new Map<number, Child>()
   const format = async (node: KafkaNode): Promise<void> => {
-    await writeFile(node.configFile, configOf(node, nodes, set))
+    await writeFile(node.configFile, configOf(node, nodes, set, tls))
     const args = ['kafka.tools.StorageTool', 'format', '--cluster-id', clusterId, '--config', node.configFile]
     const { code, stdout, stderr } = await runChild('java', ['-XX:TieredStopAtLevel=1', ...classPath(libs), ...args])
     if (code !== 0) throw new Error(`Kafka could not format the storage of node ${node.id}:\n${stdout}${stderr}`)
@@ -142,6 +146,7 @@ export async function startKafka(libs: string, count: number, set: Configs = {})
   return {
     name: 'Kafka',
     addresses: nodes.map(({ address }) => address),
+    tls,
     dataDirs: nodes.map(({ configFile }) => `${configFile}.data`),
     get pids() {
       return [...children.values()].map(({ pid }) => pid)

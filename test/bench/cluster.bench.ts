@@ -10,7 +10,9 @@
  *   npm run bench -- --only round-trips,batches,large-batches,read-back,pipelined
  *   npm run bench -- --only json-lz4,json-zstd,json-gzip,many-partitions
  *   npm run bench -- --only mixed,beside-gzip,beside-zstd,beside-replay   several tenants; not run by default
+ *   npm run bench -- --only tls-round-trips,tls-batches --librdkafka PYTHON   needs OpenSSL; not run by default
  *   npm run bench -- --stored-gigabytes 10   first write this much to a topic that is kept
+ *   npm run bench -- --stored-gigabytes 10 --store-before mixed   write it just before this workload
  *   npm run bench -- --rounds 5 --seconds 5 --warm-up-minutes 90 --min-warm-up-seconds 120 --read-megabytes 600
  *
  * The following workloads run on a new cluster in each round, without a warm-up. They start Kafka only with
@@ -36,6 +38,7 @@ import { mixed } from './mixed.ts'
 import { besideProducer, besideReplay } from './neighbours.ts'
 import { cpuSeconds, createTopicOn, quantile, settledCpuSeconds } from './target.ts'
 import { type Amount, type Load, repeat } from './throughput.ts'
+import { overTls, prepareTlsListeners, type TlsListeners } from './tls-listeners.ts'
 import { compare, type Comparison } from './warm-comparison.ts'
 import { workloads, type WorkloadSettings } from './workloads.ts'
 
@@ -53,6 +56,7 @@ const { values: options } = parseArgs({
     'min-warm-up-seconds': { type: 'string', default: '120' },
     'read-megabytes': { type: 'string', default: '600' },
     'stored-gigabytes': { type: 'string', default: '0' },
+    'store-before': { type: 'string' },
     rounds: { type: 'string', default: '5' },
     partitions: { type: 'string', default: '6' },
     seconds: { type: 'string', default: '5' },
@@ -66,6 +70,8 @@ const nodes = Number(options.nodes)
 const readBytes = Number(options['read-megabytes']) * 1e6
 const allWarmWorkloads: typeof workloads = {
   ...workloads,
+  'tls-round-trips': overTls(workloads['round-trips']),
+  'tls-batches': overTls(workloads['batches']),
   mixed,
   'beside-gzip': (settings) => besideProducer('gzip', settings),
   'beside-zstd': (settings) => besideProducer('zstd', settings),
@@ -192,27 +198,40 @@ function spread(values: readonly number[], digits: number): string {
   return `${median} (${least} to ${most})`
 }
 
-const ours = (): Promise<Cluster> =>
+const usesTls = [...wanted].some((name) => name.startsWith('tls-'))
+const tlsListeners = async (): Promise<TlsListeners | undefined> => (usesTls ? prepareTlsListeners(nodes) : undefined)
+
+const ours = async (): Promise<Cluster> =>
   startSamsa({
     name: 'Samsa',
+    tls: await tlsListeners(),
     nodes,
     program: options.program,
     set: Object.fromEntries(options.set.map((one) => one.split(/=(.*)/s).slice(0, 2))) as Record<string, string>,
     nodeArgs: options['cpu-prof'] === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${resolve(options['cpu-prof'])}`],
   })
 
-for (const name of wanted) {
-  const known = [...Object.keys(allWarmWorkloads), ...coldWorkloads]
-  if (known.includes(name)) continue
-  console.error(`There is no workload "${name}". The workloads are ${known.join(', ')}.`)
+function fail(message: string): never {
+  console.error(message)
   process.exit(2)
 }
-const warmWorkloads = Object.entries(allWarmWorkloads).flatMap(([name, create]) => (wanted.has(name) ? [create] : []))
+
+for (const name of wanted) {
+  const known = [...Object.keys(allWarmWorkloads), ...coldWorkloads]
+  if (!known.includes(name)) fail(`There is no workload "${name}". The workloads are ${known.join(', ')}.`)
+}
+const warmWorkloads = Object.entries(allWarmWorkloads).filter(([name]) => wanted.has(name))
+const storeBefore = options['store-before'] ?? warmWorkloads[0]?.[0]
+if (storeBefore !== undefined && !warmWorkloads.some(([name]) => name === storeBefore))
+  fail(`--store-before must name one of the selected warm workloads, but is "${storeBefore}".`)
+if (usesTls && (options.librdkafka === undefined || !['kafka', 'none', undefined].includes(options.peer)))
+  fail('The TLS workloads need --librdkafka, and can only be compared with Kafka.')
 const { peer = warmWorkloads.length > 0 || options['kafka-libs'] !== undefined ? 'kafka' : 'none' } = options
 const kafkaLibs = options['kafka-libs'] ?? (peer === 'kafka' ? await installKafka() : undefined)
 const starts = [ours]
 if (peer !== 'kafka' && peer !== 'none') starts.push(() => startPeer(peer, nodes))
-else if (peer === 'kafka' && kafkaLibs !== undefined) starts.push(() => startKafka(kafkaLibs, nodes))
+else if (peer === 'kafka' && kafkaLibs !== undefined)
+  starts.push(async () => startKafka(kafkaLibs, nodes, {}, await tlsListeners()))
 else if (peer === 'kafka') console.error('Only Samsa is measured. To compare it with Kafka, install a JDK and Maven.')
 
 const results = starts.map((): Figures[] => [])
@@ -269,14 +288,15 @@ async function compareWarmClusters(): Promise<void> {
     const cluster = await start()
     running.add(cluster)
     clusters.push(cluster)
-    await storeHistory(cluster, Number(options['stored-gigabytes']))
   }
   // A new JVM keeps compiling for a while, which would starve the first run on the other cluster.
   await settledCpuSeconds(clusters.flatMap(({ pids }) => pids))
   let secondsLeft = 60 * Number(options['warm-up-minutes'])
-  for (const [index, create] of warmWorkloads.entries()) {
+  for (const [index, [name, create]] of warmWorkloads.entries()) {
+    if (name === storeBefore)
+      for (const cluster of clusters) await storeHistory(cluster, Number(options['stored-gigabytes']))
     // An early workload may use more than an equal share, because it also warms up code that the later ones need.
-    const warmUpSeconds = secondsLeft * Math.min(1, 1.25 / (warmWorkloads.length - index))
+    const warmUpSeconds = secondsLeft * Math.min(1, 2.5 / (warmWorkloads.length - index))
     const comparison = await compare(create(settings), clusters, {
       rounds: Number(options.rounds),
       warmUpSeconds,

@@ -6,6 +6,7 @@ import { nodeAllocatorSettings } from '../../lib/node/start/process/garbage-coll
 import { runChild } from '../support/children.ts'
 import { startCluster } from '../support/cluster-processes.ts'
 import type { Target } from './target.ts'
+import type { TlsListeners } from './tls-listeners.ts'
 
 /** A cluster that is dedicated to the benchmark. */
 export interface Cluster extends Target {
@@ -23,20 +24,23 @@ export interface Build {
   readonly set?: Readonly<Record<string, string>>
   /** Arguments to Node.js itself. */
   readonly nodeArgs?: readonly string[]
+  readonly tls?: TlsListeners | undefined
 }
 
 /** Starts nodes as `samsa up` does. */
-export async function startSamsa({ name, nodes, program, set, nodeArgs }: Build): Promise<Cluster> {
+export async function startSamsa({ name, nodes, program, set, nodeArgs, tls }: Build): Promise<Cluster> {
   Object.assign(process.env, nodeAllocatorSettings)
   const cluster = await startCluster({
     roles: Array.from({ length: nodes }, () => 'broker,controller'),
     program: resolve(program),
-    ...(set === undefined ? {} : { set }),
+    set: { ...tls?.nodeConfigs, ...set },
+    ...(tls === undefined ? {} : { listenerOf: tls.listenerOf }),
     ...(nodeArgs === undefined ? {} : { nodeArgs }),
   })
   return {
     name,
     addresses: cluster.nodes.map(({ port }) => `127.0.0.1:${port}`),
+    tls,
     dataDirs: cluster.nodes.map(({ dataDir }) => dataDir),
     get pids() {
       return cluster.nodes.flatMap(({ pid }) => pid ?? [])

@@ -20,6 +20,8 @@ export interface Target {
   readonly dataDirs?: readonly string[]
   /** Additional settings for librdkafka, such as credentials. */
   readonly clientSettings?: Readonly<Record<string, string>>
+  /** The addresses and settings for the nodes' TLS listeners, if they have any. */
+  readonly tls?: Pick<Target, 'addresses' | 'clientSettings'> | undefined
 }
 
 /** A node and the partitions of a topic that it leads. */

@@ -22,6 +22,8 @@ export interface ClusterOptions {
   readonly set?: Readonly<Record<string, string>>
   /** Returns additional configs for one node. */
   readonly setOf?: (id: number) => Readonly<Record<string, string>>
+  /** Returns an additional client listener for one node, as NAME://host:port. */
+  readonly listenerOf?: (id: number) => string
   /** Arguments to Node.js itself, such as --cpu-prof. */
   readonly nodeArgs?: readonly string[]
   /** An alternative executable that accepts the same arguments. */
@@ -38,6 +40,7 @@ export class ClusterNode {
   readonly port: number
   readonly peerPort: number
   readonly folder: string
+  readonly clientListeners: readonly string[]
   readonly #config: string
   readonly #nodeArgs: readonly string[]
   readonly #program: string
@@ -57,6 +60,8 @@ export class ClusterNode {
     this.port = ports.port
     this.peerPort = ports.peerPort
     this.folder = folder
+    const listeners = [`PLAINTEXT://127.0.0.1:${this.port}`, ...(options.listenerOf ? [options.listenerOf(id)] : [])]
+    this.clientListeners = roles.includes('broker') ? listeners : []
     this.#nodeArgs = options.nodeArgs ?? []
     this.#program = options.program ?? program
     this.#config = join(folder, `node-${id}.properties`)
@@ -200,12 +205,11 @@ export class ClusterProcesses {
     const bootstrap = controllers.map(({ peerPort }) => `127.0.0.1:${peerPort}`).join(',')
     const voters = controllers.map(({ id, peerPort }) => `${id}@127.0.0.1:${peerPort}:${systemRandom.uuid()}`).join(',')
     for (const node of this.nodes) {
-      const client = node.roles.includes('broker') ? `PLAINTEXT://127.0.0.1:${node.port},` : ''
       await node.configure(
         {
           'node.id': String(node.id),
           'process.roles': node.roles,
-          listeners: `${client}CONTROLLER://127.0.0.1:${node.peerPort}`,
+          listeners: [...node.clientListeners, `CONTROLLER://127.0.0.1:${node.peerPort}`].join(','),
           'controller.listener.names': 'CONTROLLER',
           'controller.quorum.bootstrap.servers': bootstrap,
           'controller.quorum.auto.join.enable': 'true',
