@@ -26,10 +26,12 @@ const trustedBytes = 8 << 20
 /** The size of the buffer for chunks that are not read directly into their frame. */
 const readBufferBytes = 64 << 10
 /**
- * The size of the first read after a large frame. It is small because the next frame is probably large too, and the
- * part of it that lands in the read buffer must be copied.
+ * The size of the first read after a large frame. A busy producer sends several requests at once, and copying them
+ * costs less than handling each one in its own pass, with its own writes to the journal and the followers.
  */
-const shortReadBytes = readBufferBytes >> 4
+const longReadBytes = readBufferBytes << 3
+/** A smaller rest of a frame is not read in place, so that the same read can also return the next frames. */
+const minInPlaceBytes = readBufferBytes >> 4
 
 /**
  * With `shareBlocks`, reads fill the first half of a block. The second half has room for the rest of the last frame.
@@ -42,13 +44,13 @@ const minBlockFrameBytes = readBufferBytes >> 3
 let sharedBuffers: ReadBuffers | undefined
 
 interface ReadBuffers {
-  readonly whole: Buffer
-  readonly short: Buffer
+  readonly usual: Buffer
+  readonly long: Buffer
 }
 
-function newReadBuffers(bytes: number): ReadBuffers {
-  const whole = Buffer.allocUnsafeSlow(bytes)
-  return { whole, short: whole.subarray(0, shortReadBytes) }
+function newSharedBuffers(): ReadBuffers {
+  const long = Buffer.allocUnsafeSlow(longReadBytes)
+  return { usual: long.subarray(0, readBufferBytes), long }
 }
 
 /** Reassembles the frames of one connection. */
@@ -57,7 +59,7 @@ export class FrameSplitter {
   heldBytes = 0
   readonly #mayPreallocate: (bytes: number) => boolean
   #maxBytes: number
-  #ownBuffers: ReadBuffers | undefined
+  #ownBuffer: Buffer | undefined
   /**
    * The buffers that `nextBuffer` last returned: a general read buffer, and the unfilled part of the incomplete frame.
    */
@@ -89,18 +91,17 @@ export class FrameSplitter {
   }
 
   /**
-   * Returns a buffer to read the next chunk into. Most of a large frame is read in place, and need not be copied. With
+   * Returns a buffer to read the next chunk into. The rest of an incomplete frame is read in place, without a copy. With
    * `mayShare`, other connections use the same buffer, so the chunk must be split as soon as it has been read.
    */
   nextBuffer(mayShare = false): Buffer {
     const partial = this.#partial
-    if (partial !== undefined && partial.length - this.#filled >= shortReadBytes)
+    if (partial !== undefined && partial.length - this.#filled >= minInPlaceBytes)
       return (this.#inPlace = viewOf(partial, this.#filled, partial.length))
     if (this.#block !== undefined) return (this.#readBuffer = this.#restOfBlock(this.#block))
-    const { whole, short } = mayShare
-      ? (sharedBuffers ??= newReadBuffers(readBufferBytes))
-      : (this.#ownBuffers ??= newReadBuffers(readBufferBytes >> 2))
-    return (this.#readBuffer = mayShare && this.#wasLarge ? short : whole)
+    if (!mayShare) return (this.#readBuffer = this.#ownBuffer ??= Buffer.allocUnsafeSlow(readBufferBytes >> 2))
+    sharedBuffers ??= newSharedBuffers()
+    return (this.#readBuffer = this.#wasLarge ? sharedBuffers.long : sharedBuffers.usual)
   }
 
   #restOfBlock(block: Buffer): Buffer {

@@ -63,6 +63,23 @@ t.test('large frames are read in place, into pooled memory if their size allows 
   t.ok(reads < 20, `${reads} reads`)
 })
 
+t.test('after a large frame, one read delivers several requests, which the next read does not overwrite', async (t) => {
+  const expected = [0, 1, 2, 3].map((i) => Buffer.alloc(130_000, `frame ${i}`))
+  const stream = Buffer.concat(expected.map(frameOf))
+  const splitter = new FrameSplitter(1 << 20)
+  const [frames, framesPerRead] = [[], []]
+  for (let position = 0; position < stream.length;) {
+    const [buffer, before] = [splitter.nextBuffer(true), frames.length]
+    const count = stream.copy(buffer, 0, position)
+    splitter.split(buffer, (frame) => frames.push(frame), count)
+    framesPerRead.push(frames.length - before)
+    position += count
+  }
+  splitter.nextBuffer(true).fill(0xff)
+  t.strictSame(framesPerRead, [0, 1, 3])
+  t.ok(Buffer.concat(frames).equals(Buffer.concat(expected)))
+})
+
 /** Reads frames of `sizes` into shared blocks. The receiver compares and releases each frame `delay` frames later. */
 function readBlocks(sizes, nextChunkBytes, delay) {
   poisonReleasedBuffers()
