@@ -5,8 +5,9 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { chooseGroup } from './groups.ts'
 import { listFiles, safetyCode, type SampledMutant } from './sample.ts'
-import { judge, score } from './verdicts.ts'
+import { judge, score, type Verdict } from './verdicts.ts'
 import { openWorkspace, type Run, runTest } from './workspace.ts'
 
 const { values: options, positionals } = parseArgs({
@@ -18,7 +19,6 @@ const { values: options, positionals } = parseArgs({
     tests: { type: 'string', default: '^(raft|storage|cluster-simulation|node)/' },
     only: { type: 'string' },
     minutes: { type: 'string', default: 'Infinity' },
-    'mutant-seconds': { type: 'string', default: 'Infinity' },
     'repeat-timeouts': { type: 'boolean', default: false },
   },
 })
@@ -28,7 +28,7 @@ function fail(message: string): never {
   process.exit(2)
 }
 
-function readNumber(name: 'count' | 'minutes' | 'mutant-seconds'): number {
+function readNumber(name: 'count' | 'minutes'): number {
   const value = Number(options[name])
   return value >= 0 ? value : fail(`--${name} must be a non-negative number, but is "${options[name]}".`)
 }
@@ -37,7 +37,8 @@ function readNumber(name: 'count' | 'minutes' | 'mutant-seconds'): number {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1))
 
 const deadlineMs = readNumber('minutes') * 60_000
-const budgetMs = readNumber('mutant-seconds') * 1000
+/** The number of tests that a mutant must pass alone before it shares runs. The first tests detect most mutants. */
+const testsAlone = 3
 const paths = positionals.length > 0 ? positionals : safetyCode
 // request-cost counts function calls, and every switch adds some.
 const tests = listFiles(['test'])
@@ -62,8 +63,8 @@ const saved = (readFileSync(runsPath, { encoding: 'utf8', flag: 'a+' }).match(/.
 if (options['repeat-timeouts']) writeFileSync(runsPath, saved.map((run) => `${JSON.stringify(run)}\n`).join(''))
 const runs = saved.filter(({ test }) => tests.includes(test))
 
-async function runAndSave(test: string, timeoutMs: number, mutant?: string): Promise<void> {
-  const run = await runTest(workspace.folder, test, timeoutMs, mutant)
+async function runAndSave(test: string, timeoutMs: number, group: readonly string[]): Promise<void> {
+  const run = await runTest(workspace.folder, test, timeoutMs, group)
   runs.push(run)
   appendFileSync(runsPath, `${JSON.stringify(run)}\n`)
 }
@@ -71,23 +72,33 @@ async function runAndSave(test: string, timeoutMs: number, mutant?: string): Pro
 /** Runs each test without a mutant. Returns false if the time is up first. */
 async function measureCoverage(): Promise<boolean> {
   for (const test of tests) {
-    const attempts = (): Run[] => runs.filter((run) => run.test === test && run.mutant === undefined)
+    const attempts = (): Run[] => runs.filter((run) => run.test === test && run.mutants.length === 0)
     const hasPassed = (): boolean => attempts().some(({ outcome }) => outcome === 'passed')
     while (!hasPassed() && attempts().length < 2) {
       if (performance.now() > deadlineMs) return false
-      await runAndSave(test, 600_000)
+      await runAndSave(test, 600_000, [])
     }
     if (!hasPassed()) console.log(`${test} is not used, because it fails without a mutant.`)
   }
   return true
 }
 
-async function testMutant(mutant: SampledMutant): Promise<void> {
+/** Tests a mutant until it is decided or has passed `maxTests`. It may share runs with the `companions`. */
+async function testMutant(
+  mutant: SampledMutant,
+  maxTests: number,
+  companions: readonly SampledMutant[],
+): Promise<void> {
   let verdict = judge(mutant, runs)
-  while (verdict.kind === 'undecided' && verdict.spentMs <= budgetMs && performance.now() < deadlineMs) {
-    await runAndSave(verdict.test, verdict.timeoutMs, mutant.id)
+  while (verdict.kind === 'undecided' && verdict.passedTests < maxTests && performance.now() < deadlineMs) {
+    await runAndSave(verdict.test, verdict.timeoutMs, chooseGroup(mutant.id, verdict.test, companions, runs))
     verdict = judge(mutant, runs)
   }
+  const isRepeatedLater = verdict.kind === 'undecided' && maxTests < Infinity
+  if (!isRepeatedLater) printVerdict(mutant, verdict)
+}
+
+function printVerdict(mutant: SampledMutant, verdict: Verdict): void {
   const shorten = (code: string): string => code.replaceAll(/\s+/g, ' ').slice(0, 150)
   const detail =
     verdict.kind === 'detected' ? verdict.test : `${shorten(mutant.original)}  ->  ${shorten(mutant.replacement)}`
@@ -95,7 +106,10 @@ async function testMutant(mutant: SampledMutant): Promise<void> {
 }
 
 if (await measureCoverage()) {
-  for (const mutant of mutants) await testMutant(mutant)
+  for (const mutant of mutants) await testMutant(mutant, testsAlone, [])
+  const undecided = mutants.filter((mutant) => judge(mutant, runs).kind === 'undecided')
+  console.log(`Testing the remaining ${undecided.length} mutants in groups.`)
+  for (const mutant of undecided) await testMutant(mutant, Infinity, undecided)
   const rows = [...paths, ''].flatMap((path) => {
     const verdicts = mutants.filter(({ file }) => file.startsWith(path)).map((mutant) => judge(mutant, runs))
     return verdicts.length === 0 ? [] : [[path || 'total', score(verdicts)] as const]

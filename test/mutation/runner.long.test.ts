@@ -1,6 +1,8 @@
 /** Tests that the mutation runner plants the bugs that it reports, and counts only repeated failures. */
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
+import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../support/seed.ts'
+import { chooseGroup } from './groups.ts'
 import { findMutants, instrument } from './mutants.ts'
 import { judge, score } from './verdicts.ts'
 import type { Run } from './workspace.ts'
@@ -39,7 +41,7 @@ t.test('each switch plants one bug, and logging is not mutated', async (t) => {
 })
 
 t.test('a failure or a timeout counts only if it repeats', async (t) => {
-  const coverage: Run = { test: 'raft/core', outcome: 'passed', durationMs: 1, reached: ['a'] }
+  const coverage: Run = { test: 'raft/core', mutants: [], outcome: 'passed', durationMs: 1, reached: ['a'] }
   const histories = [
     ['failed'],
     ['failed', 'failed'],
@@ -50,7 +52,7 @@ t.test('a failure or a timeout counts only if it repeats', async (t) => {
   const verdicts = histories.map((outcomes) =>
     judge({ id: 'a', file: 'raft/log.ts' }, [
       coverage,
-      ...outcomes.map((outcome) => ({ ...coverage, mutant: 'a', outcome, reached: [] })),
+      ...outcomes.map((outcome) => ({ ...coverage, mutants: ['a'], outcome, reached: [] })),
     ]),
   )
   t.strictSame(
@@ -59,4 +61,43 @@ t.test('a failure or a timeout counts only if it repeats', async (t) => {
   )
   t.equal(score(verdicts).score, '40.0% to 60.0%')
   t.equal(judge({ id: 'b', file: 'raft/log.ts' }, [coverage]).kind, 'unreached')
+})
+
+t.test('groups give each mutant the verdict that it would get alone, with far fewer runs', async (t) => {
+  for (let seed = chooseSeed(); seed < chooseSeed() + rounds(5); seed++) {
+    const random = seeded(seed)
+    const mutants = Array.from({ length: 40 }, (_, index) => ({ id: `m${index}`, file: 'raft/log.ts' }))
+    const tests = Array.from({ length: 12 }, (_, index) => {
+      const reached = mutants.map(({ id }) => id).filter(() => random.below(5) > 0)
+      const detected = reached.filter(() => random.below(25) === 0)
+      // These two mutants fail the test only together, which must not count for either of them.
+      return { test: `test${index}`, reached, detected, pair: [random.pick(reached), random.pick(reached)] }
+    })
+    const decide = (companions: typeof mutants) => {
+      const runs: Run[] = tests.map(({ test, reached }) => ({
+        test,
+        reached,
+        mutants: [],
+        outcome: 'passed',
+        durationMs: 1,
+      }))
+      const kinds = mutants.map((mutant) => {
+        for (let verdict = judge(mutant, runs); ; verdict = judge(mutant, runs)) {
+          if (verdict.kind !== 'undecided') return verdict.kind
+          const { test, detected, pair } = tests.find(({ test }) => test === verdict.test)
+          const group = chooseGroup(mutant.id, test, companions, runs)
+          const fails =
+            group.some((id) => detected.includes(id)) || group.filter((id) => pair.includes(id)).length === 2
+          runs.push({ test, mutants: group, outcome: fails ? 'failed' : 'passed', durationMs: 1, reached: [] })
+        }
+      })
+      return { kinds, count: runs.length - tests.length }
+    }
+    const [alone, grouped] = [decide([]), decide(mutants)]
+    const expected = mutants.map(({ id }) =>
+      tests.some(({ detected }) => detected.includes(id)) ? 'detected' : 'survived',
+    )
+    t.strictSame([alone.kinds, grouped.kinds], [expected, expected], repeatRoundCommand(seed))
+    t.ok(grouped.count < 0.6 * alone.count, `${grouped.count} runs instead of ${alone.count}`)
+  }
 })

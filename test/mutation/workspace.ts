@@ -16,18 +16,18 @@ export interface Workspace {
 /** One run of a test file. */
 export interface Run {
   readonly test: string
-  /** The id of the active mutant. A run without one measures the coverage. */
-  readonly mutant?: string | undefined
+  /** The ids of the active mutants. A run without any measures the coverage. */
+  readonly mutants: readonly string[]
   readonly outcome: 'passed' | 'failed' | 'timeout'
   readonly durationMs: number
   /** The ids of the mutants that a coverage run reached. */
   readonly reached: readonly string[]
 }
 
-/** Loaded into each process of a test. It switches on the mutant MUTANT, or else records the reached mutants. */
+/** Loaded into each process of a test. It switches on the MUTANTS, or else records the reached mutants. */
 const switchSource = `
-const { MUTANT } = process.env, { appendFileSync } = require('node:fs'), reached = new Set()
-globalThis.isMutant = MUTANT ? (id) => id === MUTANT : (id) => {
+const active = new Set(process.env.MUTANTS?.match(/\\w+/g)), { appendFileSync } = require('node:fs'), reached = new Set()
+globalThis.isMutant = active.size > 0 ? (id) => active.has(id) : (id) => {
   if (!reached.has(id) && reached.add(id)) appendFileSync(__dirname + '/reached.txt', id + ' ')
   return false
 }`
@@ -70,13 +70,18 @@ function killGroup(pid: number | undefined): void {
 }
 
 /** Runs a test file up to its first failure. No process or temporary file of the test outlives the run. */
-export async function runTest(folder: string, test: string, timeoutMs: number, mutant?: string): Promise<Run> {
+export async function runTest(
+  folder: string,
+  test: string,
+  timeoutMs: number,
+  mutants: readonly string[],
+): Promise<Run> {
   const reachedPath = join(folder, 'reached.txt')
   writeFileSync(reachedPath, '')
   const temporary = mkdtempSync(join(tmpdir(), 'samsa-'))
   const env = {
     ...process.env,
-    MUTANT: mutant,
+    MUTANTS: mutants.join(),
     NODE_EXTRA_CA_CERTS: undefined,
     NODE_OPTIONS: `--max-old-space-size=1024 --require ${JSON.stringify(join(folder, 'switch.cjs'))}`,
     SAMSA_POISON_BUFFERS: '1',
@@ -104,7 +109,7 @@ export async function runTest(folder: string, test: string, timeoutMs: number, m
   const failure = child.killed ? 'timeout' : 'failed'
   return {
     test,
-    mutant,
+    mutants,
     outcome: child.exitCode === 0 ? 'passed' : failure,
     durationMs: Math.round(performance.now() - startedAt),
     reached: readFileSync(reachedPath, 'utf8').match(/\w+/g) ?? [],
