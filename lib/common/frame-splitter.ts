@@ -26,7 +26,7 @@ const trustedBytes = 8 << 20
 /** The size of the buffer for chunks that are not read directly into their frame. */
 const readBufferBytes = 64 << 10
 /**
- * The size of the first read after a large frame. A busy producer sends several requests at once, and copying them
+ * The size of the first read after a large frame. A busy producer sends several requests together, and copying them
  * costs less than handling each one in its own pass, with its own writes to the journal and the followers.
  */
 const longReadBytes = readBufferBytes << 3

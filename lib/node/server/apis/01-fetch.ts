@@ -85,7 +85,7 @@ export function fetchApi(services: Services): ApiHandler {
         )
         return buildResponse(scope, partitionResponses, new Set<number>(), quorum.image, context)
       }
-      // A request that lists partitions replaces the session's list, so a cached plan would rarely be used again.
+      // A request that lists partitions replaces the session's list, so a cached plan would rarely be reused.
       const plan =
         request.topics.length > 0
           ? planFetch(scope.partitions, quorum.image, context)

@@ -51,7 +51,7 @@ t.test('every read returns what the log returns, whatever has changed since the 
   t.ok(prefetched >= 30 * rounds(10), `${prefetched} results had been read in advance`)
 })
 
-/** Returns a consumer of an endless log in which each read returns one offset. */
+/** Returns a consumer of an endless log. Each read returns one offset. */
 function consumer(readAhead: ReadAhead, maxBytes = 1 << 20) {
   const log = {
     revision: 0,
