@@ -91,7 +91,7 @@ export class FrameSplitter {
   }
 
   /**
-   * Returns a buffer to read the next chunk into. The rest of an incomplete frame is read in place, without a copy. With
+   * Returns a buffer to read the next chunk into. The rest of an incomplete frame is read in place. With
    * `mayShare`, other connections use the same buffer, so the chunk must be split as soon as it has been read.
    */
   nextBuffer(mayShare = false): Buffer {

@@ -68,7 +68,7 @@ t.test(
       world.seen.length - from <= 2 * 2 * 51,
       `${world.seen.length - from} messages for 50 batches and two followers`,
     )
-    await world.clock.pass(10)
+    await world.clock.pass(30)
     t.equal(world.replica(2).leaderHighWatermark, 50, 'the high watermark came without records')
     const later = world.seen.length
     for (const id of [2, 3]) world.replica(id).storeMs = 1

@@ -49,8 +49,18 @@ t.test('a batch costs one push and one acknowledgement, and no fetch', async (t)
     Array.from({ length: 20 }, () => ['push', 'ack']).flat(),
   )
   t.ok(isCopy(follower, leader))
-  await world.clock.pass(20)
+  await world.clock.pass(50)
   t.equal(follower.leaderHighWatermark, 21, 'the last high watermark follows in a separate push')
+})
+
+t.test('batches that are 20 ms apart carry the high watermark, and cause no separate pushes', async (t) => {
+  const { world, leader } = await streaming(t)
+  const from = world.seen.length
+  for (let i = 0; i < 10; i++) {
+    write(leader)
+    await world.clock.pass(20)
+  }
+  t.equal(world.count('push', from), 10)
 })
 
 t.test(
