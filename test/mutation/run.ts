@@ -61,7 +61,8 @@ const saved = (readFileSync(runsPath, { encoding: 'utf8', flag: 'a+' }).match(/.
   .map((line) => JSON.parse(line) as Run)
   .filter(({ outcome }) => !(options['repeat-timeouts'] && outcome === 'timeout'))
 if (options['repeat-timeouts']) writeFileSync(runsPath, saved.map((run) => `${JSON.stringify(run)}\n`).join(''))
-const runs = saved.filter(({ test }) => tests.includes(test))
+// A single selected mutant repeats the tests that it has passed in a group, where another mutant may have hidden it.
+const runs = saved.filter((run) => tests.includes(run.test) && (mutants.length > 1 || run.mutants.length <= 1))
 
 async function runAndSave(test: string, timeoutMs: number, group: readonly string[]): Promise<void> {
   const run = await runTest(workspace.folder, test, timeoutMs, group)

@@ -122,7 +122,7 @@ t.test('writing and reading batches of 128 KB run a limited amount of code', asy
 
 const onLinux = { skip: process.platform !== 'linux' && 'only Linux counts system calls' }
 
-// Each request has two batches, like those of the Java client. A client that sends one batch per request, such as
+// Each request has two batches, like the Java client's requests. A client that sends one batch per request, such as
 // librdkafka, causes more system calls.
 t.test('a busy producer of 128 KB batches causes a limited number of system calls', onLinux, async (t) => {
   await askAll('pause')
