@@ -5,9 +5,11 @@
  * addresses become IPv4, and IPv6 addresses are shortened and lose their zone. Other strings are returned unchanged.
  */
 export function canonicalHost(text: string): string {
-  if (!text.includes(':')) return text
-  const address = text.replace(/%.*$/, '').toLowerCase()
-  const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/.exec(address)?.[1]
-  if (mapped !== undefined) return mapped
-  return URL.canParse(`http://[${address}]`) ? new URL(`http://[${address}]`).hostname.slice(1, -1) : text
+  const url = `http://[${text.replace(/%.*/, '')}]`
+  if (!URL.canParse(url)) return text
+  const address = new URL(url).hostname.slice(1, -1)
+  // The shortest form of an IPv4-mapped address has two hexadecimal groups after its prefix.
+  const groups = /^::ffff:(\w+):(\w+)$/.exec(address)?.slice(1)
+  const numbers = groups?.map((group) => Number.parseInt(group, 16))
+  return numbers?.flatMap((number) => [number >> 8, number & 0xff]).join('.') ?? address
 }

@@ -1,4 +1,5 @@
 /** The authorizer makes the same decisions as Kafka's StandardAuthorizer, and stays fast with many ACLs. */
+import { deepStrictEqual, throws } from 'node:assert'
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import type { Resource } from '../../../lib/node/authorizer/acl-index.ts'
@@ -7,6 +8,13 @@ import { canonicalHost } from '../../../lib/node/authorizer/host.ts'
 import { type Acl, aclKey } from '../../../lib/common/acls.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
 import { randomCases, requestsEach, ruleSets } from './random-cases.ts'
+import {
+  authorizedOperations,
+  clusterResource,
+  mayProduce,
+  requireCluster,
+} from '../../../lib/node/server/security/authorization.ts'
+import { checkCombinations } from '../../support/combinations.ts'
 
 const mapOf = (acls: readonly Acl[]): ReadonlyMap<string, Acl> => new Map(acls.map((acl) => [aclKey(acl), acl]))
 
@@ -65,6 +73,11 @@ t.test('all notations of an IP address are normalized to the same canonical form
     '2001:DB8::0:1': '2001:db8::1',
     'fe80::1%eth0': 'fe80::1',
     '::ffff:10.0.0.1': '10.0.0.1',
+    '::FFFF:192.168.100.255': '192.168.100.255',
+    '0:0:0:0:0:ffff:10.0.0.1': '10.0.0.1',
+    '::ffff:a00:1': '10.0.0.1',
+    '1::ffff:a00:1': '1::ffff:a00:1',
+    '::ffff:a00:1:2': '::ffff:a00:1:2',
     '10.0.0.1': '10.0.0.1',
     '*': '*',
     'no:address': 'no:address',
@@ -92,4 +105,31 @@ t.test('authorization stays fast with 10,000 ACLs', (t) => {
   const used = cpuMs()
   t.ok(used < 2000, `100,000 decisions took ${Math.round(used)} ms`)
   t.end()
+})
+
+t.test('the checks of a request follow the ACLs, and allow everything without an authorizer', async (t) => {
+  const granted = [[], ['describe'], ['create'], ['idempotentWrite'], ['write'], undefined]
+  await checkCombinations(t, { onCluster: granted.slice(0, 4), onTopic: granted }, ({ onCluster, onTopic }) => {
+    const acls = mapOf([
+      ...onCluster.map((operation) => ({
+        ...allow,
+        resourceType: 'cluster',
+        resourceName: 'kafka-cluster',
+        operation,
+      })),
+      ...(onTopic ?? []).map((operation) => ({ ...allow, operation })),
+    ])
+    const authorizer = onTopic && new StandardAuthorizer({ superUsers: [], allowsWithoutAcls: false }, () => acls)
+    const context = { principal: 'User:app', host: '::1', authorizer }
+    const isOpen = authorizer === undefined
+    deepStrictEqual(mayProduce(context), isOpen || onCluster[0] === 'idempotentWrite' || onTopic[0] === 'write')
+    if (isOpen || onCluster[0] === 'create') requireCluster(context, 'create')
+    else throws(() => requireCluster(context, 'create'), { error: 'CLUSTER_AUTHORIZATION_FAILED' })
+    // The bit of an operation is its code in Kafka's protocol.
+    const topicBits = { describe: 0x100, create: 0x20, write: 0x110 }[onTopic?.[0]] ?? 0
+    deepStrictEqual(
+      [authorizedOperations(context, clusterResource), authorizedOperations(context, orders)],
+      isOpen ? [0x1fa0, 0xdf8] : [onCluster[0] === 'describe' ? 0x100 : 0, topicBits],
+    )
+  })
 })
