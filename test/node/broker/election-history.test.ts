@@ -30,3 +30,23 @@ for (let seed = chooseSeed(), end = seed + rounds(10); seed < end; seed++) {
     t.strictSame(await Promise.all(lookups), expected)
   })
 }
+
+t.test('concurrent lookups against the same image share one scan, whose result is not kept', async (t) => {
+  let scans = 0
+  async function* history() {
+    for (let wait = 10 * ++scans; wait > 0; wait--) await Promise.resolve()
+    yield { offset: 0, records: [{ type: 'partition', topicId: 'a', partition: 0, leader: 1, election: 'unclean' }] }
+  }
+  const newImage = () => ({ endOffset: 1, topicsById: new Map() })
+  const quorum = { history, image: newImage() }
+  const elections = new ElectionHistory(quorum)
+  const lookUp = () => elections.lastUnclean({ topicId: 'a', partition: 0 })
+  const first = Promise.all([lookUp(), lookUp()])
+  quorum.image = newImage()
+  const second = lookUp()
+  t.strictSame(await first, [-1, -1])
+  await Promise.all([second, lookUp()])
+  t.equal(scans, 2)
+  await lookUp()
+  t.equal(scans, 3)
+})

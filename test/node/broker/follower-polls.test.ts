@@ -46,3 +46,7 @@ t.test('each question gets the answer to the first request that is sent after it
   )
   t.strictSame({ mostInFlight, kinds: new Set(results).size }, { mostInFlight: 1, kinds: 3 })
 })
+
+t.test('a broker without connections to other nodes gets no confirmation', async (t) => {
+  t.equal(await new FollowerPolls(undefined).ask(2, { topicId: 'a', partition: 0, leaderEpoch: 1 }), 'unconfirmed')
+})

@@ -1,33 +1,52 @@
+/** A broker reports its logs of leaderless partitions, so that the controller can elect the best replica. */
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import { LogReporter } from '../../../lib/node/broker/recovery/log-reporter.ts'
+import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { SimulatedClock } from '../quorum/simulated-time.ts'
 
-t.test('reports are repeated after a failed request, until the partition has a leader', async (t) => {
-  const clock = new SimulatedClock()
-  const image = { leader: -1, replicas: [1, 2] }
-  const log = { epochs: { entries: [] }, storedEndOffset: 7, isDamaged: false }
-  const topicPartition = { topicId: 'orders', partition: 0 }
-  const replica = { topicPartition, role: { kind: 'idle', leaderEpoch: 3 }, log, highWatermark: 5 }
-  const reports = []
-  const request = async ({ logs }) => {
-    reports.push([clock.monotonic(), logs.map(({ logEndOffset }) => logEndOffset)])
-    if (reports.length === 1) throw new ApiError('NOT_CONTROLLER')
+const topicPartition = { topicId: 'orders', partition: 0 }
+const broker = { brokerId: 1, brokerEpoch: 2 }
+const epochs = Array.from({ length: 40 }, (_, epoch) => ({ epoch, startOffset: 2 * epoch }))
+
+/** Creates a reporter for one partition. The controller responds after `responseMs`. */
+function reporting({ leader = -1, replicas = [1, 2], role = 'idle', responseMs = 0, fails = false }) {
+  const [clock, times, requests] = [new SimulatedClock(), [], []]
+  const image = { leader, replicas }
+  const log = { epochs: { entries: epochs }, storedEndOffset: 90, isDamaged: false }
+  const replica = { topicPartition, role: { kind: role, leaderEpoch: 39 }, log, highWatermark: 85 }
+  const request = async (report) => {
+    times.push(clock.monotonic())
+    requests.push(report)
+    await new Promise((resolve) => clock.after(responseMs, resolve))
+    if (fails) throw new ApiError('NOT_CONTROLLER')
   }
-  const reporter = new LogReporter({
-    brokerId: 1,
-    brokerEpoch: 1,
-    quorum: { request },
-    clock,
-    logger: { debug: () => undefined },
-    partitions: () => [{ image, replica }],
+  const partitions = () => [{ image, replica: role === 'opening' ? undefined : replica }]
+  const reporter = new LogReporter({ ...broker, quorum: { request }, clock, logger: { debug() {} }, partitions })
+  return { reporter, clock, image, times, requests }
+}
+
+t.test('only idle replicas of replicated, leaderless partitions are reported, with their last 32 epochs', async (t) => {
+  const choices = { leader: [-1, 0, 1], replicas: [[1], [1, 2]], role: ['idle', 'follower', 'opening'] }
+  await checkCombinations(t, choices, async (row) => {
+    const { reporter, clock, requests } = reporting(row)
+    reporter.schedule()
+    await clock.pass(50)
+    const log = { leaderEpoch: 39, logEndOffset: 90, highWatermark: 85, epochs: epochs.slice(8), isDamaged: false }
+    const logs = row.role === 'idle' ? [{ ...topicPartition, ...log }] : []
+    const isDue = row.leader === -1 && row.replicas.length === 2
+    deepStrictEqual(requests, isDue ? [{ kind: 'reportLogs', ...broker, logs }] : [])
   })
-  reporter.schedule()
-  await clock.pass(1500)
-  image.leader = 2
-  await clock.pass(5000)
-  t.strictSame(reports, [
-    [50, [7]],
-    [1050, [7]],
-  ])
+})
+
+t.test('reports follow a change by 50 ms, repeat every second without a leader, and never overlap', async (t) => {
+  const choices = { fails: booleans, responseMs: [10, 1200], end: ['elected', 'closed'] }
+  await checkCombinations(t, choices, async (row) => {
+    const { reporter, clock, image, times } = reporting(row)
+    for (const at of [0, 20, 500, 4000]) clock.after(at, () => reporter.schedule())
+    clock.after(3000, () => (row.end === 'closed' ? reporter.close() : (image.leader = 2)))
+    await clock.pass(9000)
+    deepStrictEqual(times, row.responseMs === 10 ? [50, 550, 1550, 2550] : [50, 1550])
+  })
 })

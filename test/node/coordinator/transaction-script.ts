@@ -76,7 +76,7 @@ export class TransactionScript {
       case 'epoch':
         return this.#setEpoch(Number(words[0]))
       case 'reload':
-        return this.#reload()
+        return this.#reload(words[0] === 'inherited' ? 0 : undefined)
       case 'set': {
         const [name = '', value = ''] = (words[0] ?? '').split('=')
         this.#settings = { ...this.#settings, [name]: Number(value) }
@@ -195,14 +195,14 @@ export class TransactionScript {
     this.#reload()
   }
 
-  #reload(): void {
+  #reload(inheritedFrom?: number): void {
     this.#shard = createTransactionShard()
     this.#markers = []
     this.#asked.clear()
     this.#log.forEach(({ key, value }, offset) => {
       const read = decodeTransaction(key, value)
       assert(read.kind === 'record', 'records can be read again')
-      this.#shard.replay(read.record, offset)
+      this.#shard.replay(read.record, offset, -1, inheritedFrom)
     })
     this.#take(this.#shard.loaded(this.#context))
   }

@@ -28,6 +28,11 @@ export class SimulatedClock implements Clock {
     return { cancel: () => void (this.#alarms = this.#alarms.filter((one) => one !== alarm)) }
   }
 
+  /** The number of timers that have neither fired nor been cancelled. */
+  get timers(): number {
+    return this.#alarms.length
+  }
+
   /** Fires the next timer and lets promises settle. */
   async step(): Promise<void> {
     const alarm = this.#alarms.shift()

@@ -125,3 +125,30 @@ t.test(
         }
   },
 )
+
+t.test('a follower that has nothing to remove, or has only missed compacted records, has no conflict', async (t) => {
+  const follower = { log: logOf('1111'), highWatermark: 4, isCompacted: false }
+  const leader = { partitionEpoch: 7, logStartOffset: 0, highWatermark: 0, nextEpochStart: 0, unverifiedEnd: 0 }
+  const reset = { kind: 'outOfRange', logStartOffset: 0, leader }
+  const hasConflict = (changes, result) =>
+    conflictOf({ ...follower, ...changes }, { ...reset, ...result }) !== undefined
+  t.equal(hasConflict({}, {}), true)
+  t.equal(hasConflict({}, { missedTombstones: true }), false)
+  t.equal(hasConflict({}, { logStartOffset: 4 }), false, 'the leader has deleted the records')
+  t.equal(hasConflict({ isCompacted: true }, {}), true)
+  t.equal(hasConflict({ isCompacted: true }, { leader: undefined }), false, 'an earlier release does not report gaps')
+  for (const nextEpochStart of [3, 4])
+    t.equal(hasConflict({ isEarlierGeneration: true }, { leader: { ...leader, nextEpochStart } }), nextEpochStart < 4)
+})
+
+t.test('uncommitted records are kept only if the leader has committed nothing beyond a prefix of them', async (t) => {
+  t.equal(conflict(logOf('1111'), 0, logOf('115'), { unverifiedEnd: 2, highWatermark: 3 }), undefined)
+  t.equal(
+    conflict(logOf('1111'), 0, logOf('1125'), { unverifiedEnd: 3 }),
+    undefined,
+    'it was elected with other records',
+  )
+  t.equal(conflict(logOf('11'), 0, logOf('2'), { unverifiedEnd: 1 }), undefined, 'all its records are newer')
+  t.equal(conflict(logOf('1111'), 0, logOf('11'), null), undefined, 'it has not described its log')
+  t.strictSame(compare(logOf('01'), { fetchOffset: 2, lastFetchedEpoch: 0 }), { epoch: 0, endOffset: 1 })
+})

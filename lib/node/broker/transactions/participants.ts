@@ -38,9 +38,7 @@ export class Participants implements Participation {
     if (error !== 'NONE') return Promise.resolve(partitions.map(() => error))
     if (nodeId === this.#deps.nodeId) return this.#joinHere(join)
     return new Promise<readonly ErrorName[]>((answer) => {
-      const pendingJoins = this.#pendingJoins.get(nodeId)
-      if (pendingJoins === undefined) this.#pendingJoins.set(nodeId, [{ join, answer }])
-      else pendingJoins.push({ join, answer })
+      addTo(this.#pendingJoins, nodeId, { join, answer })
       this.#send.schedule()
     })
   }
@@ -51,7 +49,7 @@ export class Participants implements Participation {
   }
 
   async #ask(nodeId: NodeId, pendingJoins: readonly PendingJoin[]): Promise<void> {
-    let errors: readonly ErrorName[] | undefined
+    let errors: readonly ErrorName[] = []
     try {
       errors = await this.#deps.ask(
         nodeId,
@@ -62,9 +60,7 @@ export class Participants implements Participation {
     }
     let index = 0
     for (const { join, answer } of pendingJoins)
-      answer(
-        join.partitions.map(() => (errors === undefined ? 'COORDINATOR_NOT_AVAILABLE' : (errors[index++] ?? 'NONE'))),
-      )
+      answer(join.partitions.map(() => errors[index++] ?? 'COORDINATOR_NOT_AVAILABLE'))
   }
 
   /** Handles the joins from another node. Returns one error code per partition, in request order. */

@@ -1,7 +1,9 @@
 /** Tests that acks=all waits end when the high watermark advances, on an error, or on a timeout. */
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { AckWaits } from '../../../../lib/node/broker/produce/ack-waits.ts'
 import { HeldClock } from '../fixture.ts'
+import { chooseSeed, rounds, seeded } from '../../../support/seed.ts'
 
 t.test('a delayed produce completes exactly once: on replication, on timeout or on an error', async (t) => {
   const clock = new HeldClock()
@@ -28,4 +30,44 @@ t.test('a delayed produce completes exactly once: on replication, on timeout or 
   add('negative', 1, -5)
   clock.advance(0)
   t.equal(answers[5], 'negative REQUEST_TIMED_OUT')
+})
+
+t.test('waits end like the entries of a sorted list, in which each has its own deadline', async (t) => {
+  const random = seeded(chooseSeed())
+  const clock = new HeldClock()
+  const waits = new AckWaits(clock)
+  const [ended, expected] = [[], []]
+  let pending = []
+  const expectEnd = (error, isEnded) => {
+    expected.push(...pending.filter(isEnded).map(({ id }) => `${id} ${error}`))
+    pending = pending.filter((wait) => !isEnded(wait))
+  }
+  const add = (offset, id) => {
+    const timeoutMs = random.below(12)
+    waits.add(offset, timeoutMs, (error) => ended.push(`${id} ${error}`))
+    pending = [...pending, { id, offset, deadline: clock.monotonic() + timeoutMs }].sort((a, b) => a.offset - b.offset)
+  }
+  const advance = (ms) => {
+    clock.advance(ms)
+    expectEnd('REQUEST_TIMED_OUT', ({ deadline }) => deadline <= clock.monotonic())
+  }
+  const end = (offset) => {
+    waits.end('NONE', offset)
+    expectEnd('NONE', (wait) => wait.offset <= offset)
+  }
+  const endAbove = (offset) => {
+    waits.endAbove('KAFKA_STORAGE_ERROR', offset)
+    expectEnd('KAFKA_STORAGE_ERROR', (wait) => wait.offset > offset)
+  }
+  const endAll = () => {
+    waits.endAll('NOT_LEADER_OR_FOLLOWER')
+    expectEnd('NOT_LEADER_OR_FOLLOWER', () => true)
+  }
+  for (let step = 0; step < 1000 * rounds(3); step++) {
+    random.pick([add, add, add, add, add, advance, advance, advance, end, endAbove, endAll])(random.below(5), step)
+    deepStrictEqual([ended.splice(0), clock.timers <= 1], [expected.splice(0), true], `step ${step}`)
+  }
+  add(0, 'last')
+  advance(12)
+  t.strictSame([ended, clock.timers], [expected, 0], 'an idle partition has no timer')
 })

@@ -205,7 +205,7 @@ t.test('ISR changes are sent one request at a time, and retried after 50 ms whil
 const topicPartition = { topicId: 'a', partition: 0 }
 
 /** Creates the leader of epoch 3. Polls take 10 ms, and `epochOf` returns the epoch that a node follows. */
-function polling(epochOf, session, { isr = [1, 2], added = [], elr = [] } = {}) {
+function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others = [] } = {}) {
   const [clock, polls, changes] = [new SimulatedClock(), [], []]
   const role = { kind: 'leader', isr: { kind: 'pendingExpand', isr, added: added.map((id) => ({ id })) } }
   const partition = { topicPartition, role: 'leader', leaderEpoch: 3, image: { isr, elr }, replica: { role } }
@@ -216,7 +216,8 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [] } = {}) 
     const leaderEpoch = await epochOf(id, clock.monotonic())
     return respondToPoll(payload, () => ({ kind: 'follower', leaderEpoch }))
   }
-  const partitions = () => [partition, { role: 'follower', topicPartition, leaderEpoch: 9, image: { isr: [2] } }]
+  const followed = { role: 'follower', topicPartition, leaderEpoch: 9, image: { isr: [2] } }
+  const partitions = () => [partition, followed, ...others]
   const onChange = () => changes.push(clock.monotonic())
   const checks = new LeadershipChecks({ nodeId: 1, clock, session, askNode, partitions, onChange })
   return { checks, partition, clock, polls, changes }
@@ -252,6 +253,23 @@ t.test('followers are polled every 250 ms while a heartbeat is overdue, and a de
   })
 })
 
+t.test('a broker counts as followed only if all its partitions are, even one whose log is still opening', async (t) => {
+  await checkCombinations(t, { isr: [[1], [1, 2], [1, 3]] }, async ({ isr }) => {
+    const opening = { topicPartition, role: 'leader', leaderEpoch: 3, image: { isr } }
+    const { checks, clock } = polling((id) => (id === 2 ? 3 : 4), { isSessionExpired: true }, { others: [opening] })
+    checks.heartbeatOverdue()
+    await clock.pass(10)
+    deepStrictEqual([checks.mayBeReplaced(opening), checks.isFollowed], [isr.includes(3), !isr.includes(3)])
+  })
+})
+
+t.test('a confirmation does not poll a slow follower twice, and leaves no timer behind', async (t) => {
+  const { checks, partition, clock, polls } = polling(() => sleep(clock, 120).then(() => 3))
+  const confirmed = checks.confirm(partition, 3, 1000)
+  await clock.pass(130)
+  t.strictSame([await confirmed, polls, clock.timers], ['NONE', [0], 0])
+})
+
 t.test('a confirmation waits for the whole ISR, until its timeout or the end of the leadership', async (t) => {
   const unsupported = () => Promise.reject(new PeerError('unsupported', 'old'))
   const cases = [
@@ -260,6 +278,7 @@ t.test('a confirmation waits for the whole ISR, until its timeout or the end of 
     { epochOf: unsupported, expected: ['NONE', 10, 1] },
     { epochOf: unsupported, isSessionExpired: true, expected: ['REQUEST_TIMED_OUT', 200, 4] },
     { expected: ['REQUEST_TIMED_OUT', 200, 4] },
+    { epochOf: () => 3, isSessionExpired: true, expected: ['NONE', 10, 1] },
     { change: ({ replica }) => replica.role.isr.isr.pop(), expected: ['NONE', 50, 1] },
     { change: (partition) => (partition.replica = undefined), expected: ['NOT_LEADER_OR_FOLLOWER', 50, 1] },
     {

@@ -2,6 +2,7 @@
 import t from 'tap'
 import { MessageOrder } from '../../../../lib/node/broker/transactions/message-order.ts'
 import {
+  decodeErrors,
   decodePeerRequest,
   encodeErrors,
   encodePeerRequest,
@@ -9,6 +10,7 @@ import {
 } from '../../../../lib/node/broker/transactions/peer-messages.ts'
 import { PeerError, type PeerErrorKind } from '../../../../lib/node/rpc/types.ts'
 import { heldBroker, liveBroker } from '../fixture.ts'
+import { assertThrows } from '../../../support/assertions.ts'
 
 t.test('transaction marker requests include the partition leader epoch known to the sender', (t) => {
   const orders = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 3 }
@@ -66,4 +68,29 @@ t.test('transactions are available once every live broker supports them', async 
   third = undefined
   t.ok(await isKnown())
   await broker.close()
+})
+
+t.test('the order of the last 1,000 senders is remembered', async (t) => {
+  const order = new MessageOrder()
+  const accepts = (sender, number) => order.accepts({ sender, startedMs: 0, number })
+  for (let sender = 0; sender < 1000; sender++) accepts(sender, 5)
+  accepts(0, 6)
+  accepts(1000, 5)
+  t.strictSame([accepts(0, 4), accepts(2, 4), accepts(1, 4)], [false, false, true])
+})
+
+t.test('pings and joins keep their encoding, and unknown requests and incomplete responses are rejected', async (t) => {
+  const partitions = [{ topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 3 }]
+  const joins = ['add', 'verify'].map((how) => ({
+    transactionalId: 'x',
+    producerId: 1,
+    producerEpoch: 2,
+    partitions,
+    how,
+  }))
+  const encoded = encodePeerRequest({ kind: 'join', joins })
+  t.strictSame([decodePeerRequest(encoded), encoded.attachments], [{ kind: 'join', joins }, []])
+  t.strictSame(encodePeerRequest({ kind: 'ping' }), { header: Buffer.of(0), attachments: [] })
+  assertThrows(t, () => decodePeerRequest({ header: Buffer.of(3) }), /unknown request 3/)
+  assertThrows(t, () => decodeErrors(encodeErrors(['NONE']), 2), /1 errors for 2 partitions/)
 })

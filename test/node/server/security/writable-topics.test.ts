@@ -71,3 +71,16 @@ t.test('a cached decision equals a fresh one after any changes of topics, ACLs a
     'UNKNOWN_TOPIC_OR_PARTITION',
   ])
 })
+
+t.test('a connection is authorized only once for each of its first 100 topics', async (t) => {
+  const topics = Array.from({ length: 102 }, (_, index) => topicImage(`t${index}`, 1))
+  const image = { ...emptyImage, topicsByName: new Map(topics.map((topic) => [topic.name, topic])) }
+  const cache = new WritableTopics({ image, subscribe() {} })
+  const asked = new Set<string>()
+  const authorizer = { allows: (_requester, _operation, { name }) => asked.add(name).size > 0 }
+  const connection = { principal: 'User:alice', authorizer, signal: new AbortController().signal }
+  for (const { name } of topics) cache.find({ name }, false, connection)
+  asked.clear()
+  for (const { name } of topics) cache.find({ name }, false, connection)
+  t.strictSame([...asked], ['t100', 't101'])
+})
