@@ -1,0 +1,27 @@
+/** Fixtures for the tests of components that use the index database. */
+import type { Database, KeyRange } from '../../../storage/leveldb/database.ts'
+import { keyPart, tableRange } from '../../../storage/leveldb/keys.ts'
+
+/** Returns all pairs of a range. */
+export async function pairsOf(database: Database, range: KeyRange): Promise<(readonly [Buffer, Buffer])[]> {
+  const all: (readonly [Buffer, Buffer])[] = []
+  for await (const pairs of database.scan(range, false)) all.push(...pairs)
+  return all
+}
+
+/** Returns the last number of each key in a table. */
+export async function numbersIn(database: Database, letter: string): Promise<number[]> {
+  return (await pairsOf(database, tableRange(letter))).map(([key]) => keyPart(key, (key.length - 9) / 8))
+}
+
+/** Returns the integers in [from, to). */
+export function range(from: number, to: number): number[] {
+  return Array.from({ length: Math.max(0, to - from) }, (_, i) => from + i)
+}
+
+/** Deletes a record, or changes its first byte. */
+export async function damage(database: Database, key: Buffer, how: 'missing' | 'corrupt'): Promise<void> {
+  const value = Buffer.from((await database.get(key)) ?? [0])
+  value.writeUInt8(value.readUInt8() ^ 1)
+  await database.write([how === 'missing' ? { type: 'del', key } : { type: 'put', key, value }], false)
+}
