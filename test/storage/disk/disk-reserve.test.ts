@@ -129,7 +129,7 @@ t.test('space is reserved a second after the startup, with a warning if there is
   })
 })
 
-t.test('a full store is reopened at once, and tries every second to resume appends', async (t) => {
+t.test('a full store is reopened immediately, and tries every second to resume appends', async (t) => {
   await checkCombinations(t, { hasSpace: booleans, state: ['full', 'failed'] }, async ({ hasSpace, state }) => {
     const { logs, callsWithin } = setUp(hasSpace)
     Object.assign(logs, { state, isHalted: true }).halt()

@@ -156,7 +156,7 @@ t.test('a write blocks only on request, and only if the file is open', async (t)
   const { folder, trace } = diskFolder(t)
   t.equal(folder.create('a').write([text], 0, true), undefined)
   const writing = folder.open('a').write([text], 10, false)
-  t.strictSame(trace.take(), ['write', '...'], 'a call on an open file starts at once')
+  t.strictSame(trace.take(), ['write', '...'], 'a call on an open file starts immediately')
   await writing
   t.strictSame(trace.take(), ['write', 'write'])
   folder.close()
@@ -218,7 +218,7 @@ t.test('a replaced or removed file is closed when its last call has completed', 
   t.strictSame(openNames(), [], 'the file is also closed if it was opened during the removal')
 })
 
-t.test('a rename has completed when it resolves, and a closed folder opens its files anew', async (t) => {
+t.test('a rename has completed when it resolves, and a closed folder reopens its files', async (t) => {
   const { folder, trace, openNames } = diskFolder(t)
   const closed = folder.create('a')
   folder.close()

@@ -10,7 +10,7 @@ import { decodeJson, encodeValue } from '../../../storage/leveldb/value-codec.ts
 import { emptyFile } from '../../../storage/segments/catalogue.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
-import { damage } from '../leveldb/databases.ts'
+import { corruptRecord } from '../leveldb/databases.ts'
 import { savedIndex } from './saved-index.ts'
 
 const sizes = { pageEntries: 1, groupPages: 4, cachedPages: 4 }
@@ -61,7 +61,7 @@ t.test('aborted transactions are read back by log, without the obsolete and corr
   }))
   for (const log of [1, 2]) await database.write([...saveAborted(log, { added, obsolete: [] })], false)
   await database.write([...saveAborted(1, { added: [], obsolete: [12] })], false)
-  await damage(database, tableKey(table.aborted, 2, 32), 'corrupt')
+  await corruptRecord(database, tableKey(table.aborted, 2, 32), 'corrupt')
   t.strictSame(Object.fromEntries(await readAborted(database)), { 1: added.slice(1), 2: added.slice(0, 2) })
 })
 
@@ -70,6 +70,6 @@ t.test('high watermarks that are corrupt or have the wrong length are ignored', 
   const key = highWatermarkKey(3)
   const tooLong = { type: 'put', key, value: encodeValue(key, Buffer.alloc(9)) } as const
   await database.write([putHighWatermark(1, 10), putHighWatermark(2, 20), tooLong], false)
-  await damage(database, highWatermarkKey(2), 'corrupt')
+  await corruptRecord(database, highWatermarkKey(2), 'corrupt')
   t.strictSame([...(await readHighWatermarks(database))], [[1, 10]])
 })

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import t from 'tap'
 import { changedFile, MemoryFolder } from '../../../storage/disk/folder.ts'
 import { FailedWrites } from '../../../storage/journal/failed-writes.ts'
+import { fileName } from '../../../storage/journal/journal-file.ts'
 import type { Journal } from '../../../storage/journal/journal.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
@@ -50,6 +51,13 @@ t.test('an empty file is not copied', async (t) => {
   const journal = await machine.open()
   await journal.secure(0)
   t.strictSame([machine.trace.take(), rangesOf(journal)], [[], ['0-0']])
+})
+
+t.test('an empty file is left unchanged even if other files follow it', async (t) => {
+  const machine = new Machine()
+  for (const first of [0, 100]) machine.folder.create(fileName(at(first)))
+  await (await machine.open()).secure(at(0))
+  t.strictSame(machine.trace.take(), [])
 })
 
 t.test('a large file is copied in chunks of 1 MiB, as far as it can be read', async (t) => {

@@ -1,4 +1,4 @@
-/** A scan of the journal tells a torn tail from corruption, and reads each part of a file only once. */
+/** A scan of the journal distinguishes a torn tail from corruption, and reads each part of a file only once. */
 import assert from 'node:assert/strict'
 import t from 'tap'
 import { changedFile, MemoryFolder } from '../../../storage/disk/folder.ts'
@@ -10,7 +10,7 @@ import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { ioError } from '../disk/call-trace.ts'
 import { at, entryOf, Machine } from './journals.ts'
 
-/** Encodes consecutive entries of the given sizes. Each of them says that the journal was synced up to `synced`. */
+/** Encodes consecutive entries of the given sizes. Each entry records that the journal was synced up to `synced`. */
 function encode(first: number, sizes: readonly number[], synced = 0, kind: number = entryKind.roll): Buffer {
   let position = first
   const parts = sizes.flatMap((size) => {
@@ -90,7 +90,7 @@ t.test('a gap ends at the next entry that is complete and intact', async (t) => 
   t.strictSame(await scanned([{ ...fileOf(1000, Buffer.alloc(60)), end: 1200 }]), ['gap 1000-1200'], 'a short file')
 })
 
-t.test('a reference without its batch counts as damaged', async (t) => {
+t.test('a reference without its batch counts as corrupt', async (t) => {
   const files = [fileOf(1000, encode(1000, [60, 60], 0, entryKind.reference)), fileOf(1120, encode(1120, [60]))]
   const hasBatch: ScanRange['hasBatch'] = async ({ position }) => position === 1000
   t.strictSame(await scanned(files, { hasBatch }), ['entry 1000', 'damaged 1060', 'entry 1120'])

@@ -20,7 +20,7 @@ export function range(from: number, to: number): number[] {
 }
 
 /** Deletes a record, or changes its first byte. */
-export async function damage(database: Database, key: Buffer, how: 'missing' | 'corrupt'): Promise<void> {
+export async function corruptRecord(database: Database, key: Buffer, how: 'missing' | 'corrupt'): Promise<void> {
   const value = Buffer.from((await database.get(key)) ?? [0])
   value.writeUInt8(value.readUInt8() ^ 1)
   await database.write([how === 'missing' ? { type: 'del', key } : { type: 'put', key, value }], false)

@@ -9,7 +9,7 @@ import { StorageError } from '../../../storage/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
 import { CallTrace, fullError, settle } from '../disk/call-trace.ts'
-import { damage, range } from './databases.ts'
+import { corruptRecord, range } from './databases.ts'
 
 const closed = new StorageError('closed', 'closed')
 const nameOf = ({ key }: Operation) => key.toString('latin1', 0, 1) + (key.length > 1 ? keyPart(key, 0) : '')
@@ -99,7 +99,7 @@ t.test('the manifest is accepted only with exactly its commit entries', async (t
     const writer = new IndexWriter(database, { ...emptyManifest, firstCommit: 2, commit: 1 }, 1000, assert.ifError)
     for (let i = 0; i < 3; i++) await writer.commit([])
     const key = tableKey(table.commit, commit)
-    if (change !== 'added') await damage(database, key, change)
+    if (change !== 'added') await corruptRecord(database, key, change)
     else await database.write([{ type: 'put', key, value: encodeValue(key, Buffer.alloc(0)) }], true)
     const isKept = commit >= 2 && commit <= 4
     const isCorrupt = { missing: isKept, corrupt: commit >= 2, added: commit > 4 }[change]

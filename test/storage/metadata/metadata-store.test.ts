@@ -4,13 +4,14 @@ import t from 'tap'
 import { type Database, openMemory } from '../../../storage/leveldb/database.ts'
 import { emptyManifest, IndexWriter, readManifest } from '../../../storage/leveldb/index-writer.ts'
 import { table, tableKey } from '../../../storage/leveldb/keys.ts'
+import { encodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
 import { type MetadataWrite, StorageError } from '../../../storage/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { CallTrace, settle } from '../disk/call-trace.ts'
-import { damage, numbersIn, range } from '../leveldb/databases.ts'
+import { corruptRecord, numbersIn, range } from '../leveldb/databases.ts'
 import { immortal, keepingLogger } from '../stores.ts'
 
 const nothing: MetadataWrite = { quorumState: undefined, install: undefined, truncateTo: undefined, append: [] }
@@ -97,15 +98,15 @@ t.test('a read returns the entries that fit, at least one, and none outside of t
 
 t.test('a read rejects if an entry has disappeared since the startup', async (t) => {
   const { store, database } = await filled(4)
-  for (const offset of [1, 3]) await damage(database, tableKey(table.metadataEntry, offset), 'missing')
+  for (const offset of [1, 3]) await corruptRecord(database, tableKey(table.metadataEntry, offset), 'missing')
   await assertRejects(t, store.read(0, 100), { kind: 'corrupt', message: /entry 1 is missing/ })
   await assertRejects(t, store.read(3, 100), { kind: 'corrupt', message: /entry 3 is missing/ })
 })
 
 /** The part of a log with six entries that must remain after a startup. */
-function intactPart(start: number, snapshotEnd: number, isSnapshotIntact: boolean, damaged: readonly number[]) {
+function intactPart(start: number, snapshotEnd: number, isSnapshotIntact: boolean, faulty: readonly number[]) {
   const snapshot = isSnapshotIntact && snapshotEnd > 0 ? snapshotAt(snapshotEnd) : undefined
-  const faults = damaged.filter((offset) => offset >= start)
+  const faults = faulty.filter((offset) => offset >= start)
   if (snapshot === undefined && start > 0) return { start: 0, end: 0, snapshot, isLost: true }
   if (faults.length === 0) return { start, end: 6, snapshot, isLost: false }
   if (snapshot !== undefined && faults.every((offset) => offset < snapshotEnd))
@@ -117,28 +118,29 @@ t.test('a startup keeps the intact part of the log, and the first write makes a 
   const choices = {
     layout: [{}, { snapshotEnd: 4 }, { start: 2, snapshotEnd: 4 }, { start: 2, snapshotEnd: 8 }],
     isSnapshotIntact: [true, false],
-    damaged: [[], [0], [3], [4], [5], [3, 5]],
+    faulty: [[], [0], [3], [4], [5], [3, 5]],
   } as const
   const random = seeded(chooseSeed())
-  await checkCombinations(t, choices, async ({ layout, isSnapshotIntact, damaged }) => {
+  await checkCombinations(t, choices, async ({ layout, isSnapshotIntact, faulty }) => {
     const { start = 0, snapshotEnd = 0 } = layout
     const { store: first, database } = await filled(6)
     const [voted, how] = [random.pick([undefined, vote]), random.pick(['missing', 'corrupt'] as const)]
     await first.write({ ...nothing, quorumState: voted })
     if (snapshotEnd > 0) await first.saveSnapshot(snapshotAt(snapshotEnd), start)
     await settle()
-    if (!isSnapshotIntact && snapshotEnd > 0) await damage(database, tableKey(table.metadataSnapshot, snapshotEnd), how)
-    for (const offset of damaged) await damage(database, tableKey(table.metadataEntry, offset), how)
+    if (!isSnapshotIntact && snapshotEnd > 0)
+      await corruptRecord(database, tableKey(table.metadataSnapshot, snapshotEnd), how)
+    for (const offset of faulty) await corruptRecord(database, tableKey(table.metadataEntry, offset), how)
 
     const { store, lines } = await open(database)
-    const { isLost, ...part } = intactPart(start, snapshotEnd, isSnapshotIntact, damaged)
+    const { isLost, ...part } = intactPart(start, snapshotEnd, isSnapshotIntact, faulty)
     const expected = { ...part, entries: range(part.start, part.end).map(entryAt), lineage: undefined }
     assert.deepEqual(await stateOf(store), { ...expected, quorumState: voted && { ...voted, recovering: isLost } })
     assert.equal(store.lostEntries, isLost)
     assert.equal(lines.length, isLost || part.start > start ? 1 : 0)
     const salvaged = []
     for await (const entry of store.salvaged()) salvaged.push(entry)
-    const readable = range(start, 6).filter((offset) => !damaged.includes(offset))
+    const readable = range(start, 6).filter((offset) => !faulty.includes(offset))
     assert.deepEqual(salvaged, readable.map(entryAt))
 
     await (part.snapshot && how === 'corrupt' ? store.saveSnapshot(part.snapshot, 0) : store.write(nothing))
@@ -160,6 +162,13 @@ t.test('a startup does not mistake an I/O error for corruption', async (t) => {
   await store.saveSnapshot(snapshotAt(1), 0)
   for (const error of [new StorageError('io', 'unreadable'), Object.assign(new Error('other'), { kind: 'corrupt' })])
     await assertRejects(t, open({ ...immortal(inner), get: () => Promise.reject(error) }), error)
+})
+
+t.test('salvaging skips only entries with a wrong checksum, and reports other errors', async (t) => {
+  const { store, database } = await filled(1)
+  const key = tableKey(table.metadataEntry, 0)
+  await database.write([{ type: 'put', key, value: encodeValue(key, Buffer.alloc(0)) }], false)
+  await assertRejects(t, store.salvaged().next(), RangeError)
 })
 
 t.test('a startup reads an intact log in chunks, and continues after a read that was corrupt only once', async (t) => {
