@@ -47,7 +47,7 @@ export class EpochTable {
   deleteTo(offset: Offset): void {
     let covered = 0
     while ((this.#starts[covered + 1]?.startOffset ?? Infinity) < offset) covered++
-    if (covered > 0) this.#starts = this.#starts.slice(covered)
+    this.#starts.splice(0, covered)
   }
 
   /** Sets the epoch of the entry before the log start, as recorded in the snapshot. */

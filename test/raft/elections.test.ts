@@ -1,5 +1,5 @@
 /** Checks the rules for epochs and elections in every role. */
-import { deepStrictEqual } from 'node:assert'
+import { deepStrictEqual, throws } from 'node:assert'
 import t from 'tap'
 import { booleans, checkCombinations } from '../support/combinations.ts'
 import { position, replicaIn, roles, TestReplica, voter } from './replica-in-role.ts'
@@ -83,6 +83,38 @@ t.test('a replica that learns during its election that its disk is unverified ne
     )
     deepStrictEqual(states, [`${role} 5`, role === 'prospective' ? 'candidate 6' : 'leader 5'])
   })
+})
+
+t.test('the own vote of an unverified replica does not count toward a majority in either round', async (t) => {
+  const replica = replicaIn('unattached')
+  replica.raft.markUnverified()
+  replica.ticksInRole()
+  const states = [true, false].flatMap((preVote) =>
+    [2, 3].map(
+      (id) => (
+        replica.receive(id, 'voteResponse', { epoch: replica.raft.epoch, granted: true, preVote }),
+        replica.state
+      ),
+    ),
+  )
+  t.strictSame(states, ['prospective 5', 'candidate 6', 'candidate 6', 'leader 6'])
+})
+
+t.test('a candidate does not count its own vote when an earlier write completes', async (t) => {
+  const { raft } = new TestReplica({ voters: [1] })
+  raft.step(voter(2), { type: 'beginEpochResponse', epoch: 6 })
+  const earlier = raft.ready()
+  for (let ticks = 0; ticks < 39; ticks++) if (raft.role.kind !== 'candidate') raft.tick()
+  raft.persisted(earlier)
+  t.equal(raft.role.kind, 'candidate')
+  raft.persisted(raft.ready())
+  t.equal(raft.role.kind, 'leader')
+})
+
+t.test('a replica that has led an epoch stops at the report of another leader of that epoch', async (t) => {
+  await checkCombinations(t, { role: ['leader', 'resigned'] }, ({ role }) =>
+    throws(() => replicaIn(role).receive(2, 'beginEpochRequest', { leader: voter(2) }), /epoch 5 has two leaders/),
+  )
 })
 
 t.test('each role times out after its own random interval', async (t) => {

@@ -133,10 +133,13 @@ function checkHistory(random) {
       deepStrictEqual(log.epochs.endOf(list[start - 1].epoch - 1, list.length), undefined, 'old epochs are dropped')
     if (start > 0 && start === model.snapshotEnd)
       deepStrictEqual(log.divergence({ offset: start, epoch: list[start - 1].epoch }).kind, 'none')
+    for (let offset = start; offset < list.length; offset++)
+      deepStrictEqual(log.epochs.epochAt(offset), list[offset].epoch)
     const from = between(start, list.length)
     const to = between(from, list.length)
     deepStrictEqual(fromFirst(log.entries(from, to)), model.entries(from, to))
     deepStrictEqual(clipEntries(log.entries(from, list.length), to), log.entries(from, to))
+    deepStrictEqual(clipEntries(log.entries(from, to), to + 1), log.entries(from, to))
   }
 }
 

@@ -105,7 +105,7 @@ function matchingPatterns(acls: TypeAcls, name: string): PatternAcls[] {
   const patterns: PatternAcls[] = matchingPrefixes(acls, name)
   const exact = acls.literal.get(name)
   if (exact !== undefined) patterns.push(exact)
-  const wildcard = name === anyName ? undefined : acls.literal.get(anyName)
+  const wildcard = acls.literal.get(anyName)
   if (wildcard !== undefined) patterns.push(wildcard)
   return patterns
 }
@@ -113,7 +113,7 @@ function matchingPatterns(acls: TypeAcls, name: string): PatternAcls[] {
 function matchingPrefixes({ prefixed, prefixLengths }: TypeAcls, name: string): PatternAcls[] {
   const patterns: PatternAcls[] = []
   for (const length of prefixLengths) {
-    const pattern = length <= name.length ? prefixed.get(name.slice(0, length)) : undefined
+    const pattern = prefixed.get(name.slice(0, length))
     if (pattern !== undefined) patterns.push(pattern)
   }
   return patterns

@@ -50,3 +50,10 @@ t.test('reports follow a change by 50 ms, repeat every second without a leader, 
     deepStrictEqual(times, row.responseMs === 10 ? [50, 550, 1550, 2550] : [50, 1550])
   })
 })
+
+t.test('a closed reporter schedules nothing', async (t) => {
+  const { reporter, clock } = reporting({})
+  reporter.close()
+  reporter.schedule()
+  t.equal(clock.timers, 0)
+})

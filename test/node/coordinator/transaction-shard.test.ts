@@ -115,3 +115,28 @@ t.test('an empty transaction is stored without partitions, and only a descriptio
   )
   t.equal(transactionFormat.minStoredBytes({ transactionalId: 'billing' }), 7)
 })
+
+t.test(
+  'after the last epoch was used for an abort, a commit is still rejected, and an abort renews the id',
+  async (t) => {
+    const end = (state, outcome) => {
+      const { handle } = loadedShard({ state, producerEpoch: 32_767 })
+      return handle({ kind: 'endTransaction', producerId: 7, producerEpoch: 32_766, outcome, version: 2 }).replies[0]
+        .answer
+    }
+    t.strictSame(
+      [end('CompleteCommit', 'abort').error, end('CompleteAbort', 'abort').needsProducerId],
+      ['INVALID_TXN_STATE', true],
+    )
+  },
+)
+
+t.test('a new transactional id has no earlier producer or epoch that could repeat a request', async (t) => {
+  const { records } = loadedShard().handle({
+    kind: 'initProducer',
+    producerId: -1,
+    producerEpoch: -1,
+    newProducerId: 7,
+  })
+  t.strictSame([records[0].value.previousProducerId, records[0].value.lastProducerEpoch], [-1, -1])
+})

@@ -260,3 +260,40 @@ t.test('the invariants detect a corrupted state', async (t) => {
     throws(() => replica.invariants(), new RegExp(message))
   })
 })
+
+t.test('a follower counts as caught up at the election only if it reaches the log end of that time', async (t) => {
+  await checkCombinations(t, { offset: [9, 10] }, ({ offset }) => {
+    const { replica, fetch, store } = assigned({ isr: [1] }, { highWatermark: 0, minInSyncReplicas: 2 })
+    store(12)
+    fetch(2, at(offset), 1050)
+    const { caughtUpAt } = replica.role.followers.get(2)
+    deepStrictEqual(caughtUpAt, offset === 10 ? 1000 : -Infinity)
+  })
+})
+
+t.test('a flush without new records does not start the lag of a follower that has them all', async (t) => {
+  const { replica, fetch, store, proposed } = assigned()
+  fetch(2, at(10))
+  store(10, 1010)
+  store(12, 1050)
+  replica.tick(1150)
+  t.equal(proposed(), undefined)
+})
+
+t.test('the high watermark waits for a member of the ISR that is no longer a replica', async (t) => {
+  const { replica, assign, store } = assigned()
+  assign({ partitionEpoch: 2, replicas: [1] })
+  store(12)
+  t.equal(replica.highWatermark, 10)
+})
+
+t.test(
+  'a failed write checks the ISR, and a pending change needs ticks even if all followers have caught up',
+  async (t) => {
+    const { replica, fetch, store } = assigned({ replicas: [1, 2] })
+    store(12)
+    t.equal(kinds(replica.appendFailed(2000)), 'serve isr')
+    fetch(2, at(12), 2000)
+    t.equal(replica.isSettled, false, 'the request is still pending')
+  },
+)

@@ -1,6 +1,7 @@
 /** Tests that a partition's state frees what it owns, however the partition leaves that state. */
 import t from 'tap'
 import { type SendState, SessionPartitions } from '../../../lib/node/replication/session-partitions.ts'
+import { assertThrows } from '../../support/assertions.ts'
 
 const at = (fetchOffset: number) => ({
   leaderEpoch: 1,
@@ -15,10 +16,11 @@ const at = (fetchOffset: number) => ({
 function session() {
   const freed: string[] = []
   const timers: unknown[] = []
+  const responses: number[] = []
   const partitions = new SessionPartitions<string, string, string>({
     releaseRecords: (records) => freed.push(records),
     closeStream: (stream) => freed.push(stream),
-    scheduleResponse: () => undefined,
+    scheduleResponse: () => responses.push(partitions.ready.size),
     scheduleResume: (...timer) => timers.push(timer),
   })
   partitions.readBudget = { bytesPerRead: 10, totalBytes: 20 }
@@ -26,7 +28,14 @@ function session() {
     partitions.list(key, at(0), -1)
     partitions.enter(partitions.get(key), state)
   }
-  return { partitions, freed, timers, add, kinds: () => [...partitions.all()].map(({ state }) => state.kind) }
+  return {
+    partitions,
+    freed,
+    timers,
+    responses,
+    add,
+    kinds: () => [...partitions.all()].map(({ state }) => state.kind),
+  }
 }
 
 t.test('a new position, a removal and a new session each free everything that a state owns', async (t) => {
@@ -68,8 +77,34 @@ t.test('free read budget admits only the partitions that fit, in order', async (
 t.test('a timer that fires before the end of a pause is scheduled again', async (t) => {
   const { partitions, timers, add, kinds } = session()
   add('a', { kind: 'delayed', until: 8 })
-  partitions.resume('delayed', 5)
+  partitions.resume('delayed', 7)
   t.strictSame([kinds(), timers.slice(1)], [['delayed'], [['delayed', 8]]])
   partitions.resume('delayed', 8)
   t.strictSame(kinds(), ['ready'])
+})
+
+t.test(
+  'a single read is admitted even if it exceeds the budget, and only ready partitions schedule a response',
+  async (t) => {
+    const { partitions, responses, add, kinds } = session()
+    partitions.readBudget = { bytesPerRead: 10, totalBytes: 5 }
+    for (const key of 'ab') add(key, { kind: 'queued', lagBytes: Infinity })
+    t.strictSame(
+      [kinds(), responses],
+      [
+        ['admitted', 'queued'],
+        [1, 1, 2],
+      ],
+    )
+  },
+)
+
+t.test('a listing ends a throttle, and a removal is final', async (t) => {
+  const { partitions, add, kinds } = session()
+  add('a', { kind: 'throttled', until: 8 })
+  partitions.list('a', at(0), -1)
+  t.strictSame(kinds(), ['ready'])
+  const partition = partitions.get('a')
+  partitions.remove('a')
+  assertThrows(t, () => partitions.enter(partition, { kind: 'idle' }), /a removed partition/)
 })

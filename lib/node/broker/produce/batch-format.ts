@@ -48,7 +48,6 @@ export function singleBatch(records: Buffer): Buffer | BatchRejection {
   }
   if (magic(records) !== currentMagic) return rejectBatch('INVALID_RECORD')
   const size = batchSizeBytes(records)
-  if (size === records.length) return records
   switch (formatAt(records, size)) {
     case 'incomplete':
       return records.subarray(0, size)

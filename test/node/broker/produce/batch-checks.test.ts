@@ -140,3 +140,11 @@ t.test('a result from the codec thread gets the current time only if the topic u
     deepStrictEqual([logAppendTimeMs, readRecords(batch)[0].timestamp], expected)
   })
 })
+
+t.test('a record in the middle of a batch is checked against the timestamp limits too', async (t) => {
+  await checkCombinations(t, { deltaMs: [-101, 101] }, ({ deltaMs }) => {
+    const batch = keyedBatch([now, now + deltaMs, now].map((timestamp) => ({ timestamp })))
+    const limits = deltaMs < 0 ? { timestampBeforeMaxMs: 100 } : { timestampAfterMaxMs: 100 }
+    deepStrictEqual(validate(batch, limits).refused, 'INVALID_TIMESTAMP')
+  })
+})

@@ -17,6 +17,7 @@ import { StorageError } from '../../../../storage/types.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { HeldLogs } from '../held-logs.ts'
 
 const topicPartition = { topicId: 'a', partition: 0 }
 const broker = { brokerId: 1, brokerEpoch: 7 }
@@ -309,6 +310,19 @@ t.test('uncommitted records are guarded after a recovery, and after a fork until
   })
 })
 
+t.test(
+  'a reset is guarded like a truncation, unless an earlier release may only have compacted the records',
+  async (t) => {
+    const choices = { kind: ['follower', 'idle'], isCompacted: booleans, result: [diverging, outOfRange] }
+    await checkCombinations(t, choices, ({ kind, isCompacted, result }) => {
+      const role = { kind, leader: 2, leaderEpoch: 3 }
+      const guard = new TruncationGuard({ log: fourRecords(), role, highWatermark: 4 }, isCompacted)
+      const conflict = guard.conflictIn({ ...result, leader: undefined, logStartOffset: 0 })
+      deepStrictEqual(conflict?.isCommitted, kind === 'follower' && !isCompacted ? true : undefined)
+    })
+  },
+)
+
 /** Resolves a conflict at offset 2, and returns the steps that were completed before the resolution. */
 async function resolveSteps({ uncleanEpoch = 0, isDamaged, challenged, readError, ...conflict }) {
   const steps = []
@@ -423,8 +437,24 @@ t.test('a resignation is repeated a second after each response, until the repair
     const damage = () => resignations.add(Object.assign(replica, { defect: 'damaged' }))
     for (const at of [0, 2, 100, 5000]) if (at < closedAt) clock.after(at, damage)
     clock.after(2500, () => (replica.defect = undefined))
-    clock.after(closedAt, () => resignations.close())
+    await clock.pass(closedAt)
+    resignations.close()
+    await clock.pass(10)
+    deepStrictEqual(clock.timers, closedAt < 2500 ? 1 : 0, 'only the repair is still scheduled')
     await clock.pass(9000)
     deepStrictEqual(times, closedAt < 1000 ? [0] : [0, 1010, 2020, 5000])
   })
+})
+
+t.test('the log names the partition, the conflict and the quarantined log', async (t) => {
+  const lines = []
+  const logs = new HeldLogs()
+  const log = await logs.open(topicPartition)
+  await log.append([tinyBatch({ base: 0, count: 4, epoch: 1 })])
+  const quorum = { image: { endOffset: 0, topicsById: new Map() }, history: () => [] }
+  const { resolve } = new LogConflicts({ ...broker, quorum, logs, logger: { error: (fields) => lines.push(fields) } })
+  const conflict = { leader: 2, leaderEpoch: 3, from: 0 }
+  await resolve({ topicName: 'orders', topicPartition, log, highWatermark: 3 }, { ...conflict, isCommitted: true })
+  const offsets = { highWatermark: 3, logEndOffset: 4 }
+  t.strictSame(lines, [{ partition: 'orders-0', ...conflict, ...offsets, quarantined: 'a~0-4-e1-0/0' }])
 })

@@ -263,6 +263,14 @@ t.test('a broker counts as followed only if all its partitions are, even one who
   })
 })
 
+t.test('a closed broker does not start polling', async (t) => {
+  const { checks, clock, polls } = polling(() => 3)
+  checks.close()
+  checks.heartbeatOverdue()
+  await clock.pass(1000)
+  t.strictSame(polls, [])
+})
+
 t.test('a confirmation does not poll a slow follower twice, and leaves no timer behind', async (t) => {
   const { checks, partition, clock, polls } = polling(() => sleep(clock, 120).then(() => 3))
   const confirmed = checks.confirm(partition, 3, 1000)

@@ -9,8 +9,9 @@ import {
 } from '../../../../lib/node/broker/transactions/peer-messages.ts'
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { checkCombinations } from '../../../support/combinations.ts'
-import { someTime } from '../batches.ts'
-import { heldBroker, topicImage, turns, watched } from '../fixture.ts'
+import { batchWith, someTime } from '../batches.ts'
+import { brokerOver, heldBroker, topicImage, turns, watched } from '../fixture.ts'
+import { encodeTransaction } from '../../../../lib/node/broker/transactions/transaction-format.ts'
 
 const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 1, outcome: 'abort', transactionVersion: 0 }
 
@@ -167,4 +168,52 @@ t.test('a marker is acknowledged only if enough replicas are in sync and the wri
   const writing = write(orders)
   logs.fail('full')
   t.equal(await writing, 'KAFKA_STORAGE_ERROR')
+})
+
+t.test(
+  'a coordinator loads its partitions at startup, and renews a producer id whose epochs are used up',
+  async (t) => {
+    const first = await heldBroker()
+    await first.topic('orders')
+    const partition = await first.topic('__transaction_state')
+    const transaction = {
+      state: 'Empty',
+      producerId: 77,
+      producerEpoch: 32_766,
+      previousProducerId: -1,
+      nextProducerId: -1,
+    }
+    const value = { ...transaction, timeoutMs: 1000, partitions: [], lastUpdateMs: someTime, startMs: -1, version: 2 }
+    await first.produce(partition, batchWith([encodeTransaction({ transactionalId: 'x', value })]))
+    await first.broker.close()
+    const { broker } = await brokerOver(first.logs.successor(), first.quorum)
+    await turns(10)
+    t.equal(broker.transactions.serves(0), true)
+    const abort = { kind: 'endTransaction', transactionalId: 'x', ...transaction, outcome: 'abort', version: 2 }
+    t.strictSame(await broker.transactions.handle(abort), { error: 'NONE', producerId: 0, producerEpoch: 0 })
+  },
+)
+
+t.test('a closed coordinator leaves no timer for its markers', async (t) => {
+  const { broker, clock, begin, respond } = await coordinating()
+  await (
+    await begin('x')
+  )('commit')
+  await turns()
+  await respond('NOT_ENOUGH_REPLICAS')
+  await broker.close()
+  t.equal(clock.timers, 0)
+})
+
+t.test('a waiting request is rejected as soon as the broker loses contact with the controller', async (t) => {
+  const { broker, topic, logs } = await heldBroker()
+  await topic('__transaction_state', 1, {}, { replicas: [1, 2], elr: [2] })
+  await turns()
+  logs.held = true
+  const start = { kind: 'initProducer', transactionalId: 'x', timeoutMs: 1000, producerId: -1, producerEpoch: -1 }
+  const waiting = watched(broker.transactions.handle(start).catch(({ error }) => error))
+  await turns()
+  broker.leadership.contactChanged(true)
+  await turns()
+  t.equal(waiting.result(), 'NOT_COORDINATOR')
 })
