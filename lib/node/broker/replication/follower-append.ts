@@ -29,8 +29,7 @@ export function appendFault(
     if (fault !== undefined) return fault
     const { baseOffset: base, nextOffset: end, leaderEpoch: batchEpoch } = header
     // An empty log may start inside a batch, which is sent whole.
-    const startsInside =
-      nextOffset === fetchOffset && nextOffset === logStartOffset && base < nextOffset && end > nextOffset
+    const startsInside = nextOffset === logStartOffset && end > nextOffset
     // Compaction leaves gaps, so a batch may begin above the end of the previous batch.
     if (base < nextOffset && !startsInside) return `batch begins at ${base}, expected at least ${nextOffset}`
     if (batchEpoch < epoch || batchEpoch < 0) return `batch of leader epoch ${batchEpoch} follows one of ${epoch}`

@@ -17,11 +17,9 @@ export class ByteBucket {
 
   /** Changes the rate. An overdrawn bucket stays overdrawn. */
   configure(bytesPerSecond: number, windowMs: Millis, now: Millis): void {
-    if (bytesPerSecond === this.#bytesPerSecond && windowMs === this.#windowMs) return
     this.#fill(now)
     this.#bytesPerSecond = bytesPerSecond
     this.#windowMs = windowMs
-    this.#level = Math.min(this.#level, this.#capacity)
   }
 
   /** Returns the number of bytes that may be sent now, or Infinity if there is no limit. */
@@ -95,6 +93,6 @@ export class ReplicaThrottle {
 
   /** Whether this node's replica is throttled. */
   appliesTo(topicName: string, { partition }: TopicPartition): boolean {
-    return this.#lists.size > 0 && this.#lists.get(topicName)?.has(partition, this.#nodeId) === true
+    return this.#lists.get(topicName)?.has(partition, this.#nodeId) === true
   }
 }

@@ -34,7 +34,6 @@ export class ReplicaTicks {
   close(): void {
     this.#closed = true
     this.#timer?.cancel()
-    this.#replicas.clear()
   }
 
   #schedule(): void {

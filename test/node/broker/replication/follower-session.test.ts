@@ -1,47 +1,312 @@
-/** The leader's session with a follower responds to every fetch request. */
+/** Tests what a leader's session sends to a follower, when it does so, and that it frees what it has used. */
+import { deepStrictEqual } from 'node:assert'
+import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { FollowerSession } from '../../../../lib/node/broker/replication/follower-session.ts'
 import { decodeResponse } from '../../../../lib/node/broker/replication/replica-codec.ts'
+import { ByteBucket } from '../../../../lib/node/broker/replication/replica-throttle.ts'
+import { StorageError } from '../../../../storage/types.ts'
 import { keepingLogger } from '../../../storage/stores.ts'
+import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { at, batchBytes, drainReferences, FakeReplica } from './fake-replica.ts'
+import { SessionKeys } from '../../../../lib/node/broker/replication/session-keys.ts'
+import { assertThrows } from '../../../support/assertions.ts'
 
-const ids = { brokerEpoch: 1, sessionId: 1 }
-
-function newSession() {
-  const clock = new SimulatedClock()
-  const session = new FollowerSession(2, {
-    clock,
-    logger: keepingLogger(),
-    findReplica: () => undefined,
-    throttle: () => undefined,
-    scheduleResponse: () => undefined,
-  })
-  const responses: unknown[] = []
-  const fetch = (sequence: number) => {
-    const request = { ...ids, sequence, seen: -1, changed: [], forgotten: [] }
-    void session
-      .fetch({ request, limits: undefined })
-      .then((payload) => responses.push(decodeResponse(payload).response))
-  }
-  return { clock, fetch, responses }
+/** Describes a response as its time, `partition:end offset` for each result, and the handles of ended streams. */
+function describe(atMs, { response, endedStreams }) {
+  const results = response.partitions.map(
+    ({ key, response: { result } }) => `${key.partition}:${result.endOffset ?? result.kind}`,
+  )
+  return [atMs, ...(response.unknown ? ['unknown'] : results), ...endedStreams.map((handle) => `ended ${handle}`)].join(
+    ' ',
+  )
 }
 
-t.test('a session ends when the follower has not fetched for 30 seconds', async (t) => {
-  const { clock, fetch, responses } = newSession()
-  for (const [sequence, pauseMs] of [29_000, 29_000, 32_000, 1000].entries()) {
-    fetch(sequence)
-    await clock.pass(pauseMs)
+const newLink = (unsentBytes = 0) => {
+  const link = { unsentBytes, frames: [], sendFrames: (pieces, held) => link.frames.push({ pieces, held }) }
+  return link
+}
+
+/** Creates a session for partitions with these numbers of records. A fetch waits for 500 ms by default. */
+function serving(records = [], { bucket, link, maxResponseBatches = 99, ...limits } = {}) {
+  const [clock, logger, responses, streamIndex] = [new SimulatedClock(), keepingLogger(), [], new Map()]
+  const replicas = records.map((count, partition) => new FakeReplica(partition, count))
+  const leader = { clock, logger, responses, streamIndex, replicas, link, bucket, scheduled: 0, sequence: 0 }
+  const session = new FollowerSession(2, {
+    ...{ clock, logger, streamIndex },
+    limits: { pushWindowBytes: 1 << 20, maxResponsePartitions: 99, maxResponseBatches, offsetUpdateDelayMs: 25 },
+    findReplica: ({ partition }) => replicas[partition],
+    throttle: (replica) => (replica === replicas.at(-1) ? leader.bucket : undefined),
+    scheduleResponse: () => void (leader.scheduled++, queueMicrotask(() => session.respond())),
+  })
+  /** Lists the nth position for partition n. With a link, it offers the stream handle n + 1. */
+  const fetch = (positions = [], forgotten = []) => {
+    const changed = positions.map((position, partition) => ({ key: replicas[partition].topicPartition, position }))
+    const request = {
+      brokerEpoch: 1,
+      sessionId: 1,
+      sequence: leader.sequence++,
+      seen: leader.sequence - 2,
+      changed,
+      forgotten,
+    }
+    const handles = changed.map((_, index) => index + 1)
+    session
+      .fetch(
+        { request, handles, limits: { maxWaitMs: 500, maxBytes: 1 << 20, maxPartitionBytes: 1 << 20, ...limits } },
+        leader.link,
+      )
+      .then(
+        (payload) => responses.push(describe(clock.monotonic(), decodeResponse(payload))),
+        (error) => responses.push(error.message),
+      )
+    return turn()
   }
-  t.strictSame(
-    responses.map(({ unknown }) => unknown),
-    [false, false, false, true],
-  )
+  const states = () => replicas.map(({ topicPartition }) => session.stateOf(topicPartition))
+  return Object.assign(leader, { session, fetch, states })
+}
+
+t.test('a session ends when the follower has not fetched for 30 seconds after a response', async (t) => {
+  const { clock, fetch, responses } = serving()
+  for (const pauseMs of [30_499, 30_500, 1000]) await fetch().then(() => clock.pass(pauseMs))
+  t.strictSame(responses, ['500', '30999', '60999 unknown'])
 })
 
 t.test('a pending fetch gets an empty response as soon as the next fetch supersedes it', async (t) => {
-  const { clock, fetch, responses } = newSession()
-  fetch(0)
-  fetch(1)
-  await clock.pass(0)
-  t.strictSame(responses, [{ ...ids, sequence: 0, unknown: false, partitions: [] }])
+  const leader = serving([0])
+  await leader.fetch([at(0)])
+  const { scheduled } = leader
+  await leader.fetch()
+  leader.session.wake({ topicId: 'unknown', partition: 0 })
+  t.strictSame([leader.responses, leader.scheduled], [['0'], scheduled], 'an idle session does no work')
+})
+
+t.test(
+  'a new session fails the pending fetch, and starts without the partitions, streams and timers of the old one',
+  async (t) => {
+    const leader = serving([0, 0, 0], { link: newLink() })
+    const { replicas, clock, streamIndex } = leader
+    replicas[2].allowsStreams = false
+    replicas[2].state.highWatermark = 1
+    await leader.fetch([at(0), at(0), at(0)])
+    for (const replica of replicas.slice(0, 2))
+      leader.session.streams.push(streamIndex.get(replica)[0], 0, [replica.store()])
+    t.strictSame([leader.states(), clock.timers], [['streaming', 'streaming', 'delayed'], 3])
+    streamIndex.get(replicas[0])[0].end()
+    leader.sequence = 0
+    await leader.fetch()
+    t.strictSame([leader.states(), clock.timers, streamIndex.size], [[undefined, undefined, undefined], 1, 0])
+    replicas[0].allowsStreams = false
+    replicas[0].state.highWatermark = 1
+    await clock.pass(500)
+    await leader.fetch([at(1)])
+    await clock.pass(100)
+    t.strictSame(leader.responses, ['the follower opened a new session', '500', '525 0:1'])
+  },
+)
+
+t.test('a forgotten partition leaves the session, and forgetting an unknown one is harmless', async (t) => {
+  const { fetch, replicas, states, responses } = serving([0, 0])
+  await fetch([at(0), at(0)])
+  await fetch([], [replicas[0].topicPartition, { topicId: 'unknown', partition: 0 }])
+  t.strictSame([states(), responses], [[undefined, 'idle'], ['0']])
+})
+
+t.test('new offsets are delayed by 25 ms, unless the follower has a stream or is new in the epoch', async (t) => {
+  const choices = {
+    known: [-1, 0],
+    raised: ['nothing', 'highWatermark', 'logStartOffset'],
+    link: [undefined, newLink(), newLink(1 << 20)],
+    allowsStreams: booleans,
+  }
+  await checkCombinations(t, choices, async ({ known, raised, link, allowsStreams }) => {
+    const { clock, fetch, replicas, responses, states } = serving([1], { link })
+    const [replica] = replicas
+    Object.assign(replica, { allowsStreams })
+    Object.assign(raised === 'logStartOffset' ? replica.state.log : replica.state, { [raised]: 1 })
+    await fetch([at(1, { highWatermark: known })])
+    await clock.pass(100)
+    const streams = link?.unsentBytes === 0 && allowsStreams
+    const expected = known < 0 || (streams && raised !== 'nothing') ? ['0 0:1'] : raised === 'nothing' ? [] : ['25 0:1']
+    deepStrictEqual(
+      [responses, states(), replica.updates],
+      [expected, [streams ? 'streaming' : 'idle'], known < 0 ? 2 : 1],
+    )
+  })
+})
+
+t.test('a result without records is sent at once', async (t) => {
+  const { fetch, replicas, responses } = serving([3])
+  replicas[0].result = { kind: 'outOfRange', endOffset: undefined }
+  await fetch([at(0)])
+  t.strictSame(responses, ['0 0:outOfRange'])
+})
+
+t.test('a response ends at its limit of bytes or batches, but always has one batch', async (t) => {
+  const cases = [
+    [{}, '0 0:2 1:2'],
+    [{ maxBytes: 1 }, '0 0:1'],
+    [{ maxBytes: 2 * batchBytes }, '0 0:2'],
+    [{ maxBytes: 2 * batchBytes + 1 }, '0 0:2'],
+    [{ maxBytes: 3 * batchBytes }, '0 0:2 1:1'],
+    [{ maxResponseBatches: 2 }, '0 0:2'],
+    [{ maxResponseBatches: 3 }, '0 0:2 1:2'],
+    [{ maxBytes: 2 * batchBytes, bucket: new ByteBucket() }, '0 0:2'],
+    [{ maxBytes: 2 * batchBytes + 1, bucket: new ByteBucket() }, '0 0:2 1:1'],
+  ]
+  await checkCombinations(t, { row: cases }, async ({ row: [limits, expected] }) => {
+    const { fetch, responses, states } = serving([2, 2], limits)
+    await fetch([at(0), at(0)])
+    deepStrictEqual([responses, states()[1]], [[expected], expected.includes('1:') ? 'sent' : 'ready'])
+  })
+})
+
+t.test(
+  'records that reach the log end are pushed, unless they need epoch ids, and the link holds one reference',
+  async (t) => {
+    await checkCombinations(
+      t,
+      { epochIds: [undefined, []], unsentBytes: [0, 1] },
+      async ({ epochIds, unsentBytes }) => {
+        const { fetch, replicas, responses, link } = serving([2, 1], {
+          link: newLink(unsentBytes),
+          maxResponseBatches: 2,
+        })
+        replicas[0].result = { epochIds }
+        await fetch([at(0), at(0)])
+        const pushed = epochIds === undefined ? replicas.flatMap(({ batches }) => batches) : []
+        deepStrictEqual([responses, link.frames.flatMap(({ held }) => held)], [epochIds ? ['0 0:2'] : [], pushed])
+        deepStrictEqual(replicas[0].batches.map(drainReferences), [2, 2])
+      },
+    )
+  },
+)
+
+t.test('a stream that ends after a push is reported, and an unused one is examined again', async (t) => {
+  const causes = {
+    sweep: ({ clock }) => clock.pass(200),
+    link: (leader) => ((leader.link = undefined), leader.fetch()),
+    sameLink: ({ fetch }) => fetch(),
+  }
+  await checkCombinations(
+    t,
+    { cause: Object.keys(causes), hasPushed: booleans, maxWaitMs: [90, 1000] },
+    async ({ cause, hasPushed, maxWaitMs }) => {
+      const leader = serving([0], { link: newLink(), maxWaitMs })
+      const [replica] = leader.replicas
+      await leader.fetch([at(0)])
+      if (hasPushed) leader.session.streams.push(leader.streamIndex.get(replica)[0], 0, [replica.store()])
+      await causes[cause](leader)
+      const ends = cause === 'link' || (cause === 'sweep' && hasPushed && maxWaitMs === 90)
+      deepStrictEqual(leader.states(), [ends ? (hasPushed ? 'outdated' : 'idle') : 'streaming'])
+      if (cause === 'link')
+        deepStrictEqual([leader.responses, leader.clock.timers], [hasPushed ? ['0', '0 ended 1'] : ['0'], 1])
+    },
+  )
+  const { clock, fetch, replicas, responses, session, streamIndex } = serving([0], { link: newLink(), maxWaitMs: 10 })
+  await fetch([at(0)])
+  session.streams.push(streamIndex.get(replicas[0])[0], 0, [replicas[0].store()])
+  await clock.pass(195)
+  await fetch()
+  await clock.pass(10)
+  t.strictSame(responses, ['10', '200 ended 1'], 'the sweep takes at least 100 ms')
+})
+
+t.test('a disk read is sent when it finishes, and is released if the follower has moved on', async (t) => {
+  await checkCombinations(t, { hasMoved: booleans, known: [-1, 0] }, async ({ hasMoved, known }) => {
+    const { fetch, replicas, responses } = serving([1])
+    const [replica] = replicas
+    replica.isCached = false
+    replica.state.highWatermark = 1
+    await fetch([at(0, { highWatermark: known })])
+    deepStrictEqual(responses.splice(0), known < 0 ? ['0 0:0'] : [], 'only a new follower gets the offsets first')
+    await fetch(hasMoved ? [at(1, { highWatermark: 1 })] : [])
+    responses.length = 0
+    replica.reads[0].finish()
+    await turn()
+    deepStrictEqual([responses, drainReferences(replica.batches[0])], hasMoved ? [[], 1] : [['0 0:1'], 2])
+  })
+})
+
+t.test('loaded records are dropped if the log has become shorter than they are', async (t) => {
+  const { fetch, replicas, responses } = serving([2])
+  replicas[0].isCached = false
+  await fetch([at(0)])
+  replicas[0].reads[0].finish()
+  Object.assign(replicas[0], { isCached: true, result: { endOffset: 1 } })
+  await turn()
+  t.strictSame(responses, ['0 0:1'])
+})
+
+t.test(
+  'a failed or empty read is retried after a second, and a failure is logged once until a read succeeds',
+  async (t) => {
+    const [corrupt, closed] = ['corrupt', 'closed'].map((kind) => new StorageError(kind, kind))
+    const { clock, fetch, logger, replicas, states } = serving([3], { maxWaitMs: 30_000, maxPartitionBytes: 1 })
+    const [replica] = replicas
+    replica.isCached = false
+    await fetch([at(0)])
+    const steps = []
+    for (const outcome of [closed, 'empty', corrupt, corrupt, 'records', corrupt]) {
+      const read = replica.reads.shift()
+      if (outcome instanceof Error) read.reject(outcome)
+      else read.finish(outcome === 'empty' ? { batches: [], sizeBytes: 0 } : undefined)
+      await clock.pass(999)
+      steps.push(`${states()} ${logger.lines.length}`)
+      await (outcome === 'records' ? fetch([at(1)]) : clock.pass(1))
+    }
+    t.strictSame(steps, ['backoff 0', 'backoff 0', 'backoff 1', 'backoff 1', 'sent 1', 'backoff 2'])
+    const emptied = serving([1])
+    emptied.replicas[0].batches.length = 0
+    await emptied.fetch([at(0)])
+    t.strictSame(emptied.states(), ['backoff'])
+  },
+)
+
+t.test('a throttled partition gets only new offsets, until the throttle changes', async (t) => {
+  await checkCombinations(t, { highWatermark: [0, 1] }, async ({ highWatermark }) => {
+    const leader = serving([1], { bucket: new ByteBucket() })
+    leader.bucket.configure(0, 1000, 0)
+    leader.replicas[0].state.highWatermark = highWatermark
+    await leader.fetch([at(0)])
+    deepStrictEqual(
+      [leader.responses.splice(0), leader.states()],
+      [highWatermark === 1 ? ['0 0:0'] : [], ['throttled']],
+    )
+    await leader.fetch()
+    leader.bucket = undefined
+    leader.session.throttleChanged()
+    await turn()
+    deepStrictEqual(leader.responses.at(-1), '0 0:1')
+  })
+})
+
+t.test('a session has at most a million partitions, and a removed one makes room', async (t) => {
+  const keys = new SessionKeys()
+  const add = (partition) => keys.add({ topicId: 'a', partition })
+  for (let partition = 0; partition < 1_000_000; partition++) add(partition)
+  const first = add(0)
+  for (const _ of [1, 2]) keys.remove(first)
+  add(0)
+  assertThrows(t, () => add(-1), /at most 1000000 partitions/)
+})
+
+t.test('a read that fails after its partition has left the session is not logged', async (t) => {
+  const { fetch, logger, replicas, states } = serving([1])
+  replicas[0].isCached = false
+  await fetch([at(0)])
+  await fetch([], [replicas[0].topicPartition])
+  replicas[0].reads[0].reject(new StorageError('corrupt', 'corrupt'))
+  await turn()
+  t.strictSame([logger.lines, states()], [[], [undefined]])
+})
+
+t.test('a round without results is followed by another one, and each push holds only its own batches', async (t) => {
+  const { fetch, link, replicas } = serving([1, 1], { link: newLink(), maxResponseBatches: 1 })
+  await fetch([at(0), at(0)])
+  t.strictSame(
+    link.frames.flatMap(({ held }) => held),
+    replicas.flatMap(({ batches }) => batches),
+  )
 })

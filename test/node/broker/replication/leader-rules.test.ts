@@ -133,7 +133,7 @@ t.test('an active stream ends after a whole sweep interval without an acknowledg
     if (row.isClosed) streams.close()
     for (const i of range(row.acks)) clock.after(150 + 100 * i, () => ack(5))
     await clock.pass(1000)
-    deepStrictEqual(ends, row.isActive && !row.isClosed ? [200 + 100 * row.acks] : [])
+    deepStrictEqual([ends, clock.timers], [row.isActive && !row.isClosed ? [200 + 100 * row.acks] : [], 0])
   })
 })
 
@@ -168,6 +168,7 @@ t.test(
         await framesWithin(50),
         times.map((at) => [at, highWatermark, logStartOffset]),
       )
+      deepStrictEqual(clock.timers, next !== 'close' && (isBusy || times.length > 0) ? 1 : 0, 'only the sweep is left')
       if (!isUpdated) return
       state.highWatermark = 4
       wake()
@@ -180,7 +181,8 @@ t.test('ISR changes are sent one request at a time, and retried after 50 ms whil
   const choices = { outcome: ['accepted', 'rejected', 'lost'], isWithdrawn: booleans, closedAt: [8, 30, 900] }
   await checkCombinations(t, choices, async ({ outcome, isWithdrawn, closedAt }) => {
     const [clock, requests, rejected] = [new SimulatedClock(), [], []]
-    const request = async ({ partitions }) => {
+    const request = async ({ partitions, brokerId, brokerEpoch }) => {
+      deepStrictEqual([brokerId, brokerEpoch], [1, 7])
       const isFirst = requests.push([clock.monotonic(), partitions.map(({ partition }) => partition).join()]) === 1
       await sleep(clock, 10)
       if (isFirst && outcome === 'lost') throw new ApiError('NOT_CONTROLLER', 'none')
@@ -194,7 +196,9 @@ t.test('ISR changes are sent one request at a time, and retried after 50 ms whil
     }))
     for (const i of [0, 1, 0]) changes.request(sources[i])
     for (const at of [5, 200]) clock.after(at, () => changes.request(sources[2]))
-    clock.after(closedAt, () => changes.close())
+    await clock.pass(closedAt)
+    changes.close()
+    deepStrictEqual(clock.timers, { 8: 2, 30: 1, 900: 0 }[closedAt], 'only the request and the later change are left')
     await clock.pass(1000)
     const later = isWithdrawn ? [] : [outcome === 'lost' ? [60, '2,0,1'] : [10, '2'], [200, '2']]
     deepStrictEqual(requests, [[0, '0,1'], ...later.filter(([at]) => at < closedAt)])

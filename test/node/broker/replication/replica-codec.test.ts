@@ -8,6 +8,7 @@ import {
   encodeResponse,
   encodeRequest,
   type OfPartition,
+  requestCodec,
   responseCodec,
 } from '../../../../lib/node/broker/replication/replica-codec.ts'
 import { list, message, sint64, text } from '../../../../lib/common/message.ts'
@@ -17,6 +18,7 @@ import type { Payload } from '../../../../lib/node/rpc/types.ts'
 import { assertThrows } from '../../../support/assertions.ts'
 import { checkCombinations } from '../../../support/combinations.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
+import { decodePush, encodePushHeader } from '../../../../lib/node/broker/replication/stream-frames.ts'
 
 const seed = chooseSeed()
 const repeat = `SEED=${seed}`
@@ -259,5 +261,48 @@ t.test("the leader's log state is valid only for a truncation, and epoch ids onl
     const added = additions[field][row]
     if (added === undefined) throws(decode, MalformedMessageError)
     else deepStrictEqual(decode(), results.with(row, { ...results[row], ...added }))
+  })
+})
+
+t.test('epoch ids and leader logs stay with their rows, and rows of a topic share its id', async (t) => {
+  const key = { topicPartition: { topicId: 'a'.repeat(64), partition: 0 } }
+  const ids = { brokerEpoch: 1, sessionId: 1, sequence: 1 }
+  const fields = { leaderEpoch: 1, fetchOffset: 4, lastFetchedEpoch: 1 }
+  const position = { ...fields, partitionEpoch: 1, heldEndOffset: 4, highWatermark: 0, logStartOffset: 0 }
+  const request = (positions, seen = -1) =>
+    encodeRequest({ ...ids, seen, changed: positions.map((one) => ({ key, position: one })), forgotten: [] }, undefined)
+  const positions = [position, position, { ...position, lastFetchedEpochId: 9 }]
+  t.strictSame(
+    decodeRequest(request(positions)).request.changed.map((row) => row.position),
+    positions,
+  )
+  const { changed, epochIds, handles } = requestCodec.decode(request([position, position]).header)
+  t.strictSame([changed.length, epochIds, handles], [1, [], []])
+  refuses(t, () => decodeRequest(request([], -2)), 'a sequence number below -1')
+  const leader = {
+    partitionEpoch: 1,
+    logStartOffset: 0,
+    highWatermark: 2,
+    nextEpochStart: 3,
+    unverifiedEnd: -1,
+    isOtherHistory: true,
+  }
+  const results = [
+    { kind: 'refused', error: 'STALE_BROKER_EPOCH' },
+    { kind: 'diverging', epoch: 1, endOffset: 2, leader },
+    { kind: 'records', endOffset: 4, highWatermark: 3, logStartOffset: 2, epochIds: [{ epoch: 1, id: 9 }] },
+    { kind: 'outOfRange', logStartOffset: 5, leader },
+  ]
+  const partitions = results.map((result) => ({ key, response: { ...fields, result } }))
+  const { response, endedStreams } = decodeResponse(encodeResponse({ ...ids, unknown: false, partitions }, () => []))
+  t.strictSame([response.partitions.map((row) => row.response.result), endedStreams], [results, []])
+})
+
+t.test('a push whose offsets are not safe integers is rejected', async (t) => {
+  await checkCombinations(t, { index: [0, 1, 2], value: [largest, largest + 1] }, ({ index, value }) => {
+    const frame = encodePushHeader({ handle: 1, fetchOffset: 0, highWatermark: 0, logStartOffset: 0 }).subarray(4)
+    frame.writeBigInt64BE(BigInt(value), 5 + 8 * index)
+    if (value === largest) decodePush(frame)
+    else throws(() => decodePush(frame), /out of range/)
   })
 })

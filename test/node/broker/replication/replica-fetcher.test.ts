@@ -131,3 +131,9 @@ t.test('the next fetch waits up to 2 ms for few records to be stored, and withou
     else deepStrictEqual(times[1], change === changes[1] || change === changes[2] ? 1 : undefined)
   })
 })
+
+t.test('each small response starts its own wait for the store', async (t) => {
+  const { clock, times } = fetching([50, 50])
+  await clock.pass(100)
+  t.strictSame(times, [0, 2, 4])
+})

@@ -78,3 +78,16 @@ t.test('a throttled replica list contains partition:broker pairs, or * for all r
     [true, false, false],
   )
 })
+
+t.test('time fills a bucket at the rate that applied then, whichever method is called first', async (t) => {
+  const emptied = () => {
+    const bucket = new ByteBucket()
+    bucket.configure(1000, 1000, 0)
+    bucket.take(1000, 0)
+    return bucket
+  }
+  const [raised, charged] = [emptied(), emptied()]
+  raised.configure(9000, 1000, 100)
+  charged.take(300, 5000)
+  t.strictSame([raised.available(100), charged.available(5000), emptied().waitMs(1)], [100, 700, 0])
+})

@@ -4,20 +4,22 @@ import { StalledReplicas } from '../../../../lib/node/broker/replication/stalled
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
 
 /** Watches two partitions that end at offset 100, and whose follower is at offset 10. */
-function watching() {
+function watching(sendState = 'backoff') {
   const clock = new SimulatedClock()
   const levels: string[] = []
   const logger = { warn: () => levels.push('warn'), info: () => levels.push('info') }
-  const stalls = new StalledReplicas({ clock, logger, replicator: { sendStateOf: () => 'backoff' } })
+  const stalls = new StalledReplicas({ clock, logger, replicator: { sendStateOf: () => sendState ?? undefined } })
+  const leaders = []
   const broker = { fenced: false }
   const followers = [0, 1].map((partition) => {
     const follower = { id: 2, heldEndOffset: 10 }
     const role = { kind: 'leader', followers: new Map([[2, follower]]), isr: { isr: [1, 2] } }
     const state = { role, log: { storedEndOffset: 100 }, cluster: { brokers: new Map([[2, broker]]) } }
-    stalls.watch({ topicName: 'orders', topicPartition: { partition }, state })
+    leaders.push({ topicName: 'orders', topicPartition: { partition }, state })
+    stalls.watch(leaders[partition])
     return follower
   })
-  return { clock, levels, stalls, broker, followers }
+  return { clock, levels, stalls, broker, followers, leaders }
 }
 
 t.test('a follower is stalled after five seconds at one offset, but not while it advances slowly', async (t) => {
@@ -42,10 +44,12 @@ t.test('a follower is stalled after five seconds at one offset, but not while it
 
 t.test('a stalled node causes one warning per minute, and one line when it has recovered', async (t) => {
   const { clock, levels, stalls, followers } = watching()
-  await clock.pass(70_000)
+  await clock.pass(65_999)
+  t.strictSame(levels, ['warn'])
+  await clock.pass(1)
   for (const follower of followers) follower.heldEndOffset = 100
   await clock.pass(70_000)
-  t.strictSame([levels, stalls.all], [['warn', 'warn', 'info'], []])
+  t.strictSame([levels, stalls.all, clock.timers], [['warn', 'warn', 'info'], [], 0])
 })
 
 t.test('the time for which a broker is fenced does not count', async (t) => {
@@ -58,3 +62,42 @@ t.test('the time for which a broker is fenced does not count', async (t) => {
   await clock.pass(3000)
   t.strictSame(levels, ['warn'])
 })
+
+t.test('a stall is blamed on what the partition is waiting for in the session', async (t) => {
+  const states = {
+    fetch: [null],
+    throttle: ['throttled'],
+    leaderDisk: ['queued', 'reading'],
+    follower: ['sent', 'streaming'],
+  }
+  for (const [cause, list] of Object.entries(states))
+    for (const state of list) {
+      const { clock, stalls } = watching(state)
+      await clock.pass(6000)
+      t.equal(stalls.all[0].waitingFor, cause)
+    }
+})
+
+t.test(
+  'the longest stall comes first, each node is logged separately, and a removed leader is forgotten',
+  async (t) => {
+    const { clock, levels, stalls, broker, leaders } = watching()
+    t.strictSame(stalls.all, [])
+    await clock.pass(2000)
+    const { role, cluster } = leaders[0].state
+    role.followers = new Map([[3, { id: 3, heldEndOffset: 10 }]])
+    cluster.brokers.set(3, broker)
+    await clock.pass(4000)
+    t.strictSame(levels, ['warn'])
+    await clock.pass(2000)
+    const stalled = () => stalls.all.map(({ replica, stalledMs, isInSync }) => [replica, stalledMs, isInSync])
+    t.strictSame(stalled(), [
+      [2, 7000, true],
+      [3, 5000, false],
+    ])
+    stalls.remove(leaders[1])
+    await clock.pass(2000)
+    stalls.close()
+    t.strictSame([stalled(), levels, clock.timers], [[[3, 7000, false]], ['warn', 'warn', 'info'], 0])
+  },
+)
