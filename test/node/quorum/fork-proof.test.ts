@@ -44,3 +44,11 @@ t.test('an older disk may join a new generation unless it forked before the reco
     'the two quorums were recovered separately',
   )
 })
+
+t.test('an epoch without committed entries is not compared with committed entries', async (t) => {
+  t.equal(forkProof(history({ 3: 0 }, 10), history({ 2: 20 }, 20)), undefined)
+})
+
+t.test('a lineage that starts in a later generation proves no separate recovery', async (t) => {
+  t.equal(forkProof(own, history({ [next]: 50 })), undefined)
+})

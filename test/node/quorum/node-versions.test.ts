@@ -1,4 +1,5 @@
 /** New kinds of records are not written until every node can read them. */
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { emptyImage, type MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { entryVersionOf } from '../../../lib/node/metadata/entry-version.ts'
@@ -7,6 +8,8 @@ import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { NodeVersions } from '../../../lib/node/quorum/node-versions.ts'
 import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
 import { assertThrows, containing } from '../../support/assertions.ts'
+import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { refusalOf } from '../controller/cluster.ts'
 import { randomAcl } from '../metadata/security.ts'
 import { seeded } from '../../support/seed.ts'
 
@@ -105,4 +108,29 @@ t.test('the store upgrade can be finalized only after all nodes are upgraded', (
   versions.connected({ ...peer(2, 3), hasSegmentFiles: true })
   t.doesNotThrow(() => versions.require([finalize], image))
   t.end()
+})
+
+t.test('only a record that enables a disabled feature requires all voters to be connected', async (t) => {
+  const voters = [1, 2].map((id) => ({ id, directoryId: `d${id}`, address: '' }))
+  const choices = {
+    before: [0, 1],
+    type: ['featureLevel', 'topic'],
+    name: ['share.version', 'other'],
+    level: [0, 1],
+    isConnected: booleans,
+  }
+  await checkCombinations(t, choices, ({ before, isConnected, ...record }) => {
+    const image = after(
+      emptyImage,
+      { type: 'voters', voters },
+      { type: 'featureLevel', name: 'share.version', level: before },
+    )
+    const versions = new NodeVersions(1)
+    if (isConnected) versions.connected(peer(2, 3))
+    const enables = before === 0 && record.type === 'featureLevel' && record.name !== 'other' && record.level === 1
+    deepStrictEqual(
+      refusalOf(() => versions.require([{ type: 'noOp' }, record], image)),
+      enables && !isConnected ? 'UNSUPPORTED_VERSION' : '',
+    )
+  })
 })

@@ -1,4 +1,5 @@
 /** Raft messages survive a round trip; invalid ones are rejected, and never crash a replica. */
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import {
   decodeMessage,
@@ -12,6 +13,7 @@ import { MalformedMessageError, messageCodec } from '../../../lib/node/rpc/messa
 import type { Payload } from '../../../lib/node/rpc/types.ts'
 import type { Message } from '../../../raft/messages.ts'
 import { assertThrows } from '../../support/assertions.ts'
+import { checkCombinations } from '../../support/combinations.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { ReplicaWorld, set } from './replica-world.ts'
 
@@ -168,10 +170,48 @@ t.test('invalid messages are rejected', async (t) => {
   refused({ type: 'fetchSnapshotRequest', snapshot: { endOffset: 0, epoch: 0 }, bytePosition: 0 }, [], /empty snapshot/)
   refused({ type: 'beginEpochRequest', leader: { ...leader, directoryId: '' } }, [], /without a directory/)
   refused({ type: 'beginEpochRequest', leader: { ...leader, id: -1 } }, [], /replica with id -1/)
+  refused({ type: 'beginEpochRequest', leader: { ...leader, directoryId: 'x'.repeat(301) } }, [], /301 characters/)
+  refused(answer({ voterSets: [{ offset: -2, voters: [] }] }), three, /voters at -2/)
+  refused({ type: 'fetchSnapshotResponse', leader, snapshot, bytePosition: 0, result: chunk }, [], /bytes up to 0/)
+  refused(fetch(position), three, /unexpected attachment/)
   assertThrows(t, () => decodeMessage({ header: header(fetch(position), 'x'.repeat(301)), attachments: [] }), {
     message: /301 characters/,
   })
   assertThrows(t, () => decodeMessage({ header: Buffer.from([0xff, 0xff]), attachments: [] }), MalformedMessageError)
+})
+
+t.test('the largest epoch, the longest name and node id 0 are valid', async (t) => {
+  const name = 'x'.repeat(300)
+  const sent = { type: 'beginEpochRequest', epoch: 0x7fffffff, leader: { id: 0, directoryId: name, address: name } }
+  t.strictSame(plain(decodeMessage(encodeMessage(leader, sent, noAttachment)).message), sent)
+})
+
+t.test('a single entry is attached without a copy', async (t) => {
+  const [sent] = samples.find(([, { kind }]) => kind === 'entries')
+  t.equal(encodeMessage(leader, sent, { kind: 'entries', bytes: [bytes[0]] }).attachments[0], bytes[0])
+})
+
+t.test('each later epoch and each voter set must start at a separate entry, in ascending order', async (t) => {
+  const offsets = [5, 6, 7, 8, 9, 10]
+  const choices = { first: offsets, second: offsets, field: ['epochs', 'voterSets'] }
+  await checkCombinations(t, choices, ({ first, second, field }) => {
+    const lists = {
+      epochs: [first, second].map((startOffset, i) => ({ epoch: 3 + i, startOffset })),
+      voterSets: [first, second].map((offset) => ({ offset, voters: [] })),
+    }
+    const result = { kind: 'entries', entries: { ...entries, to: 10, [field]: lists[field] }, logEndOffset: 10 }
+    const sent = { type: 'fetchResponse', epoch: 4, leader, position, result }
+    let isValid = true
+    try {
+      decodeMessage(encodeMessage(leader, sent, { kind: 'entries', bytes: Array(3).fill(bytes[0]) }))
+    } catch (error) {
+      if (!(error instanceof MalformedMessageError)) throw error
+      isValid = false
+    }
+    // The entries have the offsets 7 to 9.
+    const isOrdered = field === 'epochs' ? first <= 7 && second > 7 : first >= 7 && second > first
+    deepStrictEqual(isValid, isOrdered && second <= 9)
+  })
 })
 
 /** A corrupted message, similar enough to a valid message that it is sometimes accepted. */

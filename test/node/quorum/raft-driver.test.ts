@@ -186,7 +186,7 @@ const snapshotBytes = await encodeSnapshot(emptyImage, pause)
 
 function downloader(overrides = {}) {
   const role = { kind: 'follower', leader: sender }
-  const { receive, steps, failures } = receiverIn(role, overrides)
+  const { receive, steps, failures, warnings } = receiverIn(role, overrides)
   /** Delivers a chunk, which is the one that the core expects unless `expected` overrides that. */
   const deliver = (bytes, bytePosition, totalBytes, snapshot = snapshotId, expected = {}) => {
     role.download = { snapshot, bytePosition, ...expected }
@@ -195,7 +195,7 @@ function downloader(overrides = {}) {
     receive(message, { attached: { kind: 'chunk', bytes, totalBytes } })
   }
   const results = () => steps.map(({ message, downloaded }) => (downloaded ? 'installed' : message.result.kind))
-  return { deliver, results, steps, failures }
+  return { deliver, results, steps, failures, warnings }
 }
 
 t.test('a complete download is installed once if it is valid, and otherwise counts as not found', async (t) => {
@@ -204,7 +204,7 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
     t,
     { first: contents, second: contents, size: [1, 1000] },
     async ({ first, second, size }) => {
-      const { deliver, results, steps } = downloader()
+      const { deliver, results, steps, warnings } = downloader()
       for (const bytes of [first, second]) {
         steps.length = 0
         for (let at = 0; at < bytes.length; at += size) deliver(bytes.subarray(at, at + size), at, bytes.length)
@@ -213,6 +213,7 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
         await turn()
         const chunks = Array(Math.ceil(bytes.length / size) - 1).fill('chunk')
         deepStrictEqual(results(), [...chunks, bytes === snapshotBytes ? 'installed' : 'notFound'])
+        if (bytes !== snapshotBytes) deepStrictEqual(/format 127|invalid protobuf/.test(warnings.at(-1)), true)
         const { message, downloaded } = steps.at(-1)
         deepStrictEqual(message.snapshot, snapshotId)
         if (downloaded === undefined) continue
@@ -237,12 +238,15 @@ t.test('a chunk must be expected, start or continue a download, and belong to at
     expected: [{}, { bytePosition: 9 }, { snapshot: snapshotId }],
   }
   await checkCombinations(t, choices, ({ id, at, total, expected }) => {
-    const { deliver, results } = downloader()
+    const { deliver, results, warnings } = downloader()
     deliver(Buffer.alloc(2), 0, 100)
     deliver(Buffer.alloc(2), at, total, id, expected)
     if (expected.bytePosition === 9 || (expected.snapshot ?? id) !== id) return deepStrictEqual(results(), ['chunk'])
     const fits = total === 512 << 20 && (at === 0 || (at === 2 && id === snapshotId))
     deepStrictEqual(results(), ['chunk', fits ? 'chunk' : 'notFound'])
+    deepStrictEqual(warnings.length, fits ? 0 : 1)
+    deliver(Buffer.alloc(2), 2, 100)
+    if (!fits) deepStrictEqual(results()[2], 'notFound', 'a failed download cannot be continued')
   })
 })
 

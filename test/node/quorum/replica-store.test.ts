@@ -5,6 +5,7 @@ import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
 import { LogLineage } from '../../../lib/node/quorum/lineage.ts'
 import { LogWriter } from '../../../lib/node/quorum/log-writer.ts'
+import { PendingCommits } from '../../../lib/node/quorum/pending-commits.ts'
 import { encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import { tickMs } from '../../../lib/node/quorum/replica-options.ts'
 import { restoreReplica } from '../../../lib/node/quorum/restore.ts'
@@ -99,6 +100,48 @@ t.test('the lineage keeps compacted epochs, unless an earlier release has writte
     deepStrictEqual(stored, { epochs: epochs.slice(saved.endOffset === 6 ? 0 : 1, 3), committedEnd, endOffset: 6 })
     deepStrictEqual(recent, { epochs: epochs.slice(committedEnd > 4 ? 2 : 1, 3), committedEnd })
   })
+})
+
+t.test('the lineage has the last 256 epochs, and is rebuilt only when the last epoch changes', async (t) => {
+  const starts = []
+  const epochs = { last: 0, epochAt: () => 0, slice: () => starts }
+  const lineage = new LogLineage({ startOffset: 0, endOffset: 0, highWatermark: 0, epochs }, {})
+  for (const count of [0, 1, 3, 257]) {
+    while (starts.length < count) starts.push({ epoch: ++epochs.last, startOffset: starts.length })
+    const expected = starts.map((start) => ({ ...start, id: 1000 + start.epoch }))
+    lineage.logChanged(expected)
+    const { stored } = lineage
+    deepStrictEqual(stored.epochs, expected.slice(-256))
+    lineage.logChanged([])
+    t.equal(lineage.stored.epochs, stored.epochs)
+  }
+})
+
+t.test(
+  'an installed snapshot replaces the lineage with that of the leader, up to the epoch of the snapshot',
+  async (t) => {
+    const ofLeader = [1, 2, 3].map((epoch) => ({ epoch, startOffset: epoch, id: 10 + epoch }))
+    const epochs = { epochAt: () => 2, slice: () => [{ epoch: 2, startOffset: 2 }] }
+    const lineage = new LogLineage({ startOffset: 3, endOffset: 3, highWatermark: 3, epochs }, {})
+    lineage.snapshotInstalled(ofLeader)
+    t.strictSame(lineage.stored.epochs, ofLeader.slice(0, 2))
+  },
+)
+
+t.test('a vote is restored only if it is complete, and does not make an empty replica a voter', async (t) => {
+  const self = { id: 1, directoryId: 'd', address: 'n1:1' }
+  await checkCombinations(t, { votedFor: [undefined, 1], votedForDirectory: [undefined, 'd'] }, async (vote) => {
+    const store = { startOffset: 0, endOffset: 0, quorumState: { epoch: 1, ...vote }, latestSnapshot: async () => {} }
+    const { hardState, log } = (await restoreReplica(store, self, [])).restored
+    const expected = vote.votedFor && vote.votedForDirectory && { id: 1, directoryId: 'd' }
+    deepStrictEqual([hardState.votedFor, log.bootstrapVoters], [expected, []])
+  })
+})
+
+t.test('a commit is decided by the epoch of its last entry, even if a later epoch follows', async (t) => {
+  const log = { highWatermark: 9, leaderEpoch: undefined, epochAt: (offset) => (offset < 5 ? 1 : 2) }
+  const commit = (endOffset) => new PendingCommits().committed(endOffset, 1, log).catch(({ name }) => name)
+  t.strictSame([await commit(5), await commit(6)], [undefined, 'LeadershipLostError'])
 })
 
 t.test('a replica with lost entries starts unless the newest known voters are only this node', async (t) => {

@@ -1,11 +1,16 @@
 /** A request that took effect although its response was lost succeeds when it is retried. */
+import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import type { DecidedRequest } from '../../../lib/node/controller/requests.ts'
 import type { RequestOutcome } from '../../../lib/node/quorum/controller-codec.ts'
-import { outcomeOfRetry } from '../../../lib/node/quorum/retried-requests.ts'
+import { outcomeOfRetry, requestWithRetries } from '../../../lib/node/quorum/retried-requests.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { Cluster } from '../controller/cluster.ts'
+import { deferred, watch } from './fake-replica.ts'
+import { create } from './quorum-world.ts'
+import { SimulatedClock } from './simulated-time.ts'
 
 function outcomeOf(cluster: Cluster, request: DecidedRequest): RequestOutcome {
   const { endOffset } = cluster.image
@@ -78,4 +83,114 @@ t.test('a rejected retry of a voter change succeeds only if the rejection shows 
         [name === 'DUPLICATE_VOTER' && image.voters.voters.includes(voter), name === 'VOTER_NOT_FOUND'],
       )
     }
+})
+
+const answered = (response) => ({ kind: 'answered', response, endOffset: 1 })
+
+t.test('an error of a retry is cleared only if it is the expected one and the metadata shows the change', async (t) => {
+  const partition = (fields) => ({ leader: 1, replicas: [1], addingReplicas: [], removingReplicas: [], ...fields })
+  const imageWith = (...partitions) => ({ topicsByName: new Map([['a', { partitions }]]) })
+  const sized = (count) => imageWith(...Array(count).fill(partition()))
+  const [moving, led] = [imageWith(partition({ replicas: [2, 1], addingReplicas: [2] })), imageWith(partition())]
+  const grow = [requests[1], 'topics', 'INVALID_PARTITIONS']
+  const elect = [requests[2], 'partitions', 'ELECTION_NOT_NEEDED']
+  const cancel = [reassign(null), 'partitions', 'NO_REASSIGNMENT_IN_PROGRESS']
+  const cases = [
+    [...grow, sized(2), sized(3), true],
+    [...grow, sized(3), sized(3), false],
+    [...grow, sized(2), sized(4), false],
+    [...elect, led, imageWith(partition({ leader: 2 })), true],
+    [...elect, led, led, false],
+    [...cancel, moving, led, true],
+    [...cancel, moving, imageWith(partition({ replicas: [2, 1] })), false],
+    [...cancel, sized(0), led, false],
+  ]
+  await checkCombinations(t, { row: cases, isExpected: booleans }, ({ row, isExpected }) => {
+    const [request, field, error, before, after, isDone] = row
+    const item = { name: 'a', topic: 'a', partition: 0, failed: { error: isExpected ? error : 'INVALID_REQUEST' } }
+    deepStrictEqual(
+      outcomeOfRetry(request, answered({ [field]: [item] }), before, after),
+      answered({ [field]: [isDone && isExpected ? { ...item, failed: undefined } : item] }),
+    )
+  })
+})
+
+t.test('all other outcomes of a retry are kept', async (t) => {
+  const on = cluster()
+  const creation = create('b', 'AAAAAAAAAAAAAAAAAAAAAg')
+  on.do(creation)
+  const rejection = { kind: 'refused', error: new ApiError('INVALID_REQUEST'), endOffset: 1 }
+  const cases = [
+    [requests[0], { kind: 'unknown' }],
+    [requests[0], rejection],
+    [{ kind: 'unregisterBroker', brokerId: 2 }, rejection],
+    [{ kind: 'allocateProducerIds' }, answered({ first: 0, count: 1 })],
+    [creation, answered({ topics: [{ name: 'b', failed: { error: 'POLICY_VIOLATION' } }] })],
+  ]
+  for (const [request, outcome] of cases)
+    t.strictSame(outcomeOfRetry(request, outcome, on.image, on.image, [request]), outcome)
+})
+
+t.test('a retried deletion of ACLs or credentials reports what the first attempt has deleted', async (t) => {
+  const on = cluster()
+  const acls = ['User:a', 'User:b', 'User:c'].map((principal) => ({
+    resourceType: 'topic',
+    patternType: 'literal',
+    resourceName: 'a',
+    principal,
+    host: '*',
+    operation: 'read',
+    permission: 'allow',
+  }))
+  const [mechanism, key] = ['SCRAM-SHA-256', Buffer.alloc(32)]
+  const credential = { user: 'a', mechanism, iterations: 4096, salt: key, storedKey: key, serverKey: key }
+  on.do({ kind: 'createAcls', acls })
+  on.do({ kind: 'alterCredentials', deletions: [], upsertions: [credential] })
+  const before = on.image
+  const retry = (request) => {
+    on.do(request)
+    return outcomeOfRetry(request, outcomeOf(on, request), before, on.image).response
+  }
+  const deletion = { kind: 'deleteAcls', filters: [{ principal: 'User:b' }, { principal: 'User:a' }] }
+  assertMatch(t, retry(deletion), { deleted: [[acls[1]], [acls[0]]] })
+  assertMatch(
+    t,
+    outcomeOfRetry({ ...deletion, filters: [{}] }, answered({}), before, on.image).response,
+    { deleted: [[acls[0], acls[1]]] },
+    'an ACL that still exists is not reported',
+  )
+  const deletions = ['a', 'b'].map((user) => ({ user, mechanism }))
+  assertMatch(t, retry({ kind: 'alterCredentials', deletions, upsertions: [] }), {
+    users: [
+      { user: 'a', failed: undefined },
+      { user: 'b', failed: { error: 'RESOURCE_NOT_FOUND' } },
+    ],
+  })
+})
+
+t.test('a request is resent with a growing backoff, and fails only when all its attempts have failed', async (t) => {
+  const schedules = [
+    [250, [0, 100]],
+    [1000, [0, 200, 500, 950]],
+    [6000, [0, 1000, 2500, 4750]],
+  ]
+  await checkCombinations(t, { schedule: schedules }, async ({ schedule: [limitMs, times] }) => {
+    const [clock, attempts, error] = [new SimulatedClock(), [], new Error('timeout')]
+    const request = () => {
+      attempts.push({ atMs: clock.monotonic(), ...deferred() })
+      return attempts.at(-1).promise
+    }
+    const response = watch(requestWithRetries({ clock, peers: { request } }, {}, {}, limitMs, () => {}))
+    await clock.pass(limitMs)
+    deepStrictEqual(
+      attempts.map(({ atMs }) => atMs),
+      times,
+    )
+    for (const { reject } of attempts) {
+      deepStrictEqual(response.result, 'pending')
+      reject(error)
+      await clock.pass(0)
+    }
+    deepStrictEqual(response.result, error)
+  })
 })

@@ -1,0 +1,365 @@
+/** Tests the controller of a node against a fake replica: activation, responses, sessions and background work. */
+import { deepStrictEqual } from 'node:assert'
+import { setImmediate as turn } from 'node:timers/promises'
+import t from 'tap'
+import { configOf } from '../../../lib/config/resolve.ts'
+import { emptyImage } from '../../../lib/node/metadata/image.ts'
+import { ActiveController } from '../../../lib/node/quorum/active-controller.ts'
+import { LogComparisons } from '../../../lib/node/quorum/log-comparisons.ts'
+import { assertMatch } from '../../support/assertions.ts'
+import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { Cluster, CountingRandom, noChange } from '../controller/cluster.ts'
+import { FakeReplica, recordingLogger, watch } from './fake-replica.ts'
+import { create } from './quorum-world.ts'
+import { SimulatedClock } from './simulated-time.ts'
+
+const activated = 'this node is the active controller'
+const deactivated = 'this node is no longer the active controller'
+const notActive = { kind: 'notActive' }
+const bug = new Error('bug')
+const bugLine = ['internal error in the active controller', { err: bug }]
+const config = configOf({
+  'broker.session.timeout.ms': '40000',
+  'samsa.broker.disconnect.grace.ms': '1000',
+  'leader.imbalance.check.interval.seconds': '10',
+  'controller.quota.window.num': '3',
+  'controller.quota.window.size.seconds': '2',
+})
+
+/** Three brokers. The epoch of each is its id minus one. */
+const threeBrokers = () => new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }])
+const peer = (nodeId, fields = {}) => ({ nodeId, incarnationId: `incarnation-${nodeId}`, ...fields })
+const heartbeat = (brokerId, fields = {}) => ({
+  kind: 'brokerHeartbeat',
+  brokerId,
+  brokerEpoch: brokerId - 1,
+  metadataEndOffset: 100,
+  wantFence: false,
+  wantShutDown: false,
+  isDiskFull: false,
+  ...fields,
+})
+const registration = (brokerId, incarnationId = 'new') => ({
+  kind: 'registerBroker',
+  brokerId,
+  incarnationId,
+  directoryId: `directory-${brokerId}`,
+  endpoints: [],
+  rack: 'a',
+  keptLogs: true,
+})
+
+async function start({ image = threeBrokers().image, status = {}, ...behavior } = {}) {
+  const [clock, logger] = [new SimulatedClock(), recordingLogger()]
+  const replica = Object.assign(new FakeReplica(status, image), behavior)
+  const controller = new ActiveController(
+    { nodeId: 1, config },
+    { replica, clock, logger, random: new CountingRandom() },
+  )
+  await turn()
+  const send = async (request) => {
+    const watched = watch(controller.request(request, 1000))
+    await turn()
+    return watched
+  }
+  return {
+    clock,
+    replica,
+    controller,
+    send,
+    /** Returns the error of a request, or else the kind of its outcome. */
+    outcomeOf: (request) => send(request).then(({ result }) => result.error?.error ?? result.kind ?? result),
+    takeLines: () => logger.lines.splice(0),
+    takeMessages: () => logger.lines.splice(0).map(([message]) => message),
+  }
+}
+
+/** A cluster in which partition a-0 has the replicas 2 and 3, and no leader. */
+function leaderless(elr = []) {
+  const cluster = threeBrokers()
+  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [2, 3] }] }])
+  const { topicId } = cluster.image.topicsByName.get('a')
+  const id = { topicId, partition: 0 }
+  cluster.replay([{ ...noChange, ...id, leader: -1, isr: [], replicas: [2, 3, 9], elr }])
+  const { leaderEpoch } = cluster.found('a')
+  const report = (brokerId, logEndOffset = 5) => ({
+    kind: 'reportLogs',
+    brokerId,
+    brokerEpoch: brokerId - 1,
+    logs: [{ ...id, leaderEpoch, logEndOffset, highWatermark: 0, epochs: [{ epoch: 0, startOffset: 0 }] }],
+  })
+  return { cluster, image: cluster.image, id, report }
+}
+
+const leaderOf = (image) => image.topicsByName.get('a').partitions[0].leader
+
+t.test('a controller that does not lead, or is closed, rejects requests and has no timers', async (t) => {
+  const ends = {
+    neverLed: () => {},
+    lostLeadership: ({ replica }) => replica.loseLeadership(),
+    resigned: ({ replica }) => replica.change({ role: 'resigned', isActive: false }),
+    closed: ({ controller }) => controller.close(),
+  }
+  await checkCombinations(t, { end: Object.keys(ends) }, async ({ end }) => {
+    const node = await start({ status: end === 'neverLed' ? { role: 'follower', isActive: false } : {} })
+    ends[end](node)
+    node.controller.disconnected(2)
+    deepStrictEqual(node.clock.timers, 0)
+    for (const request of [create('a'), heartbeat(2), { kind: 'describeQuorum' }])
+      deepStrictEqual((await node.send(request)).result, notActive)
+    deepStrictEqual(node.replica.listeners.size, end === 'closed' ? 0 : 1)
+    if (end !== 'closed') deepStrictEqual(node.controller.describeQuorum(), undefined)
+    node.replica.change({})
+    deepStrictEqual(node.takeMessages(), end === 'neverLed' ? [] : [activated, deactivated])
+  })
+})
+
+t.test('a new leader decides requests only after it has replayed its whole log', async (t) => {
+  const { replica, controller, clock, send, takeLines } = await start({ status: { role: 'follower', isActive: false } })
+  replica.change({ role: 'leader' })
+  const request = await send(heartbeat(2))
+  t.strictSame([request.result, takeLines(), clock.timers], ['pending', [], 0])
+  replica.appendDirectly()
+  replica.change({ isActive: true })
+  await turn()
+  const first = replica.latest
+  replica.appendDirectly()
+  replica.commit(first)
+  await turn()
+  t.strictSame([request.result, takeLines()], ['pending', []])
+  replica.commit()
+  await turn()
+  t.strictSame(takeLines(), [[activated, { epoch: 5, endOffset: 6, topics: 0, brokers: 3 }]])
+  t.strictSame([request.result.kind, replica.listeners.size, controller.describeQuorum().leaderId], ['answered', 1, 1])
+})
+
+t.test('each epoch is activated once, without waiting for a request', async (t) => {
+  const { replica, clock, send, takeMessages } = await start()
+  t.strictSame([takeMessages(), clock.timers], [[activated], 3], 'sessions, balancing and log comparisons')
+  replica.appendDirectly()
+  replica.change({})
+  const request = await send(heartbeat(2))
+  t.equal(request.result, 'pending', 'a request waits for a voter change')
+  replica.commit()
+  await turn()
+  t.strictSame([request.result.kind, takeMessages()], ['answered', []])
+  replica.change({ epoch: 7 })
+  t.strictSame(takeMessages(), [deactivated])
+  await turn()
+  t.strictSame([takeMessages(), clock.timers], [[activated], 3])
+})
+
+t.test('a request is not decided in a state that the replica has left before it notifies its listeners', async (t) => {
+  await checkCombinations(t, { status: [{ epoch: 7 }, { role: 'resigned', isActive: false }] }, async ({ status }) => {
+    const { replica, clock, outcomeOf } = await start({ commitsAtOnce: true })
+    replica.listeners.clear()
+    replica.change(status)
+    deepStrictEqual(await outcomeOf(create('a')), status.epoch === 7 ? 'answered' : 'notActive')
+    deepStrictEqual([replica.image.epoch, clock.timers], [status.epoch ?? 1, 3])
+  })
+})
+
+t.test('the first controller writes the bootstrap records, and decides requests before their commit', async (t) => {
+  const { replica, send } = await start({ image: emptyImage })
+  t.strictSame([replica.latest.endOffset, replica.latest.features.size > 0], [1, true])
+  await send(registration(2))
+  t.equal(replica.latest.endOffset, 2)
+  const refusing = await start({ image: emptyImage, acceptsProposals: false })
+  t.strictSame(refusing.takeMessages(), [activated])
+})
+
+t.test('a response waits for the commit of all earlier decisions, except for an idle heartbeat', async (t) => {
+  const cases = [
+    { request: create('b'), kind: 'answered', appends: true },
+    { request: heartbeat(2, { wantFence: true }), kind: 'answered', appends: true },
+    { request: { ...create('b'), validateOnly: true }, kind: 'answered', appends: false },
+    { request: { kind: 'unregisterBroker', brokerId: 9 }, kind: 'refused', appends: false },
+  ]
+  await checkCombinations(t, { row: cases, end: ['commit', 'loss', 'bug'] }, async ({ row, end }) => {
+    const { replica, send, takeMessages } = await start()
+    await send(create('a'))
+    const [idle, request] = [await send(heartbeat(3)), await send(row.request)]
+    deepStrictEqual([idle.result.kind, idle.result.endOffset, request.result], ['answered', 0, 'pending'])
+    deepStrictEqual(takeMessages(), [activated])
+    if (end === 'commit') replica.commit()
+    else if (end === 'loss') replica.loseLeadership()
+    else replica.failWaits(bug)
+    await turn()
+    if (end === 'bug') return deepStrictEqual(request.result, bug)
+    if (end === 'loss') return deepStrictEqual(request.result, { kind: row.appends ? 'unknown' : 'notActive' })
+    deepStrictEqual([request.result.kind, request.result.endOffset], [row.kind, row.appends ? 6 : 5])
+    deepStrictEqual(takeMessages(), row.request.wantFence ? ['broker fenced'] : [])
+  })
+})
+
+t.test('a decision that the replica does not accept has no effect', async (t) => {
+  const { replica, send } = await start({ acceptsProposals: false, commitsAtOnce: true })
+  for (const request of [create('a'), heartbeat(2, { wantFence: true })])
+    t.strictSame((await send(request)).result, notActive)
+  replica.acceptsProposals = true
+  assertMatch(t, (await send(create('a'))).result, { endOffset: 5, response: { topics: [{ failed: undefined }] } })
+  replica.propose = () => {
+    throw bug
+  }
+  t.equal((await send(create('b'))).result, bug, 'a bug is not reported as a rejection')
+})
+
+t.test('changes of brokers are logged, and a session starts with the registration', async (t) => {
+  const { clock, outcomeOf, takeLines } = await start({ image: new Cluster([]).image, commitsAtOnce: true })
+  takeLines()
+  await outcomeOf(registration(2))
+  t.equal(await outcomeOf(registration(2, 'other')), 'DUPLICATE_BROKER_REGISTRATION')
+  await outcomeOf(heartbeat(2))
+  await outcomeOf({ kind: 'allocateProducerIds', brokerId: 2, brokerEpoch: 1 })
+  await clock.pass(39_999)
+  const broker = { brokerId: 2, brokerEpoch: 1 }
+  t.strictSame(takeLines(), [
+    ['broker registered', { ...broker, rack: 'a' }],
+    ['broker unfenced', { ...broker, reason: undefined }],
+  ])
+  await clock.pass(1)
+  await outcomeOf({ kind: 'unregisterBroker', brokerId: 2 })
+  t.strictSame(takeLines(), [
+    ['broker fenced', { ...broker, reason: 'sessionTimeout' }],
+    ['broker unregistered', broker],
+  ])
+})
+
+t.test('a broker is fenced if it does not reconnect within the grace period', async (t) => {
+  const { clock, controller, takeLines } = await start({ commitsAtOnce: true })
+  takeLines()
+  for (const id of [2, 3]) controller.disconnected(id)
+  await clock.pass(999)
+  controller.connected(peer(3))
+  t.strictSame([takeLines(), clock.timers], [[], 2])
+  await clock.pass(1)
+  t.strictSame(takeLines(), [['broker fenced', { brokerId: 2, brokerEpoch: 1, reason: 'connectionLost' }]])
+})
+
+t.test('no timer is spent on the session of an unregistered broker', async (t) => {
+  const { clock, controller, outcomeOf } = await start({ commitsAtOnce: true })
+  await outcomeOf({ kind: 'unregisterBroker', brokerId: 2 })
+  await clock.pass(250)
+  controller.disconnected(2)
+  await clock.step()
+  t.equal(clock.monotonic(), 10_000, 'the next timer balances leaders')
+})
+
+t.test('a bug in background work is logged', async (t) => {
+  const fenced = new Cluster([{ id: 2, fenced: true }]).image
+  const cases = [
+    { image: threeBrokers().image, disconnects: true, ms: 1000, lines: [bugLine] },
+    { image: fenced, disconnects: true, ms: 1000, lines: [] },
+    { image: fenced, ms: 10_000, lines: [bugLine] },
+    { image: leaderless().image, ms: 250, lines: [bugLine] },
+  ]
+  await checkCombinations(t, { row: cases }, async ({ row: { image, disconnects, ms, lines } }) => {
+    const { replica, controller, clock, takeLines } = await start({ image })
+    takeLines()
+    replica.committed = () => Promise.reject(bug)
+    if (disconnects) controller.disconnected(2)
+    await clock.pass(ms)
+    deepStrictEqual(takeLines(), lines)
+  })
+  t.strictSame((await start({ committed: () => Promise.reject(bug) })).takeLines(), [bugLine], 'in the activation')
+})
+
+t.test('a broker of an earlier release may not register or be unfenced, but may shut down', async (t) => {
+  const cluster = new Cluster([{ id: 1 }, { id: 2, fenced: true }])
+  cluster.replay([{ type: 'featureLevel', name: 'transaction.version', level: 2 }])
+  const cases = [
+    { request: registration(2), isChecked: true },
+    { request: heartbeat(2), isChecked: true },
+    { request: heartbeat(2, { wantShutDown: true }), isChecked: false },
+    { request: { kind: 'unregisterBroker', brokerId: 2 }, isChecked: false },
+  ]
+  await checkCombinations(t, { row: cases, isConnected: booleans }, async ({ row, isConnected }) => {
+    const { controller, outcomeOf } = await start({ image: cluster.image, commitsAtOnce: true })
+    controller.connected(peer(2, { metadataVersion: 2 }))
+    if (!isConnected) controller.disconnected(2)
+    deepStrictEqual(await outcomeOf(row.request), row.isChecked && isConnected ? 'UNSUPPORTED_VERSION' : 'answered')
+  })
+})
+
+t.test('records of a new version are not written until all nodes can read them', async (t) => {
+  const { controller, outcomeOf } = await start({ commitsAtOnce: true })
+  const request = { kind: 'alterQuotas', changes: [{ entity: { user: 'u' }, key: 'producer_byte_rate', value: 1 }] }
+  t.equal(await outcomeOf(request), 'UNSUPPORTED_VERSION')
+  for (const id of [2, 3]) controller.connected(peer(id, { metadataVersion: 3 }))
+  t.equal(await outcomeOf(request), 'answered')
+})
+
+t.test('the burst of a mutation quota is its rate times the length of all windows', async (t) => {
+  const { send } = await start()
+  const { result } = await send({ kind: 'countChanges', scope: 'u', limit: 10, partitions: [60, 5, 1], refuses: true })
+  t.strictSame(result.response, { accepted: [true, true, false], pauseMs: 500 })
+})
+
+t.test('the replica with the longest log is elected once all have reported, or after five seconds', async (t) => {
+  const { image, report } = leaderless()
+  const reported = await start({ image, commitsAtOnce: true })
+  await reported.send(report(2))
+  t.equal(leaderOf(reported.replica.image), -1)
+  await reported.send(report(3, 6))
+  t.equal(leaderOf(reported.replica.image), 3)
+  const { clock, replica } = await start({ image, commitsAtOnce: true })
+  await clock.until('an election', () => leaderOf(replica.image) !== -1)
+  t.equal(clock.monotonic(), 5250)
+})
+
+t.test('only an unclean election waits for log reports, and for at most three seconds', async (t) => {
+  const { image, report } = leaderless([9])
+  const choices = { election: ['unclean', 'preferred'], event: ['none', 'reports', 'loss'] }
+  await checkCombinations(t, choices, async ({ election, event }) => {
+    const { clock, replica, send, outcomeOf } = await start({ image, commitsAtOnce: true })
+    const request = await send({ kind: 'electLeaders', election, partitions: null })
+    deepStrictEqual(await outcomeOf(heartbeat(2)), 'answered')
+    if (event === 'reports') for (const id of [2, 3]) await send(report(id, id))
+    if (event === 'loss') replica.loseLeadership()
+    await clock.until('a response', () => request.result !== 'pending')
+    if (election === 'preferred') return deepStrictEqual([clock.monotonic(), leaderOf(replica.image)], [0, -1])
+    const expected = { none: [3000, 'answered', 2], reports: [250, 'answered', 3], loss: [250, 'notActive', -1] }
+    deepStrictEqual([clock.monotonic(), request.result.kind, leaderOf(replica.image)], expected[event])
+  })
+})
+
+t.test('an unclean election that arrives before the activation also waits for log reports', async (t) => {
+  const { clock, replica, send } = await start({ ...leaderless([9]), status: { isActive: false }, commitsAtOnce: true })
+  const request = await send({ kind: 'electLeaders', election: 'unclean', partitions: null })
+  replica.change({ isActive: true })
+  await clock.until('a response', () => request.result !== 'pending')
+  t.equal(clock.monotonic(), 3000)
+})
+
+t.test('every change of the metadata schedules a check for log comparisons', async (t) => {
+  const { clock, send } = await start({ commitsAtOnce: true })
+  await clock.pass(250)
+  const idle = clock.timers
+  await send(create('a'))
+  await send(create('b'))
+  t.equal(clock.timers, idle + 1)
+})
+
+t.test('logs are compared every 250 ms while that is pending, and obsolete reports are discarded', async (t) => {
+  const { image: pending, id, report } = leaderless()
+  const nextImages = { deleted: threeBrokers().image, inactive: undefined, ended: pending }
+  await checkCombinations(t, { event: Object.keys(nextImages) }, async ({ event }) => {
+    const [clock, times] = [new SimulatedClock(), []]
+    let image = pending
+    const compare = () => times.push(clock.monotonic())
+    const comparisons = new LogComparisons({ clock, config, image: () => image, compare })
+    comparisons.receive(image, report(2))
+    comparisons.schedule()
+    await clock.pass(600)
+    deepStrictEqual(comparisons.reportsOf(pending, id).logOf(2), report(2).logs[0])
+    image = nextImages[event]
+    if (event === 'ended') comparisons.end()
+    await clock.pass(400)
+    deepStrictEqual([times, clock.timers], [[250, 500], 0])
+    deepStrictEqual(comparisons.reportsOf(pending, id).logOf(2) === undefined, event !== 'inactive')
+    image = pending
+    comparisons.schedule()
+    await clock.pass(250)
+    deepStrictEqual(times, [250, 500, 1250])
+  })
+})

@@ -1,0 +1,56 @@
+/** Tests the requests that the leader of the quorum handles itself, against a fake replica. */
+import { deepStrictEqual } from 'node:assert'
+import { setImmediate as turn } from 'node:timers/promises'
+import t from 'tap'
+import { QuorumRequests } from '../../../lib/node/quorum/quorum-requests.ts'
+import { checkCombinations } from '../../support/combinations.ts'
+import { FakeReplica, voters, watch } from './fake-replica.ts'
+import { SimulatedClock } from './simulated-time.ts'
+
+const removal = { kind: 'removeVoter', ...voters[2] }
+
+t.test('a rejected voter change says why, and names the voters', async (t) => {
+  const names = '1 (directory-1), 2 (directory-2), 3 (directory-3)'
+  const messages = {
+    changePending: 'the previous voter change is not committed yet',
+    transferring: 'leadership is being transferred',
+    voterNotFound: `4 (new) is not among the voters: ${names}`,
+  }
+  for (const [kind, message] of Object.entries(messages)) {
+    const replica = Object.assign(new FakeReplica(), { updateVoter: () => ({ kind }) })
+    const request = { kind: 'updateVoter', voter: { id: 4, directoryId: 'new' } }
+    const { error } = await new QuorumRequests(1, replica, new SimulatedClock()).request(request, 0)
+    t.equal(error.message, message)
+  }
+})
+
+t.test('a node that has lost its leadership does not wait for the remaining voters', async (t) => {
+  const replica = Object.assign(new FakeReplica({ role: 'follower' }), { removeVoter: () => ({ kind: 'notLeader' }) })
+  t.strictSame(await new QuorumRequests(1, replica, new SimulatedClock()).request(removal, 0), { kind: 'notActive' })
+})
+
+t.test('a voter does not count as alive because this process was suspended for more than 80 ms', async (t) => {
+  await checkCombinations(t, { gapMs: [80, 81] }, async ({ gapMs }) => {
+    const replica = new FakeReplica({ replicas: [{ key: voters[1], silentTicks: 1 }] })
+    replica.removeVoter = () => ({ kind: 'notLeader' })
+    const timers = []
+    let nowMs = 0
+    const clock = { monotonic: () => nowMs, after: (_, call) => timers.push(call) }
+    const outcome = watch(new QuorumRequests(1, replica, clock).request(removal, 1000))
+    nowMs = gapMs
+    timers[0]()
+    await turn()
+    deepStrictEqual(outcome.result, gapMs === 80 ? { kind: 'notActive' } : 'pending')
+  })
+})
+
+t.test('the leader keeps the newest fork report and the 100 before it', async (t) => {
+  const requests = new QuorumRequests(1, new FakeReplica(), new SimulatedClock())
+  const ids = Array.from({ length: 103 }, (_, id) => id)
+  for (const brokerId of ids) await requests.request({ kind: 'reportFork', brokerId, message: '' }, 0)
+  const { response } = await requests.request({ kind: 'listForks' }, 0)
+  t.strictSame(
+    response.forks.map(({ nodeId }) => nodeId),
+    ids.slice(2),
+  )
+})

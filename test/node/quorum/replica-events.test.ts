@@ -1,0 +1,267 @@
+/** Tests how a replica drives its Raft core: ticks, drains, failures, shutdown, and what it reports to its users. */
+import { deepStrictEqual } from 'node:assert'
+import { setImmediate as turn } from 'node:timers/promises'
+import t from 'tap'
+import { openReplica } from '../../../lib/node/quorum/replica.ts'
+import { defaultReplicaTimes, raftOptions } from '../../../lib/node/quorum/replica-options.ts'
+import { Raft } from '../../../raft/raft.ts'
+import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
+import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { CountingRandom } from '../controller/cluster.ts'
+import { recordingLogger, voters, watch } from './fake-replica.ts'
+import { ReplicaWorld, set, setting } from './replica-world.ts'
+import { emptyDisk, SimulatedStore } from './simulated-store.ts'
+import { SimulatedClock } from './simulated-time.ts'
+
+const [self] = voters
+const entry = { bytes: setting('k', 'v'), replayed: undefined }
+const moved = { ...self, address: 'moved:1' }
+const bug = new Error('bug')
+
+/** Opens the replica of node 1, by default as the only voter. Each write takes one millisecond. */
+async function open({ disk = emptyDisk(), ...options } = {}, overrides = {}) {
+  const [clock, logger, sent, failures] = [new SimulatedClock(), recordingLogger(), [], []]
+  const store = new SimulatedStore(disk, clock, () => 1)
+  const replica = await openReplica(
+    { self, clusterId: 'cluster', epochId: 77, initialVoters: [self], bootstrap: [], ...options },
+    {
+      store,
+      clock,
+      logger,
+      peers: { send: (to) => sent.push(to) },
+      random: { below: () => 0 },
+      onFailure: (error) => failures.push(error),
+      ...overrides,
+    },
+  )
+  return { replica, clock, store, sent, failures, lines: logger.lines }
+}
+
+async function openActive(options, overrides) {
+  const node = await open(options, overrides)
+  await node.clock.until('an active leader', () => node.replica.status().isActive)
+  return node
+}
+
+/** Counts the calls of a method of the Raft core while `work` runs. */
+async function countCalls(method, work) {
+  const original = Raft.prototype[method]
+  let calls = 0
+  Raft.prototype[method] = function (...args) {
+    calls++
+    return original.apply(this, args)
+  }
+  try {
+    await work()
+  } finally {
+    Raft.prototype[method] = original
+  }
+  return calls
+}
+
+async function historyOf({ replica, clock }) {
+  const entries = []
+  const read = async () => {
+    for await (const one of replica.history(0)) entries.push(one)
+  }
+  const history = watch(read())
+  await turn()
+  deepStrictEqual(history.result, 'pending', 'the reader yields to the event loop')
+  await clock.until('the history', () => history.result !== 'pending')
+  return entries.map(({ offset, records }) => `${offset} ${records.map(({ type }) => type).join()}`)
+}
+
+t.test('a single voter starts its election at once, and marks its epochs with the id of its process', async (t) => {
+  const first = await open()
+  t.equal(first.replica.status().epoch, 1)
+  await first.clock.pass(10)
+  const second = await openActive({ disk: first.store.disk, epochId: 78 })
+  t.strictSame(second.store.lineage.epochs, [
+    { epoch: 1, startOffset: 0, id: 77 },
+    { epoch: 2, startOffset: 1, id: 78 },
+  ])
+  t.strictSame(await historyOf(second), ['0 voters', '1 noOp'])
+  await Promise.all([second.store.saveSnapshot(undefined, 1), second.clock.pass(1)])
+  t.strictSame(await historyOf(second), ['1 noOp'], 'the history starts where the store does')
+})
+
+t.test('a leader is active, and a commit is complete, only once the entries are replayed', async (t) => {
+  const disk = { ...emptyDisk(), quorumState: { epoch: 1, recovering: false } }
+  disk.entries = Array(1100).fill({ epoch: 1, bytes: entry.bytes })
+  const { replica, clock } = await open({ disk })
+  await clock.until('the commit', () => replica.status().highWatermark === 1101)
+  const committed = watch(replica.committed(1101, 2))
+  await turn()
+  t.strictSame([replica.image.endOffset, replica.status().isActive, committed.result], [1024, false, 'pending'])
+  await clock.step()
+  t.strictSame([replica.image.endOffset, replica.status().isActive, committed.result], [1101, true, undefined])
+})
+
+t.test('the core gets one tick per 20 ms, and at most five after a pause', async (t) => {
+  const timers = []
+  let nowMs = 0
+  const clock = { now: () => 0, monotonic: () => nowMs, after: (_, call) => timers.push(call) }
+  const { clock: storeClock } = await open({}, { clock })
+  await storeClock.pass(10)
+  const ticks = []
+  for (nowMs of [30, 40, 59, 150, 160, 1005, 1020, 1025]) ticks.push(await countCalls('tick', timers.shift()))
+  t.strictSame(ticks, [1, 1, 0, 5, 1, 5, 0, 1])
+})
+
+t.test('time runs five times faster only while a replica searches for its first leader', async (t) => {
+  const alone = await open({ initialVoters: voters })
+  const roles = new Set()
+  for (let i = 0; i < 10; i++) {
+    deepStrictEqual(await countCalls('tick', () => alone.clock.pass(20)), 5)
+    roles.add(alone.replica.status().role)
+  }
+  t.strictSame([...roles], ['unattached', 'prospective'])
+  const candidate = await open({}, { store: Object.assign(new SimulatedStore(emptyDisk()), { hanging: true }) })
+  t.equal(await countCalls('tick', () => candidate.clock.pass(20)), 1)
+  await checkCombinations(t, { wasLeader: booleans }, async ({ wasLeader }) => {
+    const world = new ReplicaWorld(1)
+    await world.form(2)
+    await world.settled(await world.leader())
+    world.crash(wasLeader ? 3 - world.leaderId() : world.leaderId())
+    const [{ replica }] = world.running
+    await world.clock.until('an election', () => replica.status().role === 'prospective')
+    deepStrictEqual(await countCalls('tick', () => world.clock.pass(100)), 5)
+  })
+})
+
+t.test('a fetch waits at most half as long as the fetch timeout', async (t) => {
+  const waitTicks = (fetchTimeoutMs) => raftOptions({ ...defaultReplicaTimes, fetchTimeoutMs }, 0).fetchWaitTicks
+  t.strictSame([1, 400, 1000].map(waitTicks), [1, 10, 20])
+})
+
+t.test('an observer contacts connected nodes and the bootstrap addresses other than its own', async (t) => {
+  const random = new CountingRandom()
+  const { replica, clock, sent } = await open({ initialVoters: [], bootstrap: ['n1:1', 'n2:1', 'n3:1'] }, { random })
+  replica.connected(7)
+  await clock.pass(1000)
+  const targets = new Set(sent.map(({ nodeId, address }) => address ?? nodeId))
+  t.strictSame([...targets].sort(), [7, 'n2:1', 'n3:1'])
+})
+
+t.test('the changes of one turn are drained once, and invariants are checked only on request', async (t) => {
+  const changes = [(replica) => replica.propose([entry]), (replica) => replica.updateVoter(moved)]
+  const choices = { checksInvariants: [undefined, false, true], change: changes }
+  await checkCombinations(t, choices, async ({ checksInvariants, change }) => {
+    const { replica, store } = await openActive({ checksInvariants })
+    const checks = await countCalls('invariants', async () => {
+      for (let i = 0; i < 3; i++) change(replica)
+      await turn()
+    })
+    deepStrictEqual([checks, store.writing], [checksInvariants ? 1 : 0, true])
+  })
+})
+
+t.test('a listener may call the replica, which finishes notifying all listeners first', async (t) => {
+  await checkCombinations(t, { times: [1, 2] }, async ({ times }) => {
+    const { replica } = await openActive()
+    const events = []
+    replica.onStatus(() => {
+      events.push('begin')
+      if (events.length === 1) for (let i = 0; i < times; i++) replica.resign()
+      events.push('end')
+    })
+    replica.updateVoter(moved)
+    await turn()
+    deepStrictEqual([events, replica.status().role], [['begin', 'end', 'begin', 'end'], 'resigned'])
+  })
+  const { replica, clock, store } = await open()
+  replica.onStatus(() => replica.propose([entry]))
+  await clock.pass(10)
+  t.equal(store.endOffset, 2, 'its proposal is written before the next tick')
+})
+
+t.test('a leadership transfer starts at once, and proposals are rejected during it', async (t) => {
+  const world = new ReplicaWorld(1)
+  await world.form(2)
+  const leader = await world.leader()
+  await world.settled(leader)
+  const { messages } = world
+  t.equal(leader.transferLeadership(world.node(3 - world.leaderId()).self), true)
+  t.strictSame(leader.propose([entry]), { kind: 'notLeader' })
+  await turn()
+  t.ok(world.messages > messages)
+})
+
+t.test('proposals are rejected while more than 64 MiB wait for the disk', async (t) => {
+  const { replica } = await openActive({ cacheBytes: 0 })
+  const kinds = [64 << 20, 1, 1].map((length) => replica.propose([{ bytes: { length } }]).kind)
+  t.strictSame(kinds, ['appended', 'appended', 'notLeader'])
+})
+
+t.test('a leader whose disk hangs reports the stall and resigns', async (t) => {
+  await checkCombinations(t, { isFull: [undefined, false, true] }, async ({ isFull }) => {
+    const deps = isFull === undefined ? {} : { isDiskFull: () => isFull }
+    const { replica, store, clock, lines } = await openActive({ times: { stallMs: 100 } }, deps)
+    store.hanging = true
+    replica.propose([entry])
+    await clock.pass(100)
+    const reason = isFull ? 'full' : 'slow'
+    deepStrictEqual([replica.stall, replica.isDiskFull], [reason, isFull === true])
+    deepStrictEqual(lines.slice(-2), [
+      ['disk write stalled: resigning as leader', { epoch: 1, stalledMs: 100, reason }],
+      ['resigned as leader of the metadata quorum', { epoch: 1 }],
+    ])
+  })
+})
+
+t.test('closing waits for the current write, and the replica does nothing afterwards', async (t) => {
+  const { replica, clock, store, failures, lines } = await openActive()
+  replica.propose([entry])
+  await turn()
+  store.failures.push(new Error('EIO'))
+  const [replayed, closing] = [watch(replica.replayed(2).done), watch(replica.close())]
+  await turn()
+  assertMatch(t, [replayed.result, closing.result], [{ name: 'LeadershipLostError' }, 'pending'])
+  await clock.pass(1)
+  lines.length = 0
+  replica.message({ nodeId: 2 }, { header: Buffer.of(255), attachments: [] })
+  t.strictSame([closing.result, clock.timers, failures, lines], [undefined, 0, [], []])
+  t.strictSame(replica.updateVoter(moved), { kind: 'notLeader', leader: undefined })
+  await assertRejects(t, replica.committed(1, 1), /the replica is closed/)
+})
+
+t.test('an exception in a proposal or in a tick stops the replica', async (t) => {
+  const proposing = await openActive()
+  assertThrows(t, () => proposing.replica.propose([]), /cannot propose 0 entries/)
+  t.strictSame([proposing.failures.length, proposing.clock.timers], [1, 0])
+  const send = () => {
+    throw bug
+  }
+  const { clock, failures } = await open({ initialVoters: voters }, { peers: { send } })
+  await clock.until('a failure', () => failures.length > 0)
+  t.strictSame([failures, clock.timers], [[bug], 0])
+})
+
+t.test('a snapshot is taken after the configured interval', async (t) => {
+  const { clock, store } = await openActive({ snapshotIntervalMs: 100 })
+  await clock.until('a snapshot', () => store.disk.snapshot, 1000)
+  t.equal(clock.monotonic(), 101)
+})
+
+t.test('followers adopt the lineage of the leader, from its entries or with its snapshot', async (t) => {
+  const world = new ReplicaWorld(1, { snapshotBytes: 100 })
+  await world.form(1)
+  await world.leader()
+  await world.join(2)
+  for (let epoch = 2; epoch <= 4; epoch++) {
+    world.crash(1)
+    await world.start(1)
+    const leader = await world.leader()
+    await world.settled(leader)
+    for (let i = 0; i < 6; i++) await Promise.all([set(leader, `k${i}`), world.clock.pass(15)])
+  }
+  await world.join(3)
+  await world.settled(world.replica(1))
+  t.ok(world.node(3).disk.startOffset > 14, 'the first two epochs are in no log')
+  const expected = [1, 2, 3, 4].map((epoch) => [epoch, 1000 + 2 * epoch - 1])
+  for (const { replica } of world.running)
+    t.strictSame(
+      replica.lineage.stored.epochs.map(({ epoch, id }) => [epoch, id]),
+      expected,
+    )
+})
