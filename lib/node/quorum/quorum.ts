@@ -88,9 +88,7 @@ const maxMarginMs: Millis = 200
 const withMargin = (left: Millis): Millis => left - Math.min(left / 10, maxMarginMs)
 
 /** The outcome of one attempt. */
-type AttemptOutcome<R extends ControllerRequest> =
-  | RequestOutcome<R['kind']>
-  | { readonly kind: 'notSent'; readonly why: string }
+type AttemptOutcome<R extends ControllerRequest> = RequestOutcome<R['kind']> | { readonly kind: 'notSent' }
 
 /** A request that has no response yet. */
 interface PendingRequest<R extends ControllerRequest> {
@@ -287,9 +285,7 @@ export class ClusterQuorum implements NodeQuorum {
   ): Promise<{ readonly response: ControllerResponse<R> } | undefined> {
     switch (outcome.kind) {
       case 'notActive':
-        return undefined
       case 'notSent':
-        pending.why = outcome.why
         return undefined
       case 'unknown':
         pending.mayHaveApplied = true
@@ -344,9 +340,8 @@ export class ClusterQuorum implements NodeQuorum {
         // The request may have taken effect even if its response is malformed.
         if (error instanceof MalformedMessageError) return { kind: 'unknown' }
         if (!(error instanceof PeerError)) throw error
-        const why = `node ${leader.id} (${leader.address}), the active controller, did not answer: ${error.message}`
-        pending.why = why
-        return mayHaveActed(error) ? { kind: 'unknown' } : { kind: 'notSent', why }
+        pending.why = `node ${leader.id} (${leader.address}), the active controller, did not answer: ${error.message}`
+        return mayHaveActed(error) ? { kind: 'unknown' } : { kind: 'notSent' }
       })
     // Do not wait for a hung controller once there is a new leader.
     const replaced = new Promise<AttemptOutcome<R>>((resolve) => {
