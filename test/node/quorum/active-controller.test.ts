@@ -103,6 +103,7 @@ t.test('a controller that does not lead, or is closed, rejects requests and has 
   await checkCombinations(t, { end: Object.keys(ends) }, async ({ end }) => {
     const node = await start({ status: end === 'neverLed' ? { role: 'follower', isActive: false } : {} })
     ends[end](node)
+    deepStrictEqual(node.clock.timers, 0)
     node.controller.disconnected(2)
     deepStrictEqual(node.clock.timers, 0)
     for (const request of [create('a'), heartbeat(2), { kind: 'describeQuorum' }])
@@ -116,6 +117,7 @@ t.test('a controller that does not lead, or is closed, rejects requests and has 
 
 t.test('a new leader decides requests only after it has replayed its whole log', async (t) => {
   const { replica, controller, clock, send, takeLines } = await start({ status: { role: 'follower', isActive: false } })
+  replica.change({ role: 'candidate' })
   replica.change({ role: 'leader' })
   const request = await send(heartbeat(2))
   t.strictSame([request.result, takeLines(), clock.timers], ['pending', [], 0])
@@ -178,6 +180,7 @@ t.test('a response waits for the commit of all earlier decisions, except for an 
   await checkCombinations(t, { row: cases, end: ['commit', 'loss', 'bug'] }, async ({ row, end }) => {
     const { replica, send, takeMessages } = await start()
     await send(create('a'))
+    deepStrictEqual((await send({ kind: 'describeQuorum' })).result.kind, 'answered')
     const [idle, request] = [await send(heartbeat(3)), await send(row.request)]
     deepStrictEqual([idle.result.kind, idle.result.endOffset, request.result], ['answered', 0, 'pending'])
     deepStrictEqual(takeMessages(), [activated])
@@ -362,4 +365,12 @@ t.test('logs are compared every 250 ms while that is pending, and obsolete repor
     await clock.pass(250)
     deepStrictEqual(times, [250, 500, 1250])
   })
+})
+
+t.test('a failed connection to a bootstrap address does not reschedule the session check', async (t) => {
+  const { clock, controller } = await start()
+  const delays = []
+  clock.after = (ms) => delays.push(ms)
+  for (const nodeId of [-2, 0]) controller.disconnected(nodeId)
+  t.strictSame(delays, [20_000])
 })

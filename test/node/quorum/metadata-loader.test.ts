@@ -161,7 +161,7 @@ t.test('a failed or empty read is reported, unless the loader was closed in the 
     }
 })
 
-t.test('closing causes no unhandled rejection for a wait that nobody awaits', async (t) => {
+t.test('closing causes no unhandled rejection for a wait that its caller has abandoned', async (t) => {
   const { loader } = loaderOf([])
   const { done } = loader.whenReplayed(1)
   loader.close(closed)

@@ -13,7 +13,7 @@ import { isAllowed } from '../../../lib/node/quorum/allowed-requests.ts'
 import { noMajority } from '../../../lib/node/quorum/no-majority.ts'
 import { ClusterQuorum } from '../../../lib/node/quorum/quorum.ts'
 import { PeerError } from '../../../lib/node/rpc/types.ts'
-import { assertRejects } from '../../support/assertions.ts'
+import { assertRejects, assertThrows } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { deferred, FakeReplica, voters, watch } from './fake-replica.ts'
 import { refusal } from './quorum-world.ts'
@@ -103,6 +103,15 @@ t.test('closing ends the current waits, then closes the controller, and waits fo
   t.strictSame([resigning.result, clock.timers], [undefined, 0], 'no new wait starts')
 })
 
+t.test('closing fails a request that is in its backoff', async (t) => {
+  const { quorum, replica } = quorumOf(following, failWith('busy'))
+  const request = refusal(quorum.request(change))
+  await turn()
+  replica.change({ leader: undefined })
+  await quorum.close()
+  t.equal(await request, 'NOT_CONTROLLER: node 1 is stopping')
+})
+
 t.test('a wait for a leader leaves nothing behind', async (t) => {
   const { quorum, replica, clock } = quorumOf({ leader: undefined }, async () => answered)
   const after = clock.after.bind(clock)
@@ -161,6 +170,10 @@ t.test('a request fails at its deadline, and the error says whether it may have 
   t.strictSame(await quorumOf(following, bug).failure(100), [0, 'Error: bug'])
 })
 
+t.test('an empty outcome is malformed', async (t) => {
+  assertThrows(t, () => decodeOutcome(change.kind, Buffer.of()), /not a response to unregisterBroker/)
+})
+
 t.test('retries back off from 10 to 250 ms', async (t) => {
   const { failure, sent } = quorumOf(following, failWith('busy'))
   await failure(810)
@@ -170,7 +183,7 @@ t.test('retries back off from 10 to 250 ms', async (t) => {
   )
 })
 
-t.test('a request is retried at once in a new epoch, unless its time is up or the node stops', async (t) => {
+t.test('a request is retried immediately in a new epoch, unless its time is up or the node stops', async (t) => {
   await checkCombinations(t, { event: ['none', 'timeout', 'close'] }, async ({ event }) => {
     const { promise, resolve } = deferred()
     const responses = [promise, Promise.resolve(answered)]
@@ -219,7 +232,7 @@ t.test('requests of other nodes are decided only if they are known, allowed and 
   })
 })
 
-t.test("no node may send the controller's own requests, or those of another broker", async (t) => {
+t.test("no node may send the controller's own requests, or requests for another broker", async (t) => {
   const forbidden = (brokerId) => requestKinds.filter((kind) => !isAllowed({ nodeId: 2 }, { kind, brokerId })).sort()
   const internal = ['balanceLeaders', 'compareLogs', 'fenceBroker']
   const ofBrokers = ['allocateProducerIds', 'alterPartition', 'brokerHeartbeat', 'challengeLeader', 'registerBroker']

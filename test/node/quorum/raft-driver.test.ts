@@ -13,6 +13,7 @@ import { Snapshots } from '../../../lib/node/quorum/snapshots.ts'
 import { StatusChanges } from '../../../lib/node/quorum/status-changes.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { seeded } from '../../support/seed.ts'
 import { setting } from './replica-world.ts'
@@ -418,4 +419,35 @@ t.test('every status change notifies the listeners, and changes of leaders and v
     status.update({ ...following, ...after })
     deepStrictEqual(events, expected)
   })
+})
+
+t.test('a malformed message is dropped with a warning', async (t) => {
+  const { receive, steps, warnings } = receiverIn()
+  receive({ type: 'beginEpochRequest', epoch: 5, leader: { ...sender, id: -1 } })
+  assertMatch(t, [steps, warnings], [[], [/^dropped a raft message: (?!unexpected).*a replica with id -1/]])
+})
+
+t.test('a forked leader is established only if it has committed an entry of its last epoch', async (t) => {
+  const { receive, forks } = receiverIn()
+  const lineage = [...forkedEpochs, { epoch: 6, startOffset: 9, id: 66 }]
+  for (const committedEnd of [9, 10])
+    receive({ type: 'beginEpochRequest', epoch: 6, leader: sender }, { lineage, committedEnd })
+  t.strictSame(forks, [undefined, sender])
+})
+
+t.test('a rejected snapshot fetch is answered without reading the snapshot, also to node 0', async (t) => {
+  const sent = []
+  const raft = { role: { kind: 'unattached' }, log: { voters: [{ id: 0, address: 'n0:1' }] } }
+  const peers = { send: (to, _, payload) => sent.push([to, decodeMessage(payload).message.result]) }
+  const result = { kind: 'notLeader' }
+  const message = { type: 'fetchSnapshotResponse', epoch: 5, snapshot: snapshotId, bytePosition: 0, result }
+  new RaftSender({ raft, peers, lineage: { stored: { epochs } }, bootstrap: [] }).send({ to: { id: 0 }, message })
+  t.strictSame(sent, [[{ nodeId: 0, address: 'n0:1' }, result]])
+})
+
+t.test('a snapshot response without a chunk reaches the core', async (t) => {
+  const { receive, steps } = receiverIn()
+  const result = { kind: 'notFound' }
+  receive({ type: 'fetchSnapshotResponse', epoch: 5, snapshot: snapshotId, bytePosition: 0, result })
+  assertMatch(t, steps, [{ message: { result } }])
 })

@@ -2,6 +2,10 @@
 import { deepStrictEqual } from 'node:assert'
 import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
+import { emptyImage } from '../../../lib/node/metadata/image.ts'
+import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
+import { encodeMessage, noAttachment } from '../../../lib/node/quorum/raft-codec.ts'
+import { encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
 import { openReplica } from '../../../lib/node/quorum/replica.ts'
 import { defaultReplicaTimes, raftOptions } from '../../../lib/node/quorum/replica-options.ts'
 import { Raft } from '../../../raft/raft.ts'
@@ -43,18 +47,18 @@ async function openActive(options, overrides) {
   return node
 }
 
-/** Counts the calls of a method of the Raft core while `work` runs. */
-async function countCalls(method, work) {
-  const original = Raft.prototype[method]
+/** Counts the calls of a method, by default of the Raft core, while `work` runs. */
+async function countCalls(method, work, { prototype } = Raft) {
+  const original = prototype[method]
   let calls = 0
-  Raft.prototype[method] = function (...args) {
+  prototype[method] = function (...args) {
     calls++
     return original.apply(this, args)
   }
   try {
     await work()
   } finally {
-    Raft.prototype[method] = original
+    prototype[method] = original
   }
   return calls
 }
@@ -71,7 +75,7 @@ async function historyOf({ replica, clock }) {
   return entries.map(({ offset, records }) => `${offset} ${records.map(({ type }) => type).join()}`)
 }
 
-t.test('a single voter starts its election at once, and marks its epochs with the id of its process', async (t) => {
+t.test('a single voter starts its election immediately, and marks its epochs with the id of its process', async (t) => {
   const first = await open()
   t.equal(first.replica.status().epoch, 1)
   await first.clock.pass(10)
@@ -175,7 +179,7 @@ t.test('a listener may call the replica, which finishes notifying all listeners 
   t.equal(store.endOffset, 2, 'its proposal is written before the next tick')
 })
 
-t.test('a leadership transfer starts at once, and proposals are rejected during it', async (t) => {
+t.test('a leadership transfer starts immediately, and proposals are rejected during it', async (t) => {
   const world = new ReplicaWorld(1)
   await world.form(2)
   const leader = await world.leader()
@@ -264,4 +268,73 @@ t.test('followers adopt the lineage of the leader, from its entries or with its 
       replica.lineage.stored.epochs.map(({ epoch, id }) => [epoch, id]),
       expected,
     )
+})
+
+t.test('a snapshot that cannot be saved stops the replica', async (t) => {
+  const { clock, store, failures } = await openActive({ snapshotIntervalMs: 100 })
+  store.failures.push(bug)
+  await clock.pass(101)
+  t.strictSame(failures, [bug])
+})
+
+t.test('a leader encodes the start of its epoch and each voter set once', async (t) => {
+  const work = async () => {
+    const { replica, clock } = await openActive()
+    replica.updateVoter(moved)
+    await clock.pass(100)
+  }
+  t.equal(await countCalls('put', work, EntryCache), 2)
+})
+
+t.test('listeners are not notified while nothing changes, and the log names the voters', async (t) => {
+  const { replica, clock } = await open({ initialVoters: [] })
+  await clock.pass(20)
+  let notifications = 0
+  replica.onStatus(() => notifications++)
+  await clock.pass(100)
+  t.equal(notifications, 0)
+  const won = (await openActive()).lines.filter(([message]) => message.startsWith('won'))
+  t.strictSame(won, [['won the election for leader of the metadata quorum', { epoch: 1, voters: [1] }]])
+})
+
+t.test('a downloaded snapshot is used only if the core accepts it, and is not taken again', async (t) => {
+  const [leader, snapshot] = [voters[1], { endOffset: 20, epoch: 1 }]
+  const bytes = await encodeSnapshot(emptyImage, async () => {})
+  await checkCombinations(t, { isAccepted: booleans }, async ({ isAccepted }) => {
+    const { replica, clock, lines, failures } = await open({ initialVoters: voters, snapshotIntervalMs: 100 })
+    const receive = (message, attached = noAttachment) =>
+      replica.message({ nodeId: 2, ...leader }, encodeMessage(self, { epoch: 1, leader, ...message }, attached))
+    receive({ type: 'beginEpochRequest' })
+    await clock.pass(5)
+    const entries = { from: 0, to: 1, epochs: [{ epoch: 1, startOffset: 0 }], voterSets: [] }
+    const result = { kind: 'entries', entries, highWatermark: 1, logEndOffset: 20 }
+    const first = { type: 'fetchResponse', position: { offset: 0, epoch: 0 }, result }
+    receive(first, { kind: 'entries', bytes: [entry.bytes] })
+    await clock.pass(5)
+    receive({ type: 'fetchResponse', position: { offset: 1, epoch: 1 }, result: { kind: 'snapshot', snapshot } })
+    const chunk = { kind: 'chunk', voterSet: { offset: -1, voters } }
+    const last = { type: 'fetchSnapshotResponse', snapshot, bytePosition: 0, result: chunk }
+    receive(last, { kind: 'chunk', bytes, totalBytes: bytes.length })
+    if (!isAccepted) receive({ type: 'beginEpochRequest', epoch: 2 })
+    await clock.pass(200)
+    deepStrictEqual(
+      [replica.image.endOffset, failures, lines.map(([message]) => message).filter((text) => /snapshot/.test(text))],
+      isAccepted ? [20, [], ['metadata snapshot installed']] : [1, [], ['metadata snapshot taken']],
+    )
+  })
+})
+
+t.test('a leader that is elected by other voters marks its epoch with the id of its process', async (t) => {
+  const world = new ReplicaWorld(1)
+  await world.form(2)
+  const leader = await world.leader()
+  t.equal(leader.lineage.stored.epochs.at(-1).id, 1000 * world.leaderId() + 1)
+})
+
+t.test('a voter change is written even if the leader resigns in the same turn', async (t) => {
+  const { replica, clock, store, failures } = await openActive()
+  replica.updateVoter(moved)
+  replica.resign()
+  await clock.pass(5)
+  t.strictSame([failures, store.endOffset], [[], 2])
 })

@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
+import { readHistory } from '../../../lib/node/quorum/history.ts'
 import { LogLineage } from '../../../lib/node/quorum/lineage.ts'
 import { LogWriter } from '../../../lib/node/quorum/log-writer.ts'
 import { PendingCommits } from '../../../lib/node/quorum/pending-commits.ts'
@@ -117,16 +118,13 @@ t.test('the lineage has the last 256 epochs, and is rebuilt only when the last e
   }
 })
 
-t.test(
-  'an installed snapshot replaces the lineage with that of the leader, up to the epoch of the snapshot',
-  async (t) => {
-    const ofLeader = [1, 2, 3].map((epoch) => ({ epoch, startOffset: epoch, id: 10 + epoch }))
-    const epochs = { epochAt: () => 2, slice: () => [{ epoch: 2, startOffset: 2 }] }
-    const lineage = new LogLineage({ startOffset: 3, endOffset: 3, highWatermark: 3, epochs }, {})
-    lineage.snapshotInstalled(ofLeader)
-    t.strictSame(lineage.stored.epochs, ofLeader.slice(0, 2))
-  },
-)
+t.test('an installed snapshot brings the lineage of the leader, up to the epoch of the snapshot', async (t) => {
+  const ofLeader = [1, 2, 3].map((epoch) => ({ epoch, startOffset: epoch, id: 10 + epoch }))
+  const epochs = { epochAt: () => 2, slice: () => [{ epoch: 2, startOffset: 2 }] }
+  const lineage = new LogLineage({ startOffset: 3, endOffset: 3, highWatermark: 3, epochs }, {})
+  lineage.snapshotInstalled(ofLeader)
+  t.strictSame(lineage.stored.epochs, ofLeader.slice(0, 2))
+})
 
 t.test('a vote is restored only if it is complete, and does not make an empty replica a voter', async (t) => {
   const self = { id: 1, directoryId: 'd', address: 'n1:1' }
@@ -167,4 +165,17 @@ t.test('a replica with lost entries starts unless the newest known voters are on
     const voterSet = inSnapshot.length > 0 ? { offset: 0, voters: inSnapshot } : { offset: -1, voters: initial }
     deepStrictEqual(result, newest.includes(other) ? [true, initial, voterSet] : 'corrupt')
   })
+})
+
+t.test('the history continues at the new log start if a snapshot deletes entries during a read', async (t) => {
+  let startOffset = 0
+  const read = async (from) => {
+    startOffset = 2
+    return from < startOffset ? [] : [{ epoch: 1, bytes: encodeRecords([]) }]
+  }
+  const extent = () => ({ startOffset, endOffset: 3 })
+  const deps = { store: { read }, cache: new EntryCache(0), pause() {}, extent, epochAt: () => 1 }
+  const offsets = []
+  for await (const { offset } of readHistory(deps, 0)) offsets.push(offset)
+  t.strictSame(offsets, [2])
 })

@@ -6,6 +6,7 @@ import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { imageOf } from '../../../lib/node/metadata/replay.ts'
 import { decodeRecords, encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import { decodeSnapshot, encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
+import { SnapshotDownload } from '../../../lib/node/quorum/snapshot-download.ts'
 import { storedImage } from '../../../lib/node/quorum/stored-image.ts'
 import { UncommittedState } from '../../../lib/node/quorum/uncommitted-state.ts'
 import { assertRejects } from '../../support/assertions.ts'
@@ -43,7 +44,9 @@ async function countPauses(work) {
 t.test('a snapshot has slices of 250 records, and each is followed by a pause', async (t) => {
   await checkCombinations(t, { count: [0, 1, 249, 250, 251, 500, 501] }, async ({ count }) => {
     // The lengths of the records take one to three bytes. The values consist of the byte that starts a slice.
-    const records = Array.from({ length: count }, (_, i) => config(`k${i}`, '\b'.repeat(i === 7 ? 20_000 : i % 250)))
+    const records = Array.from({ length: count }, (_, i) =>
+      config(`k${i}`, '\b'.repeat(i % 250 === 0 ? 20_000 : i % 250)),
+    )
     const slices = Array.from({ length: Math.ceil(count / 250) || 1 }, (_, i) => records.slice(250 * i, 250 * i + 250))
     const [bytes, encodePauses] = await countPauses((pause) => encodeSnapshot(imageOf(records, 9, 2), pause))
     deepStrictEqual(Buffer.compare(bytes, Buffer.concat(slices.map((slice) => encodeRecords(slice)))), 0)
@@ -56,8 +59,15 @@ t.test('a snapshot has slices of 250 records, and each is followed by a pause', 
   })
 })
 
+t.test('each record of a snapshot is applied once', async (t) => {
+  const slices = [[{ type: 'topic', topicId: 'id', name: 'a' }], [partition([1], [1])], [{ type: 'noOp' }]]
+  const image = await decodeSnapshot(Buffer.concat(slices.map((slice) => encodeRecords(slice))), 9, 2, noPause)
+  t.strictSame(image, imageOf(slices.flat(), 9, 2))
+})
+
 t.test('a snapshot that is truncated or inconsistent is rejected', async (t) => {
   const cases = [
+    [Buffer.of(8, 127), /has format 127/],
     [Buffer.of(8, 2, 18, 0x80), /invalid protobuf/],
     [encodeRecords([partition([1], [1])]), /its records contradict each other/],
     [encodeRecords([{ type: 'topic', topicId: 'id', name: 'a' }]), /snapshot: topic a has no partition$/],
@@ -114,4 +124,11 @@ t.test('the stored image is the snapshot plus each readable entry after it', asy
     deepStrictEqual([...settings(image).keys()], [...(hasSnapshot ? ['old'] : ['k0', 'k1']), 'k2', 'k3', 'k4'])
     deepStrictEqual(reads, [...(hasSnapshot ? [] : [0]), 2, 4, ...(endOffset === 6 ? [5] : [])])
   })
+})
+
+t.test('the chunks of a download are joined only once', async (t) => {
+  const download = new SnapshotDownload({ endOffset: 9, epoch: 2 }, 2)
+  for (const position of [0, 1]) download.add(position, Buffer.of(position), 2)
+  const whole = download.whole()
+  t.strictSame([[...whole], download.whole() === whole], [[0, 1], true])
 })

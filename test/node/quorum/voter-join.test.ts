@@ -28,7 +28,7 @@ function start({ wasVoter = false, committed = others, ...overrides } = {}) {
   const quorum = {
     image: { epoch: 1, voters: { voters: committed } },
     raftStatus: () => status,
-    onStatus: () => () => {},
+    onStatus: listen,
     subscribe: listen,
     request: ({ kind }) => {
       requests.push({ kind, ...deferred() })
