@@ -13,6 +13,7 @@ import { Snapshots } from '../../../lib/node/quorum/snapshots.ts'
 import { StatusChanges } from '../../../lib/node/quorum/status-changes.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { seeded } from '../../support/seed.ts'
 import { setting } from './replica-world.ts'
@@ -186,7 +187,7 @@ const snapshotBytes = await encodeSnapshot(emptyImage, pause)
 
 function downloader(overrides = {}) {
   const role = { kind: 'follower', leader: sender }
-  const { receive, steps, failures } = receiverIn(role, overrides)
+  const { receive, steps, failures, warnings } = receiverIn(role, overrides)
   /** Delivers a chunk, which is the one that the core expects unless `expected` overrides that. */
   const deliver = (bytes, bytePosition, totalBytes, snapshot = snapshotId, expected = {}) => {
     role.download = { snapshot, bytePosition, ...expected }
@@ -195,7 +196,7 @@ function downloader(overrides = {}) {
     receive(message, { attached: { kind: 'chunk', bytes, totalBytes } })
   }
   const results = () => steps.map(({ message, downloaded }) => (downloaded ? 'installed' : message.result.kind))
-  return { deliver, results, steps, failures }
+  return { deliver, results, steps, failures, warnings }
 }
 
 t.test('a complete download is installed once if it is valid, and otherwise counts as not found', async (t) => {
@@ -204,7 +205,7 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
     t,
     { first: contents, second: contents, size: [1, 1000] },
     async ({ first, second, size }) => {
-      const { deliver, results, steps } = downloader()
+      const { deliver, results, steps, warnings } = downloader()
       for (const bytes of [first, second]) {
         steps.length = 0
         for (let at = 0; at < bytes.length; at += size) deliver(bytes.subarray(at, at + size), at, bytes.length)
@@ -213,6 +214,7 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
         await turn()
         const chunks = Array(Math.ceil(bytes.length / size) - 1).fill('chunk')
         deepStrictEqual(results(), [...chunks, bytes === snapshotBytes ? 'installed' : 'notFound'])
+        if (bytes !== snapshotBytes) deepStrictEqual(/format 127|invalid protobuf/.test(warnings.at(-1)), true)
         const { message, downloaded } = steps.at(-1)
         deepStrictEqual(message.snapshot, snapshotId)
         if (downloaded === undefined) continue
@@ -237,12 +239,15 @@ t.test('a chunk must be expected, start or continue a download, and belong to at
     expected: [{}, { bytePosition: 9 }, { snapshot: snapshotId }],
   }
   await checkCombinations(t, choices, ({ id, at, total, expected }) => {
-    const { deliver, results } = downloader()
+    const { deliver, results, warnings } = downloader()
     deliver(Buffer.alloc(2), 0, 100)
     deliver(Buffer.alloc(2), at, total, id, expected)
     if (expected.bytePosition === 9 || (expected.snapshot ?? id) !== id) return deepStrictEqual(results(), ['chunk'])
     const fits = total === 512 << 20 && (at === 0 || (at === 2 && id === snapshotId))
     deepStrictEqual(results(), ['chunk', fits ? 'chunk' : 'notFound'])
+    deepStrictEqual(warnings.length, fits ? 0 : 1)
+    deliver(Buffer.alloc(2), 2, 100)
+    if (!fits) deepStrictEqual(results()[2], 'notFound', 'a failed download cannot be continued')
   })
 })
 
@@ -414,4 +419,35 @@ t.test('every status change notifies the listeners, and changes of leaders and v
     status.update({ ...following, ...after })
     deepStrictEqual(events, expected)
   })
+})
+
+t.test('a malformed message is dropped with a warning', async (t) => {
+  const { receive, steps, warnings } = receiverIn()
+  receive({ type: 'beginEpochRequest', epoch: 5, leader: { ...sender, id: -1 } })
+  assertMatch(t, [steps, warnings], [[], [/^dropped a raft message: (?!unexpected).*a replica with id -1/]])
+})
+
+t.test('a forked leader is established only if it has committed an entry of its last epoch', async (t) => {
+  const { receive, forks } = receiverIn()
+  const lineage = [...forkedEpochs, { epoch: 6, startOffset: 9, id: 66 }]
+  for (const committedEnd of [9, 10])
+    receive({ type: 'beginEpochRequest', epoch: 6, leader: sender }, { lineage, committedEnd })
+  t.strictSame(forks, [undefined, sender])
+})
+
+t.test('a rejected snapshot fetch is answered without reading the snapshot, also to node 0', async (t) => {
+  const sent = []
+  const raft = { role: { kind: 'unattached' }, log: { voters: [{ id: 0, address: 'n0:1' }] } }
+  const peers = { send: (to, _, payload) => sent.push([to, decodeMessage(payload).message.result]) }
+  const result = { kind: 'notLeader' }
+  const message = { type: 'fetchSnapshotResponse', epoch: 5, snapshot: snapshotId, bytePosition: 0, result }
+  new RaftSender({ raft, peers, lineage: { stored: { epochs } }, bootstrap: [] }).send({ to: { id: 0 }, message })
+  t.strictSame(sent, [[{ nodeId: 0, address: 'n0:1' }, result]])
+})
+
+t.test('a snapshot response without a chunk reaches the core', async (t) => {
+  const { receive, steps } = receiverIn()
+  const result = { kind: 'notFound' }
+  receive({ type: 'fetchSnapshotResponse', epoch: 5, snapshot: snapshotId, bytePosition: 0, result })
+  assertMatch(t, steps, [{ message: { result } }])
 })
