@@ -230,9 +230,14 @@ export class ActiveController {
    * directly.
    */
   #currentState(): UncommittedState | undefined {
-    if (this.#state === undefined || this.#closed) return undefined
-    const { isActive, epoch, logEndOffset } = this.#deps.replica.status()
-    return isActive && epoch === this.#state.epoch && logEndOffset === this.#state.endOffset ? this.#state : undefined
+    const state = this.#state
+    return state !== undefined && this.#isUpToDate(state.epoch, state.endOffset) ? state : undefined
+  }
+
+  /** Whether this node is still the active leader of `epoch`, and its log still ends at `endOffset`. */
+  #isUpToDate(epoch: Epoch, endOffset: Offset): boolean {
+    const status = this.#deps.replica.status()
+    return !this.#closed && status.isActive && status.epoch === epoch && status.logEndOffset === endOffset
   }
 
   /** Resolves with the current state once the log is replayed, or with undefined if this node does not lead. */
@@ -249,8 +254,8 @@ export class ActiveController {
       const { role, epoch, isActive, logEndOffset } = replica.status()
       if (role !== 'leader' || this.#closed) return undefined
       if (!isActive) await nextStatus(replica)
-      else if (!(await this.#committed(logEndOffset, epoch))) continue
-      else if (replica.image.endOffset === replica.status().logEndOffset) return this.#startEpoch(replica.image, epoch)
+      else if ((await this.#committed(logEndOffset, epoch)) && this.#isUpToDate(epoch, replica.image.endOffset))
+        return this.#startEpoch(replica.image, epoch)
     }
   }
 
@@ -271,7 +276,8 @@ export class ActiveController {
     const { entries, image: next } = state.entries(activationRecords(image, this.#options.config))
     if (entries.length === 0) return state
     const proposed = replica.propose(entries)
-    if (proposed.kind === 'notLeader') return undefined
+    // A leadership transfer rejects the records too. If the transfer fails, the next request repeats the activation.
+    if (proposed.kind === 'notLeader') return void this.#deactivate()
     state.advance(next, proposed.baseOffset)
     return state
   }

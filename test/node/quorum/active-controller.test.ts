@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert'
 import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { configOf } from '../../../lib/config/resolve.ts'
+import { initialFeatures } from '../../../lib/node/controller/features.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { ActiveController } from '../../../lib/node/quorum/active-controller.ts'
 import { LogComparisons } from '../../../lib/node/quorum/log-comparisons.ts'
@@ -135,6 +136,29 @@ t.test('a new leader decides requests only after it has replayed its whole log',
   t.strictSame([request.result.kind, replica.listeners.size, controller.describeQuorum().leaderId], ['answered', 1, 1])
 })
 
+t.test('activation records that the replica has rejected are proposed again in the same epoch', async (t) => {
+  const { replica, send } = await start({ image: emptyImage, acceptsProposals: false, commitsAtOnce: true })
+  replica.acceptsProposals = true
+  await send({ kind: 'describeQuorum' })
+  t.strictSame(
+    [...replica.image.features.keys()],
+    initialFeatures().map(({ name }) => name),
+  )
+})
+
+t.test('a controller that stops leading or is closed during its replay does not become active', async (t) => {
+  await checkCombinations(t, { end: ['resigned', 'closed'] }, async ({ end }) => {
+    const { replica, controller, clock, takeMessages } = await start({ status: { role: 'follower', isActive: false } })
+    replica.appendDirectly()
+    replica.change({ role: 'leader', isActive: true })
+    if (end === 'closed') controller.close()
+    else replica.change({ role: 'resigned', isActive: false })
+    replica.commit()
+    await turn()
+    deepStrictEqual([takeMessages(), clock.timers], [[], 0])
+  })
+})
+
 t.test('each epoch is activated once, without waiting for a request', async (t) => {
   const { replica, clock, send, takeMessages } = await start()
   t.strictSame([takeMessages(), clock.timers], [[activated], 3], 'sessions, balancing and log comparisons')
@@ -167,7 +191,7 @@ t.test('the first controller writes the bootstrap records, and decides requests 
   await send(registration(2))
   t.equal(replica.latest.endOffset, 2)
   const refusing = await start({ image: emptyImage, acceptsProposals: false })
-  t.strictSame(refusing.takeMessages(), [activated])
+  t.strictSame(refusing.takeMessages(), [activated, deactivated])
 })
 
 t.test('a response waits for the commit of all earlier decisions, except for an idle heartbeat', async (t) => {
