@@ -1,0 +1,169 @@
+/** Tests the names of segment files, and the calls to the disk with which they are read, written and deleted. */
+import { deepStrictEqual, throws } from 'node:assert'
+import t from 'tap'
+import { release, retain } from '../../../lib/common/buffer-pool.ts'
+import { addressOf } from '../../../storage/index/index-page.ts'
+import { StoredBatches } from '../../../storage/log/batch-reader.ts'
+import { DirectFiles } from '../../../storage/segments/direct-files.ts'
+import { folderName, parsePath } from '../../../storage/segments/names.ts'
+import { SegmentFolder } from '../../../storage/segments/segment-folder.ts'
+import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { CallTrace, range, systemError } from '../call-trace.ts'
+
+const owner = (number) => ({ number, topicPartition: { topicId: 't', partition: 0 } })
+
+/** Creates a folder with the files 1 and 2 of log 1, in each of which byte `i` of `length` has the value `i`. */
+function tracedFolder(length = 10) {
+  const trace = new CallTrace()
+  const content = Buffer.alloc(length, Buffer.from(range(256)))
+  const idOf = (path) => path.replace(/.*\.(\d+)\.log/, '$1')
+  const disk = {
+    /** The files whose writes are asynchronous even if they may block. */
+    slow: new Set(),
+    open: (path) => ({
+      write(_, at, now) {
+        const name = `write ${idOf(path)} at ${at}${now ? ' now' : ''}`
+        return now && !disk.slow.has(idOf(path)) ? trace.note(name) : trace.call(name)
+      },
+      read: ([target], at) =>
+        trace.call(`read ${idOf(path)}: ${target.length} at ${at}`, () => content.subarray(at).copy(target)),
+      readSync: (target, at) => disk.beforeRead?.() ?? content.subarray(at).copy(target),
+      sync: () => trace.call(`sync ${idOf(path)}`),
+      shorten: (size) => trace.call(`shorten to ${size}`),
+    }),
+    createNested: (path) => trace.call(`create ${idOf(path)}`),
+    remove: (path) => trace.call(`remove ${idOf(path)}`),
+    sync: (name) => trace.call(`sync ${name ?? 'root'}`),
+  }
+  const folder = new SegmentFolder(disk)
+  return { trace, disk, folder, files: [0, 50].map((from) => folder.newFile(owner(1), from, 'direct')) }
+}
+
+t.test('a path names the topic, partition, log, base offset and file, and only such paths are parsed', async (t) => {
+  const { folder, files } = tracedFolder()
+  folder.topicName = () => 'orders'
+  const paths = [files[1], folder.newFile(owner(1), 7), folder.newFile(owner(23), 8)].map((file) => folder.pathOf(file))
+  const zeros = '0'.repeat(18)
+  t.strictSame(paths, [`t-0.1/${zeros}50.2.log`, `t-0.1/${zeros}07.3.log`, `orders-0.23/${zeros}08.4.log`])
+  t.strictSame(parsePath(`a.b-10.23/${zeros}08.45.log`), { folder: 'a.b-10.23', log: 23, id: 45 })
+  t.strictSame(parsePath('orders-0.23/'), { folder: 'orders-0.23', log: 23, id: undefined })
+  for (const path of ['orders-0.23', 'my orders-0.1/', `${paths[0]}.bak`, 't-0.1/5.2.log', 't-0/', 't-x.1/'])
+    t.equal(parsePath(path), undefined, path)
+  const row = [
+    ...['con', 'PRN', 'aux', 'nul', 'com1', 'lpt9'].map((device) => [`${device}.x`, `_${device}.x`]),
+    ...['con', 'a.con.x', 'comx.x', 'lptx.x'].map((topic) => [topic, topic]),
+    ['a/b c', 'a_b_c'],
+    ['x'.repeat(249), 'x'.repeat(200)],
+  ]
+  await checkCombinations(t, { row }, ({ row: [topic, name] }) =>
+    deepStrictEqual(folderName(topic, 1, 2), `${name}-1.2`),
+  )
+})
+
+t.test('a file is only shortened if it is too long, and is deleted if it is empty or its log is', async (t) => {
+  const { trace, folder, files } = tracedFolder()
+  const cut = (bytes) => trace.of(folder.removeExcess({ ...files[0], bytes }))
+  t.strictSame(await cut(0), ['remove 1', 'done'])
+  t.strictSame(await cut(9), ['read 1: 1 at 9', 'shorten to 9', 'done'])
+  t.strictSame(await cut(10), ['read 1: 1 at 10', 'done'])
+  t.strictSame(await trace.of(folder.removeLog(1)), ['remove t-0.1', 'done'])
+  t.strictSame(await trace.of(folder.removeLog(1)), ['done'])
+})
+
+t.test('a missing file reads as empty, and other read errors are reported', async (t) => {
+  await checkCombinations(t, { code: ['ENOENT', 'EIO'], blocks: booleans }, async ({ code, blocks }) => {
+    const { trace, folder, files, disk } = tracedFolder()
+    trace.fail('read 1: 1 at 0', systemError(code))
+    disk.beforeRead = () => {
+      throw systemError(code)
+    }
+    const read = async () => folder[blocks ? 'readSync' : 'read'](files[0], Buffer.alloc(1), 0)
+    deepStrictEqual(await read().catch(({ kind }) => kind), code === 'ENOENT' ? 0 : 'io')
+  })
+})
+
+t.test('adjacent batches of a file are read with one call, and a batch beyond its end is missing', async (t) => {
+  const row = [
+    ['1@0 1@2 1@4', ['1: 6 at 0']],
+    ['1@0 1@4 1@6', ['1: 2 at 0', '1: 4 at 4']],
+    ['1@2 1@0', ['1: 2 at 2', '1: 2 at 0']],
+    ['1@0 2@2 2@4', ['1: 2 at 0', '2: 4 at 2']],
+    ['1@6 1@8 1@10', ['1: 6 at 6']],
+    ['1@9 0@1 0@7 1@0', ['1: 2 at 9', 'journal', '1: 2 at 0']],
+    ['', []],
+  ]
+  await checkCombinations(t, { row }, async ({ row: [wanted, reads] }) => {
+    const { trace, folder, files } = tracedFolder()
+    const readSync = ({ position }) => Buffer.of(position, position + 1)
+    const batches = new StoredBatches(
+      { readSync, read: (all) => trace.call('read journal', () => all.map(readSync)) },
+      folder,
+    )
+    const places = [...wanted.matchAll(/(\d)@(\d+)/g)].map(([, id, at]) => [Number(id), Number(at)])
+    const locations = places.map(([id, at]) => ({
+      file: files[id - 1],
+      position: id > 0 ? addressOf(at) : at,
+      size: 2,
+    }))
+    const expected = places.map(([, at]) => (at <= 8 ? Buffer.of(at, at + 1) : undefined))
+    deepStrictEqual(await batches.read(locations), expected)
+    deepStrictEqual(
+      locations.map((location) => batches.readSync(location)),
+      expected,
+    )
+    deepStrictEqual((await trace.take()).map((call) => call.split(' during')[0].slice(5)).sort(), reads.toSorted())
+  })
+})
+
+t.test('the memory of a read returns to the pool when all its batches are released', async (t) => {
+  const size = 16 << 10
+  const { folder, files } = tracedFolder(2 * size)
+  const locations = range(3).map((i) => ({ file: files[0], position: addressOf(i * size), size }))
+  const [first, second] = await new StoredBatches(undefined, folder).read(locations)
+  release(first)
+  t.equal(second[1], 1)
+  release(second)
+  throws(() => retain(second), /released/)
+})
+
+t.test('direct writes block only until the first write that cannot, and at most eight run at once', async (t) => {
+  const { trace, folder, files, disk } = tracedFolder()
+  const direct = new DirectFiles(folder)
+  const writes = [0, 1, 0].map((file, i) => ({ file: files[file], fileOffset: i + 1, batches: [] }))
+  t.equal(direct.write(writes, true), undefined)
+  t.strictSame(await trace.take(), ['write 1 at 1 now', 'write 2 at 2 now', 'write 1 at 3 now'])
+  disk.slow.add('2')
+  t.strictSame(await trace.of(direct.write(writes, true)), [
+    'write 1 at 1 now',
+    'write 2 at 2 now',
+    'write 1 at 3',
+    'done',
+  ])
+  const calls = await trace.of(direct.write(Array(10).fill(writes[0]), false))
+  t.strictSame([calls.length, Math.max(...calls.map((call) => call.split('write').length - 1))], [11, 8])
+})
+
+t.test('a sync covers each written file once, and the names of the new files that exist', async (t) => {
+  const choices = { offsets: [[0], [5], [0, 5]], now: booleans, error: [undefined, 'ENOENT', 'EIO'] }
+  await checkCombinations(t, choices, async ({ offsets, now, error }) => {
+    const { trace, folder, files } = tracedFolder()
+    const direct = new DirectFiles(folder)
+    for (const fileOffset of offsets) await direct.write([{ file: files[0], fileOffset, batches: [] }], now)
+    const writes = offsets.flatMap((at) =>
+      at === 0 ? ['create 1', 'write 1 at 0'] : `write 1 at 5${now ? ' now' : ''}`,
+    )
+    deepStrictEqual([await trace.take(), direct.unsyncedFiles], [writes, 1])
+    if (error !== undefined) trace.fail('sync 1', systemError(error))
+    const names = offsets[0] === 0 && error === undefined ? ['sync t-0.1', 'sync root during sync t-0.1'] : []
+    deepStrictEqual(await trace.of(direct.sync()), ['sync 1', ...names, error === 'EIO' ? 'rejected: EIO' : 'done'])
+    deepStrictEqual(await trace.of(direct.sync()), ['done'])
+  })
+  await checkCombinations(t, { fileOffset: [0, 5] }, async ({ fileOffset }) => {
+    const { trace, folder, files } = tracedFolder()
+    const direct = new DirectFiles(folder)
+    const synced = []
+    trace.during[`write 1 at ${fileOffset}`] = () => [synced.push(direct.unsyncedFiles), direct.sync()][1]
+    await direct.write([{ file: files[0], fileOffset, batches: [] }], false)
+    deepStrictEqual([synced, direct.unsyncedFiles], [[Math.sign(fileOffset)], 1], 'a concurrent sync does not count')
+  })
+})
