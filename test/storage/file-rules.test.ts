@@ -52,6 +52,15 @@ t.test('a log writes directly once it has been busy, counted from its first larg
   )
 })
 
+t.test('the load of a log counts only within a window of ten seconds', async (t) => {
+  await checkCombinations(t, { nowMs: [9999, 10_000] }, ({ nowMs }) => {
+    const [{ isDirect, clock }, log] = [directPolicy(), logWith()]
+    isDirect(log, 200)
+    clock.nowMs = nowMs
+    deepStrictEqual(isDirect(log, 200), nowMs < 10_000)
+  })
+})
+
 t.test('32 logs write directly, and an idle or deleted one gives up its place after ten seconds', async (t) => {
   await checkCombinations(t, { fate: ['busy', 'idle', 'deleted'], nowMs: [19_999, 20_000] }, ({ fate, nowMs }) => {
     const [{ isDirect, clock }, logs] = [directPolicy(), range(33).map(() => logWith())]

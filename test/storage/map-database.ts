@@ -9,6 +9,8 @@ export class MapDatabase implements Database {
   readonly records = new Map<string, Buffer>()
   /** The table of each record that was read: in upper case if the read blocked the event loop. */
   reads = ''
+  /** The table of each scan, and whether it has asked for keys or values. */
+  readonly scans: string[] = []
   /** Runs once, during the next asynchronous read. */
   duringRead: (() => unknown) | undefined
 
@@ -38,6 +40,8 @@ export class MapDatabase implements Database {
   }
 
   async *scan({ gte, lt }, keysOnly = false) {
+    this.scans.push(`${gte.toString('latin1', 0, 1)} ${keysOnly ? 'keys' : 'values'}`)
+    await turn()
     const [from, to] = [gte.toString('latin1'), lt.toString('latin1')]
     const keys = [...this.records.keys()].filter((key) => key >= from && key < to).sort()
     if (keys.length > 0)

@@ -8,6 +8,7 @@ import t from 'tap'
 import { deferred } from '../../storage/deferred.ts'
 import { changedFile, wrapFolder } from '../../storage/disk/folder.ts'
 import { firstPosition } from '../../storage/journal/entry.ts'
+import { openLevel } from '../../storage/leveldb/database.ts'
 import { isCorruption, StorageError } from '../../storage/types.ts'
 import { assertRejects, containing } from '../support/assertions.ts'
 import { booleans, checkCombinations } from '../support/combinations.ts'
@@ -265,7 +266,10 @@ t.test('a store in a directory holds its reserve, and closing waits for that', a
   disk.clock.fire(1000)
   next.logs.journal.close = () => disk.trace.call('close journal')
   const closing = deferred()
-  disk.trace.during.hold = () => [closing.resolve(next.close()), turn()][1]
+  disk.trace.during.hold = () => {
+    closing.resolve(next.close())
+    return turn()
+  }
   const calls = await disk.trace.of(closing.promise)
   t.strictSame([calls.filter((call) => call.includes('hold')), calls.slice(-2)], [['hold'], ['close journal', 'done']])
 })
@@ -328,5 +332,27 @@ t.test('errors name a store without a directory as "memory"', async (t) => {
       'memory',
       ' the index is damaged',
     ])
+  })
+})
+
+t.test('remaining batches of format 2 are no proof that a store has kept its writes', async (t) => {
+  const [disk, directory] = [new TracedDisk(), temporaryDirectory()]
+  await disk.open({ directory })
+  await (await openLevel(join(directory, 'batches'), true, {})).close()
+  const store = await disk.open({ directory, defersDrain: true, bootId: async () => 'after a reboot' })
+  t.strictSame([store.logs.journal.hasOlder, store.keptLogs], [true, false])
+  await store.close()
+  disk.changeManifest({ nextLog: 5 })
+  const calls = await disk.trace.of(disk.open({ directory }))
+  t.strictSame(calls.slice(-2), ['close index', 'rejected: corrupt'])
+  await (await openLevel(join(directory, 'batches'), false, {})).close()
+})
+
+t.test('the index keeps commit entries for as long as its write buffers may hold them', async (t) => {
+  await checkCombinations(t, { index: [undefined, { writeBufferBytes: 1 }] }, async ({ index }) => {
+    const disk = new TracedDisk()
+    const store = await disk.open({ index })
+    for (let runNumber = 0; runNumber < 70; runNumber++) await store.saveHistory({ runNumber })
+    deepStrictEqual(disk.manifest.firstCommit > 1, index !== undefined)
   })
 })

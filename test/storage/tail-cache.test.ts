@@ -1,12 +1,20 @@
-/** The tail cache keeps the newest batches of logs that are being read, and releases the memory of all others. */
+/**
+ * The tail cache keeps the newest batches of logs that are being read. A log releases the memory of all other batches,
+ * and the rollback state of stored appends.
+ */
+import { deepStrictEqual, throws } from 'node:assert'
 import { setImmediate } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
 import t from 'tap'
+import { release, retain, takeBuffer } from '../../lib/common/buffer-pool.ts'
 import type { StoredLog } from '../../storage/log/stored-log.ts'
 import { batchOverheadBytes, CachedTail, TailCache } from '../../storage/log/tail-cache.ts'
-import { chooseSeed } from '../support/seed.ts'
+import { checkCombinations } from '../support/combinations.ts'
+import { chooseSeed, rounds, seeded } from '../support/seed.ts'
+import { range } from './call-trace.ts'
+import { hostedLog, pairAt } from './log/hosted-log.ts'
 import { appendOne, openTestStore, partition } from './stores.ts'
 
 setFlagsFromString('--expose-gc')
@@ -136,4 +144,171 @@ t.test('the cache counts the whole request buffer that a batch keeps in memory',
   }
   t.equal(tail.firstOffset, 14, 'the batches of three requests are left')
   t.equal(cache.bytes, 3 * requestBytes)
+})
+
+/** Batches below this size are copied. */
+const smallBytes = 10
+
+/** Returns the memory that batches take: small ones with their overhead, and large ones with their allocation. */
+function memoryOf(batches): number {
+  const allocations = new Set(
+    batches.filter(({ bytes }) => bytes.length >= smallBytes).map(({ bytes }) => bytes.buffer),
+  )
+  const small = batches.filter(({ bytes }) => bytes.length < smallBytes)
+  return 500 * allocations.size + small.reduce((sum, { bytes }) => sum + bytes.length + 256, 0)
+}
+
+t.test('the cache evicts its oldest stored batches, and keeps nothing stored of a log without readers', async (t) => {
+  await checkCombinations(t, { round: range(rounds(6)) }, ({ round }) => {
+    const random = seeded(chooseSeed() + round)
+    const maxBytes = [0, 1500, 3000][round % 3]
+    const cache = new TailCache(maxBytes, smallBytes)
+    const logs = range(2).map(() => ({
+      tail: new CachedTail(),
+      cached: [],
+      end: 0,
+      readTo: 0,
+      keptFrom: 0,
+      isRead: true,
+    }))
+    const [counted, positions] = [[], { next: 0, stored: 0 }]
+    let allocation = Buffer.alloc(500)
+    for (const step of range(500)) {
+      const [log, action] = [random.pick(logs), random.below(20)]
+      const keep = (isKept) => (log.cached = log.cached.filter(isKept))
+      if (action < 10) {
+        if (random.below(2) === 0) allocation = Buffer.alloc(500, step)
+        const bytes = allocation.subarray(0, random.pick([3, 9, 10, 11]))
+        const batch = { log, base: log.end, end: (log.end += 2), position: positions.next++, bytes }
+        cache.add(log.tail, batch.base, batch.end, batch.position, bytes)
+        log.cached.push(batch)
+        log.appendedTo = log.end
+        if (log.isRead) counted.push(batch)
+        else log.keptFrom = log.end
+      } else if (action < 13) {
+        log.tail.noteRead()
+        Object.assign(log, { isRead: true, readTo: log.appendedTo ?? 0 })
+      } else if (action < 14) {
+        log.end = Math.max(0, log.end - 2 * random.below(3))
+        log.tail.truncateTo(log.end)
+        keep(({ end }) => end <= log.end)
+        log.keptFrom = Math.min(log.keptFrom, log.end)
+      } else if (action < 15) {
+        const offset = log.end - random.below(8)
+        log.tail.dropBelow(offset)
+        keep(({ base }) => base >= offset)
+      } else {
+        positions.stored = Math.max(positions.stored, positions.next - random.below(3))
+        const isStored = ({ position }) => position < positions.stored
+        for (const one of logs) {
+          one.tail.stored(one.cached.findLast(isStored)?.end ?? 0)
+          // The cache holds consecutive batches, so a batch that it drops takes the earlier ones with it.
+          const last = one.cached.findLastIndex(
+            (batch) => isStored(batch) && !(one.isRead && batch.base >= one.keptFrom),
+          )
+          one.cached = one.cached.slice(last + 1)
+        }
+        cache.evict(positions.stored)
+        while (memoryOf(counted) > maxBytes && (isStored(counted[0]) || !counted[0].log.cached.includes(counted[0]))) {
+          const { log: owner, base } = counted[0]
+          if (owner.cached[0] === counted.shift() && owner.cached.shift() && base >= owner.readTo) owner.isRead = false
+        }
+      }
+      const from = log.end - random.below(6)
+      const describe = (batches) => [...batches].map(({ base, bytes }) => `${base}: ${bytes.length} of ${bytes[0]}`)
+      deepStrictEqual(describe(log.tail.from(from)), describe(log.cached.filter(({ end }) => end > from)))
+      deepStrictEqual(
+        [log.tail.firstOffset, log.tail.hasReaders, cache.bytes],
+        [log.cached[0]?.base, log.isRead, memoryOf(counted)],
+      )
+    }
+  })
+})
+
+t.test('a long sequence of appends leaves exactly the newest batches', async (t) => {
+  await checkCombinations(t, { kept: [1, 30, 300] }, ({ kept }) => {
+    const [cache, tail] = [new TailCache(kept * 257, smallBytes), new CachedTail()]
+    for (const offset of range(700)) {
+      cache.add(tail, offset, offset + 1, offset, Buffer.of(offset))
+      tail.noteRead()
+      tail.stored(offset + 1)
+      cache.evict(offset + 1)
+      deepStrictEqual([tail.firstOffset, tail.from(0).next().value.base], Array(2).fill(Math.max(0, offset + 1 - kept)))
+    }
+    throws(() => tail.dropOldest({}), /in order/)
+  })
+})
+
+t.test('small batches are copied into shared chunks, and large ones are retained until they are evicted', async (t) => {
+  const [cache, tail] = [new TailCache(0, smallBytes), new CachedTail()]
+  for (const offset of range(11)) cache.add(tail, offset, offset + 1, offset, Buffer.alloc(8))
+  t.strictSame(
+    [...tail.from(0)].map(({ bytes }) => [bytes.byteOffset, bytes.buffer.byteLength]),
+    range(11).map((i) => [(8 * i) % 80, 80]),
+  )
+  const pooled = takeBuffer(16 << 10)
+  cache.add(tail, 11, 12, 11, pooled)
+  release(pooled)
+  retain(pooled)
+  cache.evict(12)
+  release(pooled)
+  throws(() => retain(pooled), /released/)
+})
+
+t.test(
+  'an allocation is counted until the last of its batches is evicted, and counts again if it is reused',
+  async (t) => {
+    const [cache, tail, allocation] = [new TailCache(0, smallBytes), new CachedTail(), Buffer.alloc(500)]
+    const sizes = range(2).flatMap((round) => {
+      for (const at of [2 * round, 2 * round + 1]) cache.add(tail, at, at + 1, at, allocation)
+      tail.noteRead()
+      return [1, 2].map((count) => cache.evict(2 * round + count) ?? cache.bytes)
+    })
+    t.strictSame(sizes, [500, 0, 500, 0])
+  },
+)
+
+async function areAlive(references: readonly WeakRef<object>[]): Promise<boolean[]> {
+  // A WeakRef keeps its target until the current job has ended.
+  await setImmediate()
+  collect()
+  return references.map((reference) => reference.deref() !== undefined)
+}
+
+t.test('the previous state of a producer is kept only until the append that replaced it is stored', async (t) => {
+  const logs = [4, 6].map(() => hostedLog([]).log)
+  const states = logs.flatMap((log, i) => {
+    const references = range(3).map((n) => {
+      log.write([pairAt(2 * n, { producerId: 1, producerEpoch: 0, sequence: 2 * n })], () => {})
+      return new WeakRef(log.producers.get(1))
+    })
+    log.stored([4, 6][i])
+    return references
+  })
+  t.strictSame(await areAlive(states), [false, true, true, false, false, true])
+  t.strictSame(
+    logs.map(({ storedEndOffset }) => storedEndOffset),
+    [4, 6],
+  )
+})
+
+t.test('the cache forgets a log once it has evicted more than 256 batches and half of its list', async (t) => {
+  const rows = [
+    [256, 0],
+    [257, 0],
+    [300, 300],
+    [301, 300],
+  ]
+  const caches = rows.map(() => new TailCache(0))
+  const tails = rows.map(([evicted, kept], i) => {
+    const [first, other] = [new CachedTail(), new CachedTail()]
+    for (const at of range(evicted + kept)) caches[i].add(at === 0 ? first : other, at, at + 1, at, Buffer.alloc(0))
+    caches[i].evict(evicted)
+    return new WeakRef(first)
+  })
+  t.strictSame(await areAlive(tails), [true, false, true, false])
+  t.strictSame(
+    caches.map(({ bytes }) => bytes / 256),
+    [0, 0, 300, 300],
+  )
 })

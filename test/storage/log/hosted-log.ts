@@ -21,9 +21,15 @@ export function pairAt(base: number, fields = {}): Buffer {
 export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
   const [trace, index, journal] = [new CallTrace(), new MapDatabase(), new Map<number, Buffer>()]
   const unstored = []
-  const add = (value) => journal.set(queue.end, value) && queue.end++
+  const add = (value) => {
+    journal.set(queue.end, value)
+    return queue.end++
+  }
   const store = () => {
-    for (const { end, done } of unstored.splice(0)) [log.stored(end), done?.(undefined)]
+    for (const { end, done } of unstored.splice(0)) {
+      log.stored(end)
+      done?.(undefined)
+    }
   }
   const queue = {
     end: 1,
@@ -34,7 +40,10 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
       return add(value)
     },
     addDirect: ({ fileOffset, size }) => trace.note(`direct ${size} at ${fileOffset}`),
-    stageBatch: (_, { base, bytes }) => [trace.note(`stage ${base}`), add(bytes)][1],
+    stageBatch(_, { base, bytes }) {
+      trace.note(`stage ${base}`)
+      return add(bytes)
+    },
     addMarker(_, kind, offset, value) {
       trace.note(`${Object.keys(entryKind).find((name) => entryKind[name] === kind)} ${offset}`)
       return add(value)
@@ -67,4 +76,14 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
   index.save(state, format)
   const log = new StoredLog(host, state)
   return { log, state, host, trace, index, journal }
+}
+
+/** Makes the next read of a journal position find nothing, as if the batch were being moved. */
+export function hideOnce(journal: Map<number, Buffer>, position: number): void {
+  const get = journal.get.bind(journal)
+  journal.get = (at) => {
+    if (at !== position) return get(at)
+    journal.get = get
+    return undefined
+  }
 }

@@ -1,16 +1,18 @@
-/** Tests reads and timestamp searches across the disk and the cache, with damage and with concurrent changes. */
+/** Tests reads, timestamp searches and verifications of a log, with damage and with concurrent changes. */
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { baseOffset } from '../../../lib/common/record-batch.ts'
 import { table } from '../../../storage/leveldb/keys.ts'
+import { checkBatch } from '../../../storage/log/batch-check.ts'
 import { unknownEnd } from '../../../storage/log/log-state.ts'
+import { verifyLog } from '../../../storage/log/verification.ts'
 import { StorageError } from '../../../storage/types.ts'
 import { assertRejects, containing } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { range } from '../call-trace.ts'
 import { topicId } from '../stores.ts'
-import { hostedLog, pairAt } from './hosted-log.ts'
+import { hideOnce, hostedLog, pairAt } from './hosted-log.ts'
 
 const everything = { maxBytes: 1e6, endOffset: 100, atLeastOne: true }
 const pairsAt = (...bases) => bases.map((base) => pairAt(base))
@@ -73,8 +75,7 @@ t.test('a read is repeated only if the batches that it has located change', asyn
   const fail = () => Promise.reject(new StorageError('io', 'failed'))
   const moved = ({ log, journal }, position) => {
     log.relocated()
-    const get = journal.get.bind(journal)
-    journal.get = (at) => (at === position && (journal.get = get) ? undefined : get(at))
+    hideOnce(journal, position)
   }
   // The read covers the offsets [4, 8).
   const row = [
@@ -185,4 +186,112 @@ t.test('a small cached batch is not returned in place of a stored batch that doe
   const { log } = hostedLog([pairAt(0), pairAt(2, { payload: Buffer.alloc(500) })])
   await log.append(pairsAt(4))
   t.strictSame(await basesOf(log.read(0, { ...everything, maxBytes: 300 })), [0])
+})
+
+t.test('a change outside of a read does not restart it while its index page is loaded', async (t) => {
+  const change = [({ state }) => state.raiseStart(1), ({ log }) => log.replace(8, 10, [])]
+  await checkCombinations(t, { change }, async (row) => {
+    const hosted = hostedLog(pairsAt(0, 2, 4, 6, 8))
+    let attempts = 0
+    hosted.host.stalls.watch = (attempt) => attempt.finally(() => attempts++)
+    hosted.index.duringRead = () => row.change(hosted)
+    deepStrictEqual([await basesOf(hosted.log.read(2, { ...everything, maxBytes: 0 })), attempts], [[2], 1])
+  })
+})
+
+t.test('a timestamp search is not affected by deleted or lost batches that it does not return', async (t) => {
+  const { log, state, index } = hostedLog(range(13).map((i) => pairAt(2 * i, { timestamp: i === 0 ? 99 : i })))
+  state.startOffset = 4
+  t.strictSame([await log.batchOfMaxTimestamp(100), index.reads], [pairAt(24, { timestamp: 12 }), 'ddp'])
+  state.lose(4, 6)
+  t.strictSame(await log.batchForTimestamp(3, 100), pairAt(6, { timestamp: 3 }))
+})
+
+const pairs = (count) => range(count).map((i) => pairAt(2 * i))
+const verify = async ({ log, host }, progress = () => {}) =>
+  (await verifyLog(log, host, progress)).map(({ from, to }) => [from, to])
+
+t.test('a batch must have its expected size, and at least a header', async (t) => {
+  const faultOf = (length, size) => checkBatch(pairAt(0).subarray(0, length), { base: 0, size, epoch: 0 })
+  t.strictSame(
+    [faultOf(100, 100), faultOf(100, 101), faultOf(60, 60)],
+    [undefined, 'the batch has 100 bytes instead of 101', 'the batch has 60 bytes instead of 60'],
+  )
+})
+
+t.test('a read has at most 1 MiB unless one batch is larger, and the index is read without blocking', async (t) => {
+  const row = [
+    [[512 << 10, 512 << 10], ['read 0,2']],
+    [
+      [512 << 10, (512 << 10) + 1],
+      ['read 0', 'read 2'],
+    ],
+    [
+      [(1 << 20) + 1, 100],
+      ['read 0', 'read 2'],
+    ],
+  ]
+  await checkCombinations(t, { row }, async ({ row: [sizes, reads] }) => {
+    const hosted = hostedLog([...sizes, 100].map((size, i) => pairAt(2 * i, { payload: Buffer.alloc(size - 61) })))
+    deepStrictEqual(
+      [await verify(hosted), await hosted.trace.take(), hosted.index.reads],
+      [[], [...reads, 'read 4'], 'dp'],
+    )
+  })
+})
+
+t.test('a verification skips deleted pages, leaves new batches for later, and repeats a changed page', async (t) => {
+  const hosted = hostedLog(pairs(7))
+  const { log, state, trace, journal } = hosted
+  trace.during['read 0,2'] = () => state.raiseStart(8)
+  trace.during['read 8,10'] = () => {
+    hideOnce(journal, 5)
+    state.index.version++
+  }
+  trace.during['read 12'] = () => log.write([pairAt(14)], () => {})
+  t.strictSame(await verify(hosted), [])
+  const reads = (await trace.take()).filter((call) => call.startsWith('read'))
+  t.strictSame(reads, ['read 0,2', 'read 8,10', 'read 8,10', 'read 12', 'read 12'])
+})
+
+t.test('a gap between two pages is a fault, and a failed read of the index is an error', async (t) => {
+  const hosted = hostedLog(pairs(3))
+  const { tail } = hosted.state.index
+  hosted.state.index.tail = Object.assign(tail, { firstOffset: 3 })
+  t.strictSame(await verify(hosted), [[4, 3]])
+  hosted.index.duringRead = () => Promise.reject(new StorageError('io', 'failed'))
+  await assertRejects(t, verify(hosted), { kind: 'io' })
+})
+
+t.test('batches in different files may have the same address', async (t) => {
+  const hosted = hostedLog(pairs(2))
+  hosted.state.index.tail.positions.fill(-1)
+  hosted.host.batches.read = async (locations) => locations.map(({ base }) => pairAt(base))
+  t.strictSame(await verify(hosted), [])
+})
+
+t.test('the sizes of a deleted or damaged log are not compared', async (t) => {
+  await checkCombinations(t, { dropped: booleans }, async ({ dropped }) => {
+    const hosted = hostedLog(pairs(2))
+    Object.assign(hosted.state, { dropped, sizeBytes: 1 }).lose(0, 2)
+    deepStrictEqual(await verify(hosted), dropped ? [] : [[0, 2]])
+  })
+})
+
+t.test('no page is verified once there are 1,000 faults', async (t) => {
+  await checkCombinations(t, { known: [999, 1000] }, async ({ known }) => {
+    const hosted = hostedLog(pairs(1))
+    hosted.state.lostRanges = range(known).map((i) => ({ from: 10 + i, to: 11 + i }))
+    deepStrictEqual([(await verify(hosted)).length, await hosted.trace.take()], [known, known < 1000 ? ['read 0'] : []])
+  })
+})
+
+t.test('a missing page at the log start is reported once, and not as a wrong size', async (t) => {
+  const hosted = hostedLog(pairs(3))
+  const { state, index } = hosted
+  state.raiseStart(2)
+  index.records.delete(index.keysOf(table.page)[0])
+  // A new version makes the cached page outdated.
+  state.index.version++
+  t.strictSame(await verify(hosted), [[0, 4]])
 })

@@ -1,5 +1,5 @@
-/** Tests that truncations, deletions, rollbacks and compaction update every part of the state of a log. */
-import { deepStrictEqual } from 'node:assert'
+/** Tests the state of a log in memory: its offsets, epochs, segments, producers and transactions. */
+import { deepStrictEqual, throws } from 'node:assert'
 import t from 'tap'
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../lib/common/record-batch.ts'
 import { buildMarker } from '../../../lib/common/transaction-marker.ts'
@@ -7,11 +7,17 @@ import { IndexPage } from '../../../storage/index/index-page.ts'
 import { ProducerSnapshots } from '../../../storage/index/producer-snapshots.ts'
 import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
 import { LogState } from '../../../storage/log/log-state.ts'
+import { ProducerStates } from '../../../storage/log/producer-states.ts'
+import { defaultSegmentLimits, Segments } from '../../../storage/log/segments.ts'
+import { TransactionIndex } from '../../../storage/log/transaction-index.ts'
+import { StorageError } from '../../../storage/types.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { range } from '../call-trace.ts'
 import { Layouts } from '../segments/layouts.ts'
 import { partition } from '../stores.ts'
+import { hostedLog, pairAt } from './hosted-log.ts'
 
 const { pages } = new Layouts()
 
@@ -173,4 +179,289 @@ t.test('a log is drained once no batch is in the journal and no file is stale', 
     [0, 1].map((i) => state.locationOf(state.index.tail, i).file),
     [undefined, { log: 5, id: 0, from: 1 }],
   )
+})
+
+const sumOf = (batches) => batches.reduce((sum, { bytes }) => sum + bytes, 0)
+const maxOf = (batches) => Math.max(-1, ...batches.map(({ timestamp }) => timestamp))
+
+t.test('segments keep their bounds, sizes and timestamps through any changes', async (t) => {
+  await checkCombinations(t, { round: range(rounds(25)) }, ({ round }) => {
+    const random = seeded(chooseSeed() + round)
+    let [segments, batches, end] = [new Segments(0), [], 0]
+    let model = [{ base: 0, first: -1, max: -1 }]
+    const between = (from, to) => batches.filter(({ offset }) => offset >= from && offset < to)
+    const endOf = (segment) => model[model.indexOf(segment) + 1]?.base ?? end
+    const contentOf = (segment) => between(segment.base, endOf(segment))
+    const maxBetween = (from, to) => maxOf(between(from, to))
+    const remove = (from, to) => {
+      const removed = between(from, to)
+      batches = batches.filter((batch) => !removed.includes(batch))
+      return removed
+    }
+    const refresh = (segment) => {
+      segment.max = maxOf(contentOf(segment))
+      if (contentOf(segment).length === 0) segment.first = -1
+    }
+    for (let step = 0; step < 60; step++) {
+      const [action, active] = [random.below(20), model.at(-1)]
+      const offset = model[0].base + random.below(end - model[0].base + 1)
+      if (action < 9) {
+        const batch = { offset: (end += 1 + random.below(2)) - 1, bytes: 1 + step, timestamp: random.below(6) - 1 }
+        batches.push(batch)
+        segments.add(batch.bytes, batch.timestamp)
+        active.max = Math.max(active.max, batch.timestamp)
+        if (active.first === -1) active.first = batch.timestamp
+      } else if (action < 14) {
+        deepStrictEqual(segments.roll(end), contentOf(active).length > 0)
+        if (contentOf(active).length > 0) model.push({ base: end, first: -1, max: -1 })
+      } else if (action < 15) {
+        const removed = remove((end = offset), Infinity)
+        segments.truncateTo(end, removed, maxBetween)
+        model = model.filter(({ base }) => base <= end)
+        if (removed.length > 0 || active.base > end) refresh(model.at(-1))
+      } else if (action < 16) {
+        segments.raiseStart(offset, sumOf(remove(0, offset)))
+        model = model.slice(model.findLastIndex(({ base }) => base <= offset))
+        model[0].base = offset
+        if (contentOf(model[0]).length === 0) refresh(model[0])
+      } else if (action < 19 && offset < end) {
+        const to = offset + 1 + random.below(end - offset)
+        const removed = remove(offset, to)
+        const added = removed
+          .filter(() => random.below(3) === 0)
+          .map((old) => ({ ...old, bytes: 7, timestamp: step % 5 }))
+        batches.push(...added)
+        segments.replace(offset, to, end, removed, added, maxBetween)
+        const touched = model.filter((segment) => segment.base < to && endOf(segment) > offset)
+        for (const segment of touched) refresh(segment)
+        // A closed segment of the range is merged with its predecessor if one of them is empty.
+        for (const segment of touched.filter((one) => one !== active && one !== model[0])) {
+          const previous = model[model.indexOf(segment) - 1]
+          if (contentOf(segment).length > 0 && contentOf(previous).length > 0) continue
+          if (contentOf(previous).length === 0) Object.assign(previous, { first: segment.first, max: segment.max })
+          model = model.filter((one) => one !== segment)
+        }
+      } else segments = Segments.restore(segments.records())
+      const expected = model.map((one) => [one.base, endOf(one), sumOf(contentOf(one)), one.first, one.max])
+      deepStrictEqual(segments.list(end).map(Object.values), expected)
+      const containing = model.findLast(({ base }) => base < offset) ?? model[0]
+      const bounds = [containing.base, containing === model.at(-1) ? Infinity : endOf(containing)]
+      deepStrictEqual([segments.boundsAt(offset - 1), segments.activeBase], [bounds, model.at(-1).base])
+    }
+  })
+})
+
+t.test('a segment that is not empty ends at 1 GiB, seven days or 31 bits of offsets by default', async (t) => {
+  const week = 604_800_000
+  const choices = { used: [0, 10], bytes: [2 ** 30 - 10, 2 ** 30 - 9], end: [2 ** 31 + 4, 2 ** 31 + 5] }
+  const times = { first: [-1, 0, 5], timestamp: [-1, 0, week, week + 1, week + 6] }
+  await checkCombinations(t, { ...choices, ...times }, ({ used, bytes, end, first, timestamp }) => {
+    const segments = Segments.restore([[5, used, first, first]])
+    const isTooLarge = used + bytes > 2 ** 30 || end - 5 >= 2 ** 31
+    const isTooOld = first !== -1 && timestamp > first + week
+    deepStrictEqual(
+      segments.shouldRoll(end, bytes, timestamp, defaultSegmentLimits),
+      used > 0 && (isTooLarge || isTooOld),
+    )
+  })
+})
+
+t.test('a truncation does not search the index if it removes no batch or all of them', async (t) => {
+  const search = () => t.fail('the index was searched')
+  const segments = Segments.restore([
+    [5, 10, 1, 1],
+    [6, 0, -1, -1],
+  ])
+  segments.truncateTo(6, [], search)
+  segments.raiseStart(4, 0)
+  t.strictSame(segments.records(), [
+    [5, 10, 1, 1],
+    [6, 0, -1, -1],
+  ])
+  const single = Segments.restore([[5, 10, 1, 1]])
+  single.truncateTo(5, [], search)
+  single.truncateTo(4, [{ offset: 4, bytes: 10 }], search)
+  t.strictSame(single.records(), [[4, 0, -1, -1]])
+})
+
+function markerAt(offset: number, producerId: number, outcome): Buffer {
+  const marker = buildMarker({ producerId, producerEpoch: 0, coordinatorEpoch: 0, outcome }, 0)
+  setBaseOffset(marker, offset)
+  return marker
+}
+
+t.test('the index and its saved records match a list of transactions after any changes', async (t) => {
+  await checkCombinations(t, { round: range(rounds(10)) }, ({ round }) => {
+    const random = seeded(chooseSeed() + round)
+    let [index, aborted, unreplicated, end] = [new TransactionIndex(), [], [], 0]
+    const saved = new Map()
+    /** Applies the changes to `saved`, and checks that none of them is needless. */
+    const save = () => {
+      const { added, obsolete } = index.takeUnsaved()
+      for (const offset of obsolete) deepStrictEqual(saved.delete(offset), true)
+      for (const transaction of added) {
+        deepStrictEqual(saved.has(transaction.lastOffset), false)
+        saved.set(transaction.lastOffset, transaction)
+      }
+      deepStrictEqual(new Set(saved.values()), new Set(aborted))
+    }
+    for (const step of range(100)) {
+      const [action, offset] = [random.below(14), Math.max(0, end - random.below(6))]
+      if (action < 6) {
+        const [lastOffset, outcome] = [end++, random.pick(['abort', 'abort', 'commit'])]
+        const [firstOffset, open] = [offset - 1, random.pick([undefined, offset])]
+        index.add(markerAt(lastOffset, step, outcome), firstOffset, open)
+        unreplicated.push({ firstOffset, lastOffset })
+        if (outcome === 'abort')
+          aborted.push({ producerId: step, firstOffset, lastOffset, lastStableOffset: open ?? end })
+      } else if (action === 6) {
+        index.replicated(offset)
+        unreplicated = unreplicated.filter(({ lastOffset }) => lastOffset >= offset)
+      } else if (action === 7) {
+        index.truncateTo((end = offset))
+        ;[aborted, unreplicated] = [aborted, unreplicated].map((all) =>
+          all.filter(({ lastOffset }) => lastOffset < end),
+        )
+      } else if (action === 8) {
+        index.deleteTo(offset - 3)
+        aborted = aborted.filter(({ lastOffset }) => lastOffset >= offset - 3)
+      } else if (action === 9) {
+        index.replaced(offset - 4, offset, (at) => at % 2 === 0)
+        aborted = aborted.filter(({ lastOffset: at }) => at < offset - 4 || at >= offset || at % 2 === 0)
+      } else if (action === 10) index.saveAgain(index.takeUnsaved())
+      else save()
+      if (action === 13) index = TransactionIndex.restore([...aborted], [...unreplicated])
+      deepStrictEqual([index.aborted, index.unreplicated], [aborted, unreplicated])
+      const [first] = unreplicated.map(({ firstOffset }) => firstOffset).sort((a, b) => a - b)
+      deepStrictEqual(index.firstUnreplicatedOffset, first)
+    }
+  })
+})
+
+t.test(
+  'a range contains the aborted transactions that overlap it, and the search ends at a stable offset',
+  async (t) => {
+    const transactions = [
+      [1, 2, 0],
+      [0, 4, 3],
+      [3, 5, 6],
+      [6, 7, 8],
+    ].map(([firstOffset, lastOffset, lastStableOffset]) => ({ firstOffset, lastOffset, lastStableOffset }))
+    await checkCombinations(t, { from: range(9), length: [1, 2, 3, 9] }, ({ from, length }) => {
+      const overlapping = transactions.filter((one) => one.lastOffset >= from && one.firstOffset < from + length)
+      deepStrictEqual(TransactionIndex.restore(transactions, []).abortedBetween(from, from + length), overlapping)
+    })
+    const unread = {
+      lastOffset: 9,
+      get firstOffset() {
+        throw new Error('the search has gone too far')
+      },
+    }
+    t.strictSame(TransactionIndex.restore([...transactions, unread], []).abortedBetween(7, 8), [transactions[3]])
+  },
+)
+
+t.test('logs without transactions share their empty lists, which cannot be changed', async (t) => {
+  const [first, second] = [new TransactionIndex(), TransactionIndex.restore([], [])]
+  first.replicated(1)
+  first.deleteTo(1)
+  t.strictSame([first.aborted === second.aborted, first.unreplicated === second.unreplicated], [true, true])
+  t.strictSame([Object.isFrozen(first.aborted), Object.isFrozen(first.unreplicated)], [true, true])
+})
+
+const [transactional, control] = [16, 32]
+const batchOf = (base, fields = {}) => pairAt(base, { producerId: 1, producerEpoch: 1, sequence: base, ...fields })
+const markerOf = (producerId, coordinatorEpoch) =>
+  buildMarker({ producerId, producerEpoch: 1, coordinatorEpoch, outcome: 'commit' }, 0)
+
+t.test('a batch must continue its producer, and must belong to the open transaction', async (t) => {
+  const choices = { isOpen: booleans, attributes: [0, transactional, transactional | control], producerEpoch: [0, 1] }
+  const sequences = [
+    [0, 2],
+    [1, 1],
+    [2, 2],
+    [3, 2],
+  ]
+  await checkCombinations(t, { ...choices, sequences }, ({ isOpen, sequences: [sequence, count], ...fields }) => {
+    const producers = new ProducerStates()
+    producers.update(batchOf(0, { attributes: isOpen ? transactional : 0 }))
+    let expected = { 0: 'duplicate', 2: isOpen && fields.attributes === 0 ? 'transactionOpen' : 'next' }[sequence]
+    if (fields.producerEpoch === 0) expected = 'staleEpoch'
+    if (fields.attributes & control) expected = 'next'
+    deepStrictEqual(producers.check(batchOf(2, { sequence, count, ...fields })).kind, expected ?? 'outOfOrder')
+  })
+})
+
+t.test('only a marker ends a transaction, and only idle producers without a transaction expire', async (t) => {
+  const producers = new ProducerStates()
+  t.strictSame([[...producers.all()], [...producers.openTransactions]], [[], []])
+  producers.changed = new Set()
+  const open = (base, producerId) => batchOf(base, { producerId, attributes: transactional, timestamp: 1 })
+  const batches = [
+    pairAt(0),
+    open(2, 1),
+    open(4, 2),
+    open(6, 1),
+    markerOf(1, 7),
+    batchOf(9, { producerId: 3, timestamp: 5 }),
+  ]
+  t.strictSame(batches.map((batch) => producers.update(batch) ?? '-').join(''), '----2-')
+  t.strictSame([[...producers.openTransactions], [...producers.changed]], [[[2, 4]], [1, 2, 3]])
+  t.equal(producers.get(1).coordinatorEpoch, 7)
+  producers.expire(5)
+  t.strictSame(
+    [...producers.all()].map(({ producerId }) => producerId),
+    [2, 3],
+  )
+  producers.clear()
+  t.strictSame([producers.size, producers.firstOpenOffset, producers.changed], [0, undefined, undefined])
+})
+
+t.test('the open transactions are sorted again only after one of them is restored', async (t) => {
+  const producers = new ProducerStates()
+  const isSortedAgain = () => {
+    const before = producers.openTransactions
+    return producers.firstOpenOffset >= 0 && producers.openTransactions !== before
+  }
+  producers.update(batchOf(4, { attributes: transactional }))
+  producers.restore(2, { currentTransactionFirstOffset: undefined })
+  t.equal(isSortedAgain(), false)
+  producers.restore(3, { currentTransactionFirstOffset: 2 })
+  t.strictSame([isSortedAgain(), isSortedAgain(), producers.firstOpenOffset], [true, false, 2])
+})
+
+t.test('a truncation reads only the batches between the newest snapshot below it and the cache', async (t) => {
+  await checkCombinations(t, { end: [2, 4, 8, 12], hasProducers: booleans }, async ({ end, hasProducers }) => {
+    const batches = range(7).map((i) => (hasProducers ? batchOf(2 * i, { producerId: i }) : pairAt(2 * i)))
+    // The snapshot is at offset 4, and the cache begins at offset 10.
+    const { log, state, host, index } = hostedLog(batches.slice(0, 2))
+    await log.append(batches.slice(2))
+    log.tail.dropBelow(10)
+    state.producersChanged = false
+    const calls = t.capture(host.batches, 'readSync', host.batches.readSync)
+    await log.truncateTo(end)
+    const reads = calls.args().map(([{ base }]) => base)
+    deepStrictEqual(reads, hasProducers ? { 2: [0], 4: [], 8: [4, 6], 12: [4, 6, 8] }[end] : [])
+    deepStrictEqual(
+      [...log.producers.all()].map(({ producerId }) => producerId),
+      hasProducers ? range(end / 2) : [],
+    )
+    deepStrictEqual(
+      [state.producersChanged, log.isDamaged, index.reads.includes('S')],
+      [hasProducers, false, hasProducers && end > 2],
+    )
+  })
+})
+
+t.test('a rebuild marks a missing batch as lost, and fails if a snapshot cannot be read', async (t) => {
+  const { log, journal, index, state } = hostedLog([batchOf(0)])
+  await log.append([batchOf(2), batchOf(4)])
+  log.tail.dropBelow(6)
+  journal.delete(2)
+  await log.truncateTo(4)
+  t.strictSame(state.lostRanges, [{ from: 2, to: 4 }])
+  index.getSync = () => {
+    throw new StorageError('io', 'failed')
+  }
+  throws(() => log.truncateTo(2), { kind: 'io' })
 })

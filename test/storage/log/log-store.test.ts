@@ -92,9 +92,18 @@ t.test('removing batches schedules the checkpoint that frees their space', async
 
 t.test('after a fatal error, the failure is recorded and reported once, and nothing is written', async (t) => {
   const causes = {
-    journal: ({ disk, log }) => [(disk.journalError = ioError), appendOne(log)][1],
-    sync: ({ trace, logs }) => [trace.fail('sync', systemError('ENOSPC')), logs.flush()][1],
-    commit: ({ trace, logs }) => [trace.fail('commit', ioError), logs.checkpoint()][1],
+    journal({ disk, log }) {
+      disk.journalError = ioError
+      return appendOne(log)
+    },
+    sync({ trace, logs }) {
+      trace.fail('sync', systemError('ENOSPC'))
+      return logs.flush()
+    },
+    commit({ trace, logs }) {
+      trace.fail('commit', ioError)
+      return logs.checkpoint()
+    },
     watermark({ trace, logs }) {
       trace.fail('write index', ioError)
       return logs.saveHighWatermarks([{ topicPartition: partition(1), highWatermark: 1 }])
@@ -266,13 +275,15 @@ t.test('a startup completes the deletion of a log at whichever step it was inter
   await checkCombinations(t, { isSaved: booleans }, async ({ isSaved }) => {
     const { store, logs, disk } = await opened()
     await drain(store)
+    await logs.saveHighWatermarks([{ topicPartition: partition(1), highWatermark: 1 }])
     await logs.delete(partition(1))
     logs.maintenance.deleter.wake = () => {}
     if (isSaved) await store.close()
     const next = await disk.open()
-    await disk.trace.take()
+    await next.logs.maintenance.deleter.settled()
     const record = disk.index.records.get(disk.index.keysOf(table.log)[0]).subarray(0, -4).toString()
     deepStrictEqual([next.logs.logCount, await disk.namesIn('segments'), record], [0, [], '{"gone":true}'])
+    deepStrictEqual(disk.index.keysOf(table.highWatermark), [])
   })
 })
 
@@ -341,8 +352,10 @@ t.test('closing a full store rejects the commits that wait for space, such as th
   const { store, logs, trace } = await opened()
   await logs.delete(partition(1))
   trace.during.commit = () => trace.fail('commit', noSpace)
-  await trace.of(logs.checkpoint())
-  t.strictSame([logs.isHalted, await trace.of(store.close())], [true, [...closing, 'done']])
+  const halted = new Promise((resolve) => logs.onHalt(resolve))
+  await Promise.all([logs.checkpoint(), halted])
+  await trace.take()
+  t.strictSame(await trace.of(store.close()), [...closing, 'done'])
 })
 
 t.test('appends that are truncated before they are stored do not count as stored', async (t) => {
@@ -353,4 +366,12 @@ t.test('appends that are truncated before they are stored do not count as stored
   void log.truncateTo(1)
   await appendOne(log, { count: 3 })
   t.strictSame([...ends, log.storedEndOffset], [1, 4])
+})
+
+t.test('logs of format 3 are saved in format 4 at the first startup after an interrupted upgrade', async (t) => {
+  const { disk, store } = await opened({ format: 3 })
+  await store.close()
+  disk.changeManifest({ segmentsFrom: disk.manifest.applied })
+  await disk.open({ defersDrain: true })
+  t.ok(disk.index.records.get(disk.index.keysOf(table.log)[0]).includes('"tail":[0,1]'))
 })

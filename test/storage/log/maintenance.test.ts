@@ -1,8 +1,9 @@
 /** Tests the steps of a checkpoint, and when the background tasks of a store run. */
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
-import { keyPart, table } from '../../../storage/leveldb/keys.ts'
+import { keyPart, table, tableKey } from '../../../storage/leveldb/keys.ts'
 import { Checkpointer } from '../../../storage/log/checkpointer.ts'
+import { Deleter } from '../../../storage/log/deleter.ts'
 import { Maintenance } from '../../../storage/log/maintenance.ts'
 import { LiveBytes } from '../../../storage/old-formats/format-3/live-bytes.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
@@ -110,7 +111,11 @@ t.test('many changed producers are encoded in several turns of the event loop, i
     checkpointer.dirty.add(log)
     let [turns, hasSynced] = [0, false]
     parts.sync = async () => void (hasSynced = true)
-    const count = () => hasSynced || [turns++, setImmediate(count)]
+    const count = () => {
+      if (hasSynced) return
+      turns++
+      setImmediate(count)
+    }
     setImmediate(count)
     await checkpointer.run()
     deepStrictEqual(turns, format === 4 && flags.producersChanged && !flags.dropped ? 3 : 0)
@@ -218,4 +223,54 @@ t.test('format 3 reclaims space at startup and after checkpoints, until the stor
   maintenance.checkpointer.dropped.push(idle.state)
   await maintenance.checkpoint()
   t.equal(live.uses(journal.files[0]), true, 'the live bytes are no longer maintained')
+})
+
+t.test('leaving format 3 waits for the current step of the reclaimer', async (t) => {
+  const parts = partsOf(3)
+  parts.journal.remove = () => parts.trace.call('remove')
+  const maintenance = new Maintenance({ ...parts, live: new LiveBytes(parts.journal) })
+  maintenance.opened()
+  t.strictSame(await parts.trace.of(maintenance.leaveFormat3()), ['remove', 'done'])
+})
+
+t.test('the deleter turns to new files after each log, reads only keys, and stops between two scans', async (t) => {
+  const row = [
+    ['nothing', 'lock, commit, done', 14],
+    ['file', 'lock, commit, lock, remove 1, commit, done', 14],
+    ['early wake', 'lock, commit, lock, commit, done', 14],
+    ['stop', 'lock, done', 1],
+    ['late stop', 'lock, done', 7],
+    ['many records', 'lock, commit, commit, done', 14],
+  ]
+  await checkCombinations(t, { row }, async ({ row: [event, calls, scans] }) => {
+    const parts = partsOf()
+    const { trace, index, segments, world } = parts
+    segments.lock.run = (job) => trace.call('lock').then(job)
+    const deleter = new Deleter(parts)
+    deleter.wake()
+    const put = (page) => ({ type: 'put', key: tableKey(table.page, 7, page), value: Buffer.alloc(0) })
+    await index.write(range(event === 'many records' ? 512 : 1).map(put))
+    const addFile = () => {
+      deleter.add({ ...parts.add('[b]').state.files.list[0], bytes: 0 })
+      deleter.wake()
+    }
+    const scan = index.scan.bind(index)
+    index.scan = (keys, keysOnly) => {
+      if (index.scans.length === 0 && event === 'file') addFile()
+      if (index.scans.length === { stop: 0, 'late stop': 6 }[event]) world.isStopped = true
+      if (event === 'many records' && index.scans.length === 1) deepStrictEqual(index.records.size, 0)
+      return scan(keys, keysOnly)
+    }
+    for (const log of [7, 8]) deleter.add(log)
+    deleter.wake()
+    const removeLog = segments.removeLog.bind(segments)
+    segments.removeLog = async (log) => (event === 'early wake' && log === 8 ? deleter.wake() : removeLog(log))
+    deepStrictEqual([(await trace.of(deleter.settled())).join(', '), index.scans.length], [calls, scans])
+    deepStrictEqual(
+      index.scans.filter((one) => !one.endsWith('keys')),
+      [],
+    )
+    deleter.wake()
+    if (!event.includes('stop')) deepStrictEqual(await trace.take(), [])
+  })
 })

@@ -1,6 +1,7 @@
 /** Tests what each operation of a log writes to the journal, what it waits for, and when it is rejected. */
 import { deepStrictEqual, throws } from 'node:assert'
 import t from 'tap'
+import { unpackPage } from '../../../storage/index/index-page.ts'
 import { lastPosition } from '../../../storage/journal/entry.ts'
 import { emptyFile } from '../../../storage/segments/catalogue.ts'
 import { decodeReference } from '../../../storage/segments/reference.ts'
@@ -72,8 +73,8 @@ t.test('a deleted or stopped log rejects all changes, and a damaged or full log 
 })
 
 t.test('a deleted log has no cached batches, and ignores changes of its attributes', async (t) => {
-  const { log, trace } = hostedLog(pairs(2))
-  await trace.of(log.append([pairAt(4)]))
+  const { log, trace } = hostedLog([])
+  await trace.of(log.append([pairAt(0, { count: 1 })]))
   const [cached] = log.tail.from(0)
   t.strictSame(await trace.of(log.delete()), ['drop 0', 'log 1 dropped: true', 'stored', 'done'])
   log.setEpochIds([{ epoch: 0, id: 1 }])
@@ -86,7 +87,9 @@ t.test('a deleted log has no cached batches, and ignores changes of its attribut
 t.test('a reset forgets the epochs, producers and transactions', async (t) => {
   const { log, state } = hostedLog(pairs(2, { producerId: 5, producerEpoch: 0 }))
   log.setEpochIds([{ epoch: 0, id: 1 }])
+  log.tail.hasReaders = false
   await log.resetTo(9)
+  t.equal(log.tail.hasReaders, true)
   t.strictSame([log.epochs.entries, log.epochs.ids, log.producers.size, log.state.number], [[], [], 0, 2])
   t.strictSame([log.transactions === state.transactions, log.transactions === log.state.transactions], [false, true])
 })
@@ -137,7 +140,11 @@ t.test('the offsets of a log stay within its bounds, and the compaction offsets 
   await checkCombinations(t, { first: [1, 5, 9], second: [1, 4, 9], start: [0, 3] }, ({ first, second, start }) => {
     const { log, state } = hostedLog(pairs(4))
     state.raiseStart(start)
-    for (const offset of [first, second]) [log.setCleanedTo(offset), log.setPurgedTo(offset), log.stored(offset)]
+    for (const offset of [first, second]) {
+      log.setCleanedTo(offset)
+      log.setPurgedTo(offset)
+      log.stored(offset)
+    }
     const highest = Math.min(8, Math.max(first, second))
     deepStrictEqual([log.cleanedTo, log.purgedTo, log.storedEndOffset], [Math.max(start, highest), highest, 8])
   })
@@ -185,7 +192,10 @@ t.test('a replacement has no effect if its range is truncated, deleted or reset 
   await checkCombinations(t, { row, moment }, async ({ row: [change, isApplied], moment }) => {
     const { log, trace, index, host } = hostedLog(pairs(8))
     const staged = []
-    const interfere = () => void [staged.push(host.staged.size), change(log)]
+    const interfere = () => {
+      staged.push(host.staged.size)
+      void change(log)
+    }
     if (moment === 'before') interfere()
     if (moment === 'staging') trace.during.stored = interfere
     if (moment === 'loading') index.duringRead = interfere
@@ -239,6 +249,7 @@ t.test('a replacement prefetches the pages of its range and of the bounds of its
   const row = [
     [16, 24, [0, 12, 16, 20, 28]],
     [32, 36, [28, 32, 44]],
+    [26, 30, [0, 24, 28]],
     // A walk over three pages reads one page ahead.
     [24, 32, [0, 20, 24, 28, 32]],
   ]
@@ -307,4 +318,12 @@ t.test('trimming merges a new group of pages into a saved group that has room, b
     await log.trim()
     deepStrictEqual([state.index.closed.groups.length, index.reads], [groups, reads])
   })
+})
+
+t.test('the marker of a replacement includes a batch that spans the log start', async (t) => {
+  const { log, state, journal } = hostedLog(pairs(2))
+  state.raiseStart(1)
+  await log.replace(1, 4, [pairAt(0)])
+  const { firstOffset, bases, endOffset } = unpackPage(journal.get(state.applied))
+  t.strictSame([firstOffset, bases, endOffset], [0, [0], 4])
 })

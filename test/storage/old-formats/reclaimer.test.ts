@@ -76,9 +76,11 @@ t.test('an unused file is deleted unless it is active, or recovery or a staged b
     deepStrictEqual((await checkpointed()).startsWith(from < 1020 ? 'remove 0, pause 2' : 'remove 0,1, pause 2'), true)
     deepStrictEqual(journal.files.length, from < 1020 ? 2 : 1)
   })
-  const { checkpointed, logs } = reclaiming([entry, entry], [[0], [1]])
+  const { checkpointed, logs, live, files } = reclaiming([entry, entry], [[0], [1]])
+  const forgotten = t.capture(live, 'forget')
   t.equal(await checkpointed(), '')
   t.equal(await checkpointed([], [logs[1].state]), 'remove 1, pause 2', 'a deleted log releases its files')
+  t.strictSame(forgotten.args(), [[files[1]]])
 })
 
 t.test('files that are used to less than 40% are emptied once per checkpoint, the emptiest first', async (t) => {
@@ -111,10 +113,12 @@ t.test('full files below a quarter of the usual size are merged if there are mor
 
 t.test('a file whose batches are corrupt or belong to a damaged log is tried only once', async (t) => {
   await checkCombinations(t, { isDamaged: booleans }, async ({ isDamaged }) => {
-    const { checkpointed, logs, world } = reclaiming([fileBytes], [[0]])
+    const { checkpointed, logs, world, batches } = reclaiming([fileBytes], [[0]])
+    const reads = t.capture(batches, 'read', batches.read)
     if (isDamaged) logs[0].isDamaged = true
     else world.missing.add(0)
     deepStrictEqual([await checkpointed(), await checkpointed()], ['pause 2', ''])
+    deepStrictEqual(reads().length, isDamaged ? 0 : 1)
   })
 })
 
@@ -192,6 +196,7 @@ t.test('a move takes the next run of stored batches in a range of positions, wit
     [9, 10, 19, 19, 20, 10],
     [10, 20, 10, 9, 9, 10],
     [20, 20, 20, 9, 9, 9],
+    [9, 20, 9, 10, 10, 9],
   ]
   await checkCombinations(t, { ...choices, positions }, async ({ offset, start, storedEnd, fault, positions }) => {
     const { logs, pages } = reclaiming([], [[]])
@@ -248,8 +253,13 @@ t.test('the live bytes of a file are the sum of the entries that were added and 
     if (action < 4) live.addPage(log, pageOf(model.slice(-1)))
     else if (action < 8) live.wrote(file, [{ kind: entryKind.batch, log, value: Buffer.alloc(size) }])
     else if (action < 10) live.removePage(log, pageOf(remove((batch) => batch.log === log && batch.size <= size + 20)))
-    else if (action === 10) [live.removeLog(log), remove((batch) => batch.log === log)]
-    else [live.forget(file), remove((batch) => batch.file === file)]
+    else if (action === 10) {
+      live.removeLog(log)
+      remove((batch) => batch.log === log)
+    } else {
+      live.forget(file)
+      remove((batch) => batch.file === file)
+    }
     const inFile = model.filter((batch) => batch.file === file)
     deepStrictEqual(new Set(live.of(file).keys()), new Set(inFile.map((batch) => batch.log)))
     deepStrictEqual(

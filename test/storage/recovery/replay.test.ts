@@ -1,16 +1,20 @@
 /** Tests that replaying the journal after a kill restores exactly the state that the store had. */
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
+import { storedCrc } from '../../../lib/common/record-batch.ts'
 import { changedFile, wrapFolder } from '../../../storage/disk/folder.ts'
 import { IndexPage } from '../../../storage/index/index-page.ts'
 import { entryKind } from '../../../storage/journal/entry.ts'
 import { recordOf } from '../../../storage/log/log-record.ts'
 import { LogState, unknownEnd } from '../../../storage/log/log-state.ts'
+import { ReferencedBatches } from '../../../storage/recovery/referenced-batches.ts'
 import { replay } from '../../../storage/recovery/replay.ts'
+import { SegmentInventory } from '../../../storage/recovery/segment-inventory.ts'
+import { encodeReference } from '../../../storage/segments/reference.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { range, systemError } from '../call-trace.ts'
-import { Layouts } from '../segments/layouts.ts'
+import { batchAt, Layouts } from '../segments/layouts.ts'
 import { appendOne, keepingLogger, partition, readAll } from '../stores.ts'
 import { TracedDisk } from '../traced-store.ts'
 
@@ -114,6 +118,9 @@ t.test('the batch of a reference is needed only if the saved log does not includ
     })
     if (saved !== 'nothing') await logs.checkpoint()
     await disk.trace.take()
+    const copy = disk.copy()
+    await copy.open({ defersDrain: true })
+    if (saved === 'log') deepStrictEqual((await copy.namesIn('segments')).length, 1, 'a saved batch is not copied')
     await disk.segments.remove(`${partition(1).topicId}-0.1`)
     const errors = () => disk.logger.lines.filter(({ level }) => level === 'error').map(({ message }) => message)
     await disk.open()
@@ -136,6 +143,7 @@ async function replayed(entries, manifest = {}) {
   const source = {
     ...{ pages, logger: { ...keepingLogger(), error: (fields) => errors.push(fields) } },
     manifest: { applied: 50, nextLog: 2, lostSteps: false, ...manifest },
+    live: { add() {}, addPage() {}, removePage() {}, removeLog: (number) => checked.push(`log ${number} is unused`) },
     findMissing: (_, page) => checked.push(page.endOffset),
   }
   const saved = {
@@ -182,4 +190,51 @@ t.test('a roll applies only at the log end, and a replacement only within the in
 
 t.test('a log that was saved in format 3 is saved again once the store has format 4', async (t) => {
   t.strictSame([(await replayed([])).changed.size, (await replayed([], { segmentsFrom: 1 })).changed.size], [0, 1])
+})
+
+t.test('a deleted log no longer uses the journal files of format 3', async (t) => {
+  t.strictSame((await replayed([entryOf('drop')])).checked, ['log 1 is unused'])
+})
+
+/** Replays the batches of a layout, of which those in files are references, into an empty log. */
+async function copied(layout, afterBatch = () => {}) {
+  const world = new Layouts()
+  const { files, index } = world.log(layout).state
+  const offsets = range(index.endOffset).filter((offset) => layout.replace(/[[\]]/g, '')[offset] !== '_')
+  const inventory = new SegmentInventory(world.segments, await world.disk.list())
+  const references = new ReferencedBatches(undefined, world.segments, inventory, 'copy')
+  const log = world.log('')
+  for (const offset of offsets) {
+    const [batch, file] = [batchAt(offset), files.list.find(({ from, to }) => from <= offset && offset < to)]
+    if (file !== undefined) {
+      const value = encodeReference({
+        file,
+        fileOffset: 100 * offsets.filter((at) => at >= file.from && at < offset).length,
+        size: 100,
+        crc: storedCrc(batch),
+      })
+      deepStrictEqual(await references.resolve(log.state, { log: 1, offset, epoch: 0, value }), true)
+    }
+    log.state.append(batch, offset, undefined, file && references.current.file)
+    afterBatch(log.state, offset, world)
+  }
+  return { layout: world.describe(log), calls: await world.trace.take(), lastWrite: world.lastWrite }
+}
+
+t.test('a copy has consecutive batches of one original, and is not extended once it is closed', async (t) => {
+  const row = [
+    ['[bb][bb]j[b]', () => {}, 'W[bb]W[bb]jW[b]'],
+    ['[bbb]', ({ files }, offset) => offset === 1 && files.markStale(0, 1), 'S[bb]W[b]'],
+    ['[b_b]', (state, offset) => offset === 0 && (state.index.tail.endOffset = 2), 'W[b]_W[b]'],
+  ]
+  await checkCombinations(t, { row }, async ({ row: [layout, afterBatch, expected] }) => {
+    deepStrictEqual((await copied(layout, afterBatch)).layout, expected)
+  })
+  t.equal((await copied('[bb]')).lastWrite.now, true, 'a write may block, because the node is not serving yet')
+})
+
+t.test('the copies are flushed whenever more than 32 of them are open', async (t) => {
+  const { calls } = await copied('[b]'.repeat(35), (_, offset, { trace }) => trace.note(`appended ${offset}`))
+  const flushes = calls.flatMap((call, i) => (call === 'sync names' ? calls[i + 1] : []))
+  t.strictSame(flushes, ['appended 32'])
 })

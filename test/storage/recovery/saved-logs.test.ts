@@ -4,7 +4,9 @@ import t from 'tap'
 import { setBaseOffset } from '../../../lib/common/record-batch.ts'
 import { buildMarker } from '../../../lib/common/transaction-marker.ts'
 import { PageStore } from '../../../storage/index/page-store.ts'
+import { ProducerSnapshots } from '../../../storage/index/producer-snapshots.ts'
 import { table } from '../../../storage/leveldb/keys.ts'
+import { StoredBatches } from '../../../storage/log/batch-reader.ts'
 import { recordOf, restoreLog } from '../../../storage/log/log-record.ts'
 import { unknownEnd } from '../../../storage/log/log-state.ts'
 import { recover } from '../../../storage/recovery/recovery.ts'
@@ -17,10 +19,14 @@ import { Layouts } from '../segments/layouts.ts'
 import { keepingLogger } from '../stores.ts'
 
 /** Recovers the first log of `world`. The entry of a `j` takes one position, and `files` are the journal's ranges. */
-async function recovered(world, { files = [[0, 100]], applied = 100, format = 4 } = {}) {
-  const { index, disk, batches } = world
+async function recovered(world, { files = [[0, 100]], applied = 100, format = 4, readSync = undefined } = {}) {
+  const { index, disk } = world
   const [segments, errors] = [new SegmentFolder(disk), []]
-  const logger = { ...keepingLogger(), error: (fields) => errors.push(fields) }
+  const logger = {
+    ...keepingLogger(),
+    error: (fields) => errors.push(fields),
+    warn: (_, message) => errors.push(message),
+  }
   const journal = {
     files: files.map(([first, end]) => ({ first, end })),
     secure: async () => {},
@@ -28,6 +34,7 @@ async function recovered(world, { files = [[0, 100]], applied = 100, format = 4 
     contains: ({ position }) => files.some(([first, end]) => first <= position && position < end),
     failedWrites: { journalEnd: 0 },
   }
+  const batches = new StoredBatches({ readSync }, segments)
   const manifest = { applied, nextLog: 2, lostSteps: false, ...(format === 4 && { segmentsFrom: 0 }) }
   const pages = new PageStore(index, { ...world.pages.sizes, cachedPages: 4 }, logger)
   const inventory = new SegmentInventory(segments, await disk.list())
@@ -87,7 +94,10 @@ t.test('an intact log is restored with its files in order, without reading a clo
     world.segments.nextId = 9
     const newFile = world.segments.newFile.bind(world.segments)
     // Later files get lower ids, as after a rewrite.
-    world.segments.newFile = (...args) => [newFile(...args), (world.segments.nextId -= 2)][0]
+    world.segments.newFile = (...args) => {
+      world.segments.nextId -= 2
+      return newFile(...args)
+    }
     const { state } = world.log(layout)
     world.index.save(state)
     const result = await recovered(world, {
@@ -99,7 +109,7 @@ t.test('an intact log is restored with its files in order, without reading a clo
     })
     deepStrictEqual([world.index.reads, result.errors, result.hasLoss], [layout === '' ? '' : 'P', [], false])
     deepStrictEqual([world.describe(result), recordOf(result.state, 4)], [layout, recordOf(state, 4)])
-    deepStrictEqual(result.segments.folders, world.segments.folders)
+    deepStrictEqual([result.segments.folders, world.index.scans.includes('P values')], [world.segments.folders, false])
   })
 })
 
@@ -205,9 +215,8 @@ t.test('producers and transactions are restored, and a corrupt snapshot is rebui
     const { state } = world.log('')
     for (const [position, batch] of batches.entries()) state.append(batch, position)
     world.index.save(state)
-    world.batches.readSync = ({ position }) => batches[position]
     if (lostTable !== undefined) world.index.records.delete(world.index.keysOf(lostTable)[0])
-    const { state: restored, lost } = await recovered(world)
+    const { state: restored, lost } = await recovered(world, { readSync: ({ position }) => batches[position] })
     deepStrictEqual(JSON.stringify([...restored.producers.all()]), JSON.stringify([...state.producers.all()]))
     deepStrictEqual(restored.producersChanged, lostTable === table.producerChunk)
     if (lostTable === table.aborted) return deepStrictEqual(lost, [[0, unknownEnd]])
@@ -223,4 +232,26 @@ t.test('producers and transactions are restored, and a corrupt snapshot is rebui
     world.index.save(restored)
     deepStrictEqual(world.index.keysOf(table.producerChunk), [])
   })
+})
+
+t.test('a drained log needs no journal, and its files are found in time to rebuild its producers', async (t) => {
+  await checkCombinations(t, { snapshot: ['none', 'dropped', 'corrupt'] }, async ({ snapshot }) => {
+    const world = new Layouts()
+    const { state } = world.log('[bbbb]')
+    if (snapshot !== 'none') state.snapshots = new ProducerSnapshots(1, snapshot === 'corrupt' ? [4] : [], 1)
+    world.index.save(state)
+    const { lost, errors } = await recovered(world, { files: [] })
+    deepStrictEqual([lost, errors], [[], snapshot === 'corrupt' ? ['rebuilding producer state from the batches'] : []])
+    if (snapshot !== 'corrupt') deepStrictEqual(world.index.reads, 'P')
+  })
+})
+
+t.test('a startup waits until the excess bytes of a file are removed', async (t) => {
+  const { state, segments, disk, trace } = saved('[bb]')
+  state.truncateIndex(1)
+  const removing = new SegmentInventory(segments, await disk.list()).removeUnused(
+    new Map([[1, state]]),
+    keepingLogger(),
+  )
+  t.strictSame(await trace.of(removing), ['shorten 1 to 100', 'done'])
 })

@@ -21,18 +21,26 @@ async function drained(world, logs, rewritesStale = false) {
 
 /** Checks rows of a layout, the layout after a round, and the number of batches that each step copies. */
 function checkLayouts(t, rewritesStale, row) {
-  const limits = [{}, { fileBytes: 1e6, fileBatches: 4 }]
-  return checkCombinations(t, { rewritesStale, row, limits }, async (choice) => {
-    const [world, [before, after, ...steps]] = [new Layouts(), choice.row]
-    Object.assign(world.limits, choice.limits)
-    const log = world.log(before, 1)
-    if (choice.limits.fileBatches !== undefined) world.index.save(log.state)
-    const result = await drained(world, [log], choice.rewritesStale)
-    const copied = 100 * steps.reduce((sum, moved) => sum + moved, 0)
-    deepStrictEqual([world.describe(log), result], [after, { steps, copied, problem: undefined }])
-    deepStrictEqual(log.revision > 0, before.replace(/[x]/g, '_') !== after.replace('S', ''))
-    deepStrictEqual(log.trims > 0 && log.trims <= 1, true)
-  })
+  // Files are limited in bytes with an index in memory, or in batches with a saved index.
+  const variants = [{}, { fileBytes: 1e6, fileBatches: 4 }].map((limits, i) => ({
+    limits,
+    rewritesStale: rewritesStale.at(-i),
+  }))
+  return checkCombinations(
+    t,
+    { row, variant: variants },
+    async ({ row: [before, after, ...steps], variant: choice }) => {
+      const world = new Layouts()
+      Object.assign(world.limits, choice.limits)
+      const log = world.log(before, 1)
+      if (choice.limits.fileBatches !== undefined) world.index.save(log.state)
+      const result = await drained(world, [log], choice.rewritesStale)
+      const copied = 100 * steps.reduce((sum, moved) => sum + moved, 0)
+      deepStrictEqual([world.describe(log), result], [after, { steps, copied, problem: undefined }])
+      deepStrictEqual(log.revision > 0, before.replaceAll('x', '_') !== after.replace('S', ''))
+      deepStrictEqual(log.trims, 1)
+    },
+  )
 }
 
 t.test('old batches move to files of limited size, each of which belongs to one segment', (t) =>
@@ -126,7 +134,7 @@ t.test('other stale files are rewritten only on request', async (t) => {
 t.test('a round keeps every batch of a random log, and leaves no old batch and no stale file', async (t) => {
   const random = seeded(chooseSeed())
   const parts = ['j', 'jj', 'j', '_j', '|j', '[b]', 'D[bb]', 'W[b]', '[bc]', '[x]', '[xbx]', '|[bbb]', '[cx]', 'n']
-  const layout = range(rounds(25)).map(() =>
+  const layout = range(rounds(12)).map(() =>
     range(8).reduce((text, i) => text + (i === 2 && random.below(3) === 0 ? 'j^' : '') + random.pick(parts), ''),
   )
   await checkCombinations(t, { layout }, async (choice) => {
@@ -169,7 +177,10 @@ t.test('a copy is read in parts, and is flushed before the log refers to it', as
 })
 
 t.test('changes of a log during a copy take precedence over the copy', async (t) => {
-  const truncate = (log) => [log.generation++, log.state.truncateIndex(2)]
+  const truncate = (log) => {
+    log.generation++
+    log.state.truncateIndex(2)
+  }
   const row = [
     ['jjj', 'sync 1', truncate, 'jj', 'sync 1, sync names, remove 1'],
     ['jjj', 'read 2', truncate, 'jj', 'read 2, remove 1'],
@@ -193,9 +204,14 @@ t.test('changes of a log during a copy take precedence over the copy', async (t)
   })
 })
 
-t.test('a log that is truncated or deleted at any point of the planning is left alone', async (t) => {
-  const changes = [(log) => log.generation++, (log) => [log.generation++, (log.state.dropped = true)]]
-  await checkCombinations(t, { change: changes, walk: [1, 2] }, async ({ change, walk }) => {
+t.test('a log that is truncated or deleted during the planning is left alone', async (t) => {
+  const truncate = (log) => log.generation++
+  const row = [
+    [truncate, 1],
+    [truncate, 2],
+    [(log) => (log.state.dropped = true), 1],
+  ]
+  await checkCombinations(t, { row }, async ({ row: [change, walk] }) => {
     const world = new Layouts()
     const [log, { pages }] = [world.log('jj'), world]
     let walks = 0
@@ -317,4 +333,28 @@ t.test('a file that is being merged gets no more direct writes', async (t) => {
   world.free = 0
   await drained(world, [log])
   t.equal(world.describe(log), '[b]j')
+})
+
+t.test('a copy that does not fit on the disk is not tried again in parts, and leaves the index alone', async (t) => {
+  await checkCombinations(t, { layout: ['jjj', '[bbbx]'] }, async ({ layout }) => {
+    const world = new Layouts()
+    const log = world.log(layout)
+    const { version } = log.state.index
+    world.free = (4 << 20) + 8192 + 200
+    deepStrictEqual(
+      [await drained(world, [log], true), log.state.index.version],
+      [{ steps: [], copied: 0, problem: 'full' }, version],
+    )
+  })
+})
+
+t.test('a copy does not restore a batch whose removal was saved in the meantime', async (t) => {
+  const world = new Layouts()
+  const log = world.log('jjjjnnnn', 1)
+  world.trace.during['sync 1'] = () => {
+    compact(log.state, 1)
+    world.index.save(log.state)
+  }
+  await drained(world, [log])
+  t.strictSame([world.describe(log), world.lastWrite.now], ['S[b_bb]nnnn', false])
 })

@@ -181,10 +181,12 @@ t.test('a failed round is retried later, and is fatal unless the disk is full or
     deepStrictEqual(await trace.of(drain.drainAll()), ['roll', 'stored', ...(kind === 'io' ? ['fail io'] : []), 'done'])
     deepStrictEqual([drain.problem.kind, clock.delays, logger.lines.length], [kind, stops ? [] : [delayMs], +!stops])
   })
-  const { drain, trace, allowed } = draining([10, 20], ['j'])
+  const { drain, trace, allowed, logger } = draining([10, 20], ['j'])
+  const warnings = t.capture(logger, 'warn')
   trace.fail('sync 1', systemError('EIO'))
   await drain.drainAll()
   t.equal(allowed.at(-1), Infinity, 'appends are not throttled after a failure')
+  t.strictSame(warnings.args()[0][0], { error: drain.problem.message, journalBytes: 20 })
 })
 
 t.test('closing waits for the current step, and nothing runs afterwards', async (t) => {
