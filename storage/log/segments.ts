@@ -173,10 +173,6 @@ export class Segments {
   }
 
   #resize(changes: readonly SizeChange[], sign: 1 | -1): void {
-    if (this.#closed.length === 0) {
-      for (const { bytes } of changes) this.#active.bytes += sign * bytes
-      return
-    }
     for (const { offset, bytes } of changes) this.#segmentAt(offset).bytes += sign * bytes
   }
 
