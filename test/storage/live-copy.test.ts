@@ -150,28 +150,31 @@ t.test('the identity of a journal file is forgotten if recovery may replace that
   })
 })
 
-t.test('the active journal file is recorded at once, and a second after a roll, until that is stopped', async (t) => {
-  const { directory, a, b } = directoryWithFiles()
-  const [writer, clock, journal] = [writerOf({ applied: 1 }), new ManualClock(), { files: [b, b, a] }]
-  const stop = await recordJournalFiles(directory, journal, writer, clock)
-  t.strictSame([writer.manifest, clock.delays], [{ applied: 1, journalFile: a }, []])
-  for (const file of [b, a]) {
-    journal.files.push(file)
+t.test(
+  'the active journal file is recorded immediately, and a second after a roll, until that is stopped',
+  async (t) => {
+    const { directory, a, b } = directoryWithFiles()
+    const [writer, clock, journal] = [writerOf({ applied: 1 }), new ManualClock(), { files: [b, b, a] }]
+    const stop = await recordJournalFiles(directory, journal, writer, clock)
+    t.strictSame([writer.manifest, clock.delays], [{ applied: 1, journalFile: a }, []])
+    for (const file of [b, a]) {
+      journal.files.push(file)
+      journal.onNewFile()
+      journal.onNewFile()
+      t.strictSame(clock.delays, [1000])
+      clock.fire(1000)
+      await until('the file is recorded', () => writer.manifest.journalFile.name === file.name)
+      t.strictSame(writer.manifest.journalFile, file)
+    }
+    await writer.trace.take()
     journal.onNewFile()
-    journal.onNewFile()
-    t.strictSame(clock.delays, [1000])
     clock.fire(1000)
-    await until('the file is recorded', () => writer.manifest.journalFile.name === file.name)
-    t.strictSame(writer.manifest.journalFile, file)
-  }
-  await writer.trace.take()
-  journal.onNewFile()
-  clock.fire(1000)
-  journal.onNewFile()
-  stop()
-  await inspectFiles(directory, a)
-  t.strictSame([await writer.trace.take(), clock.delays, journal.onNewFile], [[], [], undefined])
-})
+    journal.onNewFile()
+    stop()
+    await inspectFiles(directory, a)
+    t.strictSame([await writer.trace.take(), clock.delays, journal.onNewFile], [[], [], undefined])
+  },
+)
 
 t.test('the identity of the format file is unknown while the file is changed', async (t) => {
   const { directory, fileId } = directoryWithFiles()

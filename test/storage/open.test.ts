@@ -341,11 +341,16 @@ t.test('remaining batches of format 2 are no proof that a store has kept its wri
   await (await openLevel(join(directory, 'batches'), true, {})).close()
   const store = await disk.open({ directory, defersDrain: true, bootId: async () => 'after a reboot' })
   t.strictSame([store.logs.journal.hasOlder, store.keptLogs], [true, false])
+  await store.lossReported()
   await store.close()
+  const next = await disk.open({ directory, defersDrain: true })
+  t.equal(next.keptLogs, true, 'the store is not converted again')
+  await next.close()
   disk.changeManifest({ nextLog: 5 })
+  // The database of format 2 is unlocked before the index, whose lock protects the directory.
+  disk.trace.during['close index'] = async () => (await openLevel(join(directory, 'batches'), false, {})).close()
   const calls = await disk.trace.of(disk.open({ directory }))
   t.strictSame(calls.slice(-2), ['close index', 'rejected: corrupt'])
-  await (await openLevel(join(directory, 'batches'), false, {})).close()
 })
 
 t.test('the index keeps commit entries for as long as its write buffers may hold them', async (t) => {

@@ -312,3 +312,33 @@ t.test('the cache forgets a log once it has evicted more than 256 batches and ha
     [0, 0, 300, 300],
   )
 })
+
+t.test('a tail copies its list only when more than 64 entries and half of the list are evicted', async (t) => {
+  const row = [
+    [65, []],
+    [66, [65]],
+    [200, [101, 166]],
+  ]
+  await checkCombinations(t, { row }, ({ row: [length, expected] }) => {
+    const tail = new CachedTail()
+    const batches = range(length).map((base) => ({ base, end: base + 1 }))
+    for (const batch of batches) tail.push(batch)
+    const [copiedAt, { slice }] = [[], Array.prototype]
+    let evicted = 0
+    Array.prototype.slice = function (...args) {
+      copiedAt.push(evicted)
+      return slice.apply(this, args)
+    }
+    try {
+      for (const batch of batches) {
+        tail.dropBelow(evicted++)
+        tail.dropOldest(batch)
+      }
+      tail.push({ base: evicted, end: evicted + 1 })
+      tail.dropBelow(Infinity)
+    } finally {
+      Array.prototype.slice = slice
+    }
+    deepStrictEqual(copiedAt, expected)
+  })
+})

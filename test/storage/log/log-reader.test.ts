@@ -1,4 +1,4 @@
-/** Tests reads, timestamp searches and verifications of a log, with damage and with concurrent changes. */
+/** Tests reads, timestamp searches and verifications of a log, with corruption and with concurrent changes. */
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { baseOffset } from '../../../lib/common/record-batch.ts'
@@ -44,7 +44,7 @@ t.test('a read loads no index page beyond its end offset, and nothing below the 
   t.strictSame(await log.read(1, everything), { batches: [], sizeBytes: 0, nextOffset: 1 })
 })
 
-t.test('a read stops before a damaged batch, and fails with its offsets if no batch precedes it', async (t) => {
+t.test('a read stops before a corrupt or lost batch, and fails with its offsets if no batch precedes it', async (t) => {
   const damage = [
     [({ journal }) => journal.delete(3), 'offsets 6 to 7 are damaged: the batch is missing'],
     [({ journal }) => journal.set(3, pairAt(6).fill(1, 99)), 'offsets 6 to 7 are damaged: the checksum does not match'],
@@ -295,3 +295,13 @@ t.test('a missing page at the log start is reported once, and not as a wrong siz
   state.index.version++
   t.strictSame(await verify(hosted), [[0, 4]])
 })
+
+t.test(
+  'if compaction has emptied the batch with the largest timestamp, the first of the next largest wins',
+  async (t) => {
+    const batches = [5, 0, 5, 9, 0].map((timestamp, i) =>
+      pairAt(2 * i, { timestamp, ...(i === 3 && { payload: undefined }) }),
+    )
+    t.strictSame(await hostedLog(batches).log.batchOfMaxTimestamp(100), batches[0])
+  },
+)

@@ -1,4 +1,4 @@
-/** Tests the state of a log in memory: its offsets, epochs, segments, producers and transactions. */
+/** Tests the in-memory state of a log: its offsets, epochs, segments, producers and transactions. */
 import { deepStrictEqual, throws } from 'node:assert'
 import t from 'tap'
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../lib/common/record-batch.ts'
@@ -185,7 +185,7 @@ const sumOf = (batches) => batches.reduce((sum, { bytes }) => sum + bytes, 0)
 const maxOf = (batches) => Math.max(-1, ...batches.map(({ timestamp }) => timestamp))
 
 t.test('segments keep their bounds, sizes and timestamps through any changes', async (t) => {
-  await checkCombinations(t, { round: range(rounds(25)) }, ({ round }) => {
+  await checkCombinations(t, { round: range(rounds(40)) }, ({ round }) => {
     const random = seeded(chooseSeed() + round)
     let [segments, batches, end] = [new Segments(0), [], 0]
     let model = [{ base: 0, first: -1, max: -1 }]
@@ -465,3 +465,15 @@ t.test('a rebuild marks a missing batch as lost, and fails if a snapshot cannot 
   }
   throws(() => log.truncateTo(2), { kind: 'io' })
 })
+
+t.test(
+  'an empty segment is removed by a truncation in the gap before it, but not by a later replacement',
+  async (t) => {
+    const closed = [0, 10, 1, 1]
+    const truncated = Segments.restore([closed, [5, 0, -1, -1]])
+    truncated.truncateTo(4, [], () => 1)
+    const replaced = Segments.restore([closed, [5, 0, -1, -1], [7, 10, 1, 1]])
+    replaced.replace(7, 9, 9, [], [], () => 1)
+    t.strictSame([truncated.records(), replaced.records().length], [[closed], 3])
+  },
+)

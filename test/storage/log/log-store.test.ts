@@ -155,7 +155,7 @@ t.test('a full disk stops all writes, then only appends, and listeners learn of 
   clock.fire(3000)
   await trace.take()
   await logs.maintenance.drain.close()
-  t.equal(store.layout().segmentBytes, 61, 'the journal is drained at once')
+  t.equal(store.layout().segmentBytes, 61, 'the journal is drained immediately')
   t.strictSame([logs.resume(), logs.state], [true, 'open'])
   t.strictSame(await trace.of(appendOne(log)), ['full: false', 'write batch', 'done'])
 })
@@ -348,7 +348,7 @@ t.test('a deletion starts no drain while the disk has space, and format 4 does n
   t.equal((await trace.take()).at(-1), 'deleted')
 })
 
-t.test('closing a full store rejects the commits that wait for space, such as those of the deleter', async (t) => {
+t.test('closing a full store rejects the commits that wait for space, such as a commit of the deleter', async (t) => {
   const { store, logs, trace } = await opened()
   await logs.delete(partition(1))
   trace.during.commit = () => trace.fail('commit', noSpace)

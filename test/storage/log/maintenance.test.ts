@@ -168,7 +168,7 @@ t.test('space is freed three seconds after a deletion, with a full drain if the 
   })
 })
 
-t.test('the drain is scheduled if there is anything to drain, and starts at once after an upgrade', async (t) => {
+t.test('the drain is scheduled if there is anything to drain, and starts immediately after an upgrade', async (t) => {
   const reason = ['none', 'oldFile', 'undrainedLog', 'laterLog', 'unmigrated', 'largeJournal']
   await checkCombinations(t, { reason }, async ({ reason }) => {
     const parts = partsOf()

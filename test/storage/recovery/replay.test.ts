@@ -238,3 +238,11 @@ t.test('the copies are flushed whenever more than 32 of them are open', async (t
   const flushes = calls.flatMap((call, i) => (call === 'sync names' ? calls[i + 1] : []))
   t.strictSame(flushes, ['appended 32'])
 })
+
+t.test('a reference beyond the end of its file is rejected without a read', async (t) => {
+  const { segments } = new Layouts()
+  const reads = t.capture(segments, 'readSync')
+  const references = new ReferencedBatches(undefined, segments, { locate: () => 199 }, 'copy')
+  const value = encodeReference({ file: { id: 1, from: 0 }, fileOffset: 100, size: 100, crc: 0 })
+  t.strictSame([await references.resolve(undefined, { log: 1, value }), reads()], [false, []])
+})

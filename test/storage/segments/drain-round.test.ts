@@ -102,6 +102,7 @@ t.test('a stale file is rewritten in any round if its compacted batches are in t
     ['[b][cb]', 'D[bbb]', 3],
     ['[b^cb]', '_D[^bb]', 2],
     ['j[x]j', 'D[b_b]', 2],
+    ['j[x]n', 'D[b]_n', 1],
   ]),
 )
 
@@ -335,7 +336,7 @@ t.test('a file that is being merged gets no more direct writes', async (t) => {
   t.equal(world.describe(log), '[b]j')
 })
 
-t.test('a copy that does not fit on the disk is not tried again in parts, and leaves the index alone', async (t) => {
+t.test('a copy that does not fit on the disk is not retried in parts, and leaves the index alone', async (t) => {
   await checkCombinations(t, { layout: ['jjj', '[bbbx]'] }, async ({ layout }) => {
     const world = new Layouts()
     const log = world.log(layout)

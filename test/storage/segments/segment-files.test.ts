@@ -128,7 +128,7 @@ t.test('the memory of a read returns to the pool when all its batches are releas
   throws(() => retain(second), /released/)
 })
 
-t.test('direct writes block only until the first write that cannot, and at most eight run at once', async (t) => {
+t.test('direct writes block only until the first write that cannot, and at most eight run concurrently', async (t) => {
   const { trace, folder, files, disk } = tracedFolder()
   const direct = new DirectFiles(folder)
   const writes = [0, 1, 0].map((file, i) => ({ file: files[file], fileOffset: i + 1, batches: [] }))
