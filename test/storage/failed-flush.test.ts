@@ -316,11 +316,8 @@ t.test(`acknowledged records survive or the loss is reported in ${roundCount} ra
 
 t.test('the randomized tests detect a planted bug: startup trusts unsynced data in the page cache', async (t) => {
   t.intercept(Journal.prototype, 'secure', { value: () => Promise.resolve() })
-  const faults: string[] = []
-  for (let seed = first; seed < first + roundCount; seed++) {
-    const fault = await historyOf(seed, new Map())
-    if (fault !== undefined) faults.push(fault)
-  }
-  t.comment(`${faults.length} of ${roundCount} histories fail`)
-  t.ok(roundCount < 20 || faults.length > 0)
+  let fault: string | undefined
+  for (let seed = first; fault === undefined && seed < first + roundCount; seed++)
+    fault = await historyOf(seed, new Map())
+  t.ok(roundCount < 20 || fault !== undefined, fault)
 })

@@ -41,16 +41,19 @@ interface TwoLogs {
   readonly other: PartitionLog
 }
 
+const noise = seeded(1).bytes(10_000)
+/** Returns 8 KB of random bytes, which differ for each number below 2,000. */
+const payloadAt = (n: number): Buffer => noise.subarray(n, n + 8000)
+
 /** Two interleaved logs, with 8 MB and 1 MB in batches of 8 KB. */
 async function twoLogs(format: StoreFormat): Promise<TwoLogs> {
   const directory = temporaryDirectory()
   const store = await openTestStore(directory, { ...small, format, clock: quick })
   const [first, other] = [await store.logs.open(partition(1)), await store.logs.open(partition(2))]
-  const random = seeded(1)
   for (let i = 0; i < 1000; i++) {
-    const append = first.append([tinyBatch({ base: i, payload: random.bytes(8000) })])
+    const append = first.append([tinyBatch({ base: i, payload: payloadAt(i) })])
     if (i % 8 === 0)
-      await Promise.all([append, other.append([tinyBatch({ base: i / 8, payload: random.bytes(8000) })])])
+      await Promise.all([append, other.append([tinyBatch({ base: i / 8, payload: payloadAt(1000 + i) })])])
   }
   return { directory, store, first, other }
 }
