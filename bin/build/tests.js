@@ -74,6 +74,7 @@ await Promise.all([
     entryPoints: ['node_modules/tap/dist/esm/index.js'],
     outfile: lightTap,
     plugins: [withoutUnusedPlugins],
+    alias: { 'async-hook-domain': './test/support/error-domain.ts' },
     banner: {
       js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url)",
     },

@@ -329,11 +329,16 @@ t.test('messages of every API and version survive a round trip, and the referenc
 })
 
 function outcome(side: AnyCodec, bytes: Buffer): unknown {
+  // Most inputs are rejected, and their stack traces would take a third of the time of this file.
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
   try {
     return side.decode(new Reader(bytes))
   } catch (error) {
     if (error instanceof DecodeError) return 'DecodeError'
     throw error
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
   }
 }
 

@@ -51,15 +51,18 @@ t.test('a higher epoch is adopted, except from fetches and from non-voters that 
   )
 })
 
-t.test('the first successor stands at once, unless it has stood in this epoch or follows another leader', async (t) => {
-  await checkCombinations(t, { role: roles, from: [2, 3], first: [1, 3] }, ({ role, from, first }) => {
-    const replica = replicaIn(role)
-    replica.receive(from, 'endEpochRequest', { successors: [voter(first), voter(1)] })
-    const applies = ['unattached', 'prospective'].includes(role) || (role === 'follower' && from === 2)
-    const otherwise = applies && role === 'follower' ? 'unattached 5' : `${role} 5`
-    deepStrictEqual(replica.state, applies && first === 1 ? 'candidate 6' : otherwise)
-  })
-})
+t.test(
+  'the first successor stands immediately, unless it has stood in this epoch or follows another leader',
+  async (t) => {
+    await checkCombinations(t, { role: roles, from: [2, 3], first: [1, 3] }, ({ role, from, first }) => {
+      const replica = replicaIn(role)
+      replica.receive(from, 'endEpochRequest', { successors: [voter(first), voter(1)] })
+      const applies = ['unattached', 'prospective'].includes(role) || (role === 'follower' && from === 2)
+      const otherwise = applies && role === 'follower' ? 'unattached 5' : `${role} 5`
+      deepStrictEqual(replica.state, applies && first === 1 ? 'candidate 6' : otherwise)
+    })
+  },
+)
 
 t.test('pre-votes and votes are not interchangeable, and count only from voters', async (t) => {
   const choices = { role: ['prospective', 'candidate'], preVote: booleans, from: [2, 4] }

@@ -54,7 +54,7 @@ export class TestReplica {
     return Array.from({ length: count }, () => (this.raft.tick(), this.settle())).flat()
   }
 
-  /** Returns the number of ticks until the replica enters a role anew. */
+  /** Returns the number of ticks until the replica changes or restarts its role. */
   ticksInRole(): number {
     const { role } = this.raft
     let ticks = 0

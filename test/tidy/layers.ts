@@ -376,6 +376,7 @@ export const entries: readonly RegExp[] = [
   /\.bench\.ts$/,
   /^test\/.*\.fixture\.ts$/,
   /^test\/cluster-simulation\/modules\//, // the bundler substitutes them for Node.js modules
+  /^test\/support\/error-domain\.ts$/, // the bundler substitutes it for a dependency of tap
   publicEntryPoint,
   /^lib\/web\/page\/main\.tsx$/,
 ]

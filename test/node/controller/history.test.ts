@@ -22,11 +22,13 @@ import { randomRequest } from './random-request.ts'
 const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> =>
   typeof value === 'object' && value !== null && 'entries' in value && !Array.isArray(value)
 
+const byKey = ([a], [b]): number => (a < b ? -1 : 1)
+
 /** Sorts maps and objects, whose order does not matter. */
 function canonical(_key: string, value: unknown): unknown {
-  if (isMap(value)) return [...value].sort()
+  if (isMap(value)) return [...value].sort(byKey)
   return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? Object.fromEntries(Object.entries(value).sort())
+    ? Object.fromEntries(Object.entries(value).sort(byKey))
     : value
 }
 

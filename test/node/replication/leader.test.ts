@@ -154,7 +154,7 @@ t.test('a member leaves the ISR when its oldest missing record is older than the
   })
 })
 
-t.test('a follower that trails a growing log by one fetch stays in the ISR, also after a failed write', async (t) => {
+t.test('a follower that trails a growing log by one fetch stays in the ISR, even after a failed write', async (t) => {
   await checkCombinations(t, { fails: booleans, isAdvancing: booleans }, ({ fails, isAdvancing }) => {
     const { replica, log, fetch, store, proposed } = assigned()
     fetch(2, at(10))
@@ -206,7 +206,7 @@ t.test('an ISR change is repeated every 5 ms without a response, and 5 ms after 
   })
 })
 
-t.test('new metadata allows the next ISR change at once, unless it confirms a withdrawal', async (t) => {
+t.test('new metadata allows the next ISR change immediately, unless it confirms a withdrawal', async (t) => {
   await checkCombinations(t, { isWithdrawn: booleans }, ({ isWithdrawn }) => {
     const { replica, assign, fetch } = assigned()
     for (const id of [2, 3]) fetch(id, at(10))

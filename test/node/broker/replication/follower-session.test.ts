@@ -136,7 +136,7 @@ t.test('new offsets are delayed by 25 ms, unless the follower has a stream or is
   })
 })
 
-t.test('a result without records is sent at once', async (t) => {
+t.test('a result without records is sent immediately', async (t) => {
   const { fetch, replicas, responses } = serving([3])
   replicas[0].result = { kind: 'outOfRange', endOffset: undefined }
   await fetch([at(0)])

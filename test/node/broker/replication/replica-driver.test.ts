@@ -26,7 +26,7 @@ async function driving(leader) {
   logs.held = true
   const tracing = (prefix, fields = {}) =>
     new Proxy(fields, {
-      get: (_, name) =>
+      get: (_, name: string) =>
         fields[name] ??
         ((...values) => {
           calls.push([prefix + name, ...values.filter((value) => typeof value !== 'object')].join(' '))

@@ -39,7 +39,7 @@ async function coordinating() {
   return { ...f, service, sent, init, begin, respond, states }
 }
 
-t.test('markers are numbered, and are sent again as soon as their partition changes or is deleted', async (t) => {
+t.test('markers are numbered, and are resent as soon as their partition changes or is deleted', async (t) => {
   const { quorum, sent, begin, respond, states } = await coordinating()
   await (
     await begin('x')
