@@ -12,7 +12,8 @@ import { SimulatedClock } from '../node/quorum/simulated-time.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { booleans, checkCombinations } from '../support/combinations.ts'
 import { until, within } from '../support/waiting.ts'
-import { CallTrace, settle, tracedFolder } from './disk/call-trace.ts'
+import { CallTrace, settle } from './call-trace.ts'
+import { tracedFolder } from './disk/traced-folder.ts'
 import { Disk, noSpace, sound } from './failing-disk.ts'
 import {
   appendMetadata,

@@ -166,13 +166,13 @@ t.test(
       await until('the file is recorded', () => writer.manifest.journalFile.name === file.name)
       t.strictSame(writer.manifest.journalFile, file)
     }
-    await writer.trace.take()
+    await writer.trace.settled()
     journal.onNewFile()
     clock.fire(1000)
     journal.onNewFile()
     stop()
     await inspectFiles(directory, a)
-    t.strictSame([await writer.trace.take(), clock.delays, journal.onNewFile], [[], [], undefined])
+    t.strictSame([await writer.trace.settled(), clock.delays, journal.onNewFile], [[], [], undefined])
   },
 )
 

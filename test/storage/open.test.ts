@@ -1,7 +1,6 @@
 /** Tests the options and defaults of a store, its descriptions of itself, and its upgrade to format 4. */
 import { deepStrictEqual } from 'node:assert'
 import fs, { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { syncBuiltinESMExports } from 'node:module'
 import { basename, join } from 'node:path'
 import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
@@ -14,6 +13,7 @@ import { assertRejects, containing } from '../support/assertions.ts'
 import { booleans, checkCombinations } from '../support/combinations.ts'
 import { systemError } from './call-trace.ts'
 import { identity } from './content.ts'
+import { replaceBuiltins } from './disk/builtins.ts'
 import { appendMetadata, appendOne, drain, partition, temporaryDirectory } from './stores.ts'
 import { TracedDisk } from './traced-store.ts'
 
@@ -45,7 +45,7 @@ t.test('a new store has format 4 unless format 3 is requested, with smaller jour
 t.test('the identity and the history are flushed before their promises resolve', async (t) => {
   const disk = new TracedDisk()
   const store = await disk.open()
-  await disk.trace.take()
+  await disk.trace.settled()
   t.strictSame([store.identity, store.history], [undefined, undefined])
   const voters = [{ id: 1, directoryId: 'd', address: 'a:1' }]
   t.strictSame(await disk.trace.of(store.saveIdentity({ ...identity, initialVoters: voters, other: 1 })), [
@@ -112,7 +112,7 @@ t.test('concurrent upgrades share one commit, and the drain starts only after th
     const store = await disk.open({ format: 3 })
     const { logs } = store
     if (hasLog) await logs.open(partition(1))
-    await trace.take()
+    await trace.settled()
     const { end } = logs.journal
     logs.maintenance.leaveFormat3 = () => trace.call('stop reclaimer')
     logs.useSegments = () => trace.note('start drain')
@@ -170,7 +170,7 @@ t.test('injected faults apply to the journal, the index and the reserve', async 
   await assertRejects(t, appendOne(log), { kind: 'full' })
   await assertRejects(t, store.logs.index.write([], false), { kind: 'full' })
   disk.clock.fire(0)
-  await disk.trace.take()
+  await disk.trace.settled()
   t.equal(store.logs.state, 'full')
 })
 
@@ -185,7 +185,7 @@ t.test('the format file of a directory follows its index, and never falls', asyn
   t.equal(formatIn(directory), '3\n', 'the format is raised before anything else is written')
 
   const second = await disk.open({ directory })
-  await disk.trace.take()
+  await disk.trace.settled()
   let closed: Promise<string> | undefined
   disk.trace.during.commit = () => void (closed = second.close().then(() => formatIn(directory)))
   const upgrading = second.upgradeFormat().catch(({ kind }) => kind)
@@ -212,11 +212,6 @@ t.test(
   async (t) => {
     const [disk, home] = [new TracedDisk(), temporaryDirectory()]
     const directory = join(home, 'node')
-    const { mkdir, open, writeFile } = fs.promises
-    t.teardown(() => {
-      Object.assign(fs.promises, { mkdir, open, writeFile })
-      syncBuiltinESMExports()
-    })
     const traced =
       (name, action) =>
       (path, ...rest) => {
@@ -225,12 +220,11 @@ t.test(
           ? disk.trace.call(`${name} ${label}`, () => action(path, ...rest))
           : action(path, ...rest)
       }
-    Object.assign(fs.promises, {
+    replaceBuiltins(t, fs.promises, ({ mkdir, open, writeFile }) => ({
       mkdir: traced('mkdir', mkdir),
       open: traced('sync', open),
       writeFile: traced('write', writeFile),
-    })
-    syncBuiltinESMExports()
+    }))
     const folders = ['mkdir node', 'mkdir journal', 'mkdir segments', 'sync node']
     const opening = disk.open({ directory })
     const calls = await disk.trace.of(opening)
@@ -255,13 +249,13 @@ t.test('a store in a directory holds its reserve, and closing waits for that', a
   const [disk, directory] = [new TracedDisk(), temporaryDirectory()]
   const store = await disk.open({ directory, reserveBytes: 1 })
   disk.clock.fire(1000)
-  await disk.trace.take()
+  await disk.trace.settled()
   await store.close()
   t.equal(existsSync(join(directory, 'samsa-reserve')), true)
 
   const reserve = { hold: () => disk.trace.call('hold') }
   const next = await disk.open({ reserve })
-  await disk.trace.take()
+  await disk.trace.settled()
   next.logs.sync = async () => {}
   disk.clock.fire(1000)
   next.logs.journal.close = () => disk.trace.call('close journal')
@@ -314,7 +308,7 @@ t.test('a journal file that recovery replaces is forgotten first, unless it was 
   writeFileSync(join(directory, 'journal', name), '')
   const { ino, birthtimeMs } = fs.statSync(join(directory, 'journal', name))
   await checkCombinations(t, { isReplaced: booleans }, async ({ isReplaced }) => {
-    await disk.trace.take()
+    await disk.trace.settled()
     disk.changeManifest({ journalFile: { name, ino: isReplaced ? -1 : ino, birthtimeMs } })
     let isKnown
     disk.trace.during.sync = () => (isKnown = disk.manifest.journalFile !== undefined)

@@ -11,7 +11,7 @@ import { assertThrows } from '../support/assertions.ts'
 import { checkCombinations } from '../support/combinations.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
-import { ioError } from './disk/call-trace.ts'
+import { ioError } from './call-trace.ts'
 import { savedIndex } from './index/saved-index.ts'
 import { range } from './leveldb/databases.ts'
 

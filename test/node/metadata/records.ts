@@ -1,9 +1,26 @@
 /** Generates random metadata records of all kinds. Each is valid after the previous ones. */
 import type { LeaderEpoch } from '../../../lib/common/ids.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
-import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
+import type { MetadataRecord, PartitionChangeRecord, PartitionRecord } from '../../../lib/node/metadata/records.ts'
 import type { Seeded } from '../../support/seed.ts'
 import { randomSecurityRecord } from './security.ts'
+
+/** Returns the record of a new partition without a leader. */
+export function leaderlessPartition(
+  fields: Pick<PartitionRecord, 'topicId' | 'partition' | 'replicas' | 'isr'>,
+): PartitionRecord {
+  return {
+    type: 'partition',
+    ...fields,
+    leader: -1,
+    leaderEpoch: 0,
+    partitionEpoch: 0,
+    elr: [],
+    lastKnownElr: [],
+    addingReplicas: [],
+    removingReplicas: [],
+  }
+}
 
 /** A random group of records that is valid for `image`; sometimes empty. */
 export function randomGroup(image: MetadataImage, random: Seeded): MetadataRecord[] {

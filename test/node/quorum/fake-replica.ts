@@ -88,10 +88,3 @@ export function recordingLogger() {
   const log = (fields, message) => void lines.push([message, fields])
   return { lines, info: log, warn: log, error: log }
 }
-
-/** Returns a promise with the functions that settle it. */
-export function deferred() {
-  let settlers
-  const promise = new Promise((resolve, reject) => (settlers = { resolve, reject }))
-  return { promise, ...settlers }
-}

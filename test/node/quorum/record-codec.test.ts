@@ -7,7 +7,7 @@ import { decodeRecords, encodeRecords, UnknownFormatError } from '../../../lib/n
 import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
 import { assertThrows } from '../../support/assertions.ts'
 import { noChange } from '../controller/cluster.ts'
-import { randomGroup } from '../metadata/records.ts'
+import { leaderlessPartition, randomGroup } from '../metadata/records.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 
 const reasons: readonly PartitionChangeReason[] = [
@@ -94,20 +94,7 @@ const examples: readonly MetadataRecord[] = [
     addingReplicas: [3, 1],
     removingReplicas: [2],
   },
-  {
-    type: 'partition',
-    topicId: 'x',
-    partition: 5,
-    replicas: [1],
-    isr: [1],
-    leader: -1,
-    leaderEpoch: 0,
-    partitionEpoch: 0,
-    elr: [],
-    lastKnownElr: [],
-    addingReplicas: [],
-    removingReplicas: [],
-  },
+  leaderlessPartition({ topicId: 'x', partition: 5, replicas: [1], isr: [1] }),
   { ...noChange, topicId: 'x', partition: 0 },
   {
     ...noChange,

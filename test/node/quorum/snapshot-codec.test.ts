@@ -11,24 +11,12 @@ import { storedImage } from '../../../lib/node/quorum/stored-image.ts'
 import { UncommittedState } from '../../../lib/node/quorum/uncommitted-state.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { leaderlessPartition } from '../metadata/records.ts'
 import { setting, settings } from './replica-world.ts'
 
 const config = (name, value) => ({ type: 'config', resourceType: 'topic', resourceName: 'world', name, value })
 const noPause = async () => {}
-const partition = (replicas, isr) => ({
-  type: 'partition',
-  topicId: 'id',
-  partition: 0,
-  replicas,
-  isr,
-  leader: -1,
-  leaderEpoch: 0,
-  partitionEpoch: 0,
-  elr: [],
-  lastKnownElr: [],
-  addingReplicas: [],
-  removingReplicas: [],
-})
+const partition = (replicas, isr) => leaderlessPartition({ topicId: 'id', partition: 0, replicas, isr })
 
 /** Runs `work` and returns its result with the number of its pauses that had ended before it continued. */
 async function countPauses(work) {

@@ -8,7 +8,7 @@ import { assertRejects } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
 import { openTestStore, temporaryDirectory } from '../stores.ts'
 import { replaceBuiltins } from './builtins.ts'
-import { CallTrace, fullError, ioError } from './call-trace.ts'
+import { CallTrace, fullError, ioError, systemError } from '../call-trace.ts'
 
 const skip = process.platform === 'win32' && 'Windows cannot sync a directory'
 const home = temporaryDirectory()
@@ -23,7 +23,7 @@ function directoryWith(format: string | undefined): string {
 /** Replaces the system calls that change files or sync directories. */
 function traceChanges(t: Test): CallTrace {
   const trace = new CallTrace()
-  const run = (call: string) => trace.run(call, () => undefined)
+  const run = (call: string) => trace.call(call)
   replaceBuiltins(t, fs.promises, () => ({
     writeFile: (path, text, options) => run(`write ${basename(path)} ${text.trim()} flush=${options.flush}`),
     rename: (from, to) => run(`rename ${basename(from)} ${basename(to)}`),
@@ -48,7 +48,7 @@ t.test('a directory is new without a format file, and is rejected if it has an u
 
 t.test('a directory that cannot be created is reported as a full disk or as an I/O error', async (t) => {
   const trace = new CallTrace()
-  replaceBuiltins(t, fs.promises, () => ({ mkdir: () => trace.run('mkdir', () => undefined) }))
+  replaceBuiltins(t, fs.promises, () => ({ mkdir: () => trace.call('mkdir') }))
   for (const [kind, error] of Object.entries({ full: fullError, io: ioError })) {
     trace.fail('mkdir', error)
     await assertRejects(t, prepareDirectory(join(home, 'new')), { kind })
@@ -74,7 +74,7 @@ t.test('the format is raised durably, in place from format 3, and is never lower
 
 t.test('all ancestors of a directory are synced, and only an I/O error is reported', { skip }, async (t) => {
   const trace = traceChanges(t)
-  trace.fail('sync /a/b', Object.assign(new Error('read-only'), { code: 'EROFS' }))
+  trace.fail('sync /a/b', systemError('EROFS'))
   await syncAncestors(resolve('/a/b/c'))
   t.strictSame(trace.take(), ['sync /a/b', 'sync /a', 'sync /'])
   trace.fail('sync /a', ioError)

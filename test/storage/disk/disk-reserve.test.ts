@@ -11,7 +11,7 @@ import { assertRejects } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { keepingLogger } from '../stores.ts'
 import { replaceBuiltins } from './builtins.ts'
-import { CallTrace, fullError, ioError, settle } from './call-trace.ts'
+import { CallTrace, fullError, ioError, settle } from '../call-trace.ts'
 
 const folder = join('data', 'samsa-reserve')
 const probe = join('data', 'samsa-reserve.try')
@@ -40,7 +40,7 @@ function fakeDisk(t: Test) {
       disk.written = pieces
     },
     rm: (path, options) =>
-      trace.run('rm', () => {
+      trace.call('rm', () => {
         assert.ok(options.force === true || sizes.has(path), 'ENOENT')
         assert.ok(options.recursive === true || path !== folder, 'EISDIR')
         for (const name of [path, ...below(path)]) sizes.delete(name)
@@ -108,10 +108,10 @@ function setUp(hasSpace: boolean) {
     resume: () => trace.note('resume') ?? true,
   }
   const reserve = {
-    hold: (spareBytes: number) => trace.run(`hold ${spareBytes}`, () => hasSpace),
-    release: () => trace.run('release', () => true),
+    hold: (spareBytes: number) => trace.call(`hold ${spareBytes}`, () => hasSpace),
+    release: () => trace.call('release', () => true),
   }
-  const index = { failure: new Error('full'), reopen: () => trace.run('reopen', () => undefined) }
+  const index = { failure: new Error('full'), reopen: () => trace.call('reopen') }
   const recovery = new FullDiskRecovery({ logs, reserve, index, clock, logger } as unknown as FullDiskParts)
   const callsWithin = async (ms: number): Promise<string[]> => {
     await clock.pass(ms)

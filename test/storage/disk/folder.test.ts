@@ -11,7 +11,7 @@ import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { range } from '../leveldb/databases.ts'
 import { temporaryDirectory } from '../stores.ts'
 import { replaceBuiltins } from './builtins.ts'
-import { CallTrace, ioError } from './call-trace.ts'
+import { CallTrace, ioError } from '../call-trace.ts'
 
 const home = temporaryDirectory()
 const text = Buffer.from('0123456789')
@@ -23,7 +23,7 @@ function diskFolder(t: Test) {
   const names = new Map<number, string>()
   const shortened = (parts: Buffer[]) => [parts.find((part) => part.length > 0)?.subarray(0, 4) ?? Buffer.alloc(0)]
   const later = (call: string, action: () => unknown, done) =>
-    void trace.run(call, action).then((result) => done(null, result), done)
+    void trace.call(call, action).then((result) => done(null, result), done)
   replaceBuiltins(t, fs, (real) => {
     const openSync = (path, ...rest) => {
       const descriptor = real.openSync(path, ...rest)
@@ -224,7 +224,7 @@ t.test('a rename has completed when it resolves, and a closed folder reopens its
   folder.close()
   t.not(folder.open('a'), closed)
   t.equal(folder.open('a').readSync(Buffer.alloc(1), 0), 0)
-  replaceBuiltins(t, fs.promises, () => ({ rename: () => trace.run('rename', () => undefined) }))
+  replaceBuiltins(t, fs.promises, () => ({ rename: () => trace.call('rename') }))
   await folder.rename('a', 'b')
   t.strictSame([trace.take(), openNames()], [['rename'], []])
 })
@@ -235,5 +235,5 @@ t.test('concurrent first uses of a file leave one descriptor', async (t) => {
   const syncs = [folder.open('a').sync(), folder.open('a').sync()]
   t.equal(folder.open('a').readSync(Buffer.alloc(20), 0), 10)
   await Promise.all(syncs)
-  t.strictSame([trace.take(), openNames()], [['open a', 'sync a', '+sync a'], ['a']])
+  t.strictSame([trace.take(), openNames()], [['open a', 'sync a', 'sync a during sync a'], ['a']])
 })

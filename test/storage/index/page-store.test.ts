@@ -7,7 +7,7 @@ import type { Summary } from '../../../storage/index/summary.ts'
 import { encodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { assertRejects, assertThrows } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
-import { ioError, settle } from '../disk/call-trace.ts'
+import { ioError, settle } from '../call-trace.ts'
 import { range } from '../leveldb/databases.ts'
 import { savedIndex } from './saved-index.ts'
 
@@ -59,13 +59,13 @@ t.test('a walk with a filter reads only the pages that match', async (t) => {
 })
 
 t.test('a walk sees a change of the index that happens during one of its reads', async (t) => {
-  const choices = { read: ['D0', 'P1', '[P2'], change: ['unsaved', 'saved'] }
+  const choices = { read: ['D0', 'P1', '[P2,P3]'], change: ['unsaved', 'saved'] }
   await checkCombinations(t, choices, async ({ read, change }) => {
     const { walk, index, state, trace, save } = savedLog()
     const finish = trace.hold(read)
     const walking = walk()
     await settle()
-    const end = { D0: 0, P1: 1, '[P2': 2 }[read]
+    const end = { D0: 0, P1: 1, '[P2,P3]': 2 }[read]
     index.truncateTo(end, 0, state.source)
     index.add(end + 20, end + 21, 1, 200, 0, 0)
     if (change === 'saved') save()
@@ -134,7 +134,7 @@ t.test('an I/O error is passed on, and loses nothing', async (t) => {
   const { walk, load, state, trace } = savedLog()
   trace.fail('sync', ioError)
   assertThrows(t, () => load(0), ioError)
-  for (const read of ['P1', '[P2']) {
+  for (const read of ['P1', '[P2,P3]']) {
     trace.fail(read, ioError)
     await assertRejects(t, walk(), ioError)
   }

@@ -5,7 +5,7 @@ import type { Database, Operation } from '../../../storage/leveldb/database.ts'
 import { keyPart } from '../../../storage/leveldb/keys.ts'
 import { LogState } from '../../../storage/log/log-state.ts'
 import type { StoreFormat } from '../../../storage/types.ts'
-import { CallTrace } from '../disk/call-trace.ts'
+import { CallTrace } from '../call-trace.ts'
 import { keepingLogger, partition } from '../stores.ts'
 
 /** Names a record by its table and the number that follows the log number, for example "P4" for a page. */
@@ -17,8 +17,8 @@ export function savedIndex(sizes: PageSizes) {
   const valueOf = (key: Buffer) => records.get(nameOf(key))
   const database = {
     getSync: (key) => trace.note(`sync ${nameOf(key)}`) ?? valueOf(key),
-    get: (key) => trace.run(nameOf(key), () => valueOf(key)),
-    getMany: (keys) => trace.run(`[${keys.map(nameOf).join()}]`, () => keys.map(valueOf)),
+    get: (key) => trace.call(nameOf(key), () => valueOf(key)),
+    getMany: (keys) => trace.call(`[${keys.map(nameOf).join()}]`, () => keys.map(valueOf)),
   } as Database
   const pages = new PageStore(database, sizes, logger)
   const state = new LogState(partition(1), 1, 0, pages)

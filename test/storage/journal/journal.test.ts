@@ -6,7 +6,7 @@ import type { Journal } from '../../../storage/journal/journal.ts'
 import type { OlderBatches } from '../../../storage/journal/reading.ts'
 import { assertRejects, assertThrows } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { fullError, ioError, settle } from '../disk/call-trace.ts'
+import { fullError, ioError, settle } from '../call-trace.ts'
 import { range } from '../leveldb/databases.ts'
 import { at, entryOf, Machine, rangesOf } from './journals.ts'
 
@@ -108,7 +108,7 @@ t.test('a sync covers the changed files and new names, and concurrent requests s
   const [second, third] = [journal.sync(), journal.sync()]
   t.equal(second, third)
   await settle()
-  t.strictSame(trace.take(), ['sync 0', 'sync 200', 'sync folder', '+write 200 164+100', '...'])
+  t.strictSame(trace.take(), ['sync 0', 'sync 200', 'sync folder', 'write 200 164+100 during sync folder', '...'])
   t.equal(journal.synced, at(0))
   release()
   await first
@@ -120,7 +120,13 @@ t.test('a sync covers the changed files and new names, and concurrent requests s
   t.strictSame(trace.take(), [], 'there is nothing to sync')
   await journal.append([entryOf()])
   await journal.sync()
-  t.strictSame(trace.take(), ['create 400', 'writeSync 400 0+164', 'sync 400', '+sync direct', '+sync folder'])
+  t.strictSame(trace.take(), [
+    'create 400',
+    'writeSync 400 0+164',
+    'sync 400',
+    'sync direct during sync 400',
+    'sync folder during sync direct',
+  ])
 })
 
 t.test('a sync skips a file that is removed in the meantime', async (t) => {
@@ -133,7 +139,13 @@ t.test('a sync skips a file that is removed in the meantime', async (t) => {
   t.strictSame(await machine.names(), ['0', '600'])
   release()
   await syncing
-  t.strictSame(machine.trace.take(), ['sync 0', '+remove 200', '+remove 400', 'sync 600', 'sync folder'])
+  t.strictSame(machine.trace.take(), [
+    'sync 0',
+    'remove 200 during sync 0',
+    'remove 400 during sync 0',
+    'sync 600',
+    'sync folder',
+  ])
 })
 
 t.test('after a failed fsync, every sync fails without another attempt', async (t) => {
@@ -170,10 +182,10 @@ t.test('a write blocks only if it is small, little is unsynced, and no fsync is 
     const calls = machine.trace.take().filter((call) => call !== '...')
     assert.equal(calls[0]?.includes('writeSync'), blocks)
     assert.deepEqual(
-      calls.map((call) => call.includes('direct')),
+      calls.map((call) => /^\w+ direct/.test(call)),
       kind === 'direct' ? [true, false] : [false],
     )
-    if (!isSyncing) assert.ok(!calls.join().includes('+write'), 'a reference is written after its batch')
+    if (!isSyncing) assert.ok(!calls.join().includes(' during '), 'a reference is written after its batch')
     assert.equal(journal.end, at(200 + (kind === 'direct' ? 100 : bytes)))
   })
 })
@@ -236,9 +248,9 @@ t.test('batches of format 2 are read from their own store until they are removed
   const oldBatch = ({ position }: { position: number }) => Buffer.from(`old ${position}`)
   const older: OlderBatches = {
     readSync: oldBatch,
-    read: (locations) => trace.run(`read ${locations.length} older`, () => locations.map(oldBatch)),
-    remove: () => trace.run('remove older', () => undefined),
-    close: () => trace.run('close older', () => undefined),
+    read: (locations) => trace.call(`read ${locations.length} older`, () => locations.map(oldBatch)),
+    remove: () => trace.call('remove older'),
+    close: () => trace.call('close older'),
   }
   const journal = await machine.start(2, { older })
   const [first, second] = [0, 1].map((i) => entryOf(100, i).value)

@@ -4,7 +4,8 @@ import { MemoryFolder } from '../../../storage/disk/folder.ts'
 import { type Entry, entryKind, firstPosition, headerBytes } from '../../../storage/journal/entry.ts'
 import { Journal, type JournalOptions } from '../../../storage/journal/journal.ts'
 import type { DirectFiles } from '../../../storage/segments/direct-files.ts'
-import { CallTrace, tracedFolder } from '../disk/call-trace.ts'
+import { CallTrace } from '../call-trace.ts'
+import { tracedFolder } from '../disk/traced-folder.ts'
 
 /** Returns the absolute position. */
 export const at = (relative: number): number => firstPosition + relative
@@ -30,8 +31,8 @@ export class Machine {
   readonly direct = {
     unsyncedFiles: 0,
     write: (_writes: unknown, now: boolean) =>
-      now ? void this.trace.note('writeSync direct') : this.trace.run('write direct', () => undefined),
-    sync: () => this.trace.run('sync direct', () => undefined),
+      now ? void this.trace.note('writeSync direct') : this.trace.call('write direct'),
+    sync: () => this.trace.call('sync direct'),
   }
 
   open(options: Partial<JournalOptions> = {}): Promise<Journal> {

@@ -7,7 +7,7 @@ import type { JournalFile } from '../../../storage/journal/journal-file.ts'
 import { scan, type ScanRange } from '../../../storage/journal/scan.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { ioError } from '../disk/call-trace.ts'
+import { ioError } from '../call-trace.ts'
 import { at, entryOf, Machine } from './journals.ts'
 
 /** Encodes consecutive entries of the given sizes. Each entry records that the journal was synced up to `synced`. */

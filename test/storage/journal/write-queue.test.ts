@@ -12,7 +12,7 @@ import { StorageError } from '../../../storage/types.ts'
 import { SimulatedClock } from '../../node/quorum/simulated-time.ts'
 import { assertRejects, assertThrows } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { CallTrace, fullError, settle } from '../disk/call-trace.ts'
+import { CallTrace, fullError, settle } from '../call-trace.ts'
 import { keepingLogger } from '../stores.ts'
 
 const stopped = new StorageError('full', 'stopped')
@@ -37,7 +37,7 @@ function setUp({ blocks }: { blocks: boolean }) {
         written.push(...entries)
         for (const { value } of entries) journal.end += 48 + value.length
       }
-      if (!blocks) return trace.run(call, write)
+      if (!blocks) return trace.call(call, write)
       trace.note(call)
       return write()
     },
@@ -171,7 +171,7 @@ t.test('a rollback undoes the write in flight only if that write succeeds', asyn
     await settle()
     queue.rollBack(stopped)
     queue.addMarker(1, entryKind.truncate, 0)
-    assert.deepEqual(await calls(), ['append 1', '+done stopped', '...'])
+    assert.deepEqual(await calls(), ['append 1', 'done stopped during append 1', '...'])
     finish()
     assert.deepEqual(await calls(), [fails ? 'failure full' : 'undo 1000'])
     queue.resume()
@@ -186,7 +186,7 @@ t.test('stopping rejects the write in flight and all later entries', async (t) =
   await settle()
   queue.stop(stopped)
   finish()
-  t.strictSame([await calls(), queue.unstoredBytes], [['append 1', '+done stopped'], 0])
+  t.strictSame([await calls(), queue.unstoredBytes], [['append 1', 'done stopped during append 1'], 0])
   queue.addMarker(1, entryKind.roll, 0)
   await assertRejects(t, queue.stored(), stopped)
   t.strictSame(await calls(), [])

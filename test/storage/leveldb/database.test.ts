@@ -15,7 +15,7 @@ import { splitKeys } from '../../../storage/leveldb/split-keys.ts'
 import { decodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { CallTrace, fullError, ioError, settle } from '../disk/call-trace.ts'
+import { CallTrace, fullError, ioError, settle } from '../call-trace.ts'
 import { immortal } from '../stores.ts'
 import { pairsOf, range } from './databases.ts'
 
@@ -54,7 +54,7 @@ t.test('a key is split if it ends one table and begins another', async (t) => {
 /** Replaces the methods of `level` that use the disk. The database has one key, which is split across two tables. */
 function fakeLevel(t: Test) {
   const trace = new CallTrace()
-  const run = (call: string) => trace.run(call, () => undefined)
+  const run = (call: string) => trace.call(call)
   const methods = {
     open: () => run('open'),
     close: () => run('close'),
@@ -161,10 +161,10 @@ async function reopenable() {
   await inner.write([put], false)
   const traced: Database = {
     ...inner,
-    clear: (keys) => trace.run('clear', () => inner.clear(keys)),
-    close: () => trace.run('close', () => undefined),
+    clear: (keys) => trace.call('clear', () => inner.clear(keys)),
+    close: () => trace.call('close'),
   }
-  return { trace, database: new ReopenableDatabase(traced, () => trace.run('open', () => traced)) }
+  return { trace, database: new ReopenableDatabase(traced, () => trace.call('open', () => traced)) }
 }
 
 t.test('reads wait while the database is reopened, and fail until it could be opened', async (t) => {

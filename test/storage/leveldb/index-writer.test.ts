@@ -8,7 +8,7 @@ import { encodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { StorageError } from '../../../storage/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
-import { CallTrace, fullError, settle } from '../disk/call-trace.ts'
+import { CallTrace, fullError, settle } from '../call-trace.ts'
 import { corruptRecord, range } from './databases.ts'
 
 const closed = new StorageError('closed', 'closed')
@@ -17,7 +17,7 @@ const nameOf = ({ key }: Operation) => key.toString('latin1', 0, 1) + (key.lengt
 function tracedWriter() {
   const trace = new CallTrace()
   const write: Database['write'] = (operations, sync) =>
-    trace.run(`${sync ? 'flush' : 'write'} ${operations.map(nameOf).join(' ')}`, () => undefined)
+    trace.call(`${sync ? 'flush' : 'write'} ${operations.map(nameOf).join(' ')}`)
   const writer = new IndexWriter({ write } as Database, emptyManifest, 1000, ({ kind }) => trace.note(kind))
   writer.onCommit((number) => trace.note(`commit ${number}`))
   const commit = (log: number): void =>
@@ -41,7 +41,14 @@ t.test('commits that wait together are flushed together, in call order', async (
   t.strictSame([await calls(), writer.manifest], [['...'], emptyManifest])
   finish()
   t.strictSame(await settled, { ...emptyManifest, commit: 2, nextLog: 1123 })
-  t.strictSame(await calls(), ['commit 1', 'flush L2 L3 C2 H', '+stored 1', 'commit 2', 'stored 2', 'stored 3'])
+  t.strictSame(await calls(), [
+    'commit 1',
+    'flush L2 L3 C2 H',
+    'stored 1 during flush L2 L3 C2 H',
+    'commit 2',
+    'stored 2',
+    'stored 3',
+  ])
 })
 
 t.test('a failed commit is written again under the same number when the writer resumes', async (t) => {
@@ -64,7 +71,7 @@ t.test('stopping rejects the pending commits, later commits, and a commit that t
   commit(2)
   writer.stop(closed)
   commit(3)
-  t.strictSame(await calls(), ['+rejected 2', '+rejected 3', '...'])
+  t.strictSame(await calls(), ['rejected 2 during flush L1 C1 H', 'rejected 3 during flush L1 C1 H', '...'])
   finish()
   t.strictSame(await calls(), ['full', 'rejected 1'])
 })

@@ -96,7 +96,7 @@ t.test('a read is repeated only if the batches that it has located change', asyn
     const hosted = hostedLog(pairsAt(0, 2, 4, 6, 8, 10))
     hosted.trace.during['read 4,6'] = () => change(hosted)
     deepStrictEqual(await basesOf(hosted.log.read(4, { ...everything, maxBytes: 200 })), expected)
-    deepStrictEqual((await hosted.trace.take()).filter((call) => call.startsWith('read')).length, reads)
+    deepStrictEqual((await hosted.trace.settled()).filter((call) => call.startsWith('read')).length, reads)
   })
 })
 
@@ -164,7 +164,7 @@ t.test('a timestamp search fails at a lost index page, and is repeated after a t
 t.test('a timestamp search reads nothing beyond its end offset, and only the batch that it returns', async (t) => {
   const { log, index, trace } = hostedLog([pairAt(0), pairAt(2, { payload: undefined }), ...pairsAt(4, 6, 8)])
   t.strictSame([await log.batchForTimestamp(1_000_002, 4), index.reads], [undefined, 'dp'])
-  t.strictSame([await log.batchForTimestamp(0, 100), await trace.take()], [pairAt(0), ['read 0']])
+  t.strictSame([await log.batchForTimestamp(0, 100), await trace.settled()], [pairAt(0), ['read 0']])
 })
 
 t.test('a read that ends before a lost range or a gap does not report the loss, and adds no later batch', async (t) => {
@@ -234,7 +234,7 @@ t.test('a read has at most 1 MiB unless one batch is larger, and the index is re
   await checkCombinations(t, { row }, async ({ row: [sizes, reads] }) => {
     const hosted = hostedLog([...sizes, 100].map((size, i) => pairAt(2 * i, { payload: Buffer.alloc(size - 61) })))
     deepStrictEqual(
-      [await verify(hosted), await hosted.trace.take(), hosted.index.reads],
+      [await verify(hosted), await hosted.trace.settled(), hosted.index.reads],
       [[], [...reads, 'read 4'], 'dp'],
     )
   })
@@ -250,7 +250,7 @@ t.test('a verification skips deleted pages, leaves new batches for later, and re
   }
   trace.during['read 12'] = () => log.write([pairAt(14)], () => {})
   t.strictSame(await verify(hosted), [])
-  const reads = (await trace.take()).filter((call) => call.startsWith('read'))
+  const reads = (await trace.settled()).filter((call) => call.startsWith('read'))
   t.strictSame(reads, ['read 0,2', 'read 8,10', 'read 8,10', 'read 12', 'read 12'])
 })
 
@@ -282,7 +282,10 @@ t.test('no page is verified once there are 1,000 faults', async (t) => {
   await checkCombinations(t, { known: [999, 1000] }, async ({ known }) => {
     const hosted = hostedLog(pairs(1))
     hosted.state.lostRanges = range(known).map((i) => ({ from: 10 + i, to: 11 + i }))
-    deepStrictEqual([(await verify(hosted)).length, await hosted.trace.take()], [known, known < 1000 ? ['read 0'] : []])
+    deepStrictEqual(
+      [(await verify(hosted)).length, await hosted.trace.settled()],
+      [known, known < 1000 ? ['read 0'] : []],
+    )
   })
 })
 

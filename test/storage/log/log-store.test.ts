@@ -21,7 +21,7 @@ async function opened(options = {}) {
   const store = await disk.open(options)
   const log = await store.logs.open(partition(1))
   await appendOne(log)
-  await disk.trace.take()
+  await disk.trace.settled()
   return { disk, store, log, logs: store.logs, trace: disk.trace, clock: disk.clock }
 }
 
@@ -64,7 +64,7 @@ t.test('high watermarks of known logs are saved in one unflushed write, at most 
 t.test('a write is followed by one sync after a second, and by a checkpoint after `checkpointBytes`', async (t) => {
   const { logs, trace, log, clock, disk } = await opened({ checkpointBytes: 10_000 })
   clock.fire(1000)
-  t.strictSame([await trace.take(), clock.delays], [['sync'], [45_000]])
+  t.strictSame([await trace.settled(), clock.delays], [['sync'], [45_000]])
   const append = (size) => trace.of(appendOne(log, { payload: Buffer.alloc(size) }))
   t.strictSame(await append(logs.maintenance.checkpointAt - logs.journal.replayCost - 2 * 109), ['write batch', 'done'])
   t.strictSame(clock.delays, [45_000, 1000])
@@ -143,17 +143,17 @@ t.test('a full disk stops all writes, then only appends, and listeners learn of 
   logs.fail(noSpace)
   clock.fire(1000)
   logs.onHalt(() => trace.note('halted'))
-  t.strictSame([await trace.take(), logs.state, logs.isHalted, logs.resume()], [['halted'], 'full', true, false])
+  t.strictSame([await trace.settled(), logs.state, logs.isHalted, logs.resume()], [['halted'], 'full', true, false])
   t.strictSame([log.logEndOffset, clock.delays, disk.logger.lines.length], [1, [], 1])
 
   logs.restart()
   t.ok(clock.delays.includes(3000), 'space is reclaimed')
   t.strictSame(await trace.of(appendOne(log)), ['rejected: full'])
   logs.fail(noSpace)
-  t.strictSame(await trace.take(), ['halted'])
+  t.strictSame(await trace.settled(), ['halted'])
   logs.restart()
   clock.fire(3000)
-  await trace.take()
+  await trace.settled()
   await logs.maintenance.drain.close()
   t.equal(store.layout().segmentBytes, 61, 'the journal is drained immediately')
   t.strictSame([logs.resume(), logs.state], [true, 'open'])
@@ -164,7 +164,7 @@ t.test('a commit that failed on a full disk is repeated once the index is reopen
   const { logs, trace, store, disk } = await opened()
   trace.fail('commit', noSpace)
   const saving = store.saveHistory({ runNumber: 1 })
-  await trace.take()
+  await trace.settled()
   assertThrows(t, () => logs.restart(), { kind: 'full' })
   disk.clock.fire(0)
   await saving
@@ -178,7 +178,7 @@ t.test('a full disk rolls back the position of a checkpoint and the released bat
   const trim = log.trim.bind(log)
   log.trim = () =>
     trace
-      .take()
+      .settled()
       .then(() => logs.restart())
       .then(trim)
   void appendOne(log, { payload: Buffer.alloc(10) })
@@ -202,7 +202,7 @@ t.test('a deletion on a full disk waits until the store writes again, fails or i
       () => 'done',
       ({ kind }) => `rejected: ${kind}`,
     )
-    deepStrictEqual([await trace.take(), logs.logCount], [[], 1])
+    deepStrictEqual([await trace.settled(), logs.logCount], [[], 1])
     await end(world)
     deepStrictEqual([await deleting, logs.logCount], [outcome, outcome === 'done' ? 0 : 1])
   })
@@ -211,12 +211,12 @@ t.test('a deletion on a full disk waits until the store writes again, fails or i
 t.test('closing saves the logs, and then flushes the marker of a clean shutdown as the last write', async (t) => {
   const { trace, store, logs, log, clock } = await opened()
   await log.deleteTo(1)
-  await trace.take()
+  await trace.settled()
   t.strictSame(await trace.of(store.close()), ['sync', 'commit', 'write closed', 'sync', ...closing, 'done'])
   t.strictSame([await trace.of(store.close()), clock.delays.filter((delay) => delay !== 1000)], [['done'], []])
   logs.journal.sync = () => trace.call('sync')
   clock.fire(1000)
-  t.strictSame([await trace.take(), clock.delays], [[], []])
+  t.strictSame([await trace.settled(), clock.delays], [[], []])
   await assertRejects(t, logs.open(partition(2)), { kind: 'closed' })
   await assertRejects(t, store.saveHistory({}), { kind: 'closed' })
 })
@@ -228,7 +228,7 @@ t.test('a shutdown is not clean if a write fails, which is an error unless the d
     if (failing === 'marker') trace.during.commit = () => void (disk.journalError = error)
     else trace.fail('commit', error)
     const earlier = failing === 'earlier' ? store.saveHistory({}).catch(({ kind }) => kind) : undefined
-    await trace.take()
+    await trace.settled()
     const outcome = error === ioError && failing !== 'earlier' ? 'rejected: io' : 'done'
     deepStrictEqual((await trace.of(store.close())).slice(-4), [...closing, outcome])
     deepStrictEqual(await earlier, earlier && (error === ioError ? 'io' : 'closed'))
@@ -257,7 +257,7 @@ t.test('a startup commits before it returns, and saves the logs only if the jour
       else await logs.checkpoint()
       if (end === 'closed') await store.close()
       if (end === 'killed') await log.deleteTo(1)
-      await trace.take()
+      await trace.settled()
       const [before, record] = [disk.manifest, disk.index.records.get(disk.index.keysOf(table.log)[0])]
       const next = await disk.open()
       deepStrictEqual(
@@ -302,7 +302,7 @@ t.test('after journal entries are lost, no log is created and no file is deleted
     // The first of the two create markers becomes unreadable.
     if (isLost) content[content.indexOf('topicId')] ^= 1
     void file.write([content], 0, true)
-    await trace.take()
+    await trace.settled()
     const opening = disk.open()
     const calls = await trace.of(opening)
     const next = await opening
@@ -319,7 +319,7 @@ t.test('after journal entries are lost, no log is created and no file is deleted
       ),
       isLost ? 'corrupt' : 'created',
     )
-    await trace.take()
+    await trace.settled()
     deepStrictEqual(await trace.of(next.lossReported()), isLost ? ['commit', 'done'] : ['done'])
     await next.logs.open(partition(3))
     const last = await disk.open()
@@ -331,7 +331,7 @@ t.test('a startup deletes an empty journal file before it writes, and a failed d
   const { disk, store, logs, trace } = await opened()
   await store.close()
   disk.journal.create(fileName(logs.journal.end))
-  await trace.take()
+  await trace.settled()
   const opening = disk.open({ reserve: { freeBytes: () => Promise.reject(ioError) } })
   t.strictSame(await trace.of(opening), ['sync', 'sync', 'remove', 'commit', 'done'])
   t.strictSame(await trace.of(drain(await opening)), ['fatal io', 'done'])
@@ -345,7 +345,7 @@ t.test('a deletion starts no drain while the disk has space, and format 4 does n
   logs.maintenance.drain = { schedule() {}, wake() {}, batchesDeleted: () => trace.note('deleted') }
   await trace.of(log.deleteTo(1))
   clock.fire(3000)
-  t.equal((await trace.take()).at(-1), 'deleted')
+  t.equal((await trace.settled()).at(-1), 'deleted')
 })
 
 t.test('closing a full store rejects the commits that wait for space, such as a commit of the deleter', async (t) => {
@@ -354,7 +354,7 @@ t.test('closing a full store rejects the commits that wait for space, such as a 
   trace.during.commit = () => trace.fail('commit', noSpace)
   const halted = new Promise((resolve) => logs.onHalt(resolve))
   await Promise.all([logs.checkpoint(), halted])
-  await trace.take()
+  await trace.settled()
   t.strictSame(await trace.of(store.close()), [...closing, 'done'])
 })
 

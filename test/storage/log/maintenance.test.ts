@@ -158,7 +158,7 @@ t.test('space is freed three seconds after a deletion, with a full drain if the 
     world.isStopped = stops !== 'never'
     if (fails) trace.fail('commit', new Error('failed'))
     clock.fire(3000)
-    deepStrictEqual(await trace.take(), [
+    deepStrictEqual(await trace.settled(), [
       ...(hasDrain && stops !== 'before' ? ['schedule'] : []),
       ...(stops === 'never' ? ['sync', 'commit'] : []),
       ...(stops === 'never' && hasDrain && !fails ? [isFull ? 'drainAll' : 'batchesDeleted'] : []),
@@ -185,7 +185,7 @@ t.test('the drain is scheduled if there is anything to drain, and starts immedia
     if (reason === 'largeJournal') journal.bytesBelow = (position) => (position === Infinity ? 100 : 0)
     if (/none|later|large/.test(reason)) maintenance.scheduleDrain()
     deepStrictEqual(clock.delays, /File|Log/.test(reason) ? [45_000] : [])
-    deepStrictEqual(await trace.take(), /unmigrated|large/.test(reason) ? ['roll', 'sync', 'commit'] : [])
+    deepStrictEqual(await trace.settled(), /unmigrated|large/.test(reason) ? ['roll', 'sync', 'commit'] : [])
     maintenance.scheduleReclaim()
     await maintenance.close()
     deepStrictEqual(clock.delays, [])
@@ -208,10 +208,10 @@ t.test('format 3 reclaims space at startup and after checkpoints, until the stor
   const [log, idle] = [parts.add('jjj^jjj^j'), parts.add('j')]
   Object.assign(log.state, { recordedStart: 3, trimmedTo: 6 })
   maintenance.opened()
-  await trace.take()
+  await trace.settled()
   t.strictSame([log.state.index.firstOffset, [...maintenance.dirty], clock.delays], [3, [log], [3000, 2]])
   clock.fire(2)
-  await trace.take()
+  await trace.settled()
   live.add(2, 0, 100)
   live.release(2, [idle.state.index.tail])
   await trace.of(maintenance.checkpoint())
@@ -271,6 +271,6 @@ t.test('the deleter turns to new files after each log, reads only keys, and stop
       [],
     )
     deleter.wake()
-    if (!event.includes('stop')) deepStrictEqual(await trace.take(), [])
+    if (!event.includes('stop')) deepStrictEqual(await trace.settled(), [])
   })
 })

@@ -79,7 +79,7 @@ t.test('a deleted log has no cached batches, and ignores changes of its attribut
   t.strictSame(await trace.of(log.delete()), ['drop 0', 'log 1 dropped: true', 'stored', 'done'])
   log.setEpochIds([{ epoch: 0, id: 1 }])
   log.setCleanedTo(4)
-  t.strictSame([await trace.take(), log.epochs.ids, log.cleanedTo], [[], [], 0])
+  t.strictSame([await trace.settled(), log.epochs.ids, log.cleanedTo], [[], [], 0])
   t.strictSame([log.isDeleted, log.storedEndOffset, log.generation, cached.isRemoved], [true, 0, 1, true])
   t.strictSame((await log.read(0, { maxBytes: 1000, endOffset: 6, atLeastOne: true })).batches, [])
 })
@@ -104,7 +104,7 @@ t.test('invalid arguments are rejected before anything is written', async (t) =>
   await checkCombinations(t, { misuse }, async (choice) => {
     const { log, trace } = hostedLog(pairs(2))
     throws(() => choice.misuse(log), { name: 'AssertionError', message: /valid offset|must increase|does not follow/ })
-    deepStrictEqual(await trace.take(), [])
+    deepStrictEqual(await trace.settled(), [])
   })
   const { log } = hostedLog([])
   log.setEpochIds(ids(0, 1, 2))
@@ -117,7 +117,7 @@ t.test('`write` calls back once, and rolls a segment before a batch that does no
   log.write([pairAt(2), pairAt(4), pairAt(6)], () => trace.note(`stored to ${log.storedEndOffset}`))
   await host.queue.stored()
   t.strictSame(
-    (await trace.take()).filter((call) => call !== 'dirty'),
+    (await trace.settled()).filter((call) => call !== 'dirty'),
     ['batch 2', 'batch 4', 'roll 6', 'batch 6', 'stored', 'stored to 8 during stored'],
   )
 })
@@ -170,13 +170,13 @@ t.test('a rollback restores the stored state of the epochs, producers and cache'
     log.write(batches, () => {})
     if (isNotified) log.stored(2 * stored)
     else log.storedEndOffset = 2 * stored
-    await trace.take()
+    await trace.settled()
     log.rollBackUnstored(stored + 1)
     const describe = (one) => [one.logEndOffset, one.sizeBytes, one.epochs.entries, new Set(one.producers.all())]
     deepStrictEqual(describe(log), describe(expected))
     const changes = stored < 6 ? 1 : 0
     deepStrictEqual([state.applied, [...log.tail.from(0)].length], [stored, stored])
-    deepStrictEqual([log.generation, log.revision, (await trace.take()).length], [changes, changes, changes])
+    deepStrictEqual([log.generation, log.revision, (await trace.settled()).length], [changes, changes, changes])
   })
 })
 
@@ -202,7 +202,7 @@ t.test('a replacement has no effect if its range is truncated, deleted or reset 
     const replaced = log.replace(2, 6, [pairAt(4)])
     if (moment === 'queued') interfere()
     deepStrictEqual([await replaced, staged], [isApplied, [/ing/.test(moment) ? 1 : 0]])
-    const calls = (await trace.take()).map((call) => call.split(' during')[0])
+    const calls = (await trace.settled()).map((call) => call.split(' during')[0])
     deepStrictEqual(calls.includes('replace 0'), isApplied)
     deepStrictEqual(calls.includes('stage 4'), isApplied || /ing/.test(moment))
     if (!isApplied && moment === 'staging') deepStrictEqual(index.reads, index.reads.toUpperCase(), 'nothing is loaded')
@@ -284,7 +284,7 @@ t.test('trimming removes the batches below the log start from the index, after p
     // Unlike `raiseStart`, this leaves the caches empty, as after a restart.
     state.startOffset = start
     await log.trim()
-    deepStrictEqual([(await trace.take()).join(', '), state.index.firstOffset], [calls, firstOffset])
+    deepStrictEqual([(await trace.settled()).join(', '), state.index.firstOffset], [calls, firstOffset])
     const to = Math.min(start, 128)
     const expectedReads = start === 0 ? '' : `${format === 4 ? 'd'.repeat((to >> 3) + 1) : ''}p`
     deepStrictEqual([state.trimmedTo, index.reads.replaceAll('D', '')], [to, expectedReads])

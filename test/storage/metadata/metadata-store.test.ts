@@ -10,7 +10,7 @@ import { type MetadataWrite, StorageError } from '../../../storage/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
-import { CallTrace, settle } from '../disk/call-trace.ts'
+import { CallTrace, settle } from '../call-trace.ts'
 import { corruptRecord, numbersIn, range } from '../leveldb/databases.ts'
 import { immortal, keepingLogger } from '../stores.ts'
 
@@ -194,7 +194,7 @@ t.test('reads that race with a write return the state after the write', async (t
   await store.saveSnapshot(snapshotAt(1), 0)
   const trace = new CallTrace()
   const acknowledge = trace.hold('acknowledge')
-  database.write = (operations, sync) => inner.write(operations, sync).then(() => trace.run('acknowledge', () => {}))
+  database.write = (operations, sync) => inner.write(operations, sync).then(() => trace.call('acknowledge'))
   const writing = store.write({ ...nothing, install: snapshotAt(2), append: [entryAt(9)] })
   await settle()
   const reads = Promise.all([store.read(3, 100), store.latestSnapshot()])
@@ -217,7 +217,7 @@ t.test('entries below the log start are deleted in writes of 5000, and only if t
   const writer = {
     manifest: emptyManifest,
     async commit(operations, change = (manifest) => manifest) {
-      await trace.run('commit', () => deletions.push(operations.filter(({ type }) => type === 'del').length))
+      await trace.call('commit', () => deletions.push(operations.filter(({ type }) => type === 'del').length))
       writer.manifest = change(writer.manifest)
     },
   }
@@ -241,7 +241,7 @@ t.test('a startup deletes the entries that an interrupted deletion has left belo
   t.strictSame(await numbersIn(database, table.metadataEntry), [0, 1, 2, 3])
   const trace = new CallTrace()
   const release = trace.hold('clear')
-  const opening = open({ ...database, clear: (keys) => trace.run('clear', () => database.clear(keys)) })
+  const opening = open({ ...database, clear: (keys) => trace.call('clear', () => database.clear(keys)) })
   t.equal(await Promise.race([opening, settle()]), undefined)
   release()
   await opening

@@ -63,7 +63,7 @@ function reclaiming(sizes, owners = []) {
   const checkpointed = async (changed = [], dropped = []) => {
     reclaimer.checkpointed({ changed, dropped })
     reclaimer.wake()
-    return (await trace.take()).join(', ')
+    return (await trace.settled()).join(', ')
   }
   return { ...parts, files, world, trace, logs, reclaimer, checkpointed }
 }
@@ -99,7 +99,7 @@ t.test('files that are used to less than 40% are emptied once per checkpoint, th
   ].join(', ')
   t.equal(await checkpointed(), expected)
   reclaimer.wake()
-  t.strictSame(await trace.take(), [])
+  t.strictSame(await trace.settled(), [])
   t.equal(await checkpointed(), expected)
 })
 
@@ -229,7 +229,7 @@ t.test('a move ends at 1 MiB, and starts at the log start if that is inside a ba
   logs[0].storedEndOffset = 6
   const batches = { read: async ({ length }) => stored.slice(0, length) }
   t.strictSame(await moveBatches({ pages, batches }, logs[0], 0, [10, 20]), { next: 4, bytes: 1 << 20 })
-  t.strictSame(await trace.take(), ['move 1-4 of 0'])
+  t.strictSame(await trace.settled(), ['move 1-4 of 0'])
 })
 
 t.test('the live bytes of a file are the sum of the entries that were added and not removed', async (t) => {
@@ -279,12 +279,12 @@ t.test('only the saved index pages that are dropped or moved are read', async (t
     [await moveBatches({ pages, batches }, log, 0, [10, 20]), world.index.reads],
     [{ next: 9, bytes: 300 }, 'ddp'],
   )
-  await trace.take()
+  await trace.settled()
   const checkpointed = async () => {
     world.index.reads = ''
     reclaimer.checkpointed({ changed: logs, dropped: [] })
-    for (const _ of range(3)) await trace.take()
-    return [world.index.reads, log.state.index.firstOffset, await trace.take()]
+    for (const _ of range(3)) await trace.settled()
+    return [world.index.reads, log.state.index.firstOffset, await trace.settled()]
   }
   t.strictSame(await checkpointed(), ['', 0, []])
   log.state.recordedStart = 3

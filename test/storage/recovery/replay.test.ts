@@ -78,7 +78,7 @@ t.test('directly written batches are copied and flushed, or kept in place if the
     const log = await logs.open(partition(1))
     await Promise.all([appendOne(log), appendOne(log)])
     if (hasFailedWrite) logs.journal.failedWrites.mark(1)
-    await trace.take()
+    await trace.settled()
     const idOf = (name) => name.split('.').at(-2)
     const traced = wrapFolder(disk.segments, (file, name) =>
       changedFile(file, {
@@ -117,7 +117,7 @@ t.test('the batch of a reference is needed only if the saved log does not includ
       trim: async () => logs.maintenance.checkpointer.rollBack(disk.manifest.applied),
     })
     if (saved !== 'nothing') await logs.checkpoint()
-    await disk.trace.take()
+    await disk.trace.settled()
     const copy = disk.copy()
     await copy.open({ defersDrain: true })
     if (saved === 'log') deepStrictEqual((await copy.namesIn('segments')).length, 1, 'a saved batch is not copied')
@@ -218,7 +218,7 @@ async function copied(layout, afterBatch = () => {}) {
     log.state.append(batch, offset, undefined, file && references.current.file)
     afterBatch(log.state, offset, world)
   }
-  return { layout: world.describe(log), calls: await world.trace.take(), lastWrite: world.lastWrite }
+  return { layout: world.describe(log), calls: await world.trace.settled(), lastWrite: world.lastWrite }
 }
 
 t.test('a copy has consecutive batches of one original, and is not extended once it is closed', async (t) => {

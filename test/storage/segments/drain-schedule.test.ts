@@ -61,7 +61,7 @@ t.test('a round copies the batches, saves their locations, and only then deletes
   t.strictSame([clock.delays, undrained.size, drain.problem, logger.lines], [[], 0, undefined, []])
   drain.schedule()
   clock.fire(delayMs)
-  t.strictSame(removals(await trace.take()), ['roll', 'remove [50]'])
+  t.strictSame(removals(await trace.settled()), ['roll', 'remove [50]'])
 })
 
 t.test('the journal size that starts a round grows with the number of logs, by at most a factor of 16', async (t) => {
@@ -76,7 +76,7 @@ t.test('the journal size that starts a round grows with the number of logs, by a
     Object.defineProperty(undrained, 'size', { value: size })
     drain.wake()
     drain.wake()
-    deepStrictEqual(removals(await trace.take()), lacking === 0 ? ['roll', `remove [${bytes}]`] : [])
+    deepStrictEqual(removals(await trace.settled()), lacking === 0 ? ['roll', `remove [${bytes}]`] : [])
   })
 })
 
@@ -116,12 +116,12 @@ t.test('a journal file is kept while a log, a staged batch or the next recovery 
     drain.batchesDeleted()
     const removed = `remove [${[10, 20].filter((end) => end <= from).join()}]`
     const isUseless = from === 9 && user !== 'recovery'
-    deepStrictEqual(await trace.take(), isUseless ? [] : ['checkpoint', 'stored', removed])
+    deepStrictEqual(await trace.settled(), isUseless ? [] : ['checkpoint', 'stored', removed])
     deepStrictEqual(clock.delays, user === 'log' && !isUseless ? [delayMs] : [])
   })
   const { drain, trace } = draining([10])
   drain.batchesDeleted()
-  t.strictSame(await trace.take(), [], 'the only file is never deleted')
+  t.strictSame(await trace.settled(), [], 'the only file is never deleted')
 })
 
 t.test('the batches of format 2 are deleted once nothing refers to them', async (t) => {
@@ -140,19 +140,19 @@ t.test('a large journal starts further rounds only while they delete files', asy
     if (isStuck) world.applied = 0
     trace.during['remove [10,2000]'] = () => journal.grow(1000)
     drain[start]()
-    await trace.take()
+    await trace.settled()
     drain.wake()
-    deepStrictEqual([await trace.take(), journal.files[0].first], [[], isStuck ? 0 : start === 'wake' ? 3000 : 2000])
+    deepStrictEqual([await trace.settled(), journal.files[0].first], [[], isStuck ? 0 : start === 'wake' ? 3000 : 2000])
   })
 })
 
 t.test('only a round that is due rewrites stale files', async (t) => {
   const { drain, trace, world, logs, clock } = draining([1000], ['[bx]'])
   drain.wake()
-  await trace.take()
+  await trace.settled()
   t.strictSame([world.describe(logs[0]), clock.delays], ['S[b_]', [delayMs]])
   clock.fire(delayMs)
-  await trace.take()
+  await trace.settled()
   t.strictSame([world.describe(logs[0]), clock.delays], ['D[b]_', []])
 })
 

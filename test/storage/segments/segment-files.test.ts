@@ -113,7 +113,7 @@ t.test('adjacent batches of a file are read with one call, and a batch beyond it
       locations.map((location) => batches.readSync(location)),
       expected,
     )
-    deepStrictEqual((await trace.take()).map((call) => call.split(' during')[0].slice(5)).sort(), reads.toSorted())
+    deepStrictEqual((await trace.settled()).map((call) => call.split(' during')[0].slice(5)).sort(), reads.toSorted())
   })
 })
 
@@ -133,7 +133,7 @@ t.test('direct writes block only until the first write that cannot, and at most 
   const direct = new DirectFiles(folder)
   const writes = [0, 1, 0].map((file, i) => ({ file: files[file], fileOffset: i + 1, batches: [] }))
   t.equal(direct.write(writes, true), undefined)
-  t.strictSame(await trace.take(), ['write 1 at 1 now', 'write 2 at 2 now', 'write 1 at 3 now'])
+  t.strictSame(await trace.settled(), ['write 1 at 1 now', 'write 2 at 2 now', 'write 1 at 3 now'])
   disk.slow.add('2')
   t.strictSame(await trace.of(direct.write(writes, true)), [
     'write 1 at 1 now',
@@ -154,7 +154,7 @@ t.test('a sync covers each written file once, and the names of the new files tha
     const writes = offsets.flatMap((at) =>
       at === 0 ? ['create 1', 'write 1 at 0'] : `write 1 at 5${now ? ' now' : ''}`,
     )
-    deepStrictEqual([await trace.take(), direct.unsyncedFiles], [writes, 1])
+    deepStrictEqual([await trace.settled(), direct.unsyncedFiles], [writes, 1])
     if (error !== undefined) trace.fail('sync 1', systemError(error))
     const names = offsets[0] === 0 && error === undefined ? ['sync t-0.1', 'sync root during sync t-0.1'] : []
     deepStrictEqual(await trace.of(direct.sync()), ['sync 1', ...names, error === 'EIO' ? 'rejected: EIO' : 'done'])

@@ -34,7 +34,7 @@ export class FakeReplica {
   isCached = true
   allowsStreams = true
   acceptsPushes = true
-  /** Fields that replace those of each response. */
+  /** Fields that override the default fields of each response. */
   result = {}
   /** The result of `nextFetch`. */
   next = undefined

@@ -260,7 +260,7 @@ t.test(
 )
 
 t.test(
-  'the fetcher is told when a conflict begins and ends, and a compacted log has none with an earlier release',
+  'the fetcher is notified when a conflict begins and ends, and a compacted log has none with an earlier release',
   async (t) => {
     await checkCombinations(t, { isCompacted: booleans, closes: booleans }, async ({ isCompacted, closes }) => {
       const { driver, hooks, respond, trace } = await driving(2)

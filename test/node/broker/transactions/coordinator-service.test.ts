@@ -15,7 +15,7 @@ import { encodeTransaction } from '../../../../lib/node/broker/transactions/tran
 
 const marker = { producerId: 1, producerEpoch: 0, coordinatorEpoch: 1, outcome: 'abort', transactionVersion: 0 }
 
-/** Starts the coordinator on node 1. Node 2 leads `orders`, and responds only when the test tells it to. */
+/** Starts the coordinator on node 1. Node 2 leads `orders`, and responds only when the test triggers it. */
 async function coordinating() {
   const sent = []
   const askNode = (nodeId, payload) =>
