@@ -9,6 +9,7 @@ const failedSeedsPath = 'test/support/failed-seeds.txt'
 const slowestFirst = [
   'cluster-simulation',
   'cli/pages',
+  'testing/verify',
   'platform',
   'integration/package',
   'tidy/lint',

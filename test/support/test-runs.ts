@@ -22,8 +22,13 @@ export interface TestResult extends TestRun, TapSummary {}
 
 const timeoutSeconds = 600
 const resultsPath = 'dist-test/results.tap'
-/** Tests of clusters spend about half of their time waiting, so more files than cores run concurrently. */
-const jobs = Math.min(12, Math.ceil(1.5 * availableParallelism()))
+
+/**
+ * Returns how many files may run concurrently. That is more than the cores, because tests of clusters spend about half
+ * of their time waiting. Long tests get a lower limit, because many of them start several processes.
+ */
+const jobsWith = ({ name }: TestRun): number =>
+  Math.min(12, Math.ceil((name.endsWith('.long') ? 1.5 : 2) * availableParallelism()))
 
 /**
  * Whether a test must run while no other test does. The mixed workload is a constant load that can need most of two
@@ -120,7 +125,8 @@ export async function runTests(runs: IterableIterator<TestRun>, onFailure?: (run
       if (result.failed > 0) onFailure?.(run)
     })
     running.add(job)
-    if (isExclusive(run) || running.size >= jobs) await Promise.race(running)
+    if (isExclusive(run)) await job
+    while (running.size >= jobsWith(run)) await Promise.race(running)
   }
   await Promise.all(running)
   appendFileSync(resultsPath, `1..${results.length}\n`)

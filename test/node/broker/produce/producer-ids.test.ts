@@ -13,7 +13,7 @@ function allocating({ errors = [], brokers = new Map([[1, { brokerEpoch: 5 }]]) 
   const request = async (allocation) => {
     const first = 1000 * requests.push(allocation)
     await turn()
-    if (errors.length > 0) return Promise.reject(errors.shift())
+    if (errors.length > 0) throw errors.shift() as Error
     return { first, count: 30 }
   }
   return { ids: new ProducerIds({ image: { brokers }, request }, 1), requests }

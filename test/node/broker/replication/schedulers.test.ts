@@ -32,7 +32,7 @@ function checkpointing(errors = []) {
   const [clock, saved] = [new SimulatedClock(), []]
   const saveHighWatermarks = async (entries) => {
     await sleep(clock, 30)
-    if (errors.length > 0) return Promise.reject(errors.shift())
+    if (errors.length > 0) throw errors.shift() as Error
     saved.push(`${clock.monotonic()} ${entries.map(({ topicPartition }) => topicPartition).join('')}`)
   }
   const checkpoint = new HighWatermarkCheckpoint(100, { logs: { saveHighWatermarks }, clock, logger: { debug() {} } })
