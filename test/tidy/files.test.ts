@@ -36,6 +36,39 @@ function problemsOf(path: string, content: Buffer): string[] {
   ]
 }
 
+/** The names that Windows reserves for devices, with any extension, and the characters that it does not allow. */
+const invalidOnWindows = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)|[<>:"|?*\\]|[. ]$/i
+
+/** Returns the paths that a clone on macOS or Windows cannot contain, whose file systems ignore case. */
+function unportablePaths(paths: readonly string[]): string[] {
+  const problems = new Set<string>()
+  const spellings = new Map<string, string>()
+  for (const path of paths) {
+    const names = path.split('/')
+    for (const [depth, name] of names.entries()) {
+      const prefix = names.slice(0, depth + 1).join('/')
+      const folded = prefix.normalize('NFC').toLowerCase()
+      const other = spellings.get(folded) ?? prefix
+      spellings.set(folded, other)
+      if (other !== prefix) problems.add(`${other} and ${prefix} are the same path on macOS and Windows`)
+      if (invalidOnWindows.test(name)) problems.add(`${prefix} is not a valid path on Windows`)
+    }
+  }
+  return [...problems]
+}
+
+t.test('the repository can be cloned on macOS and Windows', async (t) => {
+  t.strictSame(unportablePaths(projectFiles()), [])
+  t.strictSame(unportablePaths(['a/B.md', 'a/b.md', 'A/c.md', 'b/aux.ts', 'b/nul/x', 'b/x:y', 'b/x.', 'b/null.ts']), [
+    'a/B.md and a/b.md are the same path on macOS and Windows',
+    'a and A are the same path on macOS and Windows',
+    'b/aux.ts is not a valid path on Windows',
+    'b/nul is not a valid path on Windows',
+    'b/x:y is not a valid path on Windows',
+    'b/x. is not a valid path on Windows',
+  ])
+})
+
 t.test('the repository has no unexpected, large or binary files', async (t) => {
   const paths = projectFiles()
   t.ok(paths.includes('package.json'), 'the files are found')
