@@ -200,7 +200,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   for (const coordinator of coordinators) coordinator.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
   const backups = new Backups({ replicas, groups, transactions, leadership: contact, logs, clock })
-  const cleanupDeps = { partitions: replicas, backups, clock: agingClock, logger }
+  const cleanupDeps = { partitions: replicas, backups, codecs, clock: agingClock, logger }
   const cleanup = options.cleanup && startCleanup(options.cleanup, cleanupDeps)
   return {
     ...requests,

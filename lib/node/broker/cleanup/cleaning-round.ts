@@ -6,9 +6,10 @@
  */
 import type { Offset, ProducerId, Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
-import { recordsSection } from '../../../protocol/records/batch-reader.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import type { LogSlice, PartitionLog } from '../../../../storage/types.ts'
+import type { CodecQueue } from '../codecs/codec-queue.ts'
+import { runSectionJob, type SectionJob } from '../codecs/section-jobs.ts'
 import type { LogConfig } from '../log-config.ts'
 import { AbortedBatches } from './aborted-batches.ts'
 import type { CleaningPlan } from './cleaning-plan.ts'
@@ -21,6 +22,8 @@ import { ReplacementBuilder } from './replacement-builder.ts'
 export interface CleaningTarget {
   readonly log: PartitionLog
   readonly config: LogConfig
+  /** Runs the codecs of large batches outside the event loop. */
+  readonly codecs: CodecQueue
   /** Whether the log is still open, and was not truncated since the round began. */
   readonly isUnchanged: () => boolean
   /** Whether all replicas of the partition have all committed records. */
@@ -130,7 +133,7 @@ export class CleaningRound {
 
   /** Adds the keys of a batch to the map. Returns the offset of the first key that did not fit, if any. */
   async #mapKeysOf(batch: Buffer): Promise<Offset | undefined> {
-    const section = recordsSection(batch, this.#maxSectionBytes)
+    const section = await this.#runCodec({ batch, maxBytes: this.#maxSectionBytes })
     const cursor = new RecordCursor(batch, section)
     for (let seen = 1; cursor.next(); seen++) {
       if (
@@ -174,12 +177,18 @@ export class CleaningRound {
 
   async #clean(batch: Buffer, rules: CleaningRules): Promise<Buffer | undefined> {
     const cleaning = cleanBatch(batch, rules)
-    for (let step = cleaning.next(); ; step = cleaning.next()) {
+    let step = cleaning.next()
+    while (step.done !== true) {
+      step = step.value === undefined ? cleaning.next() : cleaning.next(await this.#runCodec(step.value))
       await this.#maybeYield()
-      if (step.done !== true) continue
-      if (step.value !== batch && isExpired(batch, rules)) this.#purgedTo = recordBatch.nextOffset(batch)
-      return step.value
     }
+    await this.#maybeYield()
+    if (step.value !== batch && isExpired(batch, rules)) this.#purgedTo = recordBatch.nextOffset(batch)
+    return step.value
+  }
+
+  #runCodec(job: SectionJob): Buffer | Promise<Buffer> {
+    return runSectionJob(job, this.#target.codecs, this)
   }
 
   async #store(builder: ReplacementBuilder): Promise<boolean> {

@@ -1,6 +1,7 @@
 /** Background work on logs: retention and compaction. */
 import type { Millis } from '../../../common/ids.ts'
 import type { AgingClock, Logger, Random } from '../../../common/deps.ts'
+import type { CodecQueue } from '../codecs/codec-queue.ts'
 import type { Partition } from '../partition.ts'
 import { Cleaner, type CleanerSettings } from './cleaner.ts'
 import { Retention } from './retention.ts'
@@ -19,6 +20,7 @@ export interface CleanupOptions {
 export interface CleanupDeps {
   readonly partitions: { all(): Iterable<Partition> }
   readonly backups?: { suspendsCleanup(partition: Partition): boolean }
+  readonly codecs: CodecQueue
   readonly clock: AgingClock
   readonly logger: Logger
 }

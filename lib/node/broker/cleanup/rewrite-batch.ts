@@ -1,15 +1,19 @@
 /**
  * Removes the obsolete and aborted records from one batch, like Kafka's cleaner (`MemoryRecords.filterTo`, KIP-534).
  * The base and last offset, producer, leader epoch, codec and timestamp type are preserved. A batch with nothing to
- * remove is not changed at all. The functions are generators, so that the caller can yield to the event loop.
+ * remove is not changed at all. The functions are generators, so that the caller can yield to the event loop,
+ * and can run the codecs in another thread.
  */
 import { assert } from '../../../common/assert.ts'
 import type { Millis, Offset, ProducerId, Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
-import { recordsSection } from '../../../protocol/records/batch-reader.ts'
-import { codecName, compress } from '../../../protocol/records/codecs.ts'
+import { codecName } from '../../../protocol/records/codecs.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import { varintBytes, writeVarint } from '../../../protocol/records/varints.ts'
+import type { SectionJob } from '../codecs/section-jobs.ts'
+
+/** A computation that yields undefined to let other work run, or a job to receive the job's result. */
+export type Cleaning<T> = Generator<SectionJob | undefined, T, Buffer>
 
 /** The inputs that determine which records are obsolete. */
 export interface CleaningRules {
@@ -63,9 +67,9 @@ interface Retained {
  * Cleans a batch. Returns the same buffer if nothing changes, a new buffer if records were removed, or undefined if the
  * whole batch is removed. Throws CodecError or DecodeError for unreadable records.
  */
-export function* cleanBatch(batch: Buffer, rules: CleaningRules): Generator<void, Buffer | undefined> {
+export function* cleanBatch(batch: Buffer, rules: CleaningRules): Cleaning<Buffer | undefined> {
   if (recordBatch.baseOffset(batch) >= rules.mapEnd) return batch
-  if (recordBatch.isControl(batch)) return cleanMarker(batch, rules)
+  if (recordBatch.isControl(batch)) return yield* cleanMarker(batch, rules)
   const cleaned = yield* cleanData(batch, rules)
   // An empty batch also keeps the transaction's marker in the log, because a follower that replicates the batch
   // considers the transaction open until it sees the marker.
@@ -73,10 +77,10 @@ export function* cleanBatch(batch: Buffer, rules: CleaningRules): Generator<void
   return cleaned
 }
 
-function* cleanData(batch: Buffer, rules: CleaningRules): Generator<void, Buffer | undefined> {
+function* cleanData(batch: Buffer, rules: CleaningRules): Cleaning<Buffer | undefined> {
   if (recordBatch.recordCount(batch) === 0) return rules.keepsEmpty(batch) ? batch : undefined
   if (rules.isAborted(batch)) return rules.keepsEmpty(batch) ? recordBatch.withoutRecords(batch) : undefined
-  const section = recordsSection(batch, rules.maxSectionBytes)
+  const section = yield { batch, maxBytes: rules.maxSectionBytes }
   const retained = yield* selectRecords(batch, section, rules)
   const { ranges, count } = retained
   if (count === 0) return rules.keepsEmpty(batch) ? recordBatch.withoutRecords(batch) : undefined
@@ -87,10 +91,17 @@ function* cleanData(batch: Buffer, rules: CleaningRules): Generator<void, Buffer
     retained.keepsTombstones && isMapped && deleteHorizon(batch) === undefined && canEncode(retained, horizon)
   if (count === recordBatch.recordCount(batch) && !getsHorizon) return batch
   const records = getsHorizon ? yield* rebase(batch, section, ranges, horizon) : join(section, ranges)
-  return rebuild(batch, records, count, retained.maxTimestamp, getsHorizon ? horizon : undefined, rules.codecLevel)
+  return yield* rebuild(
+    batch,
+    records,
+    count,
+    retained.maxTimestamp,
+    getsHorizon ? horizon : undefined,
+    rules.codecLevel,
+  )
 }
 
-function* selectRecords(batch: Buffer, section: Buffer, rules: CleaningRules): Generator<void, Retained> {
+function* selectRecords(batch: Buffer, section: Buffer, rules: CleaningRules): Cleaning<Retained> {
   const dropsTombstones = isExpired(batch, rules)
   const base = recordBatch.baseTimestamp(batch)
   const ranges: number[] = []
@@ -119,25 +130,17 @@ function* selectRecords(batch: Buffer, section: Buffer, rules: CleaningRules): G
  * Cleans a transaction marker. The marker is kept until all records of its transaction are gone, and then for as long
  * as a tombstone, because a consumer that has read the records must see how the transaction ended.
  */
-function cleanMarker(batch: Buffer, rules: CleaningRules): Buffer | undefined {
+function* cleanMarker(batch: Buffer, rules: CleaningRules): Cleaning<Buffer | undefined> {
   if (recordBatch.recordCount(batch) === 0) return rules.keepsEmpty(batch) ? batch : undefined
   if (rules.unfinished.delete(recordBatch.producerId(batch))) return batch
   if (deleteHorizon(batch) !== undefined) {
     if (!isExpired(batch, rules)) return batch
     return rules.keepsEmpty(batch) ? recordBatch.withoutRecords(batch) : undefined
   }
-  const section = recordsSection(batch, rules.maxSectionBytes)
-  const rebasing = rebase(batch, section, [0, section.length], rules.now + rules.deleteRetentionMs)
-  for (let step = rebasing.next(); ; step = rebasing.next()) {
-    if (step.done !== true) continue
-    return rebuild(
-      batch,
-      step.value,
-      recordBatch.recordCount(batch),
-      recordBatch.maxTimestamp(batch),
-      rules.now + rules.deleteRetentionMs,
-    )
-  }
+  const section = yield { batch, maxBytes: rules.maxSectionBytes }
+  const horizon = rules.now + rules.deleteRetentionMs
+  const records = yield* rebase(batch, section, [0, section.length], horizon)
+  return yield* rebuild(batch, records, recordBatch.recordCount(batch), recordBatch.maxTimestamp(batch), horizon)
 }
 
 /** Whether the tombstones or the marker of a batch may be removed now. */
@@ -166,7 +169,7 @@ function join(section: Buffer, ranges: readonly number[]): Buffer {
 }
 
 /** Re-encodes the kept records with timestamps relative to `base`. */
-function* rebase(batch: Buffer, section: Buffer, ranges: readonly number[], base: Timestamp): Generator<void, Buffer> {
+function* rebase(batch: Buffer, section: Buffer, ranges: readonly number[], base: Timestamp): Cleaning<Buffer> {
   const shift = recordBatch.baseTimestamp(batch) - base
   // The length and the timestamp delta may both grow, by less than 14 bytes in total.
   const out = Buffer.allocUnsafe(section.length + 14 * recordBatch.recordCount(batch))
@@ -188,15 +191,15 @@ function* rebase(batch: Buffer, section: Buffer, ranges: readonly number[], base
   return out.subarray(0, position)
 }
 
-function rebuild(
+function* rebuild(
   batch: Buffer,
   records: Buffer,
   count: number,
   maxTimestamp: Timestamp,
   horizon: Timestamp | undefined,
-  codecLevel?: number,
-): Buffer {
-  const section = compress(codecName(recordBatch.codecOf(batch)), records, codecLevel)
+  level?: number,
+): Cleaning<Buffer> {
+  const section = yield { records, codec: codecName(recordBatch.codecOf(batch)), level }
   const result = Buffer.allocUnsafe(recordBatch.batchHeaderBytes + section.length)
   batch.copy(result, 0, 0, recordBatch.batchHeaderBytes)
   section.copy(result, recordBatch.batchHeaderBytes)

@@ -11,13 +11,14 @@ import { type CleaningPlan, planCleaning } from '../../../../lib/node/broker/cle
 import { type CleaningResult, CleaningRound } from '../../../../lib/node/broker/cleanup/cleaning-round.ts'
 import { KeyHash } from '../../../../lib/node/broker/cleanup/key-hash.ts'
 import { OffsetMap } from '../../../../lib/node/broker/cleanup/offset-map.ts'
+import { CodecQueue } from '../../../../lib/node/broker/codecs/codec-queue.ts'
 import { Throttler } from '../../../../lib/node/broker/cleanup/throttler.ts'
 import { systemClock } from '../../../../lib/common/system-deps.ts'
 import { buildBatch, type RecordInput } from '../../../../lib/protocol/records/batch-builder.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../../../lib/protocol/records/codecs.ts'
 import type { PartitionLog, Store } from '../../../../storage/types.ts'
-import { openTestStore, partition, small } from '../../../storage/stores.ts'
+import { keepingLogger, openTestStore, partition, small } from '../../../storage/stores.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../../../support/seed.ts'
 import { plainConfig } from '../fixture.ts'
@@ -155,6 +156,7 @@ class History {
     const target = {
       log,
       config: { ...plainConfig, compacted: true, deleteRetentionMs },
+      codecs: new CodecQueue({ clock: systemClock, logger: keepingLogger() }),
       isUnchanged: () => steps-- > 0,
       isFullyReplicated: () => isFull,
     }
@@ -386,6 +388,7 @@ t.test(
       const target = {
         log,
         config: { ...plainConfig, compacted: true },
+        codecs: new CodecQueue({ clock: systemClock, logger: keepingLogger() }),
         isUnchanged: () => true,
         isFullyReplicated: () => true,
       }

@@ -9,9 +9,10 @@ import { KeyHash } from '../../../../lib/node/broker/cleanup/key-hash.ts'
 import { minMapBytes, OffsetMap } from '../../../../lib/node/broker/cleanup/offset-map.ts'
 import { planDeletion, type RetentionLimits } from '../../../../lib/node/broker/cleanup/retention-rules.ts'
 import { cleanBatch, type CleaningRules, deleteHorizon } from '../../../../lib/node/broker/cleanup/rewrite-batch.ts'
+import type { SectionJob } from '../../../../lib/node/broker/codecs/section-jobs.ts'
 import { type BatchOptions, buildBatch } from '../../../../lib/protocol/records/batch-builder.ts'
-import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
-import { loadCodecs } from '../../../../lib/protocol/records/codecs.ts'
+import { readRecords, recordsSection } from '../../../../lib/protocol/records/batch-reader.ts'
+import { compress, loadCodecs } from '../../../../lib/protocol/records/codecs.ts'
 import type { LogSegment } from '../../../../storage/types.ts'
 import { seeded } from '../../../support/seed.ts'
 
@@ -174,11 +175,13 @@ function rules(last: Readonly<Record<string, number>>, change: Partial<CleaningR
 
 function clean(batch: Buffer, by: CleaningRules): Buffer | undefined {
   const cleaning = cleanBatch(batch, by)
-  for (;;) {
-    const step = cleaning.next()
-    if (step.done === true) return step.value
-  }
+  let step = cleaning.next()
+  while (step.done !== true) step = cleaning.next(step.value && runInline(step.value))
+  return step.value
 }
+
+const runInline = (job: SectionJob): Buffer =>
+  'batch' in job ? recordsSection(job.batch, job.maxBytes) : compress(job.codec, job.records, job.level)
 
 /** Builds a batch with the keys a, b, a, c at offsets 100 to 103. The record for c is a tombstone. */
 function abac(options: BatchOptions = {}): Buffer {

@@ -9,13 +9,14 @@ import { planCleaning } from '../../../../lib/node/broker/cleanup/cleaning-plan.
 import { CleaningRound } from '../../../../lib/node/broker/cleanup/cleaning-round.ts'
 import { KeyHash } from '../../../../lib/node/broker/cleanup/key-hash.ts'
 import { OffsetMap } from '../../../../lib/node/broker/cleanup/offset-map.ts'
+import { CodecQueue } from '../../../../lib/node/broker/codecs/codec-queue.ts'
 import { Throttler } from '../../../../lib/node/broker/cleanup/throttler.ts'
 import { lastStableOffset } from '../../../../lib/node/broker/transactions/last-stable-offset.ts'
 import { systemClock } from '../../../../lib/common/system-deps.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../../../lib/protocol/records/codecs.ts'
 import type { PartitionLog } from '../../../../storage/types.ts'
-import { openTestStore, partition, readAll, small } from '../../../storage/stores.ts'
+import { keepingLogger, openTestStore, partition, readAll, small } from '../../../storage/stores.ts'
 import { chooseSeed, seeded, type Seeded } from '../../../support/seed.ts'
 import { batchWith } from '../batches.ts'
 import { plainConfig } from '../fixture.ts'
@@ -131,6 +132,7 @@ class History {
     const target = {
       log,
       config: { ...plainConfig, compacted: true, deleteRetentionMs },
+      codecs: new CodecQueue({ clock: systemClock, logger: keepingLogger() }),
       isUnchanged: () => true,
       isFullyReplicated: () => true,
     }
