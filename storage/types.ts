@@ -109,6 +109,8 @@ export interface PartitionLog {
   readonly producers: ProducerStates
   /** The aborted and not yet replicated transactions of the log. */
   readonly transactions: TransactionIndex
+  /** Frees the state that the log keeps only for uncommitted batches. Call it when the high watermark changes. */
+  replicated(highWatermark: Offset): void
 
   /**
    * Appends batches with base offsets and leader epochs already set. Each must begin at or above the end of the

@@ -8,11 +8,9 @@ import { decodeValue, encodeValue } from '../leveldb/value-codec.ts'
 import type { AbortedTransaction, UnsavedTransactions } from '../log/transaction-index.ts'
 
 /** Returns the operations that save the aborted transactions of a log. */
-export function saveAborted(log: LogNumber, { added, obsolete }: UnsavedTransactions): readonly Operation[] {
-  return [
-    ...obsolete.map((offset): Operation => ({ type: 'del', key: abortedKey(log, offset) })),
-    ...added.map((transaction) => putAborted(log, transaction)),
-  ]
+export function* saveAborted(log: LogNumber, { added, obsolete }: UnsavedTransactions): Generator<Operation> {
+  for (const offset of obsolete) yield { type: 'del', key: abortedKey(log, offset) }
+  for (const transaction of added) yield putAborted(log, transaction)
 }
 
 function abortedKey(log: LogNumber, lastOffset: Offset): Buffer {

@@ -15,6 +15,12 @@ import type { RecordChanges } from './unsaved-records.ts'
 /** The maximum number of logs that one write saves. */
 export const logsPerWrite = 200
 
+/**
+ * A log with producers gets a new snapshot after this many bytes even if no producer has changed, because a rebuild of
+ * the producer states reads all batches after a snapshot.
+ */
+const snapshotBytes = 4 << 20
+
 /** Key of a log's record. */
 export function logKey(log: LogNumber): Buffer {
   return tableKey(table.log, log)
@@ -31,7 +37,8 @@ export function markGone(log: LogNumber): Operation {
 
 /** The writes that save a log. The caller must report whether they succeeded. */
 export interface LogCheckpoint {
-  readonly operations: readonly Operation[]
+  /** The writes. Their content is fixed, but large records are encoded only during the iteration. */
+  readonly operations: Iterable<Operation>
   /**
    * Copies of the segment files' changed catalogue entries. Once the writes succeed, each file may be truncated to the
    * length in its entry.
@@ -44,7 +51,9 @@ export interface LogCheckpoint {
 /** Prepares the writes that save the current state of a log. `chunkProducers` is the size of a producer chunk. */
 export function checkpointLog(state: LogState, format: StoreFormat, chunkProducers: number): LogCheckpoint {
   const { number, index, startOffset, highWatermarkLowered } = state
-  if (state.producersChanged && !state.dropped) {
+  const isSnapshotOld = state.bytesSinceSnapshot >= snapshotBytes && state.producers.size > 0
+  if ((state.producersChanged || isSnapshotOld) && !state.dropped) {
+    state.bytesSinceSnapshot = 0
     state.snapshots ??= new ProducerSnapshots(number)
     state.snapshots.take(state.producers, startOffset, state.endOffset, format === 3 ? Infinity : chunkProducers)
   }
@@ -57,19 +66,22 @@ export function checkpointLog(state: LogState, format: StoreFormat, chunkProduce
   const snapshots = state.snapshots?.writes()
   const transactions = state.transactions.takeUnsaved()
   const files = state.files.takeUnsaved()
-  const fileChanges = files.map((file) => [file.id, file.bytes === 0 ? undefined : file] as const)
+  const copies = files.map((file) => ({ ...file }))
+  const fileChanges = copies.map((file) => [file.id, file.bytes === 0 ? undefined : file] as const)
   const key = logKey(number)
-  const operations: Operation[] = [
-    ...writesOf(table.page, number, [...pages, ...tail], (page) => page.pack()),
-    ...writesOf(table.directory, number, groups, packSummaries),
-    ...writesOf(table.group, number, groups, (directory) => packSummaries([summarize(directory)])),
-    ...writesOf(table.file, number, fileChanges, (file) => Buffer.from(JSON.stringify(fileRecordOf(file)))),
-    ...(snapshots?.operations ?? []),
-    ...saveAborted(number, transactions),
-    { type: 'put', key, value: encodeJson(key, recordOf(state, format)) },
+  const parts: Iterable<Operation>[] = [
+    writesOf(table.page, number, pages, (page) => page.pack()),
+    // The last page is encoded immediately, because appends change it.
+    [...writesOf(table.page, number, tail, (page) => page.pack())],
+    writesOf(table.directory, number, groups, packSummaries),
+    writesOf(table.group, number, groups, (directory) => packSummaries([summarize(directory)])),
+    writesOf(table.file, number, fileChanges, (file) => Buffer.from(JSON.stringify(fileRecordOf(file)))),
+    snapshots?.operations ?? [],
+    saveAborted(number, transactions),
+    [{ type: 'put', key, value: encodeJson(key, recordOf(state, format)) }],
   ]
-  if (state.dropped) operations.push({ type: 'del', key: highWatermarkKey(number) })
-  else if (highWatermarkLowered) operations.push(putHighWatermark(number, state.savedHighWatermark ?? 0))
+  if (state.dropped) parts.push([{ type: 'del', key: highWatermarkKey(number) }])
+  else if (highWatermarkLowered) parts.push([putHighWatermark(number, state.savedHighWatermark ?? 0)])
   const saved = (): void => {
     index.unsaved.saved(pages)
     index.closed.unsaved.saved(directories.filter(([, directory]) => format === 4 || directory === undefined))
@@ -81,17 +93,21 @@ export function checkpointLog(state: LogState, format: StoreFormat, chunkProduce
     for (const file of files) state.files.changed(file)
     state.highWatermarkLowered ||= highWatermarkLowered
   }
-  return { operations, files: files.map((file) => ({ ...file })), saved, failed }
+  return { operations: concatenated(parts), files: copies, saved, failed }
 }
 
-function writesOf<T>(
+function* concatenated(parts: readonly Iterable<Operation>[]): Generator<Operation> {
+  for (const part of parts) yield* part
+}
+
+function* writesOf<T>(
   letter: string,
   log: LogNumber,
   changes: RecordChanges<T>,
   pack: (record: T) => Buffer,
-): readonly Operation[] {
-  return changes.map(([part, record]) => {
+): Generator<Operation> {
+  for (const [part, record] of changes) {
     const key = tableKey(letter, log, part)
-    return record === undefined ? { type: 'del', key } : { type: 'put', key, value: encodeValue(key, pack(record)) }
-  })
+    yield record === undefined ? { type: 'del', key } : { type: 'put', key, value: encodeValue(key, pack(record)) }
+  }
 }

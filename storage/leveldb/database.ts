@@ -4,6 +4,7 @@
  */
 import { type DatabaseOptions, Level } from 'level'
 import { MemoryLevel } from 'memory-level'
+import { nextTurn } from '../deferred.ts'
 import { SnapshotOrder } from './snapshot-order.ts'
 import { splitKeys } from './split-keys.ts'
 import { StorageError } from '../types.ts'
@@ -58,6 +59,8 @@ export interface DatabaseSizes {
 /** The maximum number of pairs and bytes in one chunk of a scan. */
 const chunkPairs = 512
 const chunkBytes = 1 << 20
+/** The number of operations that are passed to LevelDB in one turn of the event loop. */
+const operationsPerTurn = 2048
 
 /** Collects the codes and messages of an error and its causes. */
 function describe(error: unknown): { readonly codes: readonly string[]; readonly text: string } {
@@ -159,9 +162,11 @@ class LevelDatabase implements Database {
   async #writeBatch(operations: readonly Operation[], sync: boolean): Promise<void> {
     // A chained batch is four times faster than passing an array, because `level` copies each operation of an array.
     const batch = this.#level.batch()
-    for (const operation of operations)
+    for (const operation of operations) {
       if (operation.type === 'put') batch.put(operation.key, operation.value)
       else batch.del(operation.key)
+      if (batch.length % operationsPerTurn === 0) await nextTurn()
+    }
     // The type definitions of `level` omit `sync`, which its browser version does not support. memory-level ignores it.
     const options: object = { sync }
     await batch.write(options)

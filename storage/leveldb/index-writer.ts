@@ -184,7 +184,7 @@ export class IndexWriter {
   async #run(): Promise<void> {
     while (this.#pending.length > 0) {
       const group = this.#pending.splice(0)
-      const operations = group.flatMap((commit) => commit.operations)
+      const operations = ([] as Operation[]).concat(...group.map((commit) => commit.operations))
       const bytes = operations.reduce(
         (sum, operation) => sum + operation.key.length + (operation.type === 'put' ? operation.value.length : 0),
         64,

@@ -2,10 +2,12 @@
  * Saves the state of the changed logs to the index, so that recovery replays only the journal entries after the last
  * checkpoint. Logs are saved in steps of limited size, so that thousands of logs do not block the event loop.
  */
+import { nextTurn } from '../deferred.ts'
 import { checkpointLog, type LogCheckpoint, logsPerWrite } from '../index/checkpoint.ts'
 import { ProducerSnapshots } from '../index/producer-snapshots.ts'
 import type { Position } from '../journal/entry.ts'
 import type { WriteQueue } from '../journal/write-queue.ts'
+import type { Operation } from '../leveldb/database.ts'
 import { formatOf, type IndexWriter, type Manifest } from '../leveldb/index-writer.ts'
 import type { StoreLimits } from '../limits.ts'
 import type { Deleter } from './deleter.ts'
@@ -30,8 +32,19 @@ export interface Checkpointed {
   readonly dropped: readonly LogState[]
 }
 
-/** The size at which a checkpoint step stops adding logs. Encoding this many bytes takes about 20 ms. */
+/** The size at which a checkpoint step stops adding logs. */
 const stepBytes = 96 << 10
+/** The size of the writes that are encoded in one turn of the event loop, which takes about 5 ms. */
+const sliceBytes = 24 << 10
+
+/** The logs that one commit saves. */
+interface Step {
+  readonly checkpoints: LogCheckpoint[]
+  readonly operations: Operation[]
+  /** The journal writes that the checkpoints include. They reject if a full disk has rolled them back. */
+  readonly stored: Set<Promise<void>>
+  bytes: number
+}
 
 /** Writes the checkpoints of a store, one at a time. */
 export class Checkpointer {
@@ -57,23 +70,23 @@ export class Checkpointer {
     const changed = [...this.dirty]
     this.dirty.clear()
     let dropped: LogState[] = []
-    let [prepared, done] = [0, 0]
+    let done = 0
     try {
       do {
-        for (const log of changed.slice(prepared, (prepared = done + logsPerWrite))) {
+        const step: Step = { checkpoints: [], operations: [], stored: new Set(), bytes: 0 }
+        for (const log of changed.slice(done, done + logsPerWrite)) {
           await log.trim()
           await this.#packProducers(log.state)
+          await this.#add(step, log.state)
+          if (step.bytes >= stepBytes) break
         }
-        const step = this.#prepareStep(changed.slice(done, prepared))
-        const isLast = done + step.length === changed.length
+        const end = done + step.checkpoints.length
         // The last step includes the logs that were reset or deleted during this checkpoint, because the records of the
         // earlier steps no longer cover their last entries.
-        if (isLast) dropped = this.dropped.splice(0)
-        await this.#save(
-          [...step, ...dropped.map((state) => this.#prepare(state))],
-          isLast ? { applied: this.#target } : {},
-        )
-        done += step.length
+        if (end === changed.length) dropped = this.dropped.splice(0)
+        for (const state of dropped) await this.#add(step, state)
+        await this.#save(step, end === changed.length ? { applied: this.#target } : {})
+        done = end
       } while (done < changed.length)
     } catch (error) {
       for (const log of changed.slice(done)) if (!log.state.dropped) this.dirty.add(log)
@@ -94,42 +107,37 @@ export class Checkpointer {
     if (!state.producersChanged || state.dropped || formatOf(writer.manifest) === 3) return
     state.snapshots ??= new ProducerSnapshots(state.number)
     const slices = state.snapshots.packAhead(state.producers, limits.chunkProducers)
-    while (slices.next().done !== true) await new Promise((resolve) => setImmediate(resolve))
+    while (slices.next().done !== true) await nextTurn()
   }
 
-  #prepareStep(logs: readonly StoredLog[]): readonly LogCheckpoint[] {
-    const step: LogCheckpoint[] = []
-    let bytes = 0
-    for (const { state } of logs) {
-      const checkpoint = this.#prepare(state)
-      step.push(checkpoint)
-      for (const write of checkpoint.operations)
-        bytes += write.key.length + (write.type === 'put' ? write.value.length : 0)
-      if (bytes >= stepBytes) break
-    }
-    return step
-  }
-
-  #prepare(state: LogState): LogCheckpoint {
+  /** Adds the current state of a log to a step. The encoding may take several turns of the event loop. */
+  async #add(step: Step, state: LogState): Promise<void> {
     const { queue, writer, limits } = this.#parts
     // A rollback may have requeued the markers of deleted logs at lower positions.
     state.applied = Math.min(state.applied, queue.end - 1)
-    return checkpointLog(state, formatOf(writer.manifest), limits.chunkProducers)
+    const checkpoint = checkpointLog(state, formatOf(writer.manifest), limits.chunkProducers)
+    step.checkpoints.push(checkpoint)
+    step.stored.add(queue.stored())
+    for (const write of checkpoint.operations) {
+      const slice = Math.floor(step.bytes / sliceBytes)
+      step.operations.push(write)
+      step.bytes += write.key.length + (write.type === 'put' ? write.value.length : 0)
+      if (step.bytes >= (slice + 1) * sliceBytes) await nextTurn()
+    }
   }
 
   /** Commits a step. The journal is synced first, because the index must never be ahead of it. */
-  async #save(step: readonly LogCheckpoint[], changes: Partial<Manifest>): Promise<void> {
+  async #save({ checkpoints, operations, stored }: Step, changes: Partial<Manifest>): Promise<void> {
     const { writer, deleter } = this.#parts
     const counters = this.#parts.counters()
     try {
-      await this.#parts.sync()
-      const operations = step.flatMap((checkpoint) => checkpoint.operations)
+      await Promise.all([...stored, this.#parts.sync()])
       await writer.commit(operations, (manifest) => ({ ...manifest, ...counters, ...changes }))
     } catch (error) {
-      for (const checkpoint of step) checkpoint.failed()
+      for (const checkpoint of checkpoints) checkpoint.failed()
       throw error
     }
-    for (const { saved, files } of step) {
+    for (const { saved, files } of checkpoints) {
       saved()
       for (const file of files) if (file.hasExcess) deleter.add(file)
     }

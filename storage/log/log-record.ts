@@ -33,6 +33,8 @@ export interface LogRecord {
   readonly epochIds?: readonly (readonly [number, number])[]
   /** Offsets at which producer states were saved, ascending. */
   readonly producersAt: readonly Offset[]
+  /** An offset above which no batch with a producer id ends. If it is absent, the last of `producersAt` is one. */
+  readonly producersEnd?: Offset
   /** The lost ranges (`LogState.lostRanges`). They are unrelated to the offset gaps that compaction leaves. */
   readonly holes: readonly LostRange[]
   readonly segments: readonly SegmentRecord[]
@@ -62,6 +64,7 @@ export interface LogRecord {
 export function recordOf(state: LogState, format: StoreFormat): LogRecord {
   const { aborted, unreplicated } = state.transactions
   const { snapshots, index, files } = state
+  const { producersEnd } = state.recent
   return {
     topicId: state.topicPartition.topicId,
     partition: state.topicPartition.partition,
@@ -75,6 +78,7 @@ export function recordOf(state: LogState, format: StoreFormat): LogRecord {
     ),
     epochIds: state.epochs.ids.map(({ epoch, id }) => [epoch, id]),
     producersAt: snapshots?.offsets ?? [],
+    ...(producersEnd < (snapshots?.offsets.at(-1) ?? 0) ? { producersEnd } : {}),
     holes: state.lostRanges,
     segments: state.segments.records(),
     ...(state.cleanedTo > state.startOffset ? { cleaned: state.cleanedTo } : {}),
@@ -120,6 +124,7 @@ export function restoreLog(
   state.dropped = record.dropped
   if (record.producersAt.length > 0 || record.chunks !== undefined)
     state.snapshots = new ProducerSnapshots(number, record.producersAt, record.chunks)
+  state.recent.completeFrom = record.producersEnd ?? record.producersAt.at(-1) ?? 0
   const unreplicated = (record.unreplicated ?? []).map(([firstOffset, lastOffset]) => ({ firstOffset, lastOffset }))
   state.transactions = TransactionIndex.restore(aborted, unreplicated)
   return state

@@ -11,9 +11,14 @@ import { isCorruption } from '../types.ts'
 import type { LogState } from './log-state.ts'
 import type { CachedTail } from './tail-cache.ts'
 
+/** Brings the producer states back to the log end after a truncation. */
+export function truncateProducers(state: LogState, index: Database, batches: BatchReader, tail: CachedTail): void {
+  if (!state.undoProducers()) rebuildProducers(state, index, batches, tail)
+}
+
 /**
- * Rebuilds the producer states at the log end. This blocks the event loop, but truncations are rare, and the snapshots
- * are spaced so that few batches are read after a small truncation.
+ * Rebuilds the producer states at the log end. This blocks the event loop, but a truncation needs it only if it removes
+ * a producer's batch that is committed, or that a checkpoint saved before the last restart.
  */
 export function rebuildProducers(state: LogState, index: Database, batches: BatchReader, tail: CachedTail): void {
   if (state.producers.size === 0 && (state.snapshots?.offsets.length ?? 0) === 0) return

@@ -144,11 +144,14 @@ export class TransactionIndex {
   /** Removes the aborted transactions at indexes [from, to) for which `isKept` returns false. */
   #filter(from: number, to: number, isKept: (transaction: AbortedTransaction) => boolean): void {
     const kept: AbortedTransaction[] = []
-    const removed: AbortedTransaction[] = []
-    for (const aborted of this.#aborted.slice(from, to)) (isKept(aborted) ? kept : removed).push(aborted)
-    if (removed.length === 0) return
+    const obsolete: Offset[] = []
+    for (let i = from; i < to; i++) {
+      const aborted = this.#aborted[i] as AbortedTransaction
+      if (isKept(aborted)) kept.push(aborted)
+      else if (aborted.lastOffset < this.#savedTo) obsolete.push(aborted.lastOffset)
+    }
+    if (kept.length >= to - from) return
     this.#aborted.splice(from, to - from, ...kept)
-    const saved = removed.map(({ lastOffset }) => lastOffset).filter((offset) => offset < this.#savedTo)
-    this.#obsolete = [...this.#obsolete, ...saved]
+    this.#obsolete = this.#obsolete.concat(obsolete)
   }
 }

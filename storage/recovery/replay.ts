@@ -8,7 +8,7 @@ import type { LogNumber } from '../leveldb/keys.ts'
 import { type IndexPage, unpackPage } from '../index/index-page.ts'
 import type { LiveBytes } from '../old-formats/format-3/live-bytes.ts'
 import { LogState, unknownEnd } from '../log/log-state.ts'
-import { rebuildProducers } from '../log/producer-rebuild.ts'
+import { truncateProducers } from '../log/producer-rebuild.ts'
 import type { SavedLogs, SavedSource } from './saved-logs.ts'
 import { CachedTail } from '../log/tail-cache.ts'
 import { assert } from '../../lib/common/assert.ts'
@@ -192,7 +192,7 @@ class Replay {
       return
     }
     state.append(value, position, recordBatch.readHeader(value), file)
-    state.stored(end)
+    state.recent.stored(end)
     this.#source.live?.add(state.number, position, value.length)
     this.#endDamaged.delete(state)
     this.#confirmed.add(state)
@@ -216,7 +216,7 @@ class Replay {
 
   #truncate(state: LogState, offset: Offset): void {
     const removed = state.truncateIndex(offset)
-    rebuildProducers(state, this.#source.index, this.#source.batches, new CachedTail())
+    truncateProducers(state, this.#source.index, this.#source.batches, new CachedTail())
     this.#release(state, removed)
     this.#confirmed.add(state)
   }

@@ -90,6 +90,10 @@ class NullLog implements PartitionLog {
     // There is always one segment.
   }
 
+  replicated(highWatermark: number): void {
+    this.transactions.replicated(highWatermark)
+  }
+
   setPurgedTo(): void {
     return undefined
   }

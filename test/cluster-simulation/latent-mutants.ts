@@ -9,7 +9,7 @@ export const latentMutants: readonly Mutant[] = [
     name: 'producers-not-rebuilt',
     about: 'producers keep the sequence numbers of truncated batches',
     file: 'storage/log/stored-log.ts',
-    edits: [['    rebuildProducers(state, host.index, host.batches, this.#tail)\n', '']],
+    edits: [['    truncateProducers(state, host.index, host.batches, this.#tail)\n', '']],
   },
   {
     name: 'duplicate-acknowledged-at-once',

@@ -176,32 +176,38 @@ inBothFormats('epoch ids survive a kill before the next checkpoint, and after it
   await last.close()
 })
 
-inBothFormats('acknowledged batches survive a kill after the disk fills up during a checkpoint', async (t, disk) => {
-  const first = await disk.open()
-  const old = await first.logs.open(partition(0))
-  for (let i = 0; i < 130; i++) await appendOne(old)
-  await first.close()
+for (const when of ['before', 'after'])
+  inBothFormats(
+    `acknowledged batches survive a kill after the disk fills up ${when} a checkpoint has encoded their log`,
+    async (t, disk) => {
+      const first = await disk.open()
+      const old = await first.logs.open(partition(0))
+      for (let i = 0; i < 130; i++) await appendOne(old)
+      await first.close()
 
-  const store = await disk.open()
-  const log = await store.logs.open(partition(1))
-  await (await store.logs.open(partition(0))).deleteTo(5)
-  // The checkpoint reads this page to remove the deleted batches, unless the page is still cached.
-  ;((await store.logs.open(partition(0))) as StoredLog).state.index.version++
-  const held = disk.hold(1, 0)
-  disk.faults.write = noSpace
-  const lost = appendOne(log, { payload: Buffer.alloc(10_000) })
-  const saving = checkpoint(store)
-  await assertRejects(t, lost, { message: /no space/ })
-  disk.faults.write = undefined
-  await until('there is space', () => store.logs.state === 'open')
-  held.released.resolve()
-  await saving
-  for (let i = 0; i < 3; i++) await appendOne(log)
+      const store = await disk.open()
+      // A checkpoint encodes the logs in the order in which they have changed.
+      if (when === 'after') await store.logs.open(partition(1))
+      await (await store.logs.open(partition(0))).deleteTo(5)
+      const log = await store.logs.open(partition(1))
+      // The checkpoint reads this page to remove the deleted batches, unless the page is still cached.
+      ;((await store.logs.open(partition(0))) as StoredLog).state.index.version++
+      const held = disk.hold(1, 0)
+      disk.faults.write = noSpace
+      const lost = appendOne(log, { payload: Buffer.alloc(10_000) })
+      const saving = checkpoint(store)
+      await assertRejects(t, lost, { message: /no space/ })
+      disk.faults.write = undefined
+      await until('there is space', () => store.logs.state === 'open')
+      held.released.resolve()
+      await (when === 'after' ? assertRejects(t, saving, { kind: 'full' }) : saving)
+      for (let i = 0; i < 3; i++) await appendOne(log)
 
-  const next = await disk.open()
-  t.equal((await next.logs.open(partition(1))).logEndOffset, 3, 'acknowledged batches survive a kill')
-  await next.close()
-})
+      const next = await disk.open()
+      t.equal((await next.logs.open(partition(1))).logEndOffset, 3, 'acknowledged batches survive a kill')
+      await next.close()
+    },
+  )
 
 inBothFormats(
   'a log stays intact if a write fails on a full disk after its batches have already been truncated',
@@ -379,7 +385,9 @@ t.test('the next checkpoint writes the producer snapshot of a failed checkpoint'
   state.append(tinyBatch({ base: 0, producerId: 7, producerEpoch: 0, sequence: 0 }), 100)
   checkpointLog(state, 4, 64).failed()
   state.append(tinyBatch({ base: 1 }), 200)
-  const snapshots = checkpointLog(state, 4, 64).operations.filter(({ key }) => key[0] === table.producers.charCodeAt(0))
+  const snapshots = [...checkpointLog(state, 4, 64).operations].filter(
+    ({ key }) => key[0] === table.producers.charCodeAt(0),
+  )
   t.strictSame(
     snapshots.map(({ type, key }) => [type, key]),
     [['put', tableKey(table.producers, 1, 1)]],

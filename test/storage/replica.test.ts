@@ -253,7 +253,7 @@ t.test('corrupt producer snapshots are rebuilt from the batches', async (t) => {
   await store.close()
 })
 
-t.test('a truncation removes producers whose batches are all below the log start', async (t) => {
+t.test('a truncation of committed batches removes producers whose batches are all below the log start', async (t) => {
   const directory = temporaryDirectory()
   const open = async () => {
     const store = await openTestStore(directory, small)
@@ -266,6 +266,7 @@ t.test('a truncation removes producers whose batches are all below the log start
   ;({ store, log } = await open())
   await appendOne(log, { producerId: 1, producerEpoch: 0, sequence: 1 })
   for (const sequence of [0, 1]) await appendOne(log, { producerId: 2, producerEpoch: 0, sequence })
+  log.replicated(4)
   await log.deleteTo(2)
   t.strictSame(lastSequences(log), [1, 1])
   for (const [to, expected] of [

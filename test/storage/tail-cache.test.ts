@@ -275,22 +275,26 @@ async function areAlive(references: readonly WeakRef<object>[]): Promise<boolean
   return references.map((reference) => reference.deref() !== undefined)
 }
 
-t.test('the previous state of a producer is kept only until the append that replaced it is stored', async (t) => {
-  const logs = [4, 6].map(() => hostedLog([]).log)
-  const states = logs.flatMap((log, i) => {
-    const references = range(3).map((n) => {
-      log.write([pairAt(2 * n, { producerId: 1, producerEpoch: 0, sequence: 2 * n })], () => {})
-      return new WeakRef(log.producers.get(1))
+t.test(
+  'the previous state of a producer is kept only until the append that replaced it is stored and committed',
+  async (t) => {
+    const logs = [4, 6].map(() => hostedLog([]).log)
+    const states = logs.flatMap((log, i) => {
+      const references = range(3).map((n) => {
+        log.write([pairAt(2 * n, { producerId: 1, producerEpoch: 0, sequence: 2 * n })], () => {})
+        return new WeakRef(log.producers.get(1))
+      })
+      log.stored([4, 6][i])
+      log.replicated(6)
+      return references
     })
-    log.stored([4, 6][i])
-    return references
-  })
-  t.strictSame(await areAlive(states), [false, true, true, false, false, true])
-  t.strictSame(
-    logs.map(({ storedEndOffset }) => storedEndOffset),
-    [4, 6],
-  )
-})
+    t.strictSame(await areAlive(states), [false, true, true, false, false, true])
+    t.strictSame(
+      logs.map(({ storedEndOffset }) => storedEndOffset),
+      [4, 6],
+    )
+  },
+)
 
 t.test('the cache forgets a log once it has evicted more than 256 batches and half of its list', async (t) => {
   const rows = [

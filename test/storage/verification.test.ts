@@ -164,6 +164,7 @@ t.test('a log in which a truncation found corruption is still marked as corrupt 
   // The truncation reads all batches to rebuild the producer state, which a startup does not do.
   const log = await it.store.logs.open(partition(1))
   await appendOne(log, { producerId: 7, producerEpoch: 0, sequence: 0 })
+  log.replicated(401)
   await log.truncateTo(400)
   t.ok(log.isDamaged)
   await it.store.close()

@@ -449,7 +449,7 @@ export class Partition implements ReplicaOwner {
   highWatermarkRaised(to: Offset): void {
     this.#ackWaits.end('NONE', to)
     const { log } = this.#replica ?? this.#openReplica()
-    log.transactions.replicated(to)
+    log.replicated(to)
     this.#readers.highWatermarkRaised(to, lastStableOffset(log, to))
     this.#deps.highWatermarks.schedule(this)
   }
@@ -487,7 +487,7 @@ export class Partition implements ReplicaOwner {
 
   /** Recomputes the last stable offset after the log was opened or truncated. */
   #resetLastStable(): void {
-    this.log.transactions.replicated(this.highWatermark)
+    this.log.replicated(this.highWatermark)
     this.#readers.resetOffsets(this.highWatermark, this.lastStableOffset)
   }
 }

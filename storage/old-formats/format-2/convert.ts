@@ -46,7 +46,7 @@ export async function convert(source: ConversionSource): Promise<void> {
   const save = (state: LogState): readonly Operation[] => {
     // Trim the batches below the log start, which would otherwise prevent the old database from being deleted.
     state.index.trimBelow(state.startOffset, state.source)
-    return checkpointLog(state, 3, Infinity).operations
+    return [...checkpointLog(state, 3, Infinity).operations]
   }
   for (let start = 0; start < states.length; start += logsPerWrite)
     await writer.commit(states.slice(start, start + logsPerWrite).flatMap(save))

@@ -283,6 +283,10 @@ export class HeldLog implements PartitionLog {
     this.cleanedTo = Math.max(this.cleanedTo, offset)
   }
 
+  replicated(highWatermark: Offset): void {
+    this.transactions.replicated(highWatermark)
+  }
+
   setPurgedTo(offset: Offset): void {
     this.purgedTo = Math.max(this.purgedTo, offset)
   }

@@ -37,7 +37,7 @@ export function savedIndex(sizes: PageSizes) {
   const save = (format: StoreFormat = 4): string[] => {
     const { operations, saved } = checkpointLog(state, format, 2)
     saved()
-    return apply(operations)
+    return apply([...operations])
   }
 
   /** Appends batches with one offset and 100 bytes each. The timestamp of a batch is its offset. */

@@ -72,7 +72,7 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
   }
   const state = new LogState(partition(1), 1, 0, host.pages)
   for (const batch of stored) state.append(batch, add(batch))
-  state.stored(state.endOffset)
+  state.recent.forgetTo(state.endOffset)
   index.save(state, format)
   const log = new StoredLog(host, state)
   return { log, state, host, trace, index, journal }

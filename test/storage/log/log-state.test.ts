@@ -76,18 +76,13 @@ t.test('a truncation lowers exactly the offsets above the new end', async (t) =>
 t.test('a rollback restores the producers and epochs after any truncation and any earlier rollback', async (t) => {
   await checkCombinations(t, { stored: range(4), middle: [3, 4, 6], truncates: booleans }, (row) => {
     const state = logOf()
-    state.stored(row.stored)
+    state.recent.forgetTo(row.stored)
     if (row.truncates) {
       state.truncateIndex(row.middle)
-      // The store rebuilds the producers after a truncation. This one has expired in the meantime.
-      state.producers.clear()
-      for (const producer of logOf(0, row.middle).producers.all())
-        state.producers.restore(producer.producerId, producer)
-      if (row.middle < 6) state.producers.restore(2, { expired: true })
+      state.undoProducers()
     } else state.rollBackTo(row.middle)
     state.rollBackTo(row.stored)
     const expected = logOf(0, row.stored)
-    if (row.truncates && row.middle < 6) expected.producers.restore(2, { expired: true })
     deepStrictEqual(
       [describe(state), new Set(state.producers.all())],
       [describe(expected), new Set(expected.producers.all())],
@@ -430,32 +425,37 @@ t.test('the open transactions are sorted again only after one of them is restore
   t.strictSame([isSortedAgain(), isSortedAgain(), producers.firstOpenOffset], [true, false, 2])
 })
 
-t.test('a truncation reads only the batches between the newest snapshot below it and the cache', async (t) => {
-  await checkCombinations(t, { end: [2, 4, 8, 12], hasProducers: booleans }, async ({ end, hasProducers }) => {
-    const batches = range(7).map((i) => (hasProducers ? batchOf(2 * i, { producerId: i }) : pairAt(2 * i)))
-    // The snapshot is at offset 4, and the cache begins at offset 10.
-    const { log, state, host, index } = hostedLog(batches.slice(0, 2))
-    await log.append(batches.slice(2))
-    log.tail.dropBelow(10)
-    state.producersChanged = false
-    const calls = t.capture(host.batches, 'readSync', host.batches.readSync)
-    await log.truncateTo(end)
-    const reads = calls.args().map(([{ base }]) => base)
-    deepStrictEqual(reads, hasProducers ? { 2: [0], 4: [], 8: [4, 6], 12: [4, 6, 8] }[end] : [])
-    deepStrictEqual(
-      [...log.producers.all()].map(({ producerId }) => producerId),
-      hasProducers ? range(end / 2) : [],
-    )
-    deepStrictEqual(
-      [state.producersChanged, log.isDamaged, index.reads.includes('S')],
-      [hasProducers, false, hasProducers && end > 2],
-    )
-  })
-})
+t.test(
+  'a truncation of committed batches reads only those between the newest snapshot below it and the cache',
+  async (t) => {
+    await checkCombinations(t, { end: [2, 4, 8, 12], hasProducers: booleans }, async ({ end, hasProducers }) => {
+      const batches = range(7).map((i) => (hasProducers ? batchOf(2 * i, { producerId: i }) : pairAt(2 * i)))
+      // The snapshot is at offset 4, and the cache begins at offset 10.
+      const { log, state, host, index } = hostedLog(batches.slice(0, 2))
+      await log.append(batches.slice(2))
+      log.replicated(14)
+      log.tail.dropBelow(10)
+      state.producersChanged = false
+      const calls = t.capture(host.batches, 'readSync', host.batches.readSync)
+      await log.truncateTo(end)
+      const reads = calls.args().map(([{ base }]) => base)
+      deepStrictEqual(reads, hasProducers ? { 2: [0], 4: [], 8: [4, 6], 12: [4, 6, 8] }[end] : [])
+      deepStrictEqual(
+        [...log.producers.all()].map(({ producerId }) => producerId),
+        hasProducers ? range(end / 2) : [],
+      )
+      deepStrictEqual(
+        [state.producersChanged, log.isDamaged, index.reads.includes('S')],
+        [hasProducers, false, hasProducers && end > 2],
+      )
+    })
+  },
+)
 
 t.test('a rebuild marks a missing batch as lost, and fails if a snapshot cannot be read', async (t) => {
   const { log, journal, index, state } = hostedLog([batchOf(0)])
   await log.append([batchOf(2), batchOf(4)])
+  log.replicated(6)
   log.tail.dropBelow(6)
   journal.delete(2)
   await log.truncateTo(4)

@@ -72,6 +72,7 @@ t.test('the record of a log has its optional keys only if they are needed', asyn
     { purged: 2 },
     { unreplicated: [[0, 1]] },
     { producersAt: [2] },
+    { producersAt: [2], producersEnd: 1 },
     { chunks: 1 },
     { holes: [{ from: 1, to: 2 }], dropped: true },
   ]
