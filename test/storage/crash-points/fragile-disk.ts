@@ -25,6 +25,8 @@ export class FragileDisk {
   /** Called before each operation that changes the disk, with a name such as "segments write". */
   onOperation: (name: string) => void = () => undefined
   isFull = false
+  /** Returns the additional turns of the event loop that an operation takes. A write with a delay never blocks. */
+  delayOf: (name: string | undefined) => number = () => 0
   readonly #random: Seeded
   readonly #folders = new Set<string>()
   /** For each unsynced directory entry, a function that restores its synced state. */
@@ -85,8 +87,13 @@ export class FragileDisk {
   }
 
   /** Runs an operation after a random delay. A read has no name, and is not announced. */
-  async #later<T>(process: Process, name: string | undefined, run: () => T): Promise<Awaited<T>> {
-    for (let turns = this.#random.below(3); turns > 0; turns--) await nextTurn()
+  async #later<T>(
+    process: Process,
+    name: string | undefined,
+    run: () => T,
+    delay = this.delayOf(name),
+  ): Promise<Awaited<T>> {
+    for (let turns = delay + this.#random.below(3); turns > 0; turns--) await nextTurn()
     return (name === undefined ? process.isAlive : this.#begin(process, name)) ? await run() : never()
   }
 
@@ -163,7 +170,8 @@ export class FragileDisk {
     }
     return {
       write: (parts, offset, now) => {
-        if (!now) return this.#later(process, `${root} write`, () => write(parts, offset))
+        const delay = this.delayOf(`${root} write`)
+        if (!now || delay > 0) return this.#later(process, `${root} write`, () => write(parts, offset), delay)
         return this.#begin(process, `${root} write`) ? write(parts, offset) : never()
       },
       read: (parts, offset) => this.#later(process, undefined, () => file().read(parts, offset)),
