@@ -17,13 +17,15 @@ export interface StoreLimits {
   readonly fileBytes: number
   /** The number of batches at which a segment continues in a new file. It bounds the index update after a rewrite. */
   readonly fileBatches: number
-  /** The drain merges files below this size with their neighbours. */
+  /** A file below this size is merged with its neighbours, and may continue with the next segment. */
   readonly smallFileBytes: number
   /** The journal size that starts a drain if few logs are active. With many logs, it is up to 16 times as large. */
   readonly drainBytes: number
   /** The maximum delay between a write or a deletion and the start of a drain. */
   readonly drainDelayMs: Millis
-  /** The approximate amount of data that the drain holds in memory. */
+  /** The maximum delay between a deletion and the rewrite of a file that still contains mostly live batches. */
+  readonly erasureMs: Millis
+  /** The part of the journal that the drain holds in memory. With many logs, it is up to 16 times as large. */
   readonly copyBytes: number
   /** The size from which a batch counts as large. */
   readonly directBatchBytes: number
@@ -42,6 +44,7 @@ export const defaultLimits: StoreLimits = {
   smallFileBytes: 256 << 10,
   drainBytes: 64 << 20,
   drainDelayMs: 45_000,
+  erasureMs: 3_600_000,
   copyBytes: 8 << 20,
   directBatchBytes: 8 << 10,
   directAfterBytes: 2 << 20,

@@ -14,6 +14,7 @@ import type {
   TopicPartition,
   Uuid,
 } from '../lib/common/ids.ts'
+import type { Later } from '../lib/io/later.ts'
 import type { DirectoryHistory } from './metadata/directory-history.ts'
 import type { LeaderEpochs } from './log/leader-epochs.ts'
 import type { ProducerStates } from './log/producer-states.ts'
@@ -41,8 +42,9 @@ export interface LogSlice {
 }
 
 /**
- * The unit of retention and compaction, as in Kafka. A segment may consist of several files. The last segment of a log
- * is the active segment, which is never compacted and is deleted only after a new one has been rolled.
+ * The unit of retention and compaction, as in Kafka. A large segment has several files, and small segments share one.
+ * The last segment of a log is the active segment, which is never compacted and is deleted only after a new one has
+ * been rolled.
  */
 export interface LogSegment {
   readonly baseOffset: Offset
@@ -223,6 +225,11 @@ export interface LogStore {
   readonly isStalled: boolean
   /** The size of the appends of all logs that are not stored yet. */
   readonly unstoredBytes: number
+  /**
+   * The topics whose producers must wait, because they cause more work than the drain can do. Each value resolves when
+   * its topic may continue. The store still accepts their appends.
+   */
+  readonly throttledTopics: ReadonlyMap<TopicId, Later<void>>
   /** The number of logs that `partitions` lists. */
   readonly logCount: number
   /** Lists all logs of the node, whether or not they are open. */
@@ -361,6 +368,8 @@ export interface StoreLayout {
   readonly unmigratedBytes: number
   /** The reason why the last drain has left records in the journal, if it has. */
   readonly drainProblem: string | undefined
+  /** The segment files that are missing or too short, relative to the folder `segments`. */
+  readonly missingFiles: readonly string[]
   /** The number of producer states of all logs. */
   readonly producers: number
   /** Whether all writes use the thread pool, because the disk was slow recently. */

@@ -33,6 +33,12 @@ export const samsaConfigs = {
     'Disk space that the node reserves so that it can still write deletions, quorum votes and metadata when the disk is full. This lets you free space by deleting a topic. 0 disables the reserve.',
     { min: 0 },
   ),
+  'samsa.erasure.deadline.ms': define(
+    'long',
+    '3600000',
+    'Maximum time for which deleted records stay in a segment file that also contains live records. A lower value makes the node rewrite such files more often. 0 rewrites them in the next drain, within about 45 seconds.',
+    { min: 0 },
+  ),
   'samsa.fetch.response.bytes': define(
     'long',
     '8388608',

@@ -7,6 +7,19 @@ import { mkdir, readdir, rm, stat, statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { storageError } from '../leveldb/database.ts'
 
+/** An amount of disk space. */
+export interface Space {
+  readonly bytes: number
+  readonly inodes: number
+}
+
+/** The free space according to the file system. A write of that size may still fail. */
+export interface FreeSpace {
+  readonly total: Space
+  /** The space that would be free if the whole reserve were held. It may be negative. */
+  readonly aboveReserve: Space
+}
+
 /** A reserve of disk space. Tests implement this interface to simulate other disks. */
 export interface SpaceReserve {
   /** Reserves the space if the disk has room for the reserve plus `spareBytes`. Returns false otherwise. */
@@ -15,8 +28,7 @@ export interface SpaceReserve {
    * Frees the reserve so that the databases can reopen. Returns false if nothing was reserved and the disk is too full.
    */
   release(): Promise<boolean>
-  /** Returns the free space according to the file system. A write of that size may still fail. */
-  freeBytes(): Promise<number>
+  free(): Promise<FreeSpace>
 }
 
 /** The reserve is split into several files so that it reserves inodes as well. */
@@ -24,11 +36,13 @@ const files = 16
 /** The space that LevelDB needs to open, in addition to the tables that it builds from its write-ahead logs. */
 const openingBytes = 1 << 20
 
+const unlimited: Space = { bytes: Infinity, inodes: Infinity }
+
 /** The reserve of an in-memory store, which always has space. */
 export const unlimitedReserve: SpaceReserve = {
   hold: () => Promise.resolve(true),
   release: () => Promise.resolve(true),
-  freeBytes: () => Promise.resolve(Infinity),
+  free: () => Promise.resolve({ total: unlimited, aboveReserve: unlimited }),
 }
 
 /** A reserve that consists of files in the data directory. */
@@ -47,7 +61,7 @@ export class DiskReserve implements SpaceReserve {
   async hold(spareBytes: number): Promise<boolean> {
     // Do not try to write if the file system reports too little space, because that would fill the disk for other
     // processes.
-    if ((await this.freeBytes()) < (await this.#missingBytes()) + spareBytes) return false
+    if ((await this.free()).total.bytes < (await this.#missing()).bytes + spareBytes) return false
     if (spareBytes > 0 && !(await this.#canWrite(spareBytes))) return false
     if (this.#fileBytes === 0) return true
     this.#isHeld = await this.#writeFiles()
@@ -95,19 +109,24 @@ export class DiskReserve implements SpaceReserve {
     return bytes
   }
 
-  /** Size of the part of the reserve that is not on disk. The files survive a restart. */
-  async #missingBytes(): Promise<number> {
-    let bytes = 0
-    for (let i = 0; i < files; i++) {
+  /** Returns the part of the reserve that is not on disk. The files survive a restart. */
+  async #missing(): Promise<Space> {
+    let [bytes, inodes] = [0, 0]
+    for (let i = 0; i < files && this.#fileBytes > 0; i++) {
       const stats = await stat(join(this.#folder, String(i))).catch(() => undefined)
       bytes += Math.max(0, this.#fileBytes - (stats?.size ?? 0))
+      if (stats === undefined) inodes++
     }
-    return bytes
+    // Without any file, the folder is missing too.
+    return { bytes, inodes: inodes === files ? files + 1 : inodes }
   }
 
-  async freeBytes(): Promise<number> {
-    const { bavail, bsize } = await statfs(this.#directory)
-    return bavail * bsize
+  async free(): Promise<FreeSpace> {
+    const missing = this.#isHeld ? { bytes: 0, inodes: 0 } : await this.#missing()
+    const stats = await statfs(this.#directory)
+    // A file system without a limit on inodes reports a total of 0.
+    const [bytes, inodes] = [stats.bavail * stats.bsize, stats.files > 0 ? stats.ffree : Infinity]
+    return { total: { bytes, inodes }, aboveReserve: { bytes: bytes - missing.bytes, inodes: inodes - missing.inodes } }
   }
 }
 

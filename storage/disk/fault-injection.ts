@@ -1,7 +1,7 @@
 /** Injected disk faults: a database and a reserve that behave as on a full or slow disk. */
 import type { Clock } from '../../lib/common/deps.ts'
 import type { Database, KeyRange, Operation } from '../leveldb/database.ts'
-import type { SpaceReserve } from './disk-reserve.ts'
+import type { FreeSpace, SpaceReserve } from './disk-reserve.ts'
 import { type DiskFault, type DiskFaults, StorageError } from '../types.ts'
 
 /**
@@ -103,8 +103,8 @@ export class FaultyReserve implements SpaceReserve, DiskFaults {
     return this.#reserve.hold(spareBytes)
   }
 
-  freeBytes(): Promise<number> {
-    return this.#reserve.freeBytes()
+  free(): Promise<FreeSpace> {
+    return this.#reserve.free()
   }
 
   async release(): Promise<boolean> {

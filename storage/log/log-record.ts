@@ -35,7 +35,7 @@ export interface LogRecord {
   readonly producersAt: readonly Offset[]
   /** An offset above which no batch with a producer id ends. If it is absent, the last of `producersAt` is one. */
   readonly producersEnd?: Offset
-  /** The lost ranges (`LogState.lostRanges`). They are unrelated to the offset gaps that compaction leaves. */
+  /** The permanently lost ranges. They are unrelated to the offset gaps that compaction leaves. */
   readonly holes: readonly LostRange[]
   readonly segments: readonly SegmentRecord[]
   /** See `PartitionLog.cleanedTo`. Absent if it is the log start. */
@@ -79,7 +79,7 @@ export function recordOf(state: LogState, format: StoreFormat): LogRecord {
     epochIds: state.epochs.ids.map(({ epoch, id }) => [epoch, id]),
     producersAt: snapshots?.offsets ?? [],
     ...(producersEnd < (snapshots?.offsets.at(-1) ?? 0) ? { producersEnd } : {}),
-    holes: state.lostRanges,
+    holes: state.lostRanges.filter(({ isFileMissing }) => isFileMissing !== true),
     segments: state.segments.records(),
     ...(state.cleanedTo > state.startOffset ? { cleaned: state.cleanedTo } : {}),
     ...(Math.max(state.cleanedTo, state.purgedTo) > state.startOffset ? { purged: state.purgedTo } : {}),

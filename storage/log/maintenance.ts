@@ -3,6 +3,7 @@ import type { Timer } from '../../lib/common/deps.ts'
 import type { LiveBytes } from '../old-formats/format-3/live-bytes.ts'
 import { Reclaimer } from '../old-formats/format-3/reclaimer.ts'
 import { Drain, type DrainParts } from '../segments/drain.ts'
+import type { StoredBatches } from './batch-reader.ts'
 import { Checkpointer, type CheckpointerParts } from './checkpointer.ts'
 import { Deleter, type DeleterParts } from './deleter.ts'
 import type { StoredLog } from './stored-log.ts'
@@ -12,10 +13,12 @@ export interface MaintenanceParts
   extends DeleterParts, Omit<CheckpointerParts, 'deleter'>, Omit<DrainParts, 'undrained' | 'checkpoint'> {
   /** The number of bytes still in use in each journal file. Only format 3 tracks this; it is undefined in format 4. */
   readonly live: LiveBytes | undefined
+  readonly batches: StoredBatches
+  /** See `StoreOptions`. */
+  readonly freesSpace: boolean
   /** The number of appended bytes after which a checkpoint is written. */
   readonly checkpointBytes: number
   logs(): Iterable<StoredLog>
-  isFull(): boolean
 }
 
 /** The maximum delay between a deletion and the checkpoint that frees its space. */
@@ -44,7 +47,7 @@ export class Maintenance {
     this.checkpointer = new Checkpointer({ ...parts, deleter: this.deleter })
     this.dirty = this.checkpointer.dirty
     this.checkpointAt = parts.checkpointBytes
-    if (live === undefined) return
+    if (live === undefined || !parts.freesSpace) return
     const reclaimer = new Reclaimer({
       ...parts,
       live,

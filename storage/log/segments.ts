@@ -1,5 +1,5 @@
 /**
- * The segments of a log, each of which is stored in one or more files. Segments are rolled by the same rule as in Kafka
+ * The segments of a log, which are offset ranges and not files. Segments are rolled by the same rule as in Kafka
  * (LogSegment.shouldRoll), so retention and compaction see the segments that a Kafka log would have.
  */
 import { assert } from '../../lib/common/assert.ts'
@@ -80,14 +80,11 @@ export class Segments {
     return this.#active.base
   }
 
-  /** Returns the bounds of the segment that contains `offset`. The active segment ends at Infinity. */
-  boundsAt(offset: Offset): readonly [from: Offset, to: Offset] {
+  /** Returns the end of the segment that contains `offset`. The active segment ends at Infinity. */
+  endAt(offset: Offset): Offset {
     const segment = this.#segmentAt(offset)
-    if (segment === this.#active) return [segment.base, Infinity]
-    return [
-      segment.base,
-      (this.#closed[firstIndex(this.#closed, ({ base }) => base > segment.base)] ?? this.#active).base,
-    ]
+    if (segment === this.#active) return Infinity
+    return (this.#closed[firstIndex(this.#closed, ({ base }) => base > segment.base)] ?? this.#active).base
   }
 
   /** Whether a batch that ends at `end` (exclusive) needs a new segment. */

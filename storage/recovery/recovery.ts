@@ -93,7 +93,7 @@ async function checkFiles(source: RecoverySource, { logs, ungrouped }: SavedLogs
       const bytes = inventory.locate(file)
       if (bytes >= file.bytes) continue
       const fields = { ...state.topicPartition, file: segments.pathOf(file), bytes, expectedBytes: file.bytes }
-      logger.error(fields, 'a segment file is missing or too short')
+      logger.error(fields, 'a segment file is missing or too short: put it back, and restart the node')
       await pages.walk(state, file.from, checkUntil(file.to))
     }
   }
@@ -110,13 +110,14 @@ function completeRuns({ files }: Journal): readonly { readonly first: Position; 
   return runs.reverse()
 }
 
-/** Marks batches as lost if their file is missing or truncated. */
+/** Marks batches as unreadable if their file is missing or truncated. */
 function findMissingBatches({ journal, inventory }: RecoverySource, state: LogState, page: IndexPage): void {
   for (let i = page.find(state.startOffset); i < page.count; i++) {
     const location = state.locationOf(page, i)
     const { file, position, size, base } = location
-    const exists =
-      file === undefined ? journal.contains(location) : inventory.locate(file) >= fileOffsetOf(position) + size
-    if (!exists) state.lose(base, page.ends[i] as Offset)
+    const end = page.ends[i] as Offset
+    if (file === undefined) {
+      if (!journal.contains(location)) state.lose(base, end)
+    } else if (inventory.locate(file) < fileOffsetOf(position) + size) state.miss(base, end)
   }
 }

@@ -1,12 +1,13 @@
 /**
- * The catalogue of a log's segment files. Each file holds consecutive batches of one segment, and the batches between
+ * The catalogue of a log's segment files. Each file holds consecutive batches, and the batches between
  * two files are in the journal. The catalogue changes in memory first. A file is deleted or shortened only after a
  * checkpoint has saved the change.
  */
-import type { Offset } from '../../lib/common/ids.ts'
+import type { Offset, Timestamp } from '../../lib/common/ids.ts'
 import { fileOffsetOf, type IndexPage } from '../index/index-page.ts'
 import { firstIndex } from '../index/search.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
+import type { StoreLimits } from '../limits.ts'
 
 /** The fields that determine the path of a segment file. */
 export interface FileIdentity {
@@ -25,8 +26,12 @@ export interface SegmentFile extends FileIdentity {
   bytes: number
   /** The number of batches, which may be too high after a truncation. */
   batches: number
-  /** True if some batches of the file were deleted or compacted, so the drain must rewrite it. */
+  /** True if some batches of the file were deleted or compacted. See rewrite-policy.ts for when it is rewritten. */
   isStale: boolean
+  /** The time at which the drain first found the file stale, or undefined if it has not yet. */
+  staleSince: Timestamp | undefined
+  /** The size of the log's batches in [from, to) if the file is stale, or undefined if the drain must compute it. */
+  liveBytes: number | undefined
   /** True if the file may be longer than `bytes`, after a truncation or a failed write. */
   hasExcess: boolean
   /**
@@ -36,20 +41,47 @@ export interface SegmentFile extends FileIdentity {
   writer: 'direct' | 'drain' | undefined
 }
 
-/** The stored form of a file: `from`, `to`, `bytes`, `batches` and `isStale`. */
-export type FileRecord = readonly [Offset, Offset, number, number, boolean]
+/** The stored form of a file: `from`, `to`, `bytes`, `batches`, `isStale` and `staleSince`, which 0.4.0 ignores. */
+export type FileRecord = readonly [Offset, Offset, number, number, boolean, Timestamp?]
 
-export function fileRecordOf({ from, to, bytes, batches, isStale }: SegmentFile): FileRecord {
-  return [from, to, bytes, batches, isStale]
+export function fileRecordOf({ from, to, bytes, batches, isStale, staleSince }: SegmentFile): FileRecord {
+  return staleSince === undefined
+    ? [from, to, bytes, batches, isStale]
+    : [from, to, bytes, batches, isStale, staleSince]
 }
 
-export function restoreFile(log: LogNumber, id: number, [from, to, bytes, batches, isStale]: FileRecord): SegmentFile {
-  return { log, id, from, to, bytes, batches, isStale, hasExcess: false, writer: undefined }
+export function restoreFile(log: LogNumber, id: number, record: FileRecord): SegmentFile {
+  const [from, to, bytes, batches, isStale, staleSince] = record
+  return { ...emptyFile({ log, id, from }, undefined), to, bytes, batches, isStale, staleSince }
 }
 
 /** Returns the entry for a file that has no batches yet. */
 export function emptyFile({ log, id, from }: FileIdentity, writer: SegmentFile['writer']): SegmentFile {
-  return { log, id, from, to: from, bytes: 0, batches: 0, isStale: false, hasExcess: false, writer }
+  return {
+    log,
+    id,
+    from,
+    to: from,
+    bytes: 0,
+    batches: 0,
+    isStale: false,
+    staleSince: undefined,
+    liveBytes: undefined,
+    hasExcess: false,
+    writer,
+  }
+}
+
+/**
+ * Whether a file can take one more batch. A file continues beyond its first segment only while it is small. Tiny
+ * segments therefore share a file, and deleting a segment never requires copying much of the next one.
+ */
+export function hasRoom(
+  { bytes, batches }: Pick<SegmentFile, 'bytes' | 'batches'>,
+  isLaterSegment: boolean,
+  { fileBytes, fileBatches, smallFileBytes }: StoreLimits,
+): boolean {
+  return bytes < fileBytes && batches < fileBatches && (!isLaterSegment || bytes < smallFileBytes)
 }
 
 const noFiles: readonly SegmentFile[] = []
@@ -88,6 +120,7 @@ export class Catalogue {
   /** Sets the length of a file, and closes it for appends. The excess is removed after the next checkpoint. */
   cut(file: SegmentFile, bytes: number): void {
     file.bytes = bytes
+    file.liveBytes = undefined
     file.hasExcess = true
     file.writer = undefined
     this.changed(file)
@@ -113,10 +146,12 @@ export class Catalogue {
     this.markStale(0, start)
   }
 
-  /** Marks the files that overlap [from, to) for a rewrite. */
+  /** Records that batches of the files that overlap [from, to) were deleted or compacted. */
   markStale(from: Offset, to: Offset): void {
     for (const file of this.list.slice(Math.max(0, this.#indexAbove(from) - 1), this.#indexAbove(to - 1))) {
-      if (file.to <= from || file.isStale) continue
+      if (file.to <= from) continue
+      file.liveBytes = undefined
+      if (file.isStale) continue
       file.isStale = true
       file.writer = undefined
       this.changed(file)

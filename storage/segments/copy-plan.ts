@@ -3,7 +3,7 @@
  * small files are all the same operation: the batches of an offset range are copied from wherever they are to the end
  * of one file, which replaces the files in that range.
  */
-import type { Offset } from '../../lib/common/ids.ts'
+import type { Offset, Timestamp } from '../../lib/common/ids.ts'
 import type { IndexPage } from '../index/index-page.ts'
 import type { PageStore } from '../index/page-store.ts'
 import type { Position } from '../journal/entry.ts'
@@ -11,17 +11,19 @@ import type { BatchLocation } from '../journal/reading.ts'
 import type { StoreLimits } from '../limits.ts'
 import type { LogState } from '../log/log-state.ts'
 import type { StoredLog } from '../log/stored-log.ts'
-import type { SegmentFile } from './catalogue.ts'
+import { hasRoom, type SegmentFile } from './catalogue.ts'
+import { assessStaleFiles, isRewriteDue, liveBytesOf } from './rewrite-policy.ts'
 
-/** The goal of one round of the drain. */
+/** The goal of a round of the drain, or of one of its passes. */
 export interface DrainGoal {
   /** No batch may remain in the journal below this position. */
   readonly horizon: Position
   /**
-   * Whether to rewrite every file that contains deleted or compacted batches. If false, such a file is rewritten only
-   * if its replacement batches are in the journal below `horizon`.
+   * The stale files to rewrite. In addition, a file is always rewritten if batches that replace some of its own are in
+   * the journal below `horizon`.
    */
-  readonly rewritesStale: boolean
+  readonly rewrites: 'none' | 'due' | 'all'
+  readonly now: Timestamp
 }
 
 /** The batches to copy to one file. */
@@ -44,7 +46,10 @@ export interface CopyPlan {
   readonly indexVersion: number
 }
 
-/** Plans the copies of one round. */
+/** A file, or the file that a plan would produce. */
+type FileSize = Pick<SegmentFile, 'from' | 'bytes' | 'batches'> & Partial<Pick<SegmentFile, 'liveBytes'>>
+
+/** Plans the copies of one pass. */
 export class CopyPlanner {
   readonly #pages: PageStore
   readonly #limits: StoreLimits
@@ -56,13 +61,12 @@ export class CopyPlanner {
     this.#goal = goal
   }
 
-  /** Plans the first copy at or above `cursor`. Returns undefined if this round has no more work in the log. */
+  /** Plans the first copy at or above `cursor`. Returns undefined if this pass has no more work in the log. */
   async plan(log: StoredLog, cursor: Offset): Promise<CopyPlan | undefined> {
     const { state, generation } = log
+    await assessStaleFiles(log, this.#pages, this.#goal.now)
     const inJournal = await this.#firstInJournal(state, Math.max(cursor, state.startOffset))
-    const stale = this.#goal.rewritesStale
-      ? state.files.list.find((file) => file.isStale && file.to > cursor)
-      : undefined
+    const stale = state.files.list.find((file) => file.to > cursor && this.#mustRewrite(state, file))
     const due = Math.min(inJournal, stale?.from ?? Infinity)
     if (due === Infinity) return undefined
     const atDue = state.files.at(due)
@@ -70,9 +74,9 @@ export class CopyPlanner {
     const from = dueFile?.from ?? due
     const previous = await this.#fileJustBefore(state, from)
     if (state.dropped || generation !== log.generation || (dueFile?.to ?? 0) > log.storedEndOffset) return undefined
-    const hasRoom = previous !== undefined && previous.bytes > 0 && this.#hasRoom(previous, dueFile)
-    const target = hasRoom && previous.writer === 'drain' ? previous : undefined
-    const merged = hasRoom && target === undefined && this.#isWorthMerging(previous) ? previous : undefined
+    const joins = previous !== undefined && previous.bytes > 0 && this.#fits(state, previous, from, dueFile)
+    const target = joins && previous.writer === 'drain' ? previous : undefined
+    const merged = joins && target === undefined && this.#isWorthMerging(state, previous) ? previous : undefined
     const plan: CopyPlan = {
       ...{ log, state, generation, target, locations: [], ends: [], bytes: 0 },
       replaced: [merged, dueFile].filter((file) => file !== undefined),
@@ -104,49 +108,61 @@ export class CopyPlanner {
     return base
   }
 
-  /** Returns the file of the same segment that has the last batch below `offset`, if there is one. */
+  /** Returns the file that has the last batch below `offset`, if there is one. */
   async #fileJustBefore(state: LogState, offset: Offset): Promise<SegmentFile | undefined> {
     const file = state.files.at(offset - 1)
-    if (file === undefined || file.to <= state.segments.boundsAt(offset)[0]) return undefined
-    if (file.to === offset) return file
+    if (file === undefined || file.to === offset) return file
     let nextBase: Offset | undefined
     await this.#pages.walk(state, file.to, (page, from) => (nextBase = page.bases[page.find(from)]) === undefined)
     return (nextBase ?? Infinity) >= offset ? file : undefined
   }
 
-  /** Whether a file of the size `used` can take one more batch, or the whole file `added`. */
-  #hasRoom(used: Pick<SegmentFile, 'bytes' | 'batches'>, added: SegmentFile | undefined): boolean {
-    const { fileBytes, fileBatches } = this.#limits
-    if (added === undefined) return used.bytes < fileBytes && used.batches < fileBatches
-    // A compacted file still has its old size until it is rewritten. The 25% margin lets such a file be merged even if
-    // it used to be full.
-    return used.bytes + added.bytes <= 1.25 * fileBytes && used.batches + added.batches <= 1.25 * fileBatches
+  /** Whether `file` can take the batch at `base`, or the whole file `added` that starts with that batch. */
+  #fits(state: LogState, file: FileSize, base: Offset, added: SegmentFile | undefined): boolean {
+    const limits = this.#limits
+    const used = { bytes: file.liveBytes ?? file.bytes, batches: file.batches }
+    const isLaterSegment = base >= state.segments.endAt(file.from)
+    if (added === undefined) return hasRoom(used, isLaterSegment, limits)
+    if (isLaterSegment && Math.max(used.bytes, liveBytesOf(added)) >= limits.smallFileBytes) return false
+    // The margin of 25% lets a full file absorb a small neighbour.
+    return (
+      used.bytes + liveBytesOf(added) <= 1.25 * limits.fileBytes &&
+      used.batches + added.batches <= 1.25 * limits.fileBatches
+    )
   }
 
-  #isWorthMerging({ bytes, isStale }: SegmentFile): boolean {
-    return bytes < this.#limits.smallFileBytes || (isStale && this.#goal.rewritesStale)
+  #mustRewrite(state: LogState, file: SegmentFile): boolean {
+    const { rewrites, now } = this.#goal
+    if (rewrites === 'none' || !file.isStale || state.isMissing(file)) return false
+    return rewrites === 'all' || isRewriteDue(file, this.#limits, now)
+  }
+
+  #isWorthMerging(state: LogState, file: SegmentFile): boolean {
+    return (liveBytesOf(file) < this.#limits.smallFileBytes && !state.isMissing(file)) || this.#mustRewrite(state, file)
   }
 
   /** Adds all batches from `from` to `plan.next`, and as many of the following batches as belong in the same file. */
   async #collect(plan: CopyPlan, from: Offset): Promise<void> {
     const { state, locations, ends } = plan
     for (const file of plan.replaced) file.writer = undefined
-    let segmentEnd = Infinity
+    const { target } = plan
     const takes = (base: Offset, position: number): boolean => {
-      const used = { bytes: (plan.target?.bytes ?? 0) + plan.bytes, batches: (plan.target?.batches ?? 0) + ends.length }
-      if (base >= segmentEnd) return false
+      const used = {
+        from: target?.from ?? from,
+        bytes: (target?.bytes ?? 0) + plan.bytes,
+        batches: (target?.batches ?? 0) + ends.length,
+      }
       // The next file does not always contain the batch: if compaction has emptied that file, the batch comes after it.
       const file = state.files.after(plan.replaced.at(-1)?.from ?? from)
       if (file === undefined || file.from > base)
-        return position >= 0 && position < this.#goal.horizon && this.#hasRoom(used, undefined)
+        return position >= 0 && position < this.#goal.horizon && this.#fits(state, used, base, undefined)
       const isClosed = file.writer !== 'direct' && file.to <= plan.log.storedEndOffset
-      if (!isClosed || !this.#isWorthMerging(file) || !this.#hasRoom(used, file)) return false
+      if (!isClosed || !this.#isWorthMerging(state, file) || !this.#fits(state, used, base, file)) return false
       plan.replaced.push(file)
       plan.next = Math.max(plan.next, file.to)
       return base < plan.next || takes(base, position)
     }
     await this.#pages.walk(state, from, (page, offset) => {
-      segmentEnd = state.segments.boundsAt(from)[1]
       plan.pages.set(page.firstOffset, page)
       for (let i = page.find(offset); i < page.count; i++) {
         const base = page.bases[i] as Offset

@@ -7,7 +7,7 @@ import type { Clock } from '../../lib/common/deps.ts'
 import type { Millis, Offset } from '../../lib/common/ids.ts'
 import type { StoreLimits } from '../limits.ts'
 import type { LogState } from '../log/log-state.ts'
-import type { SegmentFile } from './catalogue.ts'
+import { hasRoom, type SegmentFile } from './catalogue.ts'
 import type { DirectFiles } from './direct-files.ts'
 import type { SegmentFolder } from './segment-folder.ts'
 
@@ -56,8 +56,7 @@ export class DirectPolicy {
     if (!this.#isDirect(state, bytes)) return undefined
     const last = state.files.list.at(-1)
     if (last?.writer === 'direct') {
-      const continues = last.to === state.endOffset && last.to > state.segments.activeBase
-      if (continues && last.bytes < limits.fileBytes && last.batches < limits.fileBatches) return last
+      if (last.to === state.endOffset && hasRoom(last, last.from < state.segments.activeBase, limits)) return last
       last.writer = undefined
     }
     return this.#files.unsyncedFiles < maxUnsyncedFiles ? this.#folder.newFile(state, base, 'direct') : undefined

@@ -1,138 +1,90 @@
-/** One round of the drain: copies batches to segment files in bounded steps, each of which serves many logs. */
-import type { Offset } from '../../lib/common/ids.ts'
-import { forEachLimited } from '../../lib/io/concurrency.ts'
-import type { SpaceReserve } from '../disk/disk-reserve.ts'
-import type { PageStore } from '../index/page-store.ts'
-import { storageError } from '../leveldb/database.ts'
-import type { StoreLimits } from '../limits.ts'
-import type { StoredBatches } from '../log/batch-reader.ts'
+/**
+ * One round of the drain, which goes through the journal in order. Each pass reads one window of the journal into
+ * memory, and distributes its batches to the files of their logs.
+ */
+import { firstPosition, type Position } from '../journal/entry.ts'
+import { JournalWindow } from '../journal/journal-window.ts'
+import type { Journal } from '../journal/journal.ts'
+import { StoredBatches } from '../log/batch-reader.ts'
 import type { StoredLog } from '../log/stored-log.ts'
-import { StorageError } from '../types.ts'
-import { type CopyPlan, CopyPlanner, type DrainGoal } from './copy-plan.ts'
-import { batchesPerRead, FileCopy } from './file-copy.ts'
-import { concurrentSyncs, type SegmentFolder } from './segment-folder.ts'
+import type { StorageError } from '../types.ts'
+import type { DrainGoal } from './copy-plan.ts'
+import { DrainPass, type PassParts } from './drain-pass.ts'
 
 /** The store components that a round uses. */
-export interface RoundParts {
-  readonly segments: SegmentFolder
-  readonly batches: StoredBatches
-  readonly pages: PageStore
-  readonly reserve: SpaceReserve
-  readonly limits: StoreLimits
-  /** Whether the round must end, because the store is closing or cannot write. */
-  isStopped(): boolean
-  /** Called after each write, with its size. */
-  onCopied(bytes: number): void
+export interface RoundParts extends Omit<PassParts, 'batches'> {
+  readonly journal: Journal
 }
 
-/** The free space that the drain leaves for the index, because only a checkpoint can free the journal. */
-const indexBytes = 4 << 20
-/** The space that a file and its folder may take in addition to the batches. */
-const fileOverheadBytes = 8 << 10
-const maxLogsPerStep = 256
+/**
+ * A window has `copyBytes` for each this many logs, up to `maxScale` times `copyBytes`. A pass costs one fsync per log,
+ * so it should copy enough for each of them.
+ */
+const logsPerCopyBytes = 128
+const maxScale = 16
+/** The number of reads for `copyBytes` of the journal. */
+const chunksPerCopyBytes = 32
 
 /** The work of one round. */
 export class DrainRound {
   readonly #parts: RoundParts
-  readonly #planner: CopyPlanner
-  /** The logs that may have work left, each with the offset at which it continues. */
-  readonly #cursors: Map<StoredLog, Offset>
-  /** The first error that has kept batches in the journal. It does not affect other logs. */
+  readonly #goal: DrainGoal
+  /** The logs of the round. A log leaves it after a failed copy. */
+  readonly #logs: Set<StoredLog>
+  #current: { readonly pass: DrainPass; readonly window: JournalWindow; readonly horizon: Position } | undefined
+  /** The position up to which the passes have gone. */
+  drainedTo: Position = 0
+  /** The first error that has kept batches in the journal. */
   problem: StorageError | undefined
 
   constructor(parts: RoundParts, logs: Iterable<StoredLog>, goal: DrainGoal) {
     this.#parts = parts
-    this.#planner = new CopyPlanner(parts.pages, parts.limits, goal)
-    // Logs whose oldest batches are adjacent in the journal are usually written by the same requests, so a step can
-    // read their other batches with shared system calls too.
-    const starts = Array.from(logs, (log) => ({
-      log,
-      position: Math.min(log.state.index.oldestPosition, goal.horizon),
-    }))
-    starts.sort((a, b) => a.position - b.position)
-    this.#cursors = new Map(starts.map(({ log }) => [log, 0]))
+    this.#goal = goal
+    this.#logs = new Set(logs)
   }
 
   get isDone(): boolean {
-    return this.#cursors.size === 0 || this.#parts.isStopped()
+    return this.drainedTo >= this.#goal.horizon || this.#parts.isStopped()
   }
 
   /** Performs one step, and returns the number of batches that it has moved. */
   async step(): Promise<number> {
-    const { segments, batches, limits } = this.#parts
-    const plans = await this.#planStep()
-    const copies = plans.map((plan) => new FileCopy(plan, segments, batches, limits.copyBytes / 2))
-    const unapplied = new Set(copies)
-    const flushed: FileCopy[] = []
-    let moved = 0
-    try {
-      await forEachLimited(copies, concurrentSyncs, async (copy) => {
-        if (await this.#write(copy)) flushed.push(copy)
-      })
-      await segments.syncNames(flushed.flatMap(({ file, startBytes }) => (startBytes === 0 ? file : [])))
-      for (const copy of flushed.filter(({ isVoid }) => !isVoid)) {
-        copy.apply()
-        unapplied.delete(copy)
-        copy.plan.log.relocated()
-        moved += copy.plan.locations.length
-      }
-    } finally {
-      for (const copy of unapplied) this.#cursors.delete(copy.plan.log)
-      for (const copy of unapplied) await copy.abandon().catch((error: unknown) => this.#skip(error))
-    }
+    const { pass, horizon } = (this.#current ??= this.#nextPass())
+    const moved = await pass.step()
+    this.problem ??= pass.problem
+    if (!pass.isDone) return moved
+    for (const log of pass.postponed) this.#logs.delete(log)
+    this.drainedTo = horizon
+    await this.close()
     return moved
   }
 
-  async #planStep(): Promise<readonly CopyPlan[]> {
-    const { reserve, limits } = this.#parts
-    const plans: CopyPlan[] = []
-    let free = (await reserve.freeBytes()) - indexBytes
-    let [bytes, batches, logs] = [0, 0, 0]
-    for (const [log, cursor] of this.#cursors) {
-      if (bytes >= limits.copyBytes || batches >= 2 * batchesPerRead || logs++ >= maxLogsPerStep) break
-      if (cursor === 0) await log.trim()
-      const plan = await this.#planner.plan(log, cursor)
-      if (plan === undefined || plan.generation !== log.generation) {
-        this.#cursors.delete(log)
-        continue
-      }
-      this.#cursors.set(log, plan.next)
-      batches += plan.locations.length
-      if (plan.bytes === 0) {
-        plan.state.files.remove(plan.replaced)
-        log.relocated()
-      } else if (plan.bytes + fileOverheadBytes > free) {
-        this.problem ??= new StorageError('full', `copying ${plan.bytes} bytes: no space left on the device`)
-      } else {
-        free -= plan.bytes + fileOverheadBytes
-        bytes += plan.bytes
-        plans.push(plan)
-      }
-    }
-    return plans
+  /** Frees the memory of the current pass. */
+  async close(): Promise<void> {
+    const window = this.#current?.window
+    this.#current = undefined
+    await window?.close()
   }
 
-  /** Writes and flushes a copy. Returns false if it was not completed. */
-  async #write(copy: FileCopy): Promise<boolean> {
-    try {
-      while (copy.reading !== undefined) {
-        // A batch that cannot be read now stays where it is, because the error may be temporary.
-        const batches = await copy.reading.catch((error: unknown) => this.#skip(error))
-        if (batches === undefined || copy.isVoid || this.#parts.isStopped()) return false
-        this.#parts.onCopied(await copy.write(batches))
-      }
-      await this.#parts.segments.open(copy.file).sync()
-      return true
-    } catch (error) {
-      const failure = storageError(error, `writing ${this.#parts.segments.pathOf(copy.file)}`)
-      const isTemporary = ['ENOENT', 'EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '')
-      if (failure.kind !== 'full' && !isTemporary) throw failure
-      this.#skip(failure)
-      return false
-    }
-  }
-
-  #skip(error: unknown): undefined {
-    this.problem ??= storageError(error, 'draining the journal')
+  #nextPass(): { readonly pass: DrainPass; readonly window: JournalWindow; readonly horizon: Position } {
+    const { journal, segments, limits } = this.#parts
+    const goal = this.#goal
+    const starts = Array.from(this.#logs, (log) => ({ log, position: log.state.index.oldestPosition }))
+    const due = starts.filter(({ position }) => position < goal.horizon)
+    const from = Math.max(
+      this.drainedTo,
+      due.reduce((oldest, { position }) => Math.min(oldest, position), goal.horizon),
+    )
+    const chunkBytes = Math.ceil(limits.copyBytes / chunksPerCopyBytes)
+    const end = from + limits.copyBytes * Math.min(maxScale, Math.max(1, due.length / logsPerCopyBytes))
+    // The batches of format 2 are not in journal files, and get a pass of their own.
+    const horizon = Math.min(goal.horizon, from < firstPosition ? firstPosition : end - (end % chunkBytes))
+    const window = new JournalWindow(journal, { from, to: horizon, chunkBytes })
+    const parts = { ...this.#parts, batches: new StoredBatches(window, segments) }
+    // Only the last pass rewrites stale files, so it includes the logs that have no batches in the journal.
+    const isLast = horizon === goal.horizon
+    const logs = (isLast ? starts : due.filter(({ position }) => position < horizon)).map(({ log }) => log)
+    const pass = new DrainPass(parts, logs, isLast ? goal : { ...goal, horizon, rewrites: 'none' })
+    return { pass, window, horizon }
   }
 }

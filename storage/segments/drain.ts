@@ -4,10 +4,10 @@
  * leaves at most some uncatalogued bytes, which the next startup removes.
  */
 import type { Clock, Logger, Timer } from '../../lib/common/deps.ts'
+import type { SpaceReserve } from '../disk/disk-reserve.ts'
 import type { IndexPage } from '../index/index-page.ts'
 import { firstPosition, type Position } from '../journal/entry.ts'
 import type { JournalFile } from '../journal/journal-file.ts'
-import type { Journal } from '../journal/journal.ts'
 import type { WriteQueue } from '../journal/write-queue.ts'
 import { storageError } from '../leveldb/database.ts'
 import type { IndexWriter } from '../leveldb/index-writer.ts'
@@ -15,10 +15,13 @@ import type { StoredLog } from '../log/stored-log.ts'
 import type { StorageError } from '../types.ts'
 import type { DrainGoal } from './copy-plan.ts'
 import { DrainRound, type RoundParts } from './drain-round.ts'
+import type { DrainThrottle } from './drain-throttle.ts'
+import { type ReserveUse, reserveUseOnFullDisk, SpaceBudget } from './space-budget.ts'
 
 /** The store components that the drain uses. */
-export interface DrainParts extends Omit<RoundParts, 'onCopied'> {
-  readonly journal: Journal
+export interface DrainParts extends Omit<RoundParts, 'onWork' | 'budget'> {
+  readonly reserve: SpaceReserve
+  readonly throttle: DrainThrottle
   readonly queue: WriteQueue
   readonly writer: IndexWriter
   readonly clock: Clock
@@ -27,18 +30,23 @@ export interface DrainParts extends Omit<RoundParts, 'onCopied'> {
   readonly undrained: Set<StoredLog>
   /** The compacted batches that are in the journal, but not part of a log yet. */
   readonly staged: ReadonlySet<IndexPage>
+  isFull(): boolean
   checkpoint(): Promise<void>
   fail(error: StorageError): void
 }
 
 /**
  * The journal size that starts a round is `drainBytes` per this many undrained logs, up to `maxScale` times
- * `drainBytes`. A round costs one fsync per log, so rounds should be rarer when there are many logs.
+ * `drainBytes`. A round costs at least one fsync per log, so rounds should be rarer when there are many logs.
  */
 const logsPerDrainBytes = 256
 const maxScale = 16
-/** Appends are slowed down once the journal is this many times as large as the size that starts a round. */
-const throttleFactor = 3
+/**
+ * The limits of the journal, as multiples of the size that starts a round. Above the first one, the producers that
+ * cause the drain's work wait. Above the second one, all writes wait, including replication.
+ */
+const throttleFactor = 2
+const holdFactor = 3
 /** A checkpoint follows after this many moved batches, because their index pages stay in memory until then. */
 const batchesPerCheckpoint = 1 << 17
 
@@ -93,7 +101,7 @@ export class Drain {
     this.wake()
   }
 
-  /** Drains the whole journal and rewrites the stale files. Resolves when the drain is idle. */
+  /** Drains the whole journal and rewrites the stale files that are due. Resolves when the drain is idle. */
   async drainAll(): Promise<void> {
     this.#timer?.cancel()
     this.#timer = undefined
@@ -132,57 +140,84 @@ export class Drain {
   }
 
   async #round(): Promise<StorageError | undefined> {
-    const { journal, queue } = this.#parts
+    const { journal, queue, clock } = this.#parts
     if (this.#hasDeletions) {
       this.#hasDeletions = false
       this.#isBackingOff = !(await this.#releaseJournal())
       return this.problem
     }
-    const rewritesStale = this.#isDue
+    const isDue = this.#isDue
     this.#isDue = false
-    const last = await this.#lastFileOfRound()
+    const isFull = this.#parts.isFull()
+    const reserveUse = isFull ? await this.#reserveUseOnFullDisk() : 'none'
+    const space = (await this.#budget(reserveUse)).forJournal
+    const last = this.#lastFileWithin(space.bytes / 2)
     const isWholeJournal = last === journal.files.at(-1)
-    if (isWholeJournal) journal.roll()
+    // Without spare inodes, each round that cannot delete a journal file would take one from the reserve.
+    if (isWholeJournal && (space.inodes > 0 || this.problem === undefined)) journal.roll()
     await queue.stored()
-    const problem = await this.#copy({ horizon: last.end, rewritesStale })
+    const [{ first }] = journal.files as [JournalFile]
+    const rewrites = !isDue ? 'none' : isFull ? 'all' : 'due'
+    const problem = await this.#copy({ horizon: last.end, rewrites, now: clock.now() }, reserveUse)
     if (this.#parts.isStopped()) return problem
-    this.#isBackingOff = !(await this.#releaseJournal())
-    this.#isDue ||= rewritesStale && !isWholeJournal && !this.#isBackingOff
+    await this.#releaseJournal()
+    this.#isBackingOff = journal.files[0]?.first === first
+    this.#isDue ||= isDue && !isWholeJournal && !this.#isBackingOff
     return problem
+  }
+
+  async #reserveUseOnFullDisk(): Promise<ReserveUse> {
+    const { undrained, pages, reserve } = this.#parts
+    const { total } = await reserve.free()
+    return reserveUseOnFullDisk(undrained, pages, { journalBytes: this.#journalBytes, freeInodes: total.inodes })
+  }
+
+  async #budget(reserveUse: ReserveUse): Promise<SpaceBudget> {
+    return new SpaceBudget(await this.#parts.reserve.free(), reserveUse)
   }
 
   /**
    * Returns the last journal file that the next round drains. The round is limited by the free disk space, because its
-   * batches exist twice until it ends.
+   * batches exist twice until the journal is released.
    */
-  async #lastFileOfRound(): Promise<JournalFile> {
-    const { journal, reserve, limits } = this.#parts
-    let left = Math.min(throttleFactor * maxScale * limits.drainBytes, (await reserve.freeBytes()) / 2)
+  #lastFileWithin(bytes: number): JournalFile {
+    const { journal, limits } = this.#parts
+    let left = Math.min(holdFactor * maxScale * limits.drainBytes, bytes)
     const beyond = journal.files.findIndex(({ first, end }, i) => (left -= end - first) < 0 && i > 0)
     return journal.files.at(beyond === -1 ? -1 : beyond - 1) as JournalFile
   }
 
-  async #copy(goal: DrainGoal): Promise<StorageError | undefined> {
-    const { journal, queue, segments, undrained } = this.#parts
-    // Once the journal exceeds the throttling limit, allow one appended byte for every two bytes drained, so that the
-    // journal shrinks from round to round.
-    const roomBytes = throttleFactor * this.#startBytes + this.#backlogBytes - this.#journalBytes
-    let allowedEnd = journal.end + Math.max(0, roomBytes)
-    const onCopied = (bytes: number): void => queue.allowUntil((allowedEnd += bytes / 2))
-    const round = new DrainRound({ ...this.#parts, onCopied }, undrained, goal)
-    while (!round.isDone) {
-      queue.allowUntil((allowedEnd = Math.max(allowedEnd, journal.end)))
-      try {
-        for (let moved = 0; !round.isDone && moved < batchesPerCheckpoint;)
+  async #copy(goal: DrainGoal, reserveUse: ReserveUse): Promise<StorageError | undefined> {
+    const { journal, queue, segments, undrained, throttle, limits } = this.#parts
+    let allowedEnd = 0
+    const onWork: RoundParts['onWork'] = (topicId, work) => {
+      throttle.worked(topicId, work)
+      // Above the upper limit, allow one appended byte for every two bytes drained, so that the journal shrinks.
+      queue.allowUntil((allowedEnd += work.bytes / 2))
+    }
+    const round = new DrainRound({ ...this.#parts, onWork, budget: () => this.#budget(reserveUse) }, undrained, goal)
+    try {
+      while (!round.isDone) {
+        throttle.from = this.#endAtLimit(throttleFactor)
+        queue.allowUntil((allowedEnd = this.#endAtLimit(holdFactor)))
+        const releaseAt = Math.max(round.drainedTo, journal.files[0]?.first ?? 0) + limits.drainBytes / 2
+        for (let moved = 0; !round.isDone && moved < batchesPerCheckpoint && round.drainedTo < releaseAt;)
           moved += await segments.lock.run(() => round.step())
-      } finally {
-        // Lift the throttle to avoid a deadlock: a checkpoint waits for the write queue, which would wait for the
-        // drain.
+        // Lift the hold to avoid a deadlock: a checkpoint waits for the write queue, which would wait for the drain.
         queue.allowUntil(Infinity)
+        if (!round.isDone) await this.#releaseJournal()
       }
-      if (!round.isDone) await this.#parts.checkpoint()
+    } finally {
+      queue.allowUntil(Infinity)
+      throttle.stop()
+      await round.close()
     }
     return round.problem
+  }
+
+  /** Returns the position at which the journal reaches a limit, or its end if it is already larger. */
+  #endAtLimit(factor: number): Position {
+    return this.#parts.journal.end + Math.max(0, factor * this.#startBytes + this.#backlogBytes - this.#journalBytes)
   }
 
   /** Saves the new locations, and deletes the journal files that are then unused. Returns false if there are none. */

@@ -123,6 +123,7 @@ export function nullLogs(): LogStore {
     state: 'open',
     isStalled: false,
     unstoredBytes: 0,
+    throttledTopics: new Map(),
     get logCount() {
       return logs.size
     },

@@ -9,6 +9,7 @@ import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { nextOffset } from '../../lib/common/record-batch.ts'
 import { splitBatches } from '../../lib/protocol/records/split.ts'
 import type { CodecName } from '../../lib/protocol/records/codecs.ts'
+import type { Seeded } from '../support/seed.ts'
 import { connectTo, type Leader, type Target } from './target.ts'
 
 /** How much was written or read. */
@@ -71,6 +72,8 @@ export async function writeBatches(
   load: Pick<Load, 'topic' | 'acks' | 'seconds'> & {
     readonly connections?: number
     readonly perRequest?: number
+    /** Chooses the partitions of each request, which are otherwise written in a constant order. */
+    readonly random?: Seeded
     readonly maxBatches?: number
   },
   leaders: readonly Leader[],
@@ -86,6 +89,7 @@ export async function writeBatches(
   let batches = 0
   const write = async (wire: Awaited<ReturnType<typeof connectTo>>, lane: (typeof lanes)[number]): Promise<void> => {
     while (passed() < load.seconds && batches < (load.maxBatches ?? Infinity)) {
+      if (load.random !== undefined) shuffleFirst(lane.partitions, load.perRequest ?? Infinity, load.random)
       const partitions = lane.partitions.splice(0, load.perRequest ?? Infinity)
       lane.partitions.push(...partitions)
       batches += partitions.length
@@ -104,6 +108,14 @@ export async function writeBatches(
   const seconds = passed()
   for (const wire of wires) wire.close()
   return { bytes: batches * valueBytes, seconds }
+}
+
+/** Moves `count` random items to the front of a list. */
+function shuffleFirst(items: number[], count: number, random: Seeded): void {
+  for (let i = 0; i < Math.min(count, items.length); i++) {
+    const other = i + random.below(items.length - i)
+    ;[items[i], items[other]] = [items[other], items[i]]
+  }
 }
 
 /** A load that writes one record to partition 0, and waits for its acknowledgement before it writes the next one. */

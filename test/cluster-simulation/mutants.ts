@@ -102,7 +102,7 @@ const between: readonly Mutant[] = [
     file: 'storage/log/log-reader.ts',
     edits: [
       [
-        "      if (batches.length > 0) break\n      throw corruptRange(topicPartition, location.base, end, fault ?? '')\n",
+        "      if (batches.length > 0) break\n      throw corruptRange(topicPartition, { from: location.base, to: end }, fault ?? '')\n",
         '      nextOffset = end\n      continue\n',
       ],
     ],
@@ -136,7 +136,7 @@ const between: readonly Mutant[] = [
     file: 'storage/segments/drain.ts',
     edits: [
       [
-        'const problem = await this.#copy({ horizon: last.end, rewritesStale })',
+        'const problem = await this.#copy({ horizon: last.end, rewrites, now: clock.now() }, reserveUse)',
         'const problem = void this.#parts.undrained.clear()',
       ],
     ],
@@ -144,8 +144,8 @@ const between: readonly Mutant[] = [
   {
     name: 'drain-not-flushed',
     about: 'the index refers to a segment file before it is flushed',
-    file: 'storage/segments/drain-round.ts',
-    edits: [['      await this.#parts.segments.open(copy.file).sync()\n', '']],
+    file: 'storage/segments/drain-pass.ts',
+    edits: [['      await this.#syncs.run(() => this.#parts.segments.open(copy.file).sync())\n', '']],
   },
   {
     name: 'log-start-not-stored',

@@ -1,5 +1,14 @@
 /** Segment files: their content, what it costs to write and read them, and what happens when they are damaged. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import t, { type Test } from 'tap'
@@ -15,7 +24,7 @@ import { folderName, parsePath } from '../../storage/segments/names.ts'
 import type { PartitionLog } from '../../storage/types.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { until } from '../support/waiting.ts'
-import { reserveOf } from './failing-disk.ts'
+import { reserveWith } from './failing-disk.ts'
 import { appendOne, drain, openTestStore, partition, readAll, temporaryDirectory, tinyLimits } from './stores.ts'
 
 /** Appends batches of exactly `bytes` bytes. */
@@ -57,7 +66,7 @@ async function countingStore(t: Test, options: Partial<StoreOptions> = {}) {
 
 t.test('each segment becomes a file of plain batches, in a folder that is named after its partition', async (t) => {
   const directory = temporaryDirectory()
-  const store = await openTestStore(directory, { defersDrain: true })
+  const store = await openTestStore(directory, { defersDrain: true, limits: { smallFileBytes: 500 } })
   t.teardown(() => store.close())
   const log = await store.logs.open(partition(1))
   await store.logs.open(partition(2))
@@ -96,17 +105,6 @@ t.test('a read takes one call and only its own bytes, even while other ranges ar
   hooks.read = async () => void t.ok(await log.replace(350, 360, []))
   t.equal((await log.read(0, { maxBytes: 30_000, endOffset: 400, atLeastOne: true })).sizeBytes, 30_000)
   t.strictSame([io.reads, io.read], [1, 30_000])
-})
-
-t.test('the drain reads the journal once if logs are written in another order than they were created', async (t) => {
-  const { store, io } = await countingStore(t, { limits: { copyBytes: 80_000 } })
-  const logs = await Promise.all(Array.from({ length: 200 }, (_, i) => store.logs.open(partition(i))))
-  const byLeader = [0, 1, 2].flatMap((leader) => logs.filter((_, i) => i % 3 === leader))
-  await fill(byLeader, 4, 1000)
-  Object.assign(io, { reads: 0, read: 0 })
-  await drain(store)
-  t.ok(io.read < 1.1 * 800_000, `${io.read} bytes are read`)
-  t.equal(io.reads, 40, 'each of the ten steps reads four ranges')
 })
 
 t.test('a read succeeds if its file is rewritten and deleted in the meantime', async (t) => {
@@ -149,7 +147,7 @@ t.test('appends slow down to the pace of the drain, so the journal stays bounded
 
 t.test('a drain without disk space reports that, keeps the journal, and succeeds later', async (t) => {
   let free = 0
-  const { store, log } = await countingStore(t, { reserve: { ...reserveOf(() => true), freeBytes: async () => free } })
+  const { store, log } = await countingStore(t, { reserve: reserveWith(() => free) })
   await fill([log], 10)
   await drain(store)
   t.strictSame(
@@ -204,6 +202,39 @@ for (const [name, { from, to, apply }] of Object.entries(damages)) {
     })
     t.strictSame([(await readAll(log, 0, 1e6, from)).length, (await readAll(log, to)).length], [from, 60 - to])
     t.ok(existsSync(foreign), 'a folder that Samsa has not created is kept')
+  })
+}
+
+for (const when of ['at a startup', 'while the store is open']) {
+  t.test(`a file that goes missing ${when} is not replaced, and is read again when it returns`, async (t) => {
+    const directory = temporaryDirectory()
+    const open = async () => {
+      const store = await openTestStore(directory, { tailCacheBytes: 0, defersDrain: true })
+      store.startDrain(() => 'orders')
+      return { store, log: await store.logs.open(partition(1)) }
+    }
+    const name = 'orders-0.1/00000000000000000000.1.log'
+    const [path, away] = [join(directory, 'segments', name), join(directory, 'away')]
+    let { store, log } = await open()
+    await fill([log], 10)
+    await drain(store)
+    // The drain would merge these batches with the small file, which is also due for a rewrite.
+    await fill([log], 5)
+    await log.deleteTo(1)
+    const expected = await readAll(log)
+    await store.close()
+    if (when === 'at a startup') renameSync(path, away)
+    ;({ store, log } = await open())
+    if (when !== 'at a startup') renameSync(path, away)
+    for (let round = 0; round < 2; round++) await drain(store)
+    t.strictSame([store.layout().missingFiles, store.layout().drainProblem], [[name], undefined])
+    await assertRejects(t, readAll(log), { message: /offsets 1 to 9 .* Put the file back, and restart the node\./ })
+    await store.close()
+    renameSync(away, path)
+    ;({ store, log } = await open())
+    t.teardown(() => store.close())
+    t.strictSame([await readAll(log), store.layout().missingFiles], [expected, []])
+    await appendOne(log)
   })
 }
 

@@ -2,7 +2,7 @@
 import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import { type Database, openMemory, type Operation } from '../../storage/leveldb/database.ts'
-import type { SpaceReserve } from '../../storage/disk/disk-reserve.ts'
+import { type SpaceReserve, unlimitedReserve } from '../../storage/disk/disk-reserve.ts'
 import { FaultyDatabase } from '../../storage/disk/fault-injection.ts'
 import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../storage/disk/folder.ts'
 import type { StoreOptions } from '../../storage/open.ts'
@@ -146,7 +146,7 @@ export const noSpace = new StorageError('full', 'no space left on the device')
 /** A space reserve that succeeds only while `hasSpace` returns true. */
 export function reserveOf(hasSpace: () => boolean): SpaceReserve {
   const there = async (): Promise<boolean> => hasSpace()
-  return { hold: there, release: there, freeBytes: async () => Infinity }
+  return { hold: there, release: there, free: unlimitedReserve.free }
 }
 
 /** A clock that shortens all delays. */
@@ -182,4 +182,10 @@ export class MortalStore {
       openSegments: () => this.#disk.openSegments(journal, process),
     })
   }
+}
+
+/** A reserve that is held, on a disk that has `freeBytes()` free. */
+export function reserveWith(freeBytes: () => number): SpaceReserve {
+  const space = () => ({ bytes: freeBytes(), inodes: Infinity })
+  return { ...unlimitedReserve, free: async () => ({ total: space(), aboveReserve: space() }) }
 }

@@ -163,12 +163,12 @@ t.test('closing a database undoes the deletion of a range only if a write has fa
 
 t.test('a full disk accepts writes from the release of its reserve until the reserve is held again', async (t) => {
   const faults = faultsOf('full')
-  const inner = { hold: async () => true, release: async () => false, freeBytes: async () => 7 }
+  const inner = { hold: async () => true, release: async () => false, free: async () => 7 }
   const reserve = new FaultyReserve(inner, faults)
   t.strictSame([reserve.write(), await reserve.release(), await reserve.hold(0)], ['full', true, false])
   t.equal(reserve.write(), 'pass')
   faults.now = { delayMs: 1 }
-  t.strictSame([reserve.write(), await reserve.hold(0), await reserve.freeBytes()], [{ delayMs: 1 }, true, 7])
+  t.strictSame([reserve.write(), await reserve.hold(0), await reserve.free()], [{ delayMs: 1 }, true, 7])
   faults.now = 'full'
   t.equal(reserve.write(), 'full')
   faults.now = 'pass'

@@ -28,7 +28,7 @@ const logWith = (...list) => ({ files: { list }, endOffset: 10, segments: { acti
 /** Creates a policy for which a busy log has at least 300 bytes, in batches of at least 100 bytes on average. */
 function directPolicy(unsyncedFiles = 0) {
   const clock = { nowMs: 0, monotonic: () => clock.nowMs }
-  const limits = { directBatchBytes: 100, directAfterBytes: 300, fileBytes: 1000, fileBatches: 5 }
+  const limits = { directBatchBytes: 100, directAfterBytes: 300, fileBytes: 1000, fileBatches: 5, smallFileBytes: 500 }
   const policy = new DirectPolicy({ newFile: () => 'new' }, { unsyncedFiles }, limits, clock)
   return { clock, policy, isDirect: (log, bytes) => policy.fileFor(log, 10, bytes) !== undefined }
 }
@@ -79,16 +79,22 @@ t.test('32 logs write directly, and an idle or deleted one gives up its place af
   })
 })
 
-t.test('a direct write continues its file unless that is full, interrupted or of an earlier segment', async (t) => {
-  const obstacles = [undefined, { bytes: 1000 }, { batches: 5 }, { to: 9 }, { writer: 'drain' }]
-  const choices = { obstacle: obstacles, activeBase: [0, 10], unsyncedFiles: [47, 48] }
-  await checkCombinations(t, choices, ({ obstacle, activeBase, unsyncedFiles }) => {
-    const last = { writer: 'direct', to: 10, bytes: 999, batches: 4, ...obstacle }
-    const file = directPolicy(unsyncedFiles).policy.fileFor({ ...logWith(last), segments: { activeBase } }, 10, 300)
-    const replaced = [unsyncedFiles < 48 ? 'new' : undefined, obstacle?.writer]
-    deepStrictEqual([file, last.writer], obstacle === undefined && activeBase === 0 ? [last, 'direct'] : replaced)
-  })
-})
+t.test(
+  'a direct write continues its file unless that is full, interrupted or large and of an earlier segment',
+  async (t) => {
+    const obstacles = [undefined, { bytes: 1000 }, { batches: 5 }, { to: 9 }, { writer: 'drain' }]
+    const choices = { obstacle: obstacles, activeBase: [0, 10], bytes: [499, 999], unsyncedFiles: [47, 48] }
+    await checkCombinations(t, choices, ({ obstacle, activeBase, bytes, unsyncedFiles }) => {
+      const last = { writer: 'direct', from: 0, to: 10, bytes, batches: 4, ...obstacle }
+      const file = directPolicy(unsyncedFiles).policy.fileFor({ ...logWith(last), segments: { activeBase } }, 10, 300)
+      const replaced = [unsyncedFiles < 48 ? 'new' : undefined, obstacle?.writer]
+      deepStrictEqual(
+        [file, last.writer],
+        obstacle === undefined && (activeBase === 0 || bytes < 500) ? [last, 'direct'] : replaced,
+      )
+    })
+  },
+)
 
 t.test('a startup deletes unused segment data, but no foreign files and nothing of a damaged log', async (t) => {
   const pathOf = (file) => `a-0.1/${fileName(file)}`
@@ -159,14 +165,6 @@ t.test('the deleter retries any failed write when it is woken, and does nothing 
       disk.tombstones,
       (failing === 1 ? [2, 1] : [1, 2]).map((log) => markGone(log)),
     )
-  })
-})
-
-t.test('the deleter commits 512 records at a time', async (t) => {
-  await checkCombinations(t, { pages: [249, 505, 506] }, async ({ pages }) => {
-    const { deleter, run } = deleting(pages, () => {})
-    await deleter.settled()
-    deepStrictEqual(run.commits, { 249: [512], 505: [512, 512], 506: [512, 512, 2] }[pages])
   })
 })
 

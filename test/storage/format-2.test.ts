@@ -25,10 +25,11 @@ import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { booleans, checkCombinations } from '../support/combinations.ts'
 import { until } from '../support/waiting.ts'
 import { CallTrace, range } from './call-trace.ts'
-import { reserveOf } from './failing-disk.ts'
+import { reserveWith } from './failing-disk.ts'
 import { MapDatabase } from './map-database.ts'
 import { batchAt, Layouts } from './segments/layouts.ts'
 import { drain, immortal, keepingLogger, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
+import { inspectUnchanged } from './unchanged-files.ts'
 
 type Pairs = readonly (readonly [string, string])[]
 type OldStore = Readonly<Record<'index' | 'batches', Pairs>> & { readonly witness: string }
@@ -92,6 +93,10 @@ async function check(t: Test, store: Store): Promise<void> {
 }
 
 for (const [state, content] of Object.entries(stores)) {
+  t.test(`a format 2 store that was ${state} can be inspected without a conversion on disk`, async (t) => {
+    await inspectUnchanged(await directoryWith(content), (store) => check(t, store))
+  })
+
   t.test(`a format 2 store that was ${state} is upgraded without losing data`, async (t) => {
     const directory = await directoryWith(content)
     const store = await open(directory)
@@ -110,7 +115,7 @@ for (const [state, content] of Object.entries(stores)) {
 t.test('batches of format 2 move to segment files when the upgrade is finalized', async (t) => {
   const directory = await directoryWith(stores.killed)
   let free = 0
-  const store = await openTestStore(directory, { reserve: { ...reserveOf(() => true), freeBytes: async () => free } })
+  const store = await openTestStore(directory, { reserve: reserveWith(() => free) })
   await assertRejects(t, store.upgradeFormat(), { kind: 'full' })
   free = 1e9
   await store.upgradeFormat()

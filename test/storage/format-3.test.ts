@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import type { Store } from '../../storage/types.ts'
 import { drain, openTestStore, partition, readAll, temporaryDirectory } from './stores.ts'
+import { inspectUnchanged } from './unchanged-files.ts'
 import { unpackFiles } from '../support/packed-files.ts'
 
 const fixture = JSON.parse(readFileSync('test/storage/format-3.json', 'utf8'))
@@ -53,4 +54,10 @@ t.test('a store of 0.3.0 keeps its format until it is upgraded, and its content 
     )
   }
   t.equal(statSync(formatFile).ino, ino, 'the directory does not look copied')
+})
+
+t.test('a store of 0.3.0 can be inspected without a change', async (t) => {
+  const directory = temporaryDirectory()
+  unpackFiles(fixture.files, directory)
+  t.strictSame(await inspectUnchanged(directory, describe), fixture.logs)
 })

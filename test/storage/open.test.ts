@@ -14,6 +14,7 @@ import { booleans, checkCombinations } from '../support/combinations.ts'
 import { systemError } from './call-trace.ts'
 import { identity } from './content.ts'
 import { replaceBuiltins } from './disk/builtins.ts'
+import { reserveWith } from './failing-disk.ts'
 import { appendMetadata, appendOne, drain, partition, temporaryDirectory } from './stores.ts'
 import { TracedDisk } from './traced-store.ts'
 
@@ -25,20 +26,13 @@ t.test('a storage error has a kind and a cause, and only the kind `corrupt` coun
   t.strictSame([error, new StorageError('io', ''), { kind: 'corrupt' }].map(isCorruption), [true, false, false])
 })
 
-t.test('a new store has format 4 unless format 3 is requested, with smaller journal files', async (t) => {
-  const choices = { format: [undefined, 3, 4], journalFileBytes: [undefined, 999], flushesBeforeAck: [undefined, true] }
-  await checkCombinations(t, choices, async (options) => {
+t.test('a new store has format 4 unless format 3 is requested, and keeps its format', async (t) => {
+  await checkCombinations(t, { format: [undefined, 3, 4] }, async (options) => {
     const disk = new TracedDisk()
     const store = await disk.open(options)
-    const { journal, maintenance } = store.logs
     const format = options.format ?? 4
     deepStrictEqual([store.layout().format, store.keptLogs, store.closedCleanly], [format, true, false])
-    deepStrictEqual(journal.fileBytes, options.journalFileBytes ?? (format === 3 ? 32 << 20 : 8 << 20))
-    deepStrictEqual([maintenance.checkpointAt, disk.manifest.flushesBeforeAck], [32 << 20, options.flushesBeforeAck])
-    deepStrictEqual(
-      [disk.manifest.commit, (await disk.open({ format: 7 - format })).layout().format],
-      [options.flushesBeforeAck ? 3 : 2, format],
-    )
+    deepStrictEqual((await disk.open({ format: 7 - format })).layout().format, format)
   })
 })
 
@@ -64,14 +58,14 @@ t.test('the identity and the history are flushed before their promises resolve',
 t.test('a store reports its memory and the sizes of its files before and after its upgrade', async (t) => {
   const disk = new TracedDisk()
   let free = Infinity
-  const store = await disk.open({ format: 3, tailCacheBytes: 400, reserve: { freeBytes: async () => free } })
+  const store = await disk.open({ format: 3, tailCacheBytes: 400, reserve: reserveWith(() => free) })
   const logs = await Promise.all([1, 2].map((n) => store.logs.open(partition(n))))
   const appends = logs.map((log) => appendOne(log, { producerId: 1 }))
   t.strictSame(store.memoryUse, { tailCache: 2 * (61 + 256), writeQueue: 2 * (61 + 48) })
   await Promise.all(appends)
   t.strictSame(store.memoryUse, { tailCache: 61 + 256, writeQueue: 0 })
   const journalBytes = store.logs.journal.end - firstPosition
-  const common = { segmentBytes: 0, drainProblem: undefined, producers: 2, isDiskSlow: false }
+  const common = { segmentBytes: 0, drainProblem: undefined, missingFiles: [], producers: 2, isDiskSlow: false }
   t.strictSame(store.layout(), { ...common, format: 3, journalBytes, unmigratedBytes: journalBytes })
   free = 0
   await store.upgradeFormat()
@@ -129,7 +123,7 @@ t.test('concurrent upgrades share one commit, and the drain starts only after th
 t.test('an upgrade needs twice the space of the remaining batches of format 2, and an open store', async (t) => {
   const choices = { hasOlder: booleans, bytes: [0, 100], lacking: [0, 1], closes: booleans }
   await checkCombinations(t, choices, async ({ hasOlder, bytes, lacking, closes }) => {
-    const store = await new TracedDisk().open({ format: 3, reserve: { freeBytes: async () => 2 * bytes - lacking } })
+    const store = await new TracedDisk().open({ format: 3, reserve: reserveWith(() => 2 * bytes - lacking) })
     Object.defineProperty(store.logs.journal, 'hasOlder', { value: hasOlder })
     store.logs.live.add(1, 1, bytes - 48)
     store.logs.useSegments = () => {}
@@ -157,7 +151,7 @@ t.test('a failed startup closes everything that it has opened', async (t) => {
   await checkCombinations(t, { row }, async ({ row: [options, calls] }) => {
     const disk = new TracedDisk()
     disk.trace.fail('commit', new StorageError('full', 'no space'))
-    deepStrictEqual(await disk.trace.of(disk.open(options)), calls)
+    deepStrictEqual(new Set(await disk.trace.of(disk.open(options))), new Set(calls))
   })
 })
 

@@ -12,6 +12,7 @@ import { seeded } from '../support/seed.ts'
 import { tinyBatch } from '../support/tiny-batch.ts'
 import { until } from '../support/waiting.ts'
 import { openTestStore, partition, readAll, small, temporaryDirectory } from './stores.ts'
+import { reserveWith } from './failing-disk.ts'
 import type { NodeLogStore } from '../../storage/log/log-store.ts'
 import { moveBatches } from '../../storage/old-formats/format-3/move-batches.ts'
 
@@ -135,7 +136,7 @@ t.test('a restart on a nearly full disk can release the earlier reserve', async 
   for (const bytes of [1600, 3200]) {
     await new DiskReserve(directory, 1600).hold(0)
     const restarted = new DiskReserve(directory, bytes)
-    restarted.freeBytes = () => Promise.resolve(100)
+    restarted.free = reserveWith(() => 100).free
     t.equal(await restarted.hold(0), bytes === 1600)
     t.strictSame([await restarted.release(), readdirSync(directory)], [true, ['index']])
   }

@@ -82,6 +82,7 @@ export const tinyLimits: Partial<StoreLimits> = {
   fileBatches: 20,
   smallFileBytes: 2 << 10,
   drainBytes: 64 << 10,
+  erasureMs: 0,
   copyBytes: 16 << 10,
   directBatchBytes: 1 << 10,
   directAfterBytes: 32 << 10,

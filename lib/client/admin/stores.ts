@@ -12,6 +12,8 @@ export interface StoreEntry {
   readonly segmentBytes: number
   readonly unmigratedBytes: number
   readonly drainProblem: string | null
+  readonly missingFiles: number
+  readonly firstMissingFile: string | null
 }
 
 /** Describes each broker's store, skipping brokers that do not respond or that run Kafka or a release before 0.4.0. */
@@ -19,9 +21,9 @@ export async function describeStores(cluster: Cluster): Promise<readonly StoreEn
   const stores = await askEveryBroker(cluster, async (connection, broker) => {
     const response = await connection.request(describeStore, {}, optionalRequest)
     const { errorCode, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem } = response
-    return errorCode === 0
-      ? [{ broker, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem }]
-      : []
+    const store = { broker, isFinalized, format, journalBytes, segmentBytes, unmigratedBytes, drainProblem }
+    const { missingFiles, firstMissingFile } = response
+    return errorCode === 0 ? [{ ...store, missingFiles, firstMissingFile }] : []
   })
   return stores.toSorted((a, b) => a.broker - b.broker)
 }

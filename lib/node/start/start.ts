@@ -222,6 +222,7 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
     defersDrain: true,
     format: 3,
     ...context.limits?.store,
+    limits: { erasureMs: config['samsa.erasure.deadline.ms'], ...context.limits?.store?.limits },
     tailCacheBytes: config['samsa.tail.cache.bytes'],
     flushesBeforeAck: config['log.flush.before.ack'],
     ...(faults === undefined ? {} : { faults }),

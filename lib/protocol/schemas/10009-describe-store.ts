@@ -18,5 +18,8 @@ export const describeStore = api(10009, 'DescribeStore', '0', '0+', {
     drainProblem: string('0+', { nullable: '0+', default: null }),
     /** Whether all writes use the thread pool, because the disk was slow recently. */
     isDiskSlow: bool('0+', { default: false }),
+    /** The number of segment files that are missing or too short, and the path of one of them in `segments`. */
+    missingFiles: int32('0+', { default: 0, tag: 0 }),
+    firstMissingFile: string('0+', { nullable: '0+', default: null, tag: 1 }),
   },
 })

@@ -1,5 +1,6 @@
 /**
- * Measures how one node copes with old data and with its neighbours' data. Requires Linux, and root for `full-disk`.
+ * Measures how one node copes with old data and with its neighbours' data. Requires Linux, and root for `full-disk`
+ * and `inodes`.
  *
  *   node dist-test/bench/aging/aging.bench.js [SCENARIO...]
  */
@@ -10,12 +11,10 @@ import { seeded } from '../../support/seed.ts'
 import { endOffset, fetchOnce, readPartition, startOffset } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 import { median } from '../target.ts'
-import { batchOf, Probe } from './probe.ts'
+import { backgroundScenarios } from './background-work.ts'
+import { batchOf, megabytes, Probe, secondsSince, times } from './probe.ts'
 import { readers } from './readers.ts'
 
-const times = (count: number, batch: Buffer) => new Array<Buffer>(count).fill(batch)
-const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(0)} MB`
-const secondsSince = (begun: number) => `${((performance.now() - begun) / 1000).toFixed(1)} s`
 const eager = { 'log.retention.check.interval.ms': 1000, 'log.cleaner.backoff.ms': 1000 }
 const bulk = [batchOf(1_000_000)]
 
@@ -83,18 +82,11 @@ const fullDisk = () =>
     await probe.create({ logs: 25, orders: 1 })
     await until('the reserve exists', () => probe.bytesIn('samsa-reserve') > 19e6)
     const [logs, orders] = [times(25, batchOf(4000)), [batchOf(1000)]]
-    const accepts = (count: number, batches: Record<string, Buffer[]>) =>
-      probe
-        .write(count, () => batches)
-        .then(
-          () => true,
-          () => false,
-        )
-    do await accepts(5000, { logs, orders })
-    while (await sleep(6000).then(() => accepts(1, { orders })))
+    do await probe.accepts(5000, { logs, orders })
+    while (await sleep(6000).then(() => probe.accepts(1, { orders })))
     const begun = performance.now()
     await probe.command('topic', 'delete', 'logs')
-    await until('the node accepts records', () => accepts(1, { orders }))
+    await until('the node accepts records', () => probe.accepts(1, { orders }))
     return `a full disk is writable ${secondsSince(begun)} after the deletion of a topic`
   })
 
@@ -189,6 +181,7 @@ const scenarios = {
   producers,
   size,
   descriptors,
+  ...backgroundScenarios,
 }
 const wanted = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenarios)
 for (const name of wanted) {

@@ -29,20 +29,29 @@ process.on('SIGUSR2', () => {
 })`
 
 /** A batch of one record. */
-export const batchOf = (value: Buffer | number | null, key?: string, options?: BatchOptions): Buffer =>
+export const batchOf = (
+  value: Buffer | number | null,
+  key?: string,
+  options?: BatchOptions,
+  timestamp = Date.now(),
+): Buffer =>
   buildBatch(
     [
       {
         key: key === undefined ? null : Buffer.from(key),
         value: typeof value === 'number' ? Buffer.alloc(value, 'x') : value,
-        timestamp: Date.now(),
+        timestamp,
       },
     ],
     options,
   )
 
-/** For each topic, one batch for each of its first partitions. */
-export type Batches = Readonly<Record<string, readonly Buffer[]>>
+export const times = (count: number, batch: Buffer) => new Array<Buffer>(count).fill(batch)
+export const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(0)} MB`
+export const secondsSince = (begun: number) => `${((performance.now() - begun) / 1000).toFixed(1)} s`
+
+/** For each topic, one batch for each of its first partitions, or the batches by partition. */
+export type Batches = Readonly<Record<string, readonly Buffer[] | ReadonlyMap<number, Buffer>>>
 
 export class Probe {
   node!: NodeProcess
@@ -56,16 +65,24 @@ export class Probe {
     this.#options = { dataDir: join(folder, 'disk', 'node'), program: resolve('bin/samsa.cjs'), ...options, nodeArgs }
   }
 
-  /** Runs `work` with a new node. `diskMegabytes` gives the node a tmpfs of that size, which needs root. */
+  /** Runs `work` with a new node. `diskMegabytes` gives the node a tmpfs, which needs root. */
   static async with<T>(
-    options: NodeOptions & { diskMegabytes?: number },
+    options: NodeOptions & { diskMegabytes?: number; inodes?: number },
     work: (probe: Probe) => Promise<T>,
   ): Promise<T> {
     const probe = new Probe(await temporaryFolder(), options)
     writeFileSync(join(probe.folder, 'reporter.cjs'), reporter)
-    const [disk, { diskMegabytes }] = [join(probe.folder, 'disk'), options]
+    const [disk, { diskMegabytes, inodes = 0 }] = [join(probe.folder, 'disk'), options]
     if (diskMegabytes !== undefined)
-      execFileSync('mount', ['--mkdir', '-t', 'tmpfs', '-o', `size=${diskMegabytes}m`, 'none', disk])
+      execFileSync('mount', [
+        '--mkdir',
+        '-t',
+        'tmpfs',
+        '-o',
+        `size=${diskMegabytes}m,nr_inodes=${inodes}`,
+        'none',
+        disk,
+      ])
     try {
       await probe.start()
       return await work(probe)
@@ -103,7 +120,7 @@ export class Probe {
       while (next < count) {
         const topicData = Object.entries(batchesOf(next++)).map(([name, batches]) => ({
           name,
-          partitionData: batches.map((records, index) => ({ index, records })),
+          partitionData: Array.from(batches.entries(), ([index, records]) => ({ index, records })),
         }))
         const request = { transactionalId: null, acks: -1, timeoutMs: 60_000, topicData }
         const { responses } = await this.wire.request(produce, 9, request)
@@ -112,6 +129,14 @@ export class Probe {
       }
     }
     await Promise.all([run(), run(), run(), run()])
+  }
+
+  /** Like `write`, but returns whether the node has accepted all batches. */
+  accepts(count: number, batches: Batches): Promise<boolean> {
+    return this.write(count, () => batches).then(
+      () => true,
+      () => false,
+    )
   }
 
   async command(...args: string[]): Promise<string> {

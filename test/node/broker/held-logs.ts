@@ -2,6 +2,7 @@
  * An in-memory log store with a disk that the test controls. The disk can hold back writes and flushes, fail, and fill
  * up.
  */
+import type { Later } from '../../../lib/io/later.ts'
 import { assert } from '../../../lib/common/assert.ts'
 import type { Offset, TopicPartition } from '../../../lib/common/ids.ts'
 import * as recordBatch from '../../../lib/common/record-batch.ts'
@@ -34,6 +35,7 @@ export class HeldLogs implements LogStore {
   state: StoreState = 'open'
   isStalled = false
   unstoredBytes = 0
+  readonly throttledTopics = new Map<string, Later<void>>()
   /** While true, writes wait for `release`. */
   held = false
   /** Whether records are read from memory, or asynchronously as from disk. */

@@ -93,7 +93,11 @@ t.test('a disk without inodes counts as full, and other errors are reported', as
 })
 
 t.test('the reserve of a store in memory always has space', async (t) => {
-  const results = [unlimitedReserve.hold(1), unlimitedReserve.release(), unlimitedReserve.freeBytes()]
+  const results = [
+    unlimitedReserve.hold(1),
+    unlimitedReserve.release(),
+    unlimitedReserve.free().then(({ total }) => total.bytes),
+  ]
   t.strictSame(await Promise.all(results), [true, true, Infinity])
 })
 

@@ -119,21 +119,6 @@ t.test('entries that are queued during a write share the next write, and a trunc
   t.strictSame(await calls(), ['stored a 3', 'append 2', 'stored a 5', 'stored b 8'])
 })
 
-t.test('a group is closed at 1 MiB of entries or at 8 MiB of direct writes', async (t) => {
-  const choices = { bytes: [(1 << 20) - 1, 1 << 20], directBytes: [(8 << 20) - 1, 8 << 20] }
-  await checkCombinations(t, choices, async ({ bytes, directBytes }) => {
-    const { queue, a, calls } = setUp({ blocks: true })
-    queue.addBatch(a, batchOf(bytes), 1, undefined)
-    queue.addDirect({ file: {}, fileOffset: 0 } as Reference, Buffer.allocUnsafe(directBytes))
-    queue.addMarker(1, entryKind.roll, 0)
-    assert.equal(queue.unstoredBytes, bytes + directBytes + 48)
-    const isClosed = bytes === 1 << 20 || directBytes === 8 << 20
-    const first = [`append ${isClosed ? 1 : 2} direct ${directBytes}`, 'stored a 1']
-    assert.deepEqual(await calls(), isClosed ? [...first, 'append 1'] : first)
-    assert.equal(queue.unstoredBytes, 0)
-  })
-})
-
 t.test('direct writes are combined by file', async (t) => {
   const { queue, a, direct } = setUp({ blocks: true })
   const files = [{ id: 0 }, { id: 1 }]

@@ -62,6 +62,7 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
       read: (all) => trace.call(`read ${all.map(({ base }) => base).join()}`, () => all.map(read)),
       readSync: read,
     },
+    throttle: { from: Infinity },
     stalls: { watch: (promise) => promise },
     scheduleReclaim: () => trace.note('reclaim'),
     sync: () => trace.call('sync', store),

@@ -241,7 +241,7 @@ t.test('segments keep their bounds, sizes and timestamps through any changes', a
       deepStrictEqual(segments.list(end).map(Object.values), expected)
       const containing = model.findLast(({ base }) => base < offset) ?? model[0]
       const bounds = [containing.base, containing === model.at(-1) ? Infinity : endOf(containing)]
-      deepStrictEqual([segments.boundsAt(offset - 1), segments.activeBase], [bounds, model.at(-1).base])
+      deepStrictEqual([segments.endAt(offset - 1), segments.activeBase], [bounds[1], model.at(-1).base])
     }
   })
 })

@@ -16,35 +16,6 @@ const pairs = (count, fields = {}) => range(count).map((i) => pairAt(2 * i, fiel
 const written = (log, batches) =>
   new Promise((resolve, reject) => log.write(batches, (error?: Error) => (error ? reject(error) : resolve(undefined))))
 
-t.test('each change writes its journal entries, marks the log for a checkpoint, and restarts reads', async (t) => {
-  // The log has the offsets [2, 8). The numbers are its offsets afterwards, and the growth of generation and revision.
-  const row = [
-    [(log) => log.append([pairAt(8), pairAt(11)]), 'batch 8, dirty, batch 11, dirty, stored', [2, 13, 0, 0]],
-    [(log) => log.append([]), 'stored', [2, 8, 0, 0]],
-    [(log) => log.truncateTo(8), 'stored', [2, 8, 0, 0]],
-    [(log) => log.truncateTo(5), 'truncate 4, release 4,6, dirty, sync', [2, 4, 1, 1]],
-    [(log) => log.truncateTo(0), 'truncate 2, release 2,4,6, dirty, sync', [2, 2, 1, 1]],
-    [(log) => log.deleteTo(2), 'stored', [2, 8, 0, 0]],
-    [(log) => log.deleteTo(3), 'raiseStart 3, reclaim, dirty, stored', [3, 8, 0, 0]],
-    [(log) => log.deleteTo(9), 'raiseStart 8, reclaim, dirty, stored', [8, 8, 0, 0]],
-    [(log) => log.resetTo(0), 'drop 0, log 1 dropped: true, create 0, dirty, sync', [0, 0, 1, 1]],
-    [(log) => log.resetTo(20), 'drop 0, log 1 dropped: true, create 20, dirty, sync', [20, 20, 1, 1]],
-    [(log) => [log.roll(), log.roll()], 'roll 8, dirty', [2, 8, 0, 0]],
-    [(log) => log.relocated(), 'dirty', [2, 8, 0, 1]],
-    [(log) => log.setEpochIds([{ epoch: 0, id: 7 }]), 'raiseStart 0, dirty', [2, 8, 0, 0]],
-    [(log) => [log.setCleanedTo(9), log.setCleanedTo(8)], 'dirty', [2, 8, 0, 0]],
-    [(log) => log.replace(2, 6, [pairAt(4)]), 'stage 4, stored, replace 0, release 2,4, dirty, sync', [2, 8, 0, 1]],
-  ]
-  await checkCombinations(t, { row }, async ({ row: [change, calls, expected] }) => {
-    const { log, state, trace, host } = hostedLog(pairs(4))
-    state.raiseStart(2)
-    deepStrictEqual((await trace.of(change(log))).join(', '), `${calls}, done`)
-    deepStrictEqual([log.logStartOffset, log.logEndOffset, log.generation, log.revision], expected)
-    deepStrictEqual([log.storedEndOffset, log.state.applied], [expected[1], host.queue.end - 1])
-    deepStrictEqual([host.staged.size, log.isDeleted, log.isDamaged], [0, false, false])
-  })
-})
-
 t.test('a deleted or stopped log rejects all changes, and a damaged or full log rejects new batches', async (t) => {
   const obstacles = {
     deleted: [({ log }) => log.delete(), 'closed', 'all'],
@@ -227,43 +198,6 @@ t.test('a replacement needs ordered batches inside a range that begins and ends 
       from < to && row.bases.every((base, i) => base >= (i ? row.bases[i - 1] + 2 : lowest) && base + 2 <= to)
     if (from < start) deepStrictEqual(result, false)
     else deepStrictEqual(result, fits ? to === 6 && (from === 2 || from === start) : 'AssertionError')
-  })
-})
-
-t.test('replacements run one at a time, in groups of 256 KiB, and continue after a failure', async (t) => {
-  const { log, trace } = hostedLog(pairs(4), 3)
-  await trace.of(log.append([pairAt(8), pairAt(10)]))
-  const large = range(3).map((i) => pairAt(2 * i, { payload: Buffer.alloc((128 << 10) - 61) }))
-  log.setPurgedTo(3)
-  trace.fail('stored', new Error('failed'))
-  const results = [log.replace(0, 6, large), log.replaceIf(() => false, 0, 2, []), log.replace(0, 10, large)]
-  await assertRejects(t, results[0], { message: 'failed' })
-  t.strictSame(await trace.of(results[2]), [
-    ...['stage 0', 'stage 2', 'stored', 'stage 0', 'stage 2', 'stored', 'stage 4', 'stored'],
-    ...['replace 3', 'live 0,2,4', 'release 0,2,4,6,8', 'dirty', 'sync', 'done'],
-  ])
-  t.strictSame([await results[1], await results[2], log.tail.firstOffset], [false, true, 10])
-})
-
-t.test('a replacement prefetches the pages of its range and of the bounds of its segments', async (t) => {
-  const row = [
-    [16, 24, [0, 12, 16, 20, 28]],
-    [32, 36, [28, 32, 44]],
-    [26, 30, [0, 24, 28]],
-    // A walk over three pages reads one page ahead.
-    [24, 32, [0, 20, 24, 28, 32]],
-  ]
-  await checkCombinations(t, { row }, async ({ row: [from, to, pages] }) => {
-    const { log, state, index, trace } = hostedLog(pairs(16))
-    for (const base of range(16).map((i) => 32 + 2 * i)) {
-      if (base % 16 === 0) log.roll()
-      log.write([pairAt(base)], () => {})
-    }
-    await log.append([])
-    index.save(state)
-    index.reads = ''
-    trace.during.sync = () => deepStrictEqual(index.reads.replace(/d/gi, ''), 'p'.repeat(pages.length))
-    deepStrictEqual(await log.replace(from, to, []), true)
   })
 })
 

@@ -2,6 +2,7 @@
  * Runs a history against a real store on a simulated disk, and records everything that a caller can observe. No
  * operation waits for a drain, and an operation waits for another one only if their order would change a result.
  */
+import assert from 'node:assert/strict'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Clock } from '../../../lib/common/deps.ts'
 import { baseOffset, nextOffset, storedCrc } from '../../../lib/common/record-batch.ts'
@@ -217,7 +218,8 @@ export class Run {
       (error: unknown) => (this.#failure ??= error),
     )
     for (let turns = 0; !isDone && this.#failure === undefined && turns < maxTurns; turns++) await nextTurn()
-    if (!isDone || this.#failure !== undefined) throw new Error(String(this.#failure ?? 'the store is stuck'))
+    assert.ifError(this.#failure)
+    assert(isDone, 'the store is stuck')
   }
 
   #passTime(ms: number): void {

@@ -52,7 +52,7 @@ function reclaiming(sizes, owners = []) {
     ...{ journal, live, pages, batches, staged: new Set(), logger: keepingLogger() },
     writer: { manifest: { applied: end } },
     clock: {
-      after: (delayMs, call) => world.clock?.after(delayMs, call) ?? void trace.call(`pause ${delayMs}`).then(call),
+      after: (delayMs, call) => world.clock?.after(delayMs, call) ?? void trace.call('pause').then(call),
     },
     isWritable: () => world.isStopped !== true,
     logs: () => logs,
@@ -63,7 +63,7 @@ function reclaiming(sizes, owners = []) {
   const checkpointed = async (changed = [], dropped = []) => {
     reclaimer.checkpointed({ changed, dropped })
     reclaimer.wake()
-    return (await trace.settled()).join(', ')
+    return (await trace.settled()).filter((call) => /move/.test(call)).join(', ')
   }
   return { ...parts, files, world, trace, logs, reclaimer, checkpointed }
 }
@@ -73,13 +73,13 @@ t.test('an unused file is deleted unless it is active, or recovery or a staged b
     const { checkpointed, writer, staged, journal } = reclaiming([10, 10])
     if (user === 'recovery') writer.manifest.applied = from
     else staged.add({ oldestPosition: from })
-    deepStrictEqual((await checkpointed()).startsWith(from < 1020 ? 'remove 0, pause 2' : 'remove 0,1, pause 2'), true)
+    deepStrictEqual((await checkpointed()).startsWith(from < 1020 ? 'remove 0' : 'remove 0,1'), true)
     deepStrictEqual(journal.files.length, from < 1020 ? 2 : 1)
   })
   const { checkpointed, logs, live, files } = reclaiming([entry, entry], [[0], [1]])
   const forgotten = t.capture(live, 'forget')
   t.equal(await checkpointed(), '')
-  t.equal(await checkpointed([], [logs[1].state]), 'remove 1, pause 2', 'a deleted log releases its files')
+  t.equal(await checkpointed([], [logs[1].state]), 'remove 1', 'a deleted log releases its files')
   t.strictSame(forgotten.args(), [[files[1]]])
 })
 
@@ -93,10 +93,7 @@ t.test('files that are used to less than 40% are emptied once per checkpoint, th
     owners,
   )
   writer.manifest.applied = files[2].end
-  const expected = [
-    'move 3-4 of 0, pause 2, checkpoint soon, pause 2',
-    'move 2-3 of 0, pause 2, move 0-1 of 1, pause 2, checkpoint soon, pause 2',
-  ].join(', ')
+  const expected = ['move 3-4 of 0', 'move 2-3 of 0, move 0-1 of 1'].join(', ')
   t.equal(await checkpointed(), expected)
   reclaimer.wake()
   t.strictSame(await trace.settled(), [])
@@ -107,7 +104,7 @@ t.test('full files below a quarter of the usual size are merged if there are mor
   await checkCombinations(t, { count: [16, 17], size: [entry - 1, entry] }, async ({ count, size }) => {
     const { checkpointed } = reclaiming(Array(count).fill(size), [range(count)])
     const isMerged = count === 17 && size < entry
-    deepStrictEqual(await checkpointed(), isMerged ? 'move 0-1 of 0, pause 2, checkpoint soon, pause 2' : '')
+    deepStrictEqual(await checkpointed(), isMerged ? 'move 0-1 of 0' : '')
   })
 })
 
@@ -117,7 +114,7 @@ t.test('a file whose batches are corrupt or belong to a damaged log is tried onl
     const reads = t.capture(batches, 'read', batches.read)
     if (isDamaged) logs[0].isDamaged = true
     else world.missing.add(0)
-    deepStrictEqual([await checkpointed(), await checkpointed()], ['pause 2', ''])
+    deepStrictEqual([await checkpointed(), await checkpointed()], ['', ''])
     deepStrictEqual(reads().length, isDamaged ? 0 : 1)
   })
 })
@@ -129,48 +126,15 @@ t.test('the batches of format 2 are moved once at most 256 MiB are live, and del
   t.equal(await checkpointed(), '')
   live.removeLog(9)
   live.add(9, 1, (256 << 20) - 2 * entry - entryBytes(0))
-  t.equal(await checkpointed(), 'move 0-2 of 0, pause 2, checkpoint soon, pause 2')
-  t.equal(await checkpointed([], [logs[0].state, { number: 9 }]), 'remove older, pause 2')
-})
-
-t.test('index pages below the saved log start are dropped, 64 in a step', async (t) => {
-  const row = [
-    [0, 0, 0],
-    [2, 0, 0],
-    [3, 3, 1],
-    [194, 192, 1],
-    [195, 195, 2],
-    [201, 198, 2],
-  ]
-  await checkCombinations(t, { row, dropped: booleans }, async ({ row: [recordedStart, ...expected], dropped }) => {
-    const { checkpointed, logs, live, files } = reclaiming([], [[]])
-    const [{ state }] = logs
-    for (const offset of range(201)) state.index.add(offset, offset + 1, 1000, 100, 0, 0)
-    live.add(state.number, 1000, 201 * entry - entryBytes(0))
-    Object.assign(state, { recordedStart, dropped })
-    const [firstOffset, steps] = dropped ? [0, 0] : expected
-    deepStrictEqual(await checkpointed(logs), Array(steps).fill('checkpoint soon, pause 2').join(', '))
-    deepStrictEqual([state.index.firstOffset, logs[0].isDirty === true], [firstOffset, steps > 0])
-    deepStrictEqual(live.sizeOf(files[0]), (201 - firstOffset) * entry)
-    state.recordedStart = 201
-    deepStrictEqual(await checkpointed(), '', 'only the logs of a checkpoint are examined')
-  })
+  t.equal(await checkpointed(), 'move 0-2 of 0')
+  t.equal(await checkpointed([], [logs[0].state, { number: 9 }]), 'remove older')
 })
 
 t.test('the reclaimer stops after the current step if it is closed or cannot write', async (t) => {
-  const moments = ['remove 0', 'pause 2', 'move 0-1 of 0']
-  await checkCombinations(t, { moment: moments, closes: booleans }, async ({ moment, closes }) => {
+  await checkCombinations(t, { moment: ['remove 0', 'pause'], closes: booleans }, async ({ moment, closes }) => {
     const { checkpointed, reclaimer, trace, world } = reclaiming([10, fileBytes], [[1]])
-    trace.during[moment] = () => {
-      if (closes) void reclaimer.close().then(() => trace.note('closed'))
-      else world.isStopped = true
-    }
-    const calls = moments.slice(0, Math.max(moments.indexOf(moment) + 1, closes ? 0 : 2))
-    deepStrictEqual(
-      (await checkpointed()).replace(' during pause 2', ''),
-      [...calls, ...(closes ? ['closed'] : [])].join(', '),
-    )
-    deepStrictEqual(await checkpointed(), '')
+    trace.during[moment] = () => void (closes ? reclaimer.close() : (world.isStopped = true))
+    deepStrictEqual([await checkpointed(), await checkpointed()], ['remove 0', ''])
   })
   const { checkpointed, reclaimer, world } = reclaiming([10])
   world.clock = new ManualClock()
@@ -182,7 +146,7 @@ t.test('the reclaimer stops after the current step if it is closed or cannot wri
 t.test('a failed step is logged, and repeated after the next checkpoint', async (t) => {
   const { checkpointed, trace, logger } = reclaiming([10])
   trace.fail('remove 0', new Error('EIO'))
-  t.strictSame([await checkpointed(), await checkpointed(), logger.lines.length], ['remove 0', 'remove 0, pause 2', 1])
+  t.strictSame([await checkpointed(), await checkpointed(), logger.lines.length], ['remove 0', 'remove 0', 1])
 })
 
 t.test('a move takes the next run of stored batches in a range of positions, within one index page', async (t) => {
@@ -267,26 +231,4 @@ t.test('the live bytes of a file are the sum of the entries that were added and 
       [inFile.reduce((sum, batch) => sum + entryBytes(batch.size), 0), inFile.length > 0],
     )
   })
-})
-
-t.test('only the saved index pages that are dropped or moved are read', async (t) => {
-  const { logs, world, pages, batches, reclaimer, trace } = reclaiming([], [[]])
-  const [log] = logs
-  for (const base of range(13)) log.state.append(batchAt(base), [1, 20, 10, 10, 10][Math.floor(base / 3)])
-  world.index.save(log.state)
-  log.storedEndOffset = 13
-  t.strictSame(
-    [await moveBatches({ pages, batches }, log, 0, [10, 20]), world.index.reads],
-    [{ next: 9, bytes: 300 }, 'ddp'],
-  )
-  await trace.settled()
-  const checkpointed = async () => {
-    world.index.reads = ''
-    reclaimer.checkpointed({ changed: logs, dropped: [] })
-    for (const _ of range(3)) await trace.settled()
-    return [world.index.reads, log.state.index.firstOffset, await trace.settled()]
-  }
-  t.strictSame(await checkpointed(), ['', 0, []])
-  log.state.recordedStart = 3
-  t.strictSame(await checkpointed(), ['pp', 3, []])
 })

@@ -124,7 +124,10 @@ t.test('the batch of a reference is needed only if the saved log does not includ
     await disk.segments.remove(`${partition(1).topicId}-0.1`)
     const errors = () => disk.logger.lines.filter(({ level }) => level === 'error').map(({ message }) => message)
     await disk.open()
-    const expected = { nothing: ['a stored batch is damaged'], log: ['a segment file is missing or too short'] }
+    const expected = {
+      nothing: ['a stored batch is damaged'],
+      log: ['a segment file is missing or too short: put it back, and restart the node'],
+    }
     deepStrictEqual(errors(), expected[saved] ?? [])
   })
 })
@@ -218,7 +221,7 @@ async function copied(layout, afterBatch = () => {}) {
     log.state.append(batch, offset, undefined, file && references.current.file)
     afterBatch(log.state, offset, world)
   }
-  return { layout: world.describe(log), calls: await world.trace.settled(), lastWrite: world.lastWrite }
+  return { layout: world.describe(log), calls: await world.trace.settled() }
 }
 
 t.test('a copy has consecutive batches of one original, and is not extended once it is closed', async (t) => {
@@ -230,7 +233,6 @@ t.test('a copy has consecutive batches of one original, and is not extended once
   await checkCombinations(t, { row }, async ({ row: [layout, afterBatch, expected] }) => {
     deepStrictEqual((await copied(layout, afterBatch)).layout, expected)
   })
-  t.equal((await copied('[bb]')).lastWrite.now, true, 'a write may block, because the node is not serving yet')
 })
 
 t.test('the copies are flushed whenever more than 32 of them are open', async (t) => {

@@ -33,7 +33,14 @@ export class Layouts {
   readonly disk = new MemoryFolder()
   readonly index = new MapDatabase()
   readonly pages = new PageStore(this.index, { pageEntries: 3, groupPages: 2, cachedPages: 8 }, keepingLogger())
-  readonly limits = { fileBytes: 400, fileBatches: 100, smallFileBytes: 200, copyBytes: 400 }
+  readonly limits = {
+    fileBytes: 400,
+    fileBatches: 100,
+    smallFileBytes: 200,
+    copyBytes: 400,
+    erasureMs: 1000,
+    drainDelayMs: 0,
+  }
   /** The offsets of the batches that the journal has lost. */
   readonly missing = new Set<number>()
   readonly segments = new SegmentFolder(this.#traced())
@@ -44,10 +51,7 @@ export class Layouts {
     },
     this.segments,
   )
-  /** The number of buffers in the last write to a segment file, and whether that write was allowed to block. */
-  lastWrite: { parts: number; now: boolean } | undefined
   free = Infinity
-  readonly reserve = { freeBytes: async () => this.free }
   #logCount = 0
 
   readonly #inJournal = ({ base }) => (this.missing.has(base) ? undefined : batchAt(base))
@@ -57,10 +61,7 @@ export class Layouts {
     const idOf = (name) => name.split('.').at(-2)
     const traced = wrapFolder(disk, (file, name) =>
       changedFile(file, {
-        write: (parts, at, now) => {
-          this.lastWrite = { parts: parts.length, now }
-          return trace.call(`write ${idOf(name)} at ${at}`, () => file.write([Buffer.concat(parts)], at))
-        },
+        write: (parts, at) => trace.call(`write ${idOf(name)} at ${at}`, () => file.write([Buffer.concat(parts)], at)),
         sync: () => trace.call(`sync ${idOf(name)}`),
         shorten: (size) => trace.call(`shorten ${idOf(name)} to ${size}`, () => file.shorten(size)),
       }),
@@ -96,7 +97,11 @@ export class Layouts {
     }
     for (const change of changes) change()
     const log = { state, generation: 0, revision: 0, storedEndOffset: state.endOffset, trims: 0 }
-    return Object.assign(log, { trim: async () => void log.trims++, relocated: () => void log.revision++ })
+    return Object.assign(log, {
+      trim: async () => void log.trims++,
+      relocated: () => void log.revision++,
+      catalogueChanged() {},
+    })
   }
 
   /** Describes a log, after checking that all its batches can be read. */

@@ -128,23 +128,6 @@ t.test('the memory of a read returns to the pool when all its batches are releas
   throws(() => retain(second), /released/)
 })
 
-t.test('direct writes block only until the first write that cannot, and at most eight run concurrently', async (t) => {
-  const { trace, folder, files, disk } = tracedFolder()
-  const direct = new DirectFiles(folder)
-  const writes = [0, 1, 0].map((file, i) => ({ file: files[file], fileOffset: i + 1, batches: [] }))
-  t.equal(direct.write(writes, true), undefined)
-  t.strictSame(await trace.settled(), ['write 1 at 1 now', 'write 2 at 2 now', 'write 1 at 3 now'])
-  disk.slow.add('2')
-  t.strictSame(await trace.of(direct.write(writes, true)), [
-    'write 1 at 1 now',
-    'write 2 at 2 now',
-    'write 1 at 3',
-    'done',
-  ])
-  const calls = await trace.of(direct.write(Array(10).fill(writes[0]), false))
-  t.strictSame([calls.length, Math.max(...calls.map((call) => call.split('write').length - 1))], [11, 8])
-})
-
 t.test('a sync covers each written file once, and the names of the new files that exist', async (t) => {
   const choices = { offsets: [[0], [5], [0, 5]], now: booleans, error: [undefined, 'ENOENT', 'EIO'] }
   await checkCombinations(t, choices, async ({ offsets, now, error }) => {

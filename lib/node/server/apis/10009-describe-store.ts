@@ -10,7 +10,8 @@ export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler 
     schema: describeStore,
     handle(_, context) {
       requireCluster(context, 'describe')
-      const { format, journalBytes, segmentBytes, unmigratedBytes, drainProblem = null, isDiskSlow } = storeLayout()
+      const layout = storeLayout()
+      const { format, journalBytes, segmentBytes, unmigratedBytes, drainProblem = null, isDiskSlow } = layout
       const isFinalized = isStoreUpgradeFinalized(quorum.image)
       return {
         errorCode: 0,
@@ -21,6 +22,8 @@ export function describeStoreApi({ quorum, storeLayout }: Services): ApiHandler 
         unmigratedBytes,
         drainProblem,
         isDiskSlow,
+        missingFiles: layout.missingFiles.length,
+        firstMissingFile: layout.missingFiles[0] ?? null,
       }
     },
     errorResponse: (_, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage }),

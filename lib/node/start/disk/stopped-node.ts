@@ -6,6 +6,7 @@ import type { LogPage, StoredFault } from '../../../client/admin/stored-log.ts'
 import { decodeRecords, UnknownFormatError } from '../../quorum/record-codec.ts'
 import { storedImage } from '../../quorum/stored-image.ts'
 import type { DirectoryHistory } from '../../../../storage/metadata/directory-history.ts'
+import { type InspectedStore, inspectStore } from '../../../../storage/inspect.ts'
 import { openStore } from '../../../../storage/open.ts'
 import { StorageError, type Store } from '../../../../storage/types.ts'
 import type { AbortedTransaction } from '../../../../storage/log/transaction-index.ts'
@@ -80,6 +81,16 @@ export async function openStoppedNode(directory: string | undefined): Promise<St
     logger: silentLogger,
     onFailure: () => undefined,
   })
+  return stoppedNode({ store, close: () => store.close() })
+}
+
+/** Like `openStoppedNode`, but changes nothing in the directory, which may be read-only. Repairs have no effect. */
+export async function inspectStoppedNode(directory: string): Promise<StoppedNode> {
+  return stoppedNode(await inspectStore(directory, { clock: systemClock, logger: silentLogger }))
+}
+
+async function stoppedNode(opened: InspectedStore): Promise<StoppedNode> {
+  const { store } = opened
   try {
     const names = await namesIn(store)
     const logs = store.logs
@@ -121,10 +132,10 @@ export async function openStoppedNode(directory: string | undefined): Promise<St
         return store.logs.verify(topicPartition, progress)
       },
       ...repairs(store),
-      close: () => store.close(),
+      close: () => opened.close(),
     }
   } catch (error) {
-    await store.close()
+    await opened.close()
     throw error
   }
 }

@@ -16,7 +16,7 @@ import { withCluster } from '../shared/with-cluster.ts'
 import { metadataLag, quorumReplicas, type QuorumSummary, summaryOf } from './cluster-view.ts'
 import type { StatusFlags } from './flags.ts'
 import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
-import { storeNotes } from './store-notes.ts'
+import { storeNotes, storeProblems } from './store-notes.ts'
 import { type ForkEntry, listForks } from '../../../client/admin/forks.ts'
 
 /** A node. null means unknown or not applicable. */
@@ -93,11 +93,13 @@ export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Pr
     })
   const partitions = isCurrent ? await summarizePartitions(cluster, topics, timeoutMs) : null
   const forks = isCurrent ? await listForks(cluster).catch(() => []) : []
+  const stores = await describeStores(cluster).catch(() => [])
   const problems = [
     ...(health.kind === 'noLeader' ? [noControllerText(health.reason)] : []),
     ...forks.map(({ message }) => message),
     ...nodes.filter(({ id }) => !forks.some(({ nodeId }) => nodeId === id)).flatMap(nodeProblems),
     ...(isCurrent ? await fullDisks(cluster) : []).flatMap((id) => describeFullDisks([id], []) ?? []),
+    ...storeProblems(stores),
     ...(partitions === null ? [] : partitionProblems(partitions)),
   ]
   return {
@@ -109,7 +111,7 @@ export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Pr
     partitions,
     quarantine: await listQuarantine(cluster).catch(() => []),
     forks,
-    stores: await describeStores(cluster).catch(() => []),
+    stores,
     nodes,
   }
 }

@@ -3,7 +3,7 @@ import type { LogFlags } from './flags.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ClientError } from '../../../client/errors.ts'
 import { type LogPage, readStored, type StoredFault, verifyStored } from '../../../client/admin/stored-log.ts'
-import { isNodeDirectory, type StoppedNode } from '../../../node/start/disk/stopped-node.ts'
+import { inspectStoppedNode, isNodeDirectory, type StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import { existingTopics } from '../../common/existing-topics.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, failureOf, noSuchPartition } from '../../common/failure.ts'
@@ -39,7 +39,7 @@ export async function withLogs<T>(flags: LogFlags, work: (source: LogSource) => 
   const directory = flags.data ?? ((await isNodeDirectory(flags.dir)) ? flags.dir : undefined)
   if (directory !== undefined) {
     const ifRunning = 'Omit --data to query the running node, or stop it first.'
-    return withStoppedNode(directory, (node) => work(stoppedNode(node, directory)), ifRunning)
+    return withStoppedNode(directory, (node) => work(stoppedNode(node, directory)), ifRunning, inspectStoppedNode)
   }
   return withCluster(flags, async (cluster, timeoutMs) => {
     try {

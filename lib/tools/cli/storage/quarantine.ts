@@ -3,7 +3,7 @@ import { decodedBatch, fetchedBatches } from '../../../client/consumer/fetched-b
 import { bytes, plural } from '../../../common/quantities.ts'
 import { quarantineReason } from '../../../common/quarantine-text.ts'
 import type { QuarantinedLog } from '../../../node/broker/recovery/quarantined-logs.ts'
-import type { StoppedNode } from '../../../node/start/disk/stopped-node.ts'
+import { inspectStoppedNode, type StoppedNode } from '../../../node/start/disk/stopped-node.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import type { QuarantineExportFlags, QuarantineFlags, QuarantineRemoveFlags } from './flags.ts'
 import { DumpWriter } from '../dump/dump-file.ts'
@@ -24,7 +24,7 @@ type Listed = Omit<QuarantineEntry, 'broker'> & { readonly broker?: number }
 /** Works on the quarantined logs of a directory or a cluster, and may delete some of them. */
 type Work = (logs: readonly Listed[], remove: (logs: readonly Listed[]) => Promise<void>) => Promise<void>
 
-function withQuarantine(flags: QuarantineFlags, work: Work): Promise<void> {
+function withQuarantine(flags: QuarantineFlags, work: Work, open?: typeof inspectStoppedNode): Promise<void> {
   if (flags.data === undefined) return withRunningBrokers(flags, work)
   if (flags.node !== undefined) throw usageFailure('pass either --data or --node.')
   const useDirectory = async (node: StoppedNode): Promise<void> => {
@@ -35,7 +35,7 @@ function withQuarantine(flags: QuarantineFlags, work: Work): Promise<void> {
     })
     await work(listed, (chosen) => node.remove(logs.filter((log) => chosen.some(({ id }) => id === idOf(log)))))
   }
-  return withStoppedNode(flags.data, useDirectory, 'Omit --data to ask the running node.')
+  return withStoppedNode(flags.data, useDirectory, 'Omit --data to ask the running node.', open)
 }
 
 function withRunningBrokers(flags: QuarantineFlags, work: Work): Promise<void> {
@@ -78,11 +78,12 @@ function logTable(logs: readonly Listed[]): string {
 
 /** Lists the quarantined logs. */
 export async function quarantineList(flags: QuarantineFlags): Promise<void> {
-  await withQuarantine(flags, async (logs) => {
+  const list: Work = async (logs) => {
     if (flags.json === true) printJson({ logs: logs.map(logJson) })
     else if (logs.length === 0) say('There are no quarantined logs.')
     else print(logTable(logs))
-  })
+  }
+  await withQuarantine(flags, list, inspectStoppedNode)
 }
 
 /** Selects one log by its id, or all partitions of a topic by the part before the slash. Throws Failure. */
@@ -102,7 +103,7 @@ function select<Log extends { readonly id: string }>(
 /** Writes the records of quarantined logs as a dump for `samsa restore`. */
 export async function quarantineExport(id: string, flags: QuarantineExportFlags): Promise<void> {
   if (flags.to === '-' && flags.json === true) throw usageFailure('--json needs --to FILE.')
-  await withStoppedNode(flags.data, async (node) => {
+  const write = async (node: StoppedNode): Promise<void> => {
     const all = (await node.quarantined()).map((log) => ({ ...log, id: idOf(log) }))
     const logs = select(all, id, flags.data)
     const topic = flags.topic ?? `${logs[0]?.topic ?? 'unknown'}-recovered`
@@ -110,7 +111,8 @@ export async function quarantineExport(id: string, flags: QuarantineExportFlags)
     await writeChunks(dumpChunks(node, logs, topic, tally), flags.to)
     if (flags.json === true) printJson({ file: flags.to, topic, records: tally.records })
     else say(`Exported ${plural(tally.records, 'record')}. "samsa restore" writes them to the topic "${topic}".`)
-  })
+  }
+  await withStoppedNode(flags.data, write, undefined, inspectStoppedNode)
 }
 
 async function* dumpChunks(

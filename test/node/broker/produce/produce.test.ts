@@ -2,6 +2,7 @@
 import t from 'tap'
 import * as recordBatch from '../../../../lib/common/record-batch.ts'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
+import { Later } from '../../../../lib/io/later.ts'
 import { readRecords } from '../../../../lib/protocol/records/batch-reader.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, batchOfSize, batchWith, someTime, edited, withSection } from '../batches.ts'
@@ -23,6 +24,18 @@ t.test('a batch is assigned its offset and leader epoch, and the response includ
   t.equal(recordBatch.baseOffset(second as Buffer), 2)
   t.equal(recordBatch.partitionLeaderEpoch(second as Buffer), 3)
   t.equal(recordBatch.storedCrc(second as Buffer), recordBatch.computedCrc(second as Buffer))
+})
+
+t.test('a throttled topic waits for the drain, and delays no other connection', async (t) => {
+  const { topic, produce, logs } = await heldBroker()
+  const [heavy, light, wait] = [await topic('heavy'), await topic('light'), new Later<void>()]
+  logs.throttledTopics.set(heavy.topicId, wait)
+  const waiting = produce(heavy, batchOf(1), { connection: {} })
+  assertMatch(t, await produce(light, batchOf(1), { connection: {} }), { error: 'NONE' })
+  t.equal(logs.log(heavy).logEndOffset, 0)
+  logs.throttledTopics.clear()
+  wait.resolve()
+  assertMatch(t, await waiting, { error: 'NONE', baseOffset: 0 })
 })
 
 t.test('a batch with an expected offset is rejected if another batch was appended first', async (t) => {

@@ -2,6 +2,7 @@
 import t from 'tap'
 import { clientDeps } from '../../../../lib/client/api/open-cluster.ts'
 import { Cluster } from '../../../../lib/client/cluster.ts'
+import { describeStore } from '../../../../lib/protocol/schemas/10009-describe-store.ts'
 import { describeLogDirs } from '../../../../lib/protocol/schemas/35-describe-log-dirs.ts'
 import { viewRemoteCluster } from '../../../../lib/tools/cli/status/remote-status.ts'
 import { testNode } from '../../../node/server/node.ts'
@@ -14,4 +15,15 @@ t.test('gives advice for a full disk', async (t) => {
   t.teardown(() => cluster.close())
   const { problems } = await viewRemoteCluster(cluster, 10_000)
   t.strictSame(problems, ['The disk of node 1 is full. Free some space, and the node will resume.'])
+})
+
+t.test('advises putting missing segment files back', async (t) => {
+  const store = { errorCode: 0, format: 4, missingFiles: 2, firstMissingFile: 'orders-0.1/0.1.log' }
+  const wrapApi = (api) => (api.schema === describeStore ? { ...api, handle: () => store } : api)
+  const { port } = await testNode(t, {}, { wrapApi })
+  const cluster = new Cluster({ bootstrap: [{ host: '127.0.0.1', port }] }, clientDeps())
+  t.teardown(() => cluster.close())
+  t.strictSame((await viewRemoteCluster(cluster, 10_000)).problems, [
+    'Node 1 has 2 segment files that are missing or too short, such as segments/orders-0.1/0.1.log. Put the files back and restart the node, before you delete any records.',
+  ])
 })
