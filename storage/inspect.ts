@@ -1,7 +1,7 @@
 /**
  * Opens the store of a stopped node without changing its directory. The store is recovered or converted as in any
- * startup, so an inspection sees what the node would serve, but all writes go elsewhere: those of the journal and the
- * segment files to memory, and those of LevelDB, which cannot open a database read-only, to a temporary directory.
+ * startup, so an inspection sees what the node would serve. Changes to the journal and the segment files stay in
+ * memory. LevelDB cannot open a database read-only, so it gets a copy in a temporary directory.
  */
 import { constants, existsSync } from 'node:fs'
 import { access, copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
@@ -60,7 +60,7 @@ async function mirrorDatabase(original: string, copy: string): Promise<void> {
   await mkdir(copy)
   const names = await readdir(original)
   // A crash may leave tables whose numbers LevelDB will reuse, so it would write through a link to such a table. Their
-  // numbers are above that of the oldest write-ahead log.
+  // numbers are above the number of the oldest write-ahead log.
   const oldestLog = Math.min(...names.filter((name) => name.endsWith('.log')).map((name) => parseInt(name)))
   for (const name of names) {
     const [from, to] = [join(original, name), join(copy, name)]

@@ -52,7 +52,7 @@ export const entryKind = {
   replace: 8,
   /** Records that the index has stored a commit. `offset` is the commit number. */
   commit: 9,
-  /** Appends a batch that was written directly to its segment file (segments/reference.ts). It is new in format 4. */
+  /** Appends a batch that was written directly to its segment file. It is new in format 4. */
   reference: 10,
 } as const
 

@@ -19,7 +19,7 @@ export interface DrainGoal {
   /** No batch may remain in the journal below this position. */
   readonly horizon: Position
   /**
-   * The stale files to rewrite. In addition, a file is always rewritten if batches that replace some of its own are in
+   * The stale files to rewrite. In addition, a file is always rewritten if replacements for some of its batches are in
    * the journal below `horizon`.
    */
   readonly rewrites: 'none' | 'due' | 'all'

@@ -77,7 +77,7 @@ export class DrainRound {
     )
     const chunkBytes = Math.ceil(limits.copyBytes / chunksPerCopyBytes)
     const end = from + limits.copyBytes * Math.min(maxScale, Math.max(1, due.length / logsPerCopyBytes))
-    // The batches of format 2 are not in journal files, and get a pass of their own.
+    // The batches of format 2 are not in journal files, and get a separate pass.
     const horizon = Math.min(goal.horizon, from < firstPosition ? firstPosition : end - (end % chunkBytes))
     const window = new JournalWindow(journal, { from, to: horizon, chunkBytes })
     const parts = { ...this.#parts, batches: new StoredBatches(window, segments) }

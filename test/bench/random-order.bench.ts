@@ -1,6 +1,6 @@
 /**
  * Writes batches of 1 KB to 1,000 partitions in random order, as keyed traffic does, at full speed on three nodes.
- * Prints the rate and the largest journal of each interval. The clusters run one after the other, and the last
+ * Prints the rate and the largest journal of each interval. The clusters run sequentially, and the last
  * interval is compared, so the earlier ones are the warm-up. Requires Linux.
  *
  *   node dist-test/bench/random-order.bench.js [--peer kafka|none|PROGRAM] [--kafka-libs FOLDER] [--intervals 10]

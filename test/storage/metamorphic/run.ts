@@ -17,7 +17,7 @@ import type { Setup } from './setup.ts'
 
 /** A result takes at most this many turns of the event loop, unless the store is stuck. */
 const maxTurns = 200_000
-/** The largest payload of each log. Batches of log 0 are small, and those of log 2 are often written directly. */
+/** The largest payload of each log. Log 0 has small batches, and log 2 often writes directly. */
 const payloadBytes = [300, 1500, 4000]
 
 const nameOf = (batch: Buffer | undefined) =>
