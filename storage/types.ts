@@ -15,10 +15,10 @@ import type {
   Uuid,
 } from '../lib/common/ids.ts'
 import type { Later } from '../lib/io/later.ts'
-import type { DirectoryHistory } from './metadata/directory-history.ts'
-import type { LeaderEpochs } from './log/leader-epochs.ts'
-import type { ProducerStates } from './log/producer-states.ts'
-import type { TransactionIndex } from './log/transaction-index.ts'
+import type { DirectoryHistory } from './state/directory-history.ts'
+import type { LeaderEpochs } from './state/leader-epochs.ts'
+import type { ProducerStates } from './state/producer-states.ts'
+import type { TransactionIndex } from './state/transaction-index.ts'
 
 /** The limits for a read. */
 export interface ReadLimits {

@@ -5,7 +5,7 @@ import type { Database, Operation } from '../leveldb/database.ts'
 import { keyPart, type LogNumber, table, tableKey, tableRange } from '../leveldb/keys.ts'
 import { readLong, writeLong } from '../leveldb/longs.ts'
 import { decodeValue, encodeValue } from '../leveldb/value-codec.ts'
-import type { AbortedTransaction, UnsavedTransactions } from '../log/transaction-index.ts'
+import type { AbortedTransaction, UnsavedTransactions } from '../state/transaction-index.ts'
 
 /** Returns the operations that save the aborted transactions of a log. */
 export function* saveAborted(log: LogNumber, { added, obsolete }: UnsavedTransactions): Generator<Operation> {

@@ -1,6 +1,6 @@
 /** The chunks in which producer snapshots store large numbers of producers, and their encoding. */
 import type { ProducerId } from '../../lib/common/ids.ts'
-import type { ProducerBatch, ProducerState } from '../log/producer-states.ts'
+import type { ProducerBatch, ProducerState } from '../state/producer-states.ts'
 import { VarintReader, VarintWriter } from './varints.ts'
 
 /** The id of a chunk, followed by the indexes of its producers that have changed or expired since it was written. */

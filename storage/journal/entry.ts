@@ -12,7 +12,7 @@ import { crc32c, crc32cOfRange } from '../../lib/common/crc32c.ts'
 import type { LeaderEpoch, Offset } from '../../lib/common/ids.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import { readLong } from '../leveldb/longs.ts'
-import { checkBatch } from '../log/batch-check.ts'
+import { checkBatch } from './batch-check.ts'
 
 /**
  * The position of an entry: the number of bytes written to the journal before it, counted from `firstPosition`. The

@@ -6,14 +6,14 @@ import type { LogNumber } from '../leveldb/keys.ts'
 import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 import { forEachLimited } from '../../lib/io/concurrency.ts'
-import type { Address } from '../index/index-page.ts'
-import type { FileIdentity } from '../segments/catalogue.ts'
+import type { FileIdentity } from '../segments/segment-file.ts'
 
 /** The location of a batch. `log`, `base` and `epoch` are needed to find a batch only in format 2. */
 export interface BatchLocation {
   /** The segment file, or undefined if the batch is not in one. */
   readonly file?: FileIdentity | undefined
-  readonly position: Address
+  /** A journal position, or a negative number that stands for a byte offset in `file`. */
+  readonly position: number
   readonly size: number
   readonly log: LogNumber
   readonly base: Offset

@@ -5,10 +5,10 @@ import { ProducerSnapshots } from '../index/producer-snapshots.ts'
 import type { Position } from '../journal/entry.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import type { StoreFormat } from '../types.ts'
-import { LeaderEpochs } from './leader-epochs.ts'
+import { LeaderEpochs } from '../state/leader-epochs.ts'
 import { LogState, type LostRange } from './log-state.ts'
-import { type SegmentRecord, Segments } from './segments.ts'
-import { type AbortedTransaction, TransactionIndex } from './transaction-index.ts'
+import { type SegmentRecord, LogSegments } from './log-segments.ts'
+import { type AbortedTransaction, TransactionIndex } from '../state/transaction-index.ts'
 
 /**
  * The JSON record of a log in the index database. Its keys are part of the disk format and must not be renamed. Index
@@ -118,7 +118,7 @@ export function restoreLog(
   state.sizeBytes = record.bytes
   state.applied = record.applied
   if (record.holes.length > 0) state.lostRanges = record.holes.map((range) => ({ from: range.from, to: range.to }))
-  state.segments = Segments.restore(record.segments)
+  state.segments = LogSegments.restore(record.segments)
   state.cleanedTo = record.cleaned ?? 0
   state.purgedTo = record.purged ?? state.cleanedTo
   state.dropped = record.dropped

@@ -4,7 +4,7 @@
  * with an outdated sequence number would be rejected, whereas an unknown producer may continue.
  */
 import type { Offset } from '../../lib/common/ids.ts'
-import { checkBatch } from './batch-check.ts'
+import { checkBatch } from '../journal/batch-check.ts'
 import type { BatchReader } from '../journal/reading.ts'
 import type { Database } from '../leveldb/database.ts'
 import { isCorruption } from '../types.ts'

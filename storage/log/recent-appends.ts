@@ -4,8 +4,8 @@
  */
 import type { Offset } from '../../lib/common/ids.ts'
 import { firstIndex } from '../index/search.ts'
-import type { EpochStart } from './leader-epochs.ts'
-import type { ProducerState, ProducerStates } from './producer-states.ts'
+import type { EpochStart } from '../state/leader-epochs.ts'
+import type { ProducerState, ProducerStates } from '../state/producer-states.ts'
 
 /** The previous state of an append's producer, and the previous epochs if the append started a new epoch. */
 export interface Undo {

@@ -3,7 +3,7 @@
  * other, and the recorded sizes. It reads one page at a time, so that appends and reads are not blocked.
  */
 import type { Offset } from '../../lib/common/ids.ts'
-import { checkBatch } from './batch-check.ts'
+import { checkBatch } from '../journal/batch-check.ts'
 import type { IndexPage } from '../index/index-page.ts'
 import type { PageStore } from '../index/page-store.ts'
 import type { BatchLocation } from '../journal/reading.ts'

@@ -12,7 +12,7 @@ import {
   type IndexWriter,
   type MetadataRange,
   type SavedQuorumState,
-} from '../leveldb/index-writer.ts'
+} from '../index/index-writer.ts'
 import { keyPart, table, tableKey } from '../leveldb/keys.ts'
 import { encodeValue, decodeValue } from '../leveldb/value-codec.ts'
 import {

@@ -1,5 +1,5 @@
 /** Detects at startup whether acknowledged writes were lost, and records the loss for later startups. */
-import type { IndexWriter } from '../leveldb/index-writer.ts'
+import type { IndexWriter } from '../index/index-writer.ts'
 import type { Journal } from '../journal/journal.ts'
 import type { RecoveryResult } from './replay.ts'
 

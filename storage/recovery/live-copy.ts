@@ -5,7 +5,7 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock, Timer } from '../../lib/common/deps.ts'
-import type { IndexWriter, Manifest } from '../leveldb/index-writer.ts'
+import type { IndexWriter, Manifest } from '../index/index-writer.ts'
 import { formatFile } from '../disk/data-directory.ts'
 import type { Journal } from '../journal/journal.ts'
 import { fileName } from '../journal/journal-file.ts'

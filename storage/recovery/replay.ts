@@ -1,7 +1,7 @@
 /** Replays the journal entries since the last checkpoint, as after a crash. */
 import type { Offset } from '../../lib/common/ids.ts'
 import * as recordBatch from '../../lib/common/record-batch.ts'
-import { corruptIndex, formatOf, type Manifest } from '../leveldb/index-writer.ts'
+import { corruptIndex, formatOf, type Manifest } from '../index/index-writer.ts'
 import { entryBytes, entryKind, type Position, type StoredEntry } from '../journal/entry.ts'
 import type { Scanned } from '../journal/scan.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
@@ -12,7 +12,7 @@ import { truncateProducers } from '../log/producer-rebuild.ts'
 import type { SavedLogs, SavedSource } from './saved-logs.ts'
 import { CachedTail } from '../log/tail-cache.ts'
 import { assert } from '../../lib/common/assert.ts'
-import type { SegmentFile } from '../segments/catalogue.ts'
+import type { SegmentFile } from '../segments/segment-file.ts'
 import type { ReferencedBatch } from './referenced-batches.ts'
 
 /** The inputs of a replay. */

@@ -3,7 +3,7 @@ import type { Logger } from '../../lib/common/deps.ts'
 import type { FolderEntry } from '../disk/folder.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import type { LogState } from '../log/log-state.ts'
-import type { FileIdentity } from '../segments/catalogue.ts'
+import type { FileIdentity } from '../segments/segment-file.ts'
 import { type ParsedPath, parsePath } from '../segments/names.ts'
 import type { SegmentFolder } from '../segments/segment-folder.ts'
 

@@ -3,7 +3,7 @@
  * files in its flushes, so a direct write has the same order and durability as any journal entry.
  */
 import { forEachLimited } from '../../lib/io/concurrency.ts'
-import type { FileIdentity } from './catalogue.ts'
+import type { FileIdentity } from './segment-file.ts'
 import { concurrentSyncs, isMissing, type SegmentFolder } from './segment-folder.ts'
 
 /** Consecutive batches for one file. */

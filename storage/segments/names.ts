@@ -1,6 +1,6 @@
 /** The names of segment files and their folders, such as `orders-3.17/00000000000000001000.42.log`. */
 import type { LogNumber } from '../leveldb/keys.ts'
-import type { FileIdentity } from './catalogue.ts'
+import type { FileIdentity } from './segment-file.ts'
 
 /** Topic names are cut to this length, so that the whole name stays below the usual limit of 255 bytes. */
 const maxTopicLength = 200

@@ -7,7 +7,7 @@ import { putInt32, putInt64 } from '../../lib/common/big-endian.ts'
 import { allocate } from '../../lib/common/buffer-pool.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import { readLong } from '../leveldb/longs.ts'
-import type { FileIdentity } from './catalogue.ts'
+import type { FileIdentity } from './segment-file.ts'
 
 /** The place of a batch in a segment file. */
 export interface Reference {

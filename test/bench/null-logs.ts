@@ -1,9 +1,9 @@
 /** Partition logs that count offsets and discard batches, to measure the layers above the store. */
 import type { TopicPartition } from '../../lib/common/ids.ts'
 import { baseOffset, nextOffset, partitionLeaderEpoch } from '../../lib/common/record-batch.ts'
-import { LeaderEpochs } from '../../storage/log/leader-epochs.ts'
-import { ProducerStates } from '../../storage/log/producer-states.ts'
-import { TransactionIndex } from '../../storage/log/transaction-index.ts'
+import { LeaderEpochs } from '../../storage/state/leader-epochs.ts'
+import { ProducerStates } from '../../storage/state/producer-states.ts'
+import { TransactionIndex } from '../../storage/state/transaction-index.ts'
 import type { LogSegment, LogSlice, LogStore, PartitionLog, WriteDone } from '../../storage/types.ts'
 
 /** A partition log that tracks offsets but stores no batches. */

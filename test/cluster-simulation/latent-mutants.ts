@@ -79,7 +79,7 @@ export const latentMutants: readonly Mutant[] = [
   {
     name: 'reopened-transaction-is-newest',
     about: 'the last stable offset passes a transaction whose marker was rolled back',
-    file: 'storage/log/producer-states.ts',
+    file: 'storage/state/producer-states.ts',
     edits: [[') this.#isOpenSorted = false', ' && !this.get(producerId)) this.#isOpenSorted = false']],
   },
   {

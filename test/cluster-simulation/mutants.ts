@@ -133,7 +133,7 @@ const between: readonly Mutant[] = [
   {
     name: 'used-file-deleted',
     about: 'a journal file is deleted although logs have batches in it',
-    file: 'storage/segments/drain.ts',
+    file: 'storage/drain/drain.ts',
     edits: [
       [
         'const problem = await this.#copy({ horizon: last.end, rewrites, now: clock.now() }, reserveUse)',
@@ -144,7 +144,7 @@ const between: readonly Mutant[] = [
   {
     name: 'drain-not-flushed',
     about: 'the index refers to a segment file before it is flushed',
-    file: 'storage/segments/drain-pass.ts',
+    file: 'storage/drain/drain-pass.ts',
     edits: [['      await this.#syncs.run(() => this.#parts.segments.open(copy.file).sync())\n', '']],
   },
   {

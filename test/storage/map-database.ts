@@ -1,6 +1,6 @@
 /** A fast index database whose records a test can inspect, change and count the reads of. */
 import { setImmediate as turn } from 'node:timers/promises'
-import { checkpointLog } from '../../storage/index/checkpoint.ts'
+import { checkpointLog } from '../../storage/checkpoint/log-checkpoint.ts'
 import type { Database } from '../../storage/leveldb/database.ts'
 import type { LogState } from '../../storage/log/log-state.ts'
 

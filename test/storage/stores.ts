@@ -10,7 +10,7 @@ import { openStore, type StoreOptions } from '../../storage/open.ts'
 import type { LogSlice, MetadataEntry, PartitionLog, Store, StorageError } from '../../storage/types.ts'
 import { tinyBatch, type TinyBatch } from '../support/tiny-batch.ts'
 import { defaultLimits, type StoreLimits } from '../../storage/limits.ts'
-import type { NodeLogStore } from '../../storage/log/log-store.ts'
+import type { NodeLogStore } from '../../storage/store/log-store.ts'
 import { PageStore } from '../../storage/index/page-store.ts'
 
 /** A logger that collects its lines. */

@@ -240,6 +240,29 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
+/**
+ * The layers of storage/, from the bottom up. A file may import only from its own layer and from lower layers, even if
+ * it imports only types. Each layer lists its folders and files.
+ */
+export const storageLayers: readonly (readonly string[])[] = [
+  ['state/'],
+  ['types.ts', 'limits.ts', 'deferred.ts'],
+  ['leveldb/'],
+  ['disk/'],
+  ['segments/'],
+  ['journal/'],
+  ['index/'],
+  ['metadata/'],
+  ['log/'],
+  ['checkpoint/'],
+  ['drain/'],
+  ['old-formats/format-3/'],
+  ['recovery/'],
+  ['old-formats/format-2/'],
+  ['store/'],
+  ['open.ts', 'inspect.ts', 'memory-disk.ts'],
+]
+
 /** Additional folders from which only types may be imported. The coordinators use the request types of the schemas. */
 export const mayImportTypes: Readonly<Record<string, readonly string[]>> = {
   'lib/node/coordinator': ['lib/protocol'],

@@ -17,6 +17,7 @@ import {
   realWorldFile,
   realWorldFolders,
   registries,
+  storageLayers,
   waiting,
   widestComment,
 } from './layers.ts'
@@ -55,6 +56,20 @@ export const layers: Rule = (files) =>
         `${file.path}:${one.line}: ${from} may not import ${to} (${one.target}); it may import ${allowed.join(', ') || 'nothing'}`,
       ]
     })
+  })
+
+const storageLayerOf = (path: string): number =>
+  storageLayers.findIndex((layer) => layer.some((place) => path.startsWith(`storage/${place}`)))
+
+/** A file in storage/ must not import from a higher layer of `storageLayers`. */
+export const storageOrder: Rule = (files) =>
+  files.flatMap(({ path, imports }) => {
+    if (folderOf(path) !== 'storage') return []
+    const layer = storageLayerOf(path)
+    if (layer === -1) return [`${path}: the file is in no layer; add it to storageLayers in test/tidy/layers.ts`]
+    return imports
+      .filter(({ target = '' }) => storageLayerOf(target) > layer)
+      .map(({ line, target = '' }) => `${path}:${line}: ${target} is in a higher layer of storage/`)
   })
 
 /** Relative imports must name an existing file, including its extension. */

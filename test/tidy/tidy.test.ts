@@ -18,6 +18,7 @@ import {
   reachable,
   type Rule,
   specifiers,
+  storageOrder,
   strictAssertions,
   types,
   width,
@@ -35,6 +36,7 @@ const dependencies = new Set(Object.keys({ ...manifest.dependencies, ...manifest
 
 const rules: Readonly<Record<string, Rule>> = {
   'imports between folders follow the layer table': layers,
+  'imports within storage/ follow its layers': storageOrder,
   'relative imports name an existing file': specifiers,
   'there are no import cycles': cycles,
   '--help does not load the client': lazyCommands,
@@ -65,6 +67,8 @@ t.test('each tidy rule detects a sample violation', (t) => {
       (line) => line.startsWith(path) || line.includes(path),
     )
   t.ok(complains(layers, 'raft/a.ts', "import type { Store } from '../storage/types.ts'"))
+  t.ok(complains(storageOrder, 'storage/journal/a.ts', "import type { A } from '../log/log-state.ts'"))
+  t.ok(complains(storageOrder, 'storage/new/a.ts', ''))
   t.ok(complains(layers, 'lib/common/a.ts', "const x = await import('../protocol/apis.ts')"))
   for (const code of [
     "if (process.platform === 'win32') f()",

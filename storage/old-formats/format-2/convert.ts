@@ -3,9 +3,9 @@
  * does at startup, and the new journal continues from there. Existing batches stay in their LevelDB database.
  */
 import type { Operation } from '../../leveldb/database.ts'
-import { corruptIndex, IndexWriter, type Manifest } from '../../leveldb/index-writer.ts'
+import { corruptIndex, IndexWriter, type Manifest } from '../../index/index-writer.ts'
 import { firstPosition } from '../../journal/entry.ts'
-import { checkpointLog, logsPerWrite } from '../../index/checkpoint.ts'
+import { checkpointLog, logsPerWrite } from '../../checkpoint/log-checkpoint.ts'
 import type { IndexPage } from '../../index/index-page.ts'
 import { defaultLimits } from '../../limits.ts'
 import type { LogState } from '../../log/log-state.ts'

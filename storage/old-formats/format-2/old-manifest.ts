@@ -1,5 +1,5 @@
 /** The fields in which the manifest of format 2 differs from the current manifest. */
-import type { Manifest } from '../../leveldb/index-writer.ts'
+import type { Manifest } from '../../index/index-writer.ts'
 import type { Sequence } from './entry-keys.ts'
 
 /** The manifest of format 2, in which `applied` is the sequence number of the last entry that the index includes. */

@@ -3,7 +3,7 @@ import type { Offset } from '../../../lib/common/ids.ts'
 import type { IndexPage } from '../../index/index-page.ts'
 import type { Position } from '../../journal/entry.ts'
 import type { BatchLocation } from '../../journal/reading.ts'
-import { checkBatch } from '../../log/batch-check.ts'
+import { checkBatch } from '../../journal/batch-check.ts'
 import type { LogFiles } from '../../log/log-reader.ts'
 import type { StoredLog } from '../../log/stored-log.ts'
 

@@ -10,12 +10,12 @@ import { entryBytes, type Position } from '../../../storage/journal/entry.ts'
 import { fileHeaderBytes } from '../../../storage/journal/journal-file.ts'
 import type { Journal } from '../../../storage/journal/journal.ts'
 import type { LogState } from '../../../storage/log/log-state.ts'
-import type { NodeLogStore } from '../../../storage/log/log-store.ts'
+import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import { dataDir, type SimulatedNode } from '../cluster.ts'
 import type { Plan } from '../plan.ts'
 import { earlier } from '../releases.ts'
 import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
-import type { SegmentFile } from '../../../storage/segments/catalogue.ts'
+import type { SegmentFile } from '../../../storage/segments/segment-file.ts'
 
 /** The journal entry of a batch. */
 interface BatchEntry {

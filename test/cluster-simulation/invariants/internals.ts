@@ -2,7 +2,7 @@
 import { type NodeId, type Offset, partitionKey, type TopicPartition } from '../../../lib/common/ids.ts'
 import type { Partition } from '../../../lib/node/broker/partition.ts'
 import type { ReplicationService } from '../../../lib/node/broker/replication/replication-service.ts'
-import type { NodeLogStore } from '../../../storage/log/log-store.ts'
+import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import type { StoredLog } from '../../../storage/log/stored-log.ts'
 import type { SimulatedCluster, SimulatedNode } from '../cluster.ts'
 import { earlier } from '../releases.ts'

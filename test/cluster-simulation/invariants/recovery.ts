@@ -6,7 +6,7 @@
 import { type BrokerEpoch, type NodeId, type Offset, partitionKey } from '../../../lib/common/ids.ts'
 import type { Partition } from '../../../lib/node/broker/partition.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
-import type { NodeLogStore } from '../../../storage/log/log-store.ts'
+import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import type { StoredLog } from '../../../storage/log/stored-log.ts'
 import type { PartitionLog } from '../../../storage/types.ts'
 import type { SimulatedNode } from '../cluster.ts'

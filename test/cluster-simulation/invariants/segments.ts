@@ -1,7 +1,7 @@
 /** Checks that nothing relies on a part of a segment file before a power loss would leave that part intact. */
 import type { Position } from '../../../storage/journal/entry.ts'
 import type { LogState } from '../../../storage/log/log-state.ts'
-import type { SegmentFile } from '../../../storage/segments/catalogue.ts'
+import type { SegmentFile } from '../../../storage/segments/segment-file.ts'
 import { fileName } from '../../../storage/segments/names.ts'
 import type { Process } from '../world/process.ts'
 import { currentWorld } from '../world/world.ts'

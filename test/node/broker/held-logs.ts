@@ -6,10 +6,10 @@ import type { Later } from '../../../lib/io/later.ts'
 import { assert } from '../../../lib/common/assert.ts'
 import type { Offset, TopicPartition } from '../../../lib/common/ids.ts'
 import * as recordBatch from '../../../lib/common/record-batch.ts'
-import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
-import { ProducerStates } from '../../../storage/log/producer-states.ts'
-import { defaultSegmentLimits, Segments, type SizeChange } from '../../../storage/log/segments.ts'
-import { TransactionIndex } from '../../../storage/log/transaction-index.ts'
+import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
+import { ProducerStates } from '../../../storage/state/producer-states.ts'
+import { defaultSegmentLimits, LogSegments, type SizeChange } from '../../../storage/log/log-segments.ts'
+import { TransactionIndex } from '../../../storage/state/transaction-index.ts'
 import {
   type LogFault,
   type LogSegment,
@@ -206,7 +206,7 @@ export class HeldLog implements PartitionLog {
   /** Number of replacements by compaction. */
   replacements = 0
   revision = 0
-  #segments = new Segments(0)
+  #segments = new LogSegments(0)
   #limits: SegmentLimits = defaultSegmentLimits
   readonly #store: HeldLogs
 
@@ -321,7 +321,7 @@ export class HeldLog implements PartitionLog {
 
   /** Segment boundaries are not stored here. */
   #newSegments(): void {
-    this.#segments = new Segments(this.logStartOffset)
+    this.#segments = new LogSegments(this.logStartOffset)
     for (const batch of this.batches) this.#segments.add(batch.length, recordBatch.maxTimestamp(batch))
   }
 

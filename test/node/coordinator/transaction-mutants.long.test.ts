@@ -58,7 +58,7 @@ const bugs: Readonly<Record<string, Edit & { readonly killedBy?: number }>> = {
     replace: 'const { leader, leaderEpoch } = { ...image, leaderEpoch: -1 }',
   },
   'a partition loses the coordinator epoch with the next batch': {
-    file: 'storage/log/producer-states.ts',
+    file: 'storage/state/producer-states.ts',
     find: 'coordinatorEpoch = state?.coordinatorEpoch ?? -1',
     replace: 'coordinatorEpoch = -1',
   },

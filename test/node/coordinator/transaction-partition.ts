@@ -9,8 +9,8 @@ import * as recordBatch from '../../../lib/common/record-batch.ts'
 import { buildMarker, type TransactionOutcome } from '../../../lib/common/transaction-marker.ts'
 import { emptyImage, type MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
-import { ProducerStates } from '../../../storage/log/producer-states.ts'
-import { TransactionIndex } from '../../../storage/log/transaction-index.ts'
+import { ProducerStates } from '../../../storage/state/producer-states.ts'
+import { TransactionIndex } from '../../../storage/state/transaction-index.ts'
 
 /** One transaction as its producer sees it, and how it has ended in each partition. */
 export interface Written {

@@ -4,7 +4,7 @@ import { LogConflicts } from '../../../lib/node/broker/recovery/log-conflicts.ts
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { conflictOf, nextEpochStart } from '../../../lib/node/replication/conflict.ts'
 import { compare } from '../../../lib/node/replication/divergence.ts'
-import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
+import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
 import { silent } from '../broker/fixture.ts'
 
 /** Parses a log such as "11..2": the epoch of each record, and dots for records that compaction has removed. */

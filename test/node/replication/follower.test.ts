@@ -5,7 +5,7 @@ import { samePosition } from '../../../lib/node/replication/fetch-messages.ts'
 import { FetchSessionHandler } from '../../../lib/node/replication/fetch-session-handler.ts'
 import { FlushedEnd } from '../../../lib/node/replication/flushed-end.ts'
 import { PartitionReplica } from '../../../lib/node/replication/partition-replica.ts'
-import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
+import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { PlainSession } from './plain-session.ts'
 

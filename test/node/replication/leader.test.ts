@@ -2,7 +2,7 @@
 import { deepStrictEqual, throws } from 'node:assert'
 import t from 'tap'
 import { PartitionReplica } from '../../../lib/node/replication/partition-replica.ts'
-import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
+import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 
 const options = { minInSyncReplicas: 1, lagMs: 100, flushMessages: Infinity, isrRetryMs: 5, isCompacted: false }

@@ -1,5 +1,5 @@
 /** A model of a log and its disk. It distinguishes records that are in memory, written, and synced. */
-import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
+import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
 import type { ReplicaLog } from '../../../lib/node/replication/replica-log.ts'
 
 /** One record. All replicas of a record share the same object. */

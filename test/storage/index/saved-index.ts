@@ -1,5 +1,5 @@
 /** The index of one log, with its checkpoints in a map and a trace of the reads. */
-import { checkpointLog } from '../../../storage/index/checkpoint.ts'
+import { checkpointLog } from '../../../storage/checkpoint/log-checkpoint.ts'
 import { type PageSizes, PageStore } from '../../../storage/index/page-store.ts'
 import type { Database, Operation } from '../../../storage/leveldb/database.ts'
 import { keyPart } from '../../../storage/leveldb/keys.ts'

@@ -56,7 +56,8 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
   const read = ({ position }) => journal.get(position)
   const host = {
     ...{ queue, index, staged: new Set(), cache: new TailCache(0), full: undefined, direct: undefined },
-    live: format === 3 ? { addPage: (_, { bases }) => trace.note(`live ${bases.join()}`) } : undefined,
+    writesFormat3: format === 3,
+    adopt: (_, { bases }) => format === 3 && trace.note(`live ${bases.join()}`),
     pages: new PageStore(index, { pageEntries: 2, groupPages: 2, cachedPages: 400 }, keepingLogger()),
     batches: {
       read: (all) => trace.call(`read ${all.map(({ base }) => base).join()}`, () => all.map(read)),

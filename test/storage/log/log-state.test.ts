@@ -5,17 +5,17 @@ import { setBaseOffset, setPartitionLeaderEpoch } from '../../../lib/common/reco
 import { buildMarker } from '../../../lib/common/transaction-marker.ts'
 import { IndexPage } from '../../../storage/index/index-page.ts'
 import { ProducerSnapshots } from '../../../storage/index/producer-snapshots.ts'
-import { LeaderEpochs } from '../../../storage/log/leader-epochs.ts'
+import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
 import { LogState } from '../../../storage/log/log-state.ts'
-import { ProducerStates } from '../../../storage/log/producer-states.ts'
-import { defaultSegmentLimits, Segments } from '../../../storage/log/segments.ts'
-import { TransactionIndex } from '../../../storage/log/transaction-index.ts'
+import { ProducerStates } from '../../../storage/state/producer-states.ts'
+import { defaultSegmentLimits, LogSegments } from '../../../storage/log/log-segments.ts'
+import { TransactionIndex } from '../../../storage/state/transaction-index.ts'
 import { StorageError } from '../../../storage/types.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { range } from '../call-trace.ts'
-import { Layouts } from '../segments/layouts.ts'
+import { Layouts } from '../drain/layouts.ts'
 import { partition } from '../stores.ts'
 import { hostedLog, pairAt } from './hosted-log.ts'
 
@@ -182,7 +182,7 @@ const maxOf = (batches) => Math.max(-1, ...batches.map(({ timestamp }) => timest
 t.test('segments keep their bounds, sizes and timestamps through any changes', async (t) => {
   await checkCombinations(t, { round: range(rounds(40)) }, ({ round }) => {
     const random = seeded(chooseSeed() + round)
-    let [segments, batches, end] = [new Segments(0), [], 0]
+    let [segments, batches, end] = [new LogSegments(0), [], 0]
     let model = [{ base: 0, first: -1, max: -1 }]
     const between = (from, to) => batches.filter(({ offset }) => offset >= from && offset < to)
     const endOf = (segment) => model[model.indexOf(segment) + 1]?.base ?? end
@@ -236,7 +236,7 @@ t.test('segments keep their bounds, sizes and timestamps through any changes', a
           if (contentOf(previous).length === 0) Object.assign(previous, { first: segment.first, max: segment.max })
           model = model.filter((one) => one !== segment)
         }
-      } else segments = Segments.restore(segments.records())
+      } else segments = LogSegments.restore(segments.records())
       const expected = model.map((one) => [one.base, endOf(one), sumOf(contentOf(one)), one.first, one.max])
       deepStrictEqual(segments.list(end).map(Object.values), expected)
       const containing = model.findLast(({ base }) => base < offset) ?? model[0]
@@ -251,7 +251,7 @@ t.test('a segment that is not empty ends at 1 GiB, seven days or 31 bits of offs
   const choices = { used: [0, 10], bytes: [2 ** 30 - 10, 2 ** 30 - 9], end: [2 ** 31 + 4, 2 ** 31 + 5] }
   const times = { first: [-1, 0, 5], timestamp: [-1, 0, week, week + 1, week + 6] }
   await checkCombinations(t, { ...choices, ...times }, ({ used, bytes, end, first, timestamp }) => {
-    const segments = Segments.restore([[5, used, first, first]])
+    const segments = LogSegments.restore([[5, used, first, first]])
     const isTooLarge = used + bytes > 2 ** 30 || end - 5 >= 2 ** 31
     const isTooOld = first !== -1 && timestamp > first + week
     deepStrictEqual(
@@ -263,7 +263,7 @@ t.test('a segment that is not empty ends at 1 GiB, seven days or 31 bits of offs
 
 t.test('a truncation does not search the index if it removes no batch or all of them', async (t) => {
   const search = () => t.fail('the index was searched')
-  const segments = Segments.restore([
+  const segments = LogSegments.restore([
     [5, 10, 1, 1],
     [6, 0, -1, -1],
   ])
@@ -273,7 +273,7 @@ t.test('a truncation does not search the index if it removes no batch or all of 
     [5, 10, 1, 1],
     [6, 0, -1, -1],
   ])
-  const single = Segments.restore([[5, 10, 1, 1]])
+  const single = LogSegments.restore([[5, 10, 1, 1]])
   single.truncateTo(5, [], search)
   single.truncateTo(4, [{ offset: 4, bytes: 10 }], search)
   t.strictSame(single.records(), [[4, 0, -1, -1]])
@@ -470,9 +470,9 @@ t.test(
   'an empty segment is removed by a truncation in the gap before it, but not by a later replacement',
   async (t) => {
     const closed = [0, 10, 1, 1]
-    const truncated = Segments.restore([closed, [5, 0, -1, -1]])
+    const truncated = LogSegments.restore([closed, [5, 0, -1, -1]])
     truncated.truncateTo(4, [], () => 1)
-    const replaced = Segments.restore([closed, [5, 0, -1, -1], [7, 10, 1, 1]])
+    const replaced = LogSegments.restore([closed, [5, 0, -1, -1], [7, 10, 1, 1]])
     replaced.replace(7, 9, 9, [], [], () => 1)
     t.strictSame([truncated.records(), replaced.records().length], [[closed], 3])
   },

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import t from 'tap'
 import { type Database, openMemory } from '../../../storage/leveldb/database.ts'
-import { emptyManifest, IndexWriter, readManifest } from '../../../storage/leveldb/index-writer.ts'
+import { emptyManifest, IndexWriter, readManifest } from '../../../storage/index/index-writer.ts'
 import { table, tableKey } from '../../../storage/leveldb/keys.ts'
 import { encodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'

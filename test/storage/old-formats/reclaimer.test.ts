@@ -10,7 +10,7 @@ import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { ManualClock, range } from '../call-trace.ts'
-import { batchAt, Layouts } from '../segments/layouts.ts'
+import { batchAt, Layouts } from '../drain/layouts.ts'
 import { keepingLogger } from '../stores.ts'
 
 /** The size of a journal entry, and of a file in which two entries take 40%. */

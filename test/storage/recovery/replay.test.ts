@@ -14,7 +14,7 @@ import { encodeReference } from '../../../storage/segments/reference.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { range, systemError } from '../call-trace.ts'
-import { batchAt, Layouts } from '../segments/layouts.ts'
+import { batchAt, Layouts } from '../drain/layouts.ts'
 import { appendOne, keepingLogger, partition, readAll } from '../stores.ts'
 import { TracedDisk } from '../traced-store.ts'
 

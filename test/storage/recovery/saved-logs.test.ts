@@ -15,7 +15,7 @@ import { SegmentFolder } from '../../../storage/segments/segment-folder.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { range } from '../call-trace.ts'
-import { Layouts } from '../segments/layouts.ts'
+import { Layouts } from '../drain/layouts.ts'
 import { keepingLogger } from '../stores.ts'
 
 /** Recovers the first log of `world`. The entry of a `j` takes one position, and `files` are the journal's ranges. */

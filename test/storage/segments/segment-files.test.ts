@@ -4,13 +4,13 @@ import t from 'tap'
 import { release, retain } from '../../../lib/common/buffer-pool.ts'
 import { addressOf } from '../../../storage/index/index-page.ts'
 import { StoredBatches } from '../../../storage/log/batch-reader.ts'
-import { emptyFile, fileRecordOf, restoreFile } from '../../../storage/segments/catalogue.ts'
+import { emptyFile, fileRecordOf, restoreFile } from '../../../storage/segments/segment-file.ts'
 import { DirectFiles } from '../../../storage/segments/direct-files.ts'
 import { folderName, parsePath } from '../../../storage/segments/names.ts'
 import { SegmentFolder } from '../../../storage/segments/segment-folder.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { CallTrace, range, systemError } from '../call-trace.ts'
-import { compact, Layouts } from './layouts.ts'
+import { compact, Layouts } from '../drain/layouts.ts'
 
 const owner = (number) => ({ number, topicPartition: { topicId: 't', partition: 0 } })
 

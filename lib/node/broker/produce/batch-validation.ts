@@ -4,7 +4,7 @@
  * codec requires it.
  *
  * Other modules check batches from other sources: batch-format.ts checks that a producer sent exactly one batch,
- * replication/follower-append.ts checks batches from the leader, and storage/log/batch-check.ts checks batches read
+ * replication/follower-append.ts checks batches from the leader, and storage/journal/batch-check.ts checks batches read
  * from disk.
  */
 import { viewOf } from '../../../common/buffer-pool.ts'

@@ -6,7 +6,7 @@
 import type { ErrorName } from '../../../common/errors.ts'
 import { type Millis, partitionKey, type ProducerId, type TopicPartition } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
-import type { ProducerState } from '../../../../storage/log/producer-states.ts'
+import type { ProducerState } from '../../../../storage/state/producer-states.ts'
 import type { LocalReplicas } from '../local-replicas.ts'
 import type { Participation } from './types.ts'
 

@@ -1,7 +1,7 @@
 /** The rules by which a node decides whether its data directory is the one from its last run. They do no I/O. */
 import type { Uuid } from '../../../common/ids.ts'
 import type { BrokerImage } from '../../metadata/image.ts'
-import type { DirectoryHistory, VoterRun } from '../../../../storage/metadata/directory-history.ts'
+import type { DirectoryHistory, VoterRun } from '../../../../storage/state/directory-history.ts'
 
 const maxRecentRuns = 32
 /** The maximum number of voter runs, which keeps a node's hello below the size limit of earlier releases. */

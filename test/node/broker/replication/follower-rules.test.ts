@@ -12,7 +12,7 @@ import { IncomingStreams } from '../../../../lib/node/broker/replication/incomin
 import { ReplicaDriver } from '../../../../lib/node/broker/replication/replica-driver.ts'
 import { decodeAcks, encodePushHeader, noHandle } from '../../../../lib/node/broker/replication/stream-frames.ts'
 import { silentLogger as logger } from '../../../../lib/node/start/process/logger.ts'
-import { LeaderEpochs } from '../../../../storage/log/leader-epochs.ts'
+import { LeaderEpochs } from '../../../../storage/state/leader-epochs.ts'
 import { StorageError } from '../../../../storage/types.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
