@@ -2,6 +2,9 @@
  * Decides which writes may block the event loop. A small write to the page cache is faster than a handoff to the thread
  * pool. However, when the disk stalls, as cloud volumes do for seconds, the kernel blocks writers. The event loop must
  * keep running then, because heartbeats, elections and cached reads do not need the disk.
+ *
+ * Only writes are evidence. A slow fsync does not show that a write would have blocked, and writes use the thread pool
+ * during an fsync anyway.
  */
 import type { Millis } from '../../lib/common/ids.ts'
 import type { Clock } from '../../lib/common/deps.ts'
@@ -13,26 +16,40 @@ import type { Clock } from '../../lib/common/deps.ts'
 const directBytes = 256 << 10
 const directUnsyncedBytes = 144 << 20
 
-/** The duration above which a write is considered slow. Even a fast write may take several ms on busy cores. */
+/**
+ * A synchronous write that takes longer than `slowWriteMs` is slow. One such write proves nothing, because the process
+ * may have lost its core in the middle, so the disk is slow only after `slowWrites` of them within `slowWindowMs`.
+ */
 const slowWriteMs: Millis = 25
-const afterSlowWriteMs: Millis = 2000
+const slowWrites = 3
+const slowWindowMs: Millis = 10_000
+const afterSlowWritesMs: Millis = 2000
 
 /**
- * A write or fsync counts as a disk stall if it takes longer than this. An fsync is also allowed its transfer time. A
- * disk that stalled is likely to stall again, so all writes then use the thread pool for `afterStallMs`.
+ * A write that takes longer than `stallMs` is a stall, after which writes avoid the event loop for a short time. That
+ * time grows with each stall that follows within `relapseMs`, so that a disk that keeps stalling stops blocking it.
  */
-const stallMs: Millis = 250
-const afterStallMs: Millis = 15 * 60_000
-const bytesPerMs = 100_000
+const stallMs: Millis = 500
+const firstAfterStallMs: Millis = 5000
+const maxAfterStallMs: Millis = 320_000
+const relapseFactor = 4
+const relapseMs: Millis = 300_000
 
-/** Measures the writes and fsyncs of a journal, and avoids synchronous writes for a while after a slow one. */
+/** Measures the writes of a journal, and avoids synchronous writes while they are slow. */
 export class DiskPace {
   readonly #clock: Clock
+  readonly #runningClock: Clock
   /** All writes use the thread pool until this time. */
   #isSlowUntil: Millis = -Infinity
+  /** The times of the latest slow writes. */
+  #slowAt: readonly Millis[] = []
+  #stalledAt: Millis = -Infinity
+  #afterStallMs: Millis = 0
 
-  constructor(clock: Clock) {
+  /** `clock` is the real clock, because a blocked event loop does not advance `runningClock`. */
+  constructor(clock: Clock, runningClock: Clock) {
     this.#clock = clock
+    this.#runningClock = runningClock
   }
 
   /** Whether a write of `bytes` may block the event loop when `unsynced` bytes are waiting for an fsync. */
@@ -42,17 +59,31 @@ export class DiskPace {
 
   /** Records the end of a synchronous write. */
   wrote(began: Millis): void {
-    const tookMs = this.#clock.monotonic() - began
-    if (tookMs > stallMs) this.#avoidFor(afterStallMs)
-    else if (tookMs > slowWriteMs) this.#avoidFor(afterSlowWriteMs)
+    const now = this.#clock.monotonic()
+    if (now - began <= slowWriteMs) return
+    if (now - began > stallMs) this.#stalled(now)
+    this.#slowAt = [...this.#slowAt.filter((at) => now - at < slowWindowMs), now].slice(-slowWrites)
+    if (this.#slowAt.length === slowWrites) this.#avoidUntil(now + afterSlowWritesMs)
   }
 
-  /** Records the end of an fsync that covered `bytes` of data. */
-  synced(began: Millis, bytes: number): void {
-    if (this.#clock.monotonic() - began > stallMs + bytes / bytesPerMs) this.#avoidFor(afterStallMs)
+  /** Measures a write of `bytes` in the thread pool. The kernel may throttle a large write on a healthy disk. */
+  watch(writing: Promise<void>, bytes: number): void {
+    if (bytes > directBytes) return
+    const began = this.#runningClock.monotonic()
+    const ended = (): void => {
+      if (this.#runningClock.monotonic() - began > stallMs) this.#stalled(this.#clock.monotonic())
+    }
+    writing.then(ended, ended)
   }
 
-  #avoidFor(ms: Millis): void {
-    this.#isSlowUntil = Math.max(this.#isSlowUntil, this.#clock.monotonic() + ms)
+  #stalled(now: Millis): void {
+    const isRelapse = now - this.#stalledAt < relapseMs
+    this.#afterStallMs = isRelapse ? Math.min(maxAfterStallMs, this.#afterStallMs * relapseFactor) : firstAfterStallMs
+    this.#stalledAt = now
+    this.#avoidUntil(now + this.#afterStallMs)
+  }
+
+  #avoidUntil(time: Millis): void {
+    this.#isSlowUntil = Math.max(this.#isSlowUntil, time)
   }
 }

@@ -6,13 +6,8 @@ import type { Clock, Logger } from '../../lib/common/deps.ts'
  * The time after which an operation is considered stalled. The metadata quorum leader resigns after the same timeout.
  */
 const stallMs: Millis = 5000
-/**
- * The duration of an operation is counted in timer steps of this length. A timer that fires late still counts as one
- * step, so that a suspended process is not mistaken for a stalled disk.
- */
-const stepMs: Millis = 1000
 
-/** Watches the disk operations of one store. */
+/** Watches the disk operations of one store. With the running clock, a pause of the process is not a stall. */
 export class StallDetector {
   readonly #clock: Clock
   readonly #logger: Logger
@@ -30,15 +25,11 @@ export class StallDetector {
   /** Returns `operation`, and reports a stall for as long as it is overdue. */
   watch<T>(operation: Promise<T>): Promise<T> {
     let isOverdue = false
-    let waitedMs = 0
-    const step = (): void => {
-      waitedMs += stepMs
-      isOverdue = waitedMs >= stallMs
-      if (!isOverdue) timer = this.#clock.after(stepMs, step)
-      else if (this.#stalledOperations++ === 0)
+    const timer = this.#clock.after(stallMs, () => {
+      isOverdue = true
+      if (this.#stalledOperations++ === 0)
         this.#logger.error({ stallMs }, 'disk stalled: handing over the partitions that other replicas can lead')
-    }
-    let timer = this.#clock.after(stepMs, step)
+    })
     const ended = (): void => {
       timer.cancel()
       if (isOverdue && --this.#stalledOperations === 0) this.#logger.info({}, 'disk is no longer stalled')

@@ -27,8 +27,10 @@ class Disk {
       changedFile(file, {
         write: (parts, offset, now) => {
           this.writes.push(now)
-          if (now) this.#tookMs += this.takesMs
-          return file.write(parts, offset, now)
+          const { takesMs } = this
+          const elapse = () => void (this.#tookMs += takesMs)
+          void file.write(parts, offset, now)
+          return now ? elapse() : Promise.resolve().then(elapse)
         },
         sync: () => {
           this.syncs++
@@ -70,21 +72,49 @@ t.test('each write is synced within a second, before the file system commits its
   await store.close()
 })
 
-t.test('writes move to the thread pool after a disk stall', async (t) => {
-  for (const act of ['write', 'sync'] as const) {
+/** Makes the next write take `ms`. */
+async function writeSlowly(disk: Disk, log: PartitionLog, ms: number): Promise<void> {
+  disk.takesMs = ms
+  await appendOne(log)
+  disk.takesMs = 0
+}
+
+t.test('one slow write, or a slow fsync, does not move writes to the thread pool', async (t) => {
+  const disk = new Disk()
+  const { store, log } = await disk.open()
+  await writeSlowly(disk, log, 400)
+  disk.takesMs = 3000
+  await store.logs.flush()
+  disk.takesMs = 0
+  t.equal(await disk.blocks(log), true)
+  await store.close()
+})
+
+t.test('writes use the thread pool after several slow writes or one stall, but only for seconds', async (t) => {
+  for (const durations of [[100, 100, 100], [3000]]) {
     const disk = new Disk()
     const { store, log } = await disk.open()
-    t.equal(await disk.blocks(log), true)
-    disk.takesMs = 500
-    await appendOne(log)
-    if (act === 'sync') await store.logs.flush()
-    disk.takesMs = 0
-    t.equal(await disk.blocks(log), false, act)
-    await disk.time.pass(14 * 60_000)
-    t.equal(await disk.blocks(log), false, act)
-    await disk.time.pass(2 * 60_000)
+    for (const ms of durations) await writeSlowly(disk, log, ms)
+    t.equal(await disk.blocks(log), false, `after writes of ${durations} ms`)
+    await disk.time.pass(10_000)
     await store.logs.flush()
-    t.equal(await disk.blocks(log), true, act)
+    t.equal(await disk.blocks(log), true, 'ten seconds later')
     await store.close()
   }
+})
+
+t.test('a disk that stalls every minute soon stops blocking the event loop', async (t) => {
+  const disk = new Disk()
+  const { store, log } = await disk.open()
+  const blocked = []
+  for (let minute = 0; minute < 12; minute++) {
+    await writeSlowly(disk, log, 3000)
+    blocked.push(disk.writes.at(-1))
+    await disk.time.pass(60_000)
+    await store.logs.flush()
+  }
+  t.strictSame(blocked.slice(3), Array(9).fill(false))
+  await disk.time.pass(600_000)
+  t.equal(await disk.blocks(log), true, 'the fast path returns after the stalls have ended')
+  await store.close()
 })

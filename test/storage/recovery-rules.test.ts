@@ -6,7 +6,6 @@ import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { crc32c } from '../../lib/common/crc32c.ts'
 import { storedCrc } from '../../lib/common/record-batch.ts'
-import { DiskPace } from '../../storage/disk/disk-pace.ts'
 import { FullDiskRecovery } from '../../storage/disk/full-disk-recovery.ts'
 import { IndexPage } from '../../storage/index/index-page.ts'
 import { entryBytes, entryKind, firstPosition } from '../../storage/journal/entry.ts'
@@ -302,24 +301,6 @@ t.test('the progress file of format 2 counts only if it is intact, and its seque
     deepStrictEqual(await readProgress(directory, current), fault === 'none' ? progress : nothing)
   })
 })
-
-t.test(
-  'only small writes may block, and none for 2 seconds after a slow write or 15 minutes after a stall',
-  async (t) => {
-    const choices = { writeMs: [25, 26, 250, 251], syncMs: [250, 251, 260, 261], syncedBytes: [0, 1e6] }
-    await checkCombinations(t, choices, ({ writeMs, syncMs, syncedBytes }) => {
-      const pace = new DiskPace({ monotonic: () => 1000 })
-      pace.synced(1000 - syncMs, syncedBytes)
-      pace.wrote(1000 - writeMs)
-      const hasStalled = writeMs > 250 || syncMs > (syncedBytes === 0 ? 250 : 260)
-      const pauseMs = [0, 1999, 2000, 899_999, 900_000].find((ms) =>
-        pace.mayBlock(256 << 10, (144 << 20) - 1, 1000 + ms),
-      )
-      deepStrictEqual(pauseMs, hasStalled ? 900_000 : writeMs > 25 ? 2000 : 0)
-      deepStrictEqual([pace.mayBlock((256 << 10) + 1, 0, 1e9), pace.mayBlock(0, 144 << 20, 1e9)], [false, false])
-    })
-  },
-)
 
 t.test('a full store restarts once it can release its reserve, and resumes once it can hold it again', async (t) => {
   const choices = { releaseAt: [0, 2000], holdAt: [0, 4000], reopening: ['unneeded', 'works', 'full', 'corrupt'] }

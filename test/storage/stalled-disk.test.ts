@@ -62,18 +62,3 @@ t.test('a slow read is reported as a stall until it completes', async (t) => {
   t.strictSame(await stalls(), [false, true, false])
   t.equal((await reading).nextOffset, log.logEndOffset)
 })
-
-t.test('the time for which the process was suspended does not count towards a stall', async (t) => {
-  let now = 0
-  let timer
-  const clock = { after: (ms, fire) => (timer = { at: now + ms, fire, cancel: () => undefined }) }
-  const stalls = new StallDetector(clock, keepingLogger())
-  void stalls.watch(new Promise(() => undefined))
-  // The process resumes after a minute.
-  now = 60_000
-  while (!stalls.isStalled) {
-    now = Math.max(now, timer.at)
-    timer.fire()
-  }
-  t.equal(now, 64_000)
-})

@@ -43,6 +43,11 @@ export class SimulatedClock implements Clock {
     await turn()
   }
 
+  /** Advances time without firing timers, as for a suspended process. The next step fires those that are overdue. */
+  suspend(ms: number): void {
+    this.#nowMs += ms
+  }
+
   /** Advances time by `ms`. */
   async pass(ms: number): Promise<void> {
     const end = this.#nowMs + ms

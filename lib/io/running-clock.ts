@@ -1,0 +1,74 @@
+/**
+ * The clock of failure detectors, which counts only the time in which this process ran. A process that was suspended,
+ * or blocked in one long call, could not read its sockets, so it must not blame its peers or its disk for the silence.
+ *
+ * Leases must use the real clock instead, because they end whether or not their holder runs.
+ */
+import type { Millis, Timestamp } from '../common/ids.ts'
+import type { Clock, Timer } from '../common/deps.ts'
+
+/** A gap between two readings of the real clock counts for at most this long. */
+const maxStepMs: Millis = 100
+/** The interval at which an idle process reads the real clock, so that its idle time is not mistaken for a gap. */
+const tickMs: Millis = 50
+/** A timer that is this late may have become due while its messages were waiting in the sockets. */
+const lateMs: Millis = 20
+
+/** The running time of one node. Its timers fire only after the sockets have been read. */
+export class RunningClock implements Clock {
+  readonly #real: Clock
+  #readAt: Millis
+  /** The total real time that was not counted. */
+  #skippedMs: Millis = 0
+  #tick: Timer
+
+  constructor(real: Clock) {
+    this.#real = real
+    this.#readAt = real.monotonic()
+    this.#tick = this.#scheduleTick()
+  }
+
+  now(): Timestamp {
+    return this.#real.now()
+  }
+
+  monotonic(): Millis {
+    const real = this.#real.monotonic()
+    if (real - this.#readAt > maxStepMs) this.#skippedMs += real - this.#readAt - maxStepMs
+    this.#readAt = real
+    return real - this.#skippedMs
+  }
+
+  after(delayMs: Millis, callback: () => void): Timer {
+    const deadline = this.monotonic() + delayMs
+    let skippedMs = this.#skippedMs
+    let isCancelled = false
+    const check = (): void => {
+      const leftMs = deadline - this.monotonic()
+      const wasInterrupted = skippedMs !== this.#skippedMs
+      skippedMs = this.#skippedMs
+      if (wasInterrupted && leftMs > 0) timer = this.#real.after(leftMs, check)
+      // Immediates run after the event loop has polled its sockets.
+      else if (wasInterrupted || leftMs < -lateMs) setImmediate(() => isCancelled || callback())
+      else callback()
+    }
+    let timer = this.#real.after(delayMs, check)
+    return {
+      cancel: () => {
+        isCancelled = true
+        timer.cancel()
+      },
+    }
+  }
+
+  close(): void {
+    this.#tick.cancel()
+  }
+
+  #scheduleTick(): Timer {
+    return this.#real.after(tickMs, () => {
+      this.monotonic()
+      this.#tick = this.#scheduleTick()
+    })
+  }
+}

@@ -1,0 +1,55 @@
+/** Tests the clock that failure detectors use. */
+import { once } from 'node:events'
+import { connect, createServer } from 'node:net'
+import t from 'tap'
+import { systemClock } from '../../lib/common/system-deps.ts'
+import { RunningClock } from '../../lib/io/running-clock.ts'
+import { SimulatedClock } from '../node/quorum/simulated-time.ts'
+
+t.test('idle time counts in full, and a suspension for at most a tenth of a second', async (t) => {
+  const real = new SimulatedClock()
+  const clock = new RunningClock(real)
+  await real.pass(60_000)
+  t.equal(clock.monotonic(), 60_000)
+  real.suspend(3_600_000)
+  t.equal(clock.monotonic(), 60_100)
+  t.equal(clock.now(), real.now(), 'the wall clock is not affected')
+  clock.close()
+  t.equal(real.timers, 0)
+})
+
+t.test('a timer fires after its delay in running time, unless it is cancelled', async (t) => {
+  const real = new SimulatedClock()
+  const clock = new RunningClock(real)
+  const fired = []
+  const timers = ['kept', 'cancelled'].map((name) => clock.after(1000, () => fired.push([name, clock.monotonic()])))
+  await real.pass(500)
+  real.suspend(60_000)
+  await real.pass(300)
+  t.strictSame(fired, [])
+  timers[1].cancel()
+  await real.pass(1000)
+  t.strictSame(fired, [['kept', 1000]])
+})
+
+t.test('a message that arrived during a pause is read before the timer that would have given up on it', async (t) => {
+  const server = createServer().listen(0, '127.0.0.1')
+  t.teardown(() => server.close())
+  await once(server, 'listening')
+  const sender = connect(server.address().port, '127.0.0.1')
+  t.teardown(() => sender.destroy())
+  const [[receiver]] = await Promise.all([once(server, 'connection'), once(sender, 'connect')])
+  const clock = new RunningClock(systemClock)
+  t.teardown(() => clock.close())
+  const events = []
+  receiver.on('data', () => events.push('heartbeat'))
+  await new Promise((resolve) => {
+    // Timers run before sockets are polled, so the pause is in the last phase of a turn.
+    setImmediate(() => {
+      clock.after(50, () => resolve(events.push('timeout')))
+      sender.write('heartbeat')
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
+    })
+  })
+  t.strictSame(events, ['heartbeat', 'timeout'])
+})
