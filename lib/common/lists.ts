@@ -24,3 +24,14 @@ export function isSameList<V>(a: readonly V[], b: readonly V[]): boolean {
 export function byCodeUnits(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
+
+/** Removes the `count` oldest items from a set, and returns them. */
+export function takeFirst<T>(items: Set<T>, count: number): T[] {
+  const taken: T[] = []
+  for (const item of items) {
+    if (taken.length === count) break
+    taken.push(item)
+    items.delete(item)
+  }
+  return taken
+}

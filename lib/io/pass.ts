@@ -7,10 +7,8 @@
  * stack. Like the microtask queue, the task queue is empty between callbacks, so the nodes of one process can share it.
  */
 
-/** The time in milliseconds that one connection may use before the other connections get their turn. */
-export const timeSliceMs = 2
-
 const tasks: Task[] = []
+const lastTasks: Task[] = []
 let isInPass = false
 let hasMicrotask = false
 const resolved = Promise.resolve()
@@ -28,11 +26,23 @@ export class Task {
     if (this.isScheduled) return
     this.isScheduled = true
     tasks.push(this)
-    if (isInPass || hasMicrotask) return
-    hasMicrotask = true
-    // queueMicrotask would be slower, because it creates an AsyncResource.
-    void resolved.then(runInMicrotask)
+    if (!isInPass) scheduleMicrotask()
   }
+
+  /** Runs the task after all other tasks of the pass. It must not throw or schedule another task. */
+  scheduleLast(): void {
+    if (this.isScheduled) return
+    this.isScheduled = true
+    lastTasks.push(this)
+    if (!isInPass) scheduleMicrotask()
+  }
+}
+
+function scheduleMicrotask(): void {
+  if (hasMicrotask) return
+  hasMicrotask = true
+  // queueMicrotask would be slower, because it creates an AsyncResource.
+  void resolved.then(runInMicrotask)
 }
 
 /** Handles bytes that were read. It must not throw. */
@@ -68,5 +78,9 @@ function runTasks(): void {
   }
   // Popping is faster than `tasks.length = 0`, which calls into V8's runtime.
   while (tasks.length > 0) tasks.pop()
+  for (let task = lastTasks.pop(); task !== undefined; task = lastTasks.pop()) {
+    task.isScheduled = false
+    task.run()
+  }
   isInPass = false
 }

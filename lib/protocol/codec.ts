@@ -1,9 +1,10 @@
 /** The codecs of messages, generated from their schemas on first use. */
 import { assert } from '../common/assert.ts'
-import { generateSource } from './generate.ts'
+import { generateSource, generateStepwiseSource } from './generate.ts'
 import type { Reader } from './reader.ts'
 import { type Decoded, type Encodable, type Fields, inRange, type MessageSchema } from './schema.ts'
 import type { Writer } from './writer.ts'
+import type { Steps } from '../common/steps.ts'
 
 /** Decodes and encodes one version of a message. */
 export interface Codec<F extends Fields = Fields> {
@@ -21,17 +22,29 @@ const cache = new WeakMap<MessageSchema, Codec[]>()
 export function codec<F extends Fields>(schema: MessageSchema<F>, version: number): Codec<F> {
   let versions = cache.get(schema)
   if (versions === undefined) cache.set(schema, (versions = []))
-  const generated = (versions[version] ??= generate(schema, version))
+  const generated = (versions[version] ??= generate(generateSource, schema, version) as Codec)
   // The cache's type cannot relate each codec to its schema.
   return generated as unknown as Codec<F>
 }
 
+/** Encodes a message in steps. */
+export type StepwiseEncoder = (writer: Writer, value: unknown) => Steps
+
+const stepwiseCache = new WeakMap<MessageSchema, StepwiseEncoder[]>()
+
+/** The stepwise encoder of one version of a message. It writes the same bytes as the codec, but is slightly slower. */
+export function stepwiseEncoder(schema: MessageSchema, version: number): StepwiseEncoder {
+  let versions = stepwiseCache.get(schema)
+  if (versions === undefined) stepwiseCache.set(schema, (versions = []))
+  return (versions[version] ??= generate(generateStepwiseSource, schema, version) as StepwiseEncoder)
+}
+
 const empty = Buffer.alloc(0)
 
-function generate(schema: MessageSchema, version: number): Codec {
+function generate(sourceOf: typeof generateSource, schema: MessageSchema, version: number): unknown {
   assert(inRange(schema.versions, version), `${schema.name} has no version ${version}`)
-  const source = generateSource(schema.fields, version, inRange(schema.flexible, version))
+  const source = sourceOf(schema.fields, version, inRange(schema.flexible, version))
   // oxlint-disable-next-line typescript/no-implied-eval -- the source comes only from our own schemas
-  const make = new Function('empty', source) as (empty: Buffer) => Codec
+  const make = new Function('empty', source) as (empty: Buffer) => unknown
   return make(empty)
 }

@@ -4,7 +4,8 @@
  * responses always use version 0, so that clients can read the response to an unsupported version.
  */
 import { apiByKey } from './apis.ts'
-import { codec } from './codec.ts'
+import type { Steps } from '../common/steps.ts'
+import { codec, stepwiseEncoder } from './codec.ts'
 import { Reader } from './reader.ts'
 import {
   type ApiSchema,
@@ -83,13 +84,30 @@ export function encodeResponse<A extends ApiSchema>(
   correlationId: number,
   value: ResponseInput<A>,
 ): Buffer[] {
+  const { isFlexible, encode } = codec(api.response, version)
+  const writer = responseWriter(api, isFlexible, correlationId)
+  encode(writer, value)
+  return writer.finishFrame()
+}
+
+/** Like `encodeResponse`, in steps. The value must not change until the last step. */
+export function* encodeResponseInSteps<A extends ApiSchema>(
+  api: A,
+  version: number,
+  correlationId: number,
+  value: ResponseInput<A>,
+): Steps<Buffer[]> {
+  const writer = responseWriter(api, inRange(api.response.flexible, version), correlationId)
+  yield* stepwiseEncoder(api.response, version)(writer, value)
+  return writer.finishFrame()
+}
+
+function responseWriter(api: ApiSchema, isFlexible: boolean, correlationId: number): Writer {
   const writer = new Writer()
   writer.int32(0)
   writer.int32(correlationId)
-  const { isFlexible, encode } = codec(api.response, version)
   if (isFlexible && api.key !== apiVersions.key) writer.uvarint(0)
-  encode(writer, value)
-  return writer.finishFrame()
+  return writer
 }
 
 /** The correlation id of a response frame (without its length). Throws DecodeError. */

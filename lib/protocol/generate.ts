@@ -19,6 +19,13 @@ export function generateSource(fields: Fields, version: number, flexible: boolea
   return `'use strict'\n${generator.functions.join('\n')}\nreturn { isFlexible: ${flexible}, decode: d${root}, encode: e${root} }`
 }
 
+/** Like `generateSource`, for a function that returns only an encoder, which yields whenever it has written some KB. */
+export function generateStepwiseSource(fields: Fields, version: number, flexible: boolean): string {
+  const generator = new Generator(version, flexible, 'stepwise')
+  const root = generator.struct(fields)
+  return `'use strict'\n${generator.functions.join('\n')}\nreturn e${root}`
+}
+
 interface NamedField {
   readonly name: string
   readonly field: Field
@@ -30,8 +37,15 @@ class Generator {
   readonly #version: number
   readonly #flexible: boolean
   #structs = 0
+  /** The keywords that define and call an encoder. */
+  readonly #function: string
+  readonly #call: string
+  readonly #isStepwise: boolean
 
-  constructor(version: number, flexible: boolean) {
+  constructor(version: number, flexible: boolean, mode: 'plain' | 'stepwise' = 'plain') {
+    this.#isStepwise = mode === 'stepwise'
+    this.#function = this.#isStepwise ? 'function*' : 'function'
+    this.#call = this.#isStepwise ? 'yield* ' : ''
     this.#version = version
     this.#flexible = flexible
   }
@@ -48,7 +62,8 @@ class Generator {
       .filter(({ field }) => this.#isTagged(field))
       .sort((a, b) => (a.field.tag ?? 0) - (b.field.tag ?? 0))
     const plain = present.filter(({ field }) => !this.#isTagged(field))
-    this.functions.push(this.#structDecoder(id, all, plain, tagged), this.#structEncoder(id, plain, tagged))
+    if (!this.#isStepwise) this.functions.push(this.#structDecoder(id, all, plain, tagged))
+    this.functions.push(this.#structEncoder(id, plain, tagged))
     return id
   }
 
@@ -92,7 +107,7 @@ class Generator {
         lines.push(`if (v_${name}?.length > ${maxMessageLength}) v_${name} = v_${name}.slice(0, ${maxMessageLength})`)
       lines.push(this.#write(field, `v_${name}`))
     }
-    if (!this.#flexible) return `function e${id}(w, v) {\n${lines.join('\n')}\n}`
+    if (!this.#flexible) return `${this.#function} e${id}(w, v) {\n${lines.join('\n')}\n}`
     if (tagged.length === 0) lines.push('w.uvarint(0)')
     else {
       for (const { name, field } of tagged) {
@@ -107,7 +122,7 @@ class Generator {
         )
       }
     }
-    return `function e${id}(w, v) {\n${lines.join('\n')}\n}`
+    return `${this.#function} e${id}(w, v) {\n${lines.join('\n')}\n}`
   }
 
   /**
@@ -197,12 +212,23 @@ class Generator {
   }
 
   #write(field: Field, value: string): string {
-    return this.#writeType(
-      field.type,
-      inRange(field.nullable, this.#version),
-      this.#flexible && !field.inflexible,
-      value,
-    )
+    const nullable = inRange(field.nullable, this.#version)
+    const write = this.#writeType(field.type, nullable, this.#flexible && !field.inflexible, value)
+    if (!field.memoized) return write
+    const id = this.#structs++
+    this.functions.push(`const memo${id} = new WeakMap()
+${this.#function} e${id}(w, ${value}) {\n${write}\n}
+${this.#function} m${id}(outer, v) {
+  let bytes = memo${id}.get(v)
+  if (bytes === undefined) {
+    if (v === null || !Object.isFrozen(v)) return ${this.#call}e${id}(outer, v)
+    const w = outer.inner()
+    ${this.#call}e${id}(w, v)
+    memo${id}.set(v, (bytes = w.copy()))
+  }
+  outer.raw(bytes)
+}`)
+    return `${this.#call}m${id}(w, ${value})`
   }
 
   #writeType(type: FieldType, nullable: boolean, flexible: boolean, value: string): string {
@@ -229,13 +255,14 @@ class Generator {
       case 'struct': {
         const id = this.struct(type.fields)
         return nullable
-          ? `if (${value} === null) w.int8(-1); else { w.int8(1); e${id}(w, ${value}) }`
-          : `e${id}(w, ${value})`
+          ? `if (${value} === null) w.int8(-1); else { w.int8(1); ${this.#call}e${id}(w, ${value}) }`
+          : `${this.#call}e${id}(w, ${value})`
       }
       case 'array': {
         // Nested arrays need different variable names.
         const item = `${value}_`
-        const element = this.#writeType(type.element, false, flexible, item)
+        const pause = this.#isStepwise && type.element.kind === 'struct' ? '; if (w.isStepDone()) yield' : ''
+        const element = this.#writeType(type.element, false, flexible, item) + pause
         return orNull(
           `{ w.length(${value}.length, ${flexible}, false); for (const ${item} of ${value}) { ${element} } }`,
         )

@@ -86,6 +86,12 @@ export class Reader {
 
   /** Reads an unsigned 32-bit varint of at most 5 bytes. */
   uvarint(): number {
+    // Most varints are lengths and tag counts of one byte.
+    const first = this.bytes[this.position] ?? 0x80
+    if (first < 0x80) {
+      this.position++
+      return first
+    }
     let value = 0
     for (let shift = 0; shift < 28; shift += 7) {
       const byte = this.bytes[this.#take(1)] as number

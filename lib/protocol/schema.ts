@@ -44,6 +44,8 @@ interface Options<T> {
   readonly tagged?: Versions
   /** Keeps the non-compact encoding in flexible versions. Only the client id in the request header needs this. */
   readonly inflexible?: true
+  /** Makes the encoder remember the bytes of each frozen array, which many messages then share. */
+  readonly memoized?: true
 }
 
 /** A field of a message. `Read` is its decoded type, and `Required` is whether it must be passed to the encoder. */
@@ -55,6 +57,7 @@ export interface Field<out Read = unknown, out Required extends boolean = boolea
   readonly tag: number | undefined
   readonly tagged: VersionRange | undefined
   readonly inflexible: boolean
+  readonly memoized: boolean
   /** Phantom fields that exist only for type inference. */
   readonly read?: Read
   readonly required?: Required
@@ -143,6 +146,7 @@ function make(
     tag: options.tag,
     tagged: options.tag === undefined ? undefined : versionRange(options.tagged ?? versions),
     inflexible: options.inflexible === true,
+    memoized: options.memoized === true,
   }
 }
 

@@ -9,6 +9,9 @@ const referenceFromBytes = 2048
 /** ASCII strings up to this length are copied in JavaScript, which is faster than a call into Node.js. */
 const shortStringLength = 64
 
+/** The size of one step of a stepwise encoder, which takes well below a millisecond. */
+const stepBytes = 4096
+
 function outOfRange(what: string, value: number): AssertionError {
   return new AssertionError(`invalid ${what}: ${value}`)
 }
@@ -38,6 +41,7 @@ export class Writer {
   #position = 0
   #pieces: Buffer[] = []
   #pieceBytes = 0
+  #stepEnd = stepBytes
 
   constructor(sizeHint = 256) {
     this.#buffer = allocate(sizeHint)
@@ -46,6 +50,13 @@ export class Writer {
   /** Bytes written so far. */
   get size(): number {
     return this.#pieceBytes + this.#position - this.#start
+  }
+
+  /** Whether a stepwise encoder has written enough since this method last returned true. */
+  isStepDone(): boolean {
+    if (this.size < this.#stepEnd) return false
+    this.#stepEnd = this.size + stepBytes
+    return true
   }
 
   #reserve(count: number): number {
@@ -127,6 +138,8 @@ export class Writer {
   }
 
   uvarint(value: number): void {
+    // Most varints are lengths and tag counts of one byte.
+    if (value <= 0x7f && this.#position < this.#buffer.length) return void (this.#buffer[this.#position++] = value)
     for (let rest = value; ; rest = Math.floor(rest / 128)) {
       const position = this.#reserve(1)
       this.#buffer[position] = rest > 0x7f ? (rest & 0x7f) | 0x80 : rest
@@ -174,6 +187,11 @@ export class Writer {
   embed(other: Writer): void {
     this.uvarint(other.size)
     for (const piece of other.finish()) this.raw(piece)
+  }
+
+  /** Returns a copy of the bytes that may be kept. The writer must not be used afterwards. */
+  copy(): Buffer {
+    return Buffer.concat(this.finish())
   }
 
   /** The error for null in a field that is not nullable. */

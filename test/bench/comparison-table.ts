@@ -28,13 +28,14 @@ function resultRows({ title, series }: Comparison): readonly (readonly string[])
   })
 }
 
-function describeWarmUp({ warmUp, warmUpSeconds, slowDisks }: Series): string {
+function describeWarmUp({ warmUp, warmUpSeconds, slowDisks, failedRuns }: Series): string {
   const mode =
     slowDisks.length === 0
       ? ''
       : `; only asynchronous writes in ${slowDisks.filter(Boolean).length} of ${slowDisks.length} samples`
+  const repeated = failedRuns === 0 ? '' : `; ${failedRuns} failed runs were repeated`
   const outcome = hasConverged(warmUp) ? 'converged' : 'did not converge'
-  return `${outcome} in ${warmUp.length} ${warmUp.length === 1 ? 'run' : 'runs'} (${warmUpSeconds.toFixed(0)} s)${mode}`
+  return `${outcome} in ${warmUp.length} ${warmUp.length === 1 ? 'run' : 'runs'} (${warmUpSeconds.toFixed(0)} s)${mode}${repeated}`
 }
 
 /** Returns a table of the results, a table of the warm-ups, and the CPU usage of each cluster while it was idle. */

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { deleteTopics } from '../../lib/protocol/schemas/20-delete-topics.ts'
-import { errorCode } from '../../lib/common/errors.ts'
+import { errorCode, errorName, isRetriable } from '../../lib/common/errors.ts'
 import { zeroUuid } from '../../lib/common/ids.ts'
 import { endOffset } from '../support/topics.ts'
 import { until } from '../support/waiting.ts'
@@ -84,14 +84,17 @@ export async function createTopicOn(target: Target, name: string, partitions: nu
 
 /** Deletes a topic, and waits until the nodes are idle again. */
 export async function deleteTopicOn(target: Target, name: string): Promise<void> {
-  const wire = await connectTo(target.addresses[0] ?? '')
-  const { responses } = await wire.request(deleteTopics, 6, {
-    topics: [{ name, topicId: zeroUuid }],
-    timeoutMs: 30_000,
-  })
-  wire.close()
-  if (responses[0]?.errorCode !== 0)
-    throw new Error(`${target.name}: deleting ${name} failed with error ${responses[0]?.errorCode}`)
+  // After a failover, a broker may repeat a deletion that has succeeded, and then reports the topic as unknown.
+  const isDeleted = async (): Promise<boolean> => {
+    const wire = await connectTo(target.addresses[0] ?? '')
+    const request = { topics: [{ name, topicId: zeroUuid }], timeoutMs: 30_000 }
+    const { responses } = await wire.request(deleteTopics, 6, request).finally(() => wire.close())
+    const error = errorName(responses[0]?.errorCode ?? -1)
+    if (['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'].includes(error)) return true
+    if (isRetriable(error)) return false
+    throw new Error(`${target.name}: deleting ${name} failed with ${error}`)
+  }
+  await until(`${target.name}: ${name} is deleted`, isDeleted)
   await settledCpuSeconds(target.pids, 300)
 }
 

@@ -20,6 +20,8 @@ export interface Series {
   readonly warmUp: Run[]
   readonly warm: Run[]
   warmUpSeconds: number
+  /** The number of runs that failed and were repeated. */
+  failedRuns: number
   /** The fraction of a core that the idle cluster used during each warm run of this cluster. */
   readonly idleLoad: number[]
   /** For each node after each warm run, whether it avoided synchronous writes because its disk had been slow. */
@@ -41,6 +43,7 @@ export interface Schedule {
   readonly minWarmUpSeconds: number
 }
 
+const maxAttempts = 3
 const windowRuns = 3
 const tolerance = 0.03
 /** On few cores, a JVM's results can stay level for minutes while its compiler works through a queue of methods. */
@@ -63,6 +66,19 @@ export function hasConverged(trials: readonly Run[]): boolean {
 }
 
 const secondsSince = (begun: number): number => (performance.now() - begun) / 1000
+
+/** Repeats a run that fails, so that one failover does not end a long benchmark. The results count such runs. */
+async function runWithRetries(prepared: PreparedWorkload, series: Series, label: string): Promise<Run> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await runOnce(prepared, series.target, label)
+    } catch (error) {
+      if (attempt === maxAttempts) throw error
+      series.failedRuns++
+      console.error(`  ${series.target.name}, ${label}: repeating the run, which failed: ${String(error)}`)
+    }
+  }
+}
 
 async function runOnce(prepared: PreparedWorkload, { name, pids }: Target, label: string): Promise<Run> {
   const [compilerBefore, cpuBefore] = [compilerSeconds(pids), cpuSeconds(pids)]
@@ -89,7 +105,7 @@ export async function compare(
   console.error(workload.title)
   const entries: { readonly series: Series; readonly prepared: PreparedWorkload }[] = []
   for (const target of targets) {
-    const series = { target, warmUp: [], warm: [], warmUpSeconds: 0, idleLoad: [], slowDisks: [] }
+    const series = { target, warmUp: [], warm: [], warmUpSeconds: 0, failedRuns: 0, idleLoad: [], slowDisks: [] }
     entries.push({ series, prepared: await workload.prepare(target) })
   }
   const warmUpBegun = performance.now()
@@ -97,7 +113,7 @@ export async function compare(
   do {
     for (const { series, prepared } of improving) {
       const begun = performance.now()
-      series.warmUp.push(await runOnce(prepared, series.target, `warm-up ${series.warmUp.length + 1}`))
+      series.warmUp.push(await runWithRetries(prepared, series, `warm-up ${series.warmUp.length + 1}`))
       series.warmUpSeconds += secondsSince(begun)
     }
     improving = improving.filter(
@@ -108,7 +124,7 @@ export async function compare(
     for (const { series, prepared } of round % 2 === 0 ? entries : entries.toReversed()) {
       const idlePids = targets.filter((target) => target !== series.target).flatMap(({ pids }) => pids)
       const [begun, idleBefore] = [performance.now(), cpuSeconds(idlePids)]
-      series.warm.push(await runOnce(prepared, series.target, `round ${round + 1}`))
+      series.warm.push(await runWithRetries(prepared, series, `round ${round + 1}`))
       series.idleLoad.push((cpuSeconds(idlePids) - idleBefore) / secondsSince(begun))
       if (series.target.name === 'Samsa' && series.target.clientSettings === undefined)
         series.slowDisks.push(...(await Promise.all(series.target.addresses.map(isDiskSlow))))

@@ -166,10 +166,12 @@ function drawNodeLimits(choice: Seeded): NodeLimits {
     replication: {
       pushWindowBytes: choice.pick([256, 4 << 10]),
       maxUnstoredBytes: choice.pick([256, 8 << 10]),
-      maxResponsePartitions: choice.pick([2, 100]),
+      maxMessagePartitions: choice.pick([2, 100]),
       maxResponseBatches: choice.pick([1, 100]),
       offsetUpdateDelayMs,
     },
+    // Simulated time stands still during an event, so only a budget of 0 makes work wait for later turns.
+    turnBudgetMs: choice.pick([0, 10]),
     peers: { pingAfterMs: 4000, closeAfterMs: 9000, minBackoffMs: 250 },
   }
 }

@@ -1,11 +1,12 @@
 /**
  * Reports event loop delays of a node that loads this file with --import. Whenever the loop is blocked for more than 10
- * ms, it appends a line to LOOP_DELAY_FILE with the delay and the part of it that the thread spent computing. For the
- * rest of the delay, the thread was blocked. Time spent waiting for a CPU is subtracted, so that a busy machine does
+ * ms, it appends a line to LOOP_DELAY_FILE with the delay and the part of it that the thread spent computing, without
+ * garbage collection. For the rest of the delay, the thread was blocked. Time spent waiting for a CPU is subtracted, so that a busy machine does
  * not fail a test. Only Linux reports that time. On other systems, nothing is subtracted and the whole delay counts as
  * computing.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
+import { PerformanceObserver } from 'node:perf_hooks'
 
 const file = process.env['LOOP_DELAY_FILE']
 const schedule = `/proc/self/task/${process.pid}/schedstat`
@@ -31,7 +32,19 @@ function sample(): Sample {
   return { wall, ran: Number(ran) / 1e6, waited: Number(waited) / 1e6, stolen }
 }
 
+/** The latest garbage collections. Node.js reports each one in the turn after it. */
+let collections: readonly PerformanceEntry[] = []
+
+/** Returns the share of the time between two samples that garbage collection took. */
+function collectingShare(from: Sample, to: Sample): number {
+  const within = collections.filter(({ startTime }) => startTime >= from.wall && startTime < to.wall)
+  return within.reduce((sum, { duration }) => sum + duration, 0) / (to.wall - from.wall)
+}
+
 if (file !== undefined) {
+  new PerformanceObserver((list) => {
+    collections = [...collections.slice(-200), ...list.getEntries()]
+  }).observe({ type: 'gc' })
   let before = sample()
   let [from, to] = [before, before]
   const timer = setInterval(() => {
@@ -40,10 +53,10 @@ if (file !== undefined) {
     const stolen = Math.max(0, ...after.stolen.map((ms, at) => ms - (before.stolen[at] ?? ms)))
     const held = to.wall - from.wall - (to.waited - from.waited) - stolen - everyMs
     if (held > 10) {
-      const computing = Math.min(held, to.ran - from.ran)
+      const computing = Math.min(held + everyMs, to.ran - from.ran) * (1 - collectingShare(from, to))
       appendFileSync(
         file,
-        `${held.toFixed(1)} computing ${computing.toFixed(1)} after ${process.uptime().toFixed(2)} s\n`,
+        `${held.toFixed(1)} computing ${computing.toFixed(1)} after ${process.uptime().toFixed(2)} s in ${process.pid}\n`,
       )
     }
     ;[before, from, to] = [from, to, after]

@@ -32,9 +32,11 @@ const jobsWith = ({ name }: TestRun): number =>
 
 /**
  * Whether a test must run while no other test does. The mixed workload is a constant load that can need most of two
- * cores, so its cluster might never catch up next to another test.
+ * cores, so its cluster might never catch up next to another test. The overload test measures CPU time, which other
+ * processes on the same cores inflate.
  */
-export const isExclusive = ({ name }: TestRun): boolean => name === 'tools/cli/chaos/mixed.long'
+export const isExclusive = ({ name }: TestRun): boolean =>
+  ['tools/cli/chaos/mixed.long', 'overload/turns.long'].includes(name)
 
 /** Node.js parses these certificates at every start, which is slow. Only package managers need them; see packed.ts. */
 const { NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env

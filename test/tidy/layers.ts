@@ -31,7 +31,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   'lib/node/coordinator': ['lib/common'],
   'lib/node/quorum': [
     'lib/common',
-    'lib/io/delay.ts',
+    'lib/io',
     'lib/config',
     'raft',
     'lib/node/controller',
@@ -165,7 +165,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'lib/node/start': [
     'lib/common',
-    'lib/io/delay.ts',
+    'lib/io',
     'lib/platform',
     'lib/node/tls',
     'lib/node/authorizer',

@@ -172,6 +172,11 @@ function isConversion(node: ts.Identifier): boolean {
   return ts.isPropertyAccessExpression(parent) && ['parse', 'UTC'].includes(parent.name.text)
 }
 
+/** Like `setImmediate`, `process.nextTick` reads nothing from the environment, so a shell may use it. */
+function isScheduling({ parent }: ts.Identifier, pure: boolean): boolean {
+  return !pure && ts.isPropertyAccessExpression(parent) && parent.name.text === 'nextTick'
+}
+
 function impureSyntax(file: SourceFile, pure: boolean): string[] {
   const found: string[] = []
   const names = pure ? pureNames : shellNames
@@ -179,7 +184,13 @@ function impureSyntax(file: SourceFile, pure: boolean): string[] {
     const where = `${file.path}:${lineOf(file.syntax, node)}`
     if (pure && (node.kind === ts.SyntaxKind.AwaitExpression || node.kind === ts.SyntaxKind.AsyncKeyword))
       found.push(`${where}: a pure folder uses async or await; return effects instead`)
-    if (ts.isIdentifier(node) && names.has(node.text) && isGlobalUse(node) && !isConversion(node)) {
+    if (
+      ts.isIdentifier(node) &&
+      names.has(node.text) &&
+      isGlobalUse(node) &&
+      !isConversion(node) &&
+      !isScheduling(node, pure)
+    ) {
       found.push(
         `${where}: ${node.text} is not allowed in ${folderOf(file.path)}; inject a dependency from lib/common/deps.ts`,
       )

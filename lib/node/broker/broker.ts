@@ -5,6 +5,7 @@
 import type { EpochId } from '../../common/epoch-ids.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { AgingClock, Clock, Logger, Timer } from '../../common/deps.ts'
+import type { Turns } from '../../io/turns.ts'
 import { createShard } from '../coordinator/groups/shard.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload } from '../rpc/types.ts'
@@ -47,7 +48,7 @@ import { defaultReplicationLimits, type ReplicationLimits } from './replication/
 import type { FindReplica, Replicator } from './replication/replicator.ts'
 import { ReplicaTicks } from './replication/replica-ticks.ts'
 import { StalledReplicas } from './replication/stalled-replicas.ts'
-import { type ShareNodeDeps, type ShareOptions, ShareService } from './share/share-service.ts'
+import { type ShareDeps, type ShareNodeDeps, type ShareOptions, ShareService } from './share/share-service.ts'
 import { TransactionJoins } from './transactions/joins.ts'
 import type { Participation, WriteMarkers } from './transactions/types.ts'
 import type { AskNode, TransactionCoordinatorOptions } from './transactions/transaction-coordinator-service.ts'
@@ -56,6 +57,7 @@ import { writeMarkers } from './transactions/write-markers.ts'
 import type { Broker } from './types.ts'
 import { OrphanedTransactions } from './repair/orphaned-transactions.ts'
 import { RepairQueries } from './repair/repair-queries.ts'
+import { forEachStep } from '../../common/steps.ts'
 
 /** Options that are fixed at startup. */
 export interface BrokerOptions {
@@ -101,7 +103,11 @@ export interface BrokerDeps {
   readonly quorum: MetadataQuorum
   readonly recovery: RecoveryQuorum
   readonly logs: LogStore
+  /** The real clock. */
   readonly clock: Clock
+  /** The clock for the lag of followers and the sessions of group members. The default is `clock`. */
+  readonly runningClock?: Clock | undefined
+  readonly turns: Turns
   /** The clock for retention, compaction and producer expiration. The default is `clock`. */
   readonly agingClock?: AgingClock | undefined
   readonly logger: Logger
@@ -185,16 +191,16 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   const requests = clientRequests(options, deps, replicas, joins, codecs)
   const write: WriteMarkers = (markers) => writeMarkers({ replicas, logs, groups }, markers)
   const transactions = transactionCoordinator(options, deps, replicas, requests.nextProducerId, write)
-  const shareDeps = { ...options, ...deps, ...deps.share, replicas, codecs, groups, repair, produce: requests.produce }
-  const share = new ShareService(options.share, shareDeps, quorum.image)
+  const share = shareService(options, deps, { replicas, codecs, groups, repair, produce: requests.produce })
   const checks = [reporter, new OrphanedTransactions({ ...deps, replicas, queries: repair, writeMarkers: write })]
   const coordinators = [groups, transactions, share]
   const stopCoordinating = (): void => coordinators.forEach((coordinator) => coordinator.close())
-  const unsubscribe = quorum.subscribe((delta, image) => {
-    replicas.apply(delta, image)
-    if (delta.topics.size > 0) for (const check of checks) check.schedule()
-    for (const coordinator of coordinators) coordinator.apply(delta, image)
-  })
+  const unsubscribe = quorum.subscribe((delta, image) =>
+    replicas.apply(delta, image, () => {
+      if (delta.topics.size > 0) for (const check of checks) check.schedule()
+      for (const coordinator of coordinators) coordinator.apply(delta, image)
+    }),
+  )
   await replicas.start()
   for (const check of checks) check.schedule()
   for (const coordinator of coordinators) coordinator.start()
@@ -231,10 +237,10 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
 
 function localReplicas(
   { nodeId, brokerEpoch: ownBrokerEpoch, configOf, rackAware, removalsTrustedFrom = 0 }: BrokerOptions,
-  { quorum, recovery, logs, logger }: BrokerDeps,
+  { quorum, recovery, logs, turns, logger }: BrokerDeps,
   deps: PartitionDeps,
 ): LocalReplicas {
-  const options = { nodeId, ownBrokerEpoch, logs, logger, configOf, rackAware, deps }
+  const options = { nodeId, ownBrokerEpoch, logs, turns, logger, configOf, rackAware, deps }
   return new LocalReplicas(
     {
       ...options,
@@ -266,15 +272,18 @@ function agingBy(clock: Clock): AgingClock {
 
 function leadershipChecks(
   { nodeId }: BrokerOptions,
-  { clock, session, askFollowers: askNode }: BrokerDeps,
+  { clock, turns, session, askFollowers: askNode }: BrokerDeps,
   replicas: () => LocalReplicas,
   coordinators: () => readonly { leadershipMayHaveChanged(): void }[],
 ): LeadershipChecks {
   const onChange = (): void => {
-    for (const partition of replicas().all()) partition.contactLost()
+    void turns.hurry(
+      'redirecting waiting clients',
+      forEachStep(replicas().all(), (partition) => partition.contactLost()),
+    )
     for (const coordinator of coordinators()) coordinator.leadershipMayHaveChanged()
   }
-  return new LeadershipChecks({ nodeId, clock, session, askNode, partitions: () => replicas().all(), onChange })
+  return new LeadershipChecks({ nodeId, clock, turns, session, askNode, partitions: () => replicas().all(), onChange })
 }
 
 /** Creates the dependencies that all replicas of the broker share. */
@@ -288,7 +297,7 @@ function replicaDeps(
   readonly resignations: Resignations
 } {
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
-  const { quorum, logs, clock, logger, onFailure, createReplicator } = deps
+  const { quorum, logs, runningClock: clock = deps.clock, logger, onFailure, createReplicator } = deps
   const replicator = createReplicator?.(findReplica) ?? noReplicator
   return {
     nodeId,
@@ -301,7 +310,7 @@ function replicaDeps(
     limits: options.replicationLimits ?? defaultReplicationLimits,
     controllerContact,
     flushes: new FlushScheduler(logs, clock),
-    ticks: new ReplicaTicks(clock, Math.max(1, Math.min(lagMs / ticksPerLag, isrRetryMs))),
+    ticks: new ReplicaTicks(clock, deps.turns, Math.max(1, Math.min(lagMs / ticksPerLag, isrRetryMs))),
     highWatermarks: new HighWatermarkCheckpoint(highWatermarkSaveMs, { logs, clock, logger }),
     isrChanges: new IsrChanges(nodeId, brokerEpoch, { quorum, clock, logger }),
     replicator,
@@ -332,12 +341,13 @@ function clientRequests(
   codecs: CodecQueue,
 ): ClientRequests {
   const { nodeId, fetchMaxBytes, maxSectionBytes = defaultMaxSectionBytes } = options
-  const { quorum, logs, clock } = deps
+  const { quorum, logs, clock, turns } = deps
   const producerIds = new ProducerIds(quorum, nodeId)
-  const produces = new ProduceService({ nodeId, replicas, logs, clock, maxSectionBytes, joins, codecs })
+  const produces = new ProduceService({ nodeId, replicas, logs, clock, turns, maxSectionBytes, joins, codecs })
   const fetchDeps: FetchDeps = {
     replicas,
     clock,
+    turns,
     waits: new FetchWaits(clock),
     readAhead: new ReadAhead(clock),
     maxBytes: fetchMaxBytes,
@@ -366,9 +376,18 @@ function clientRequests(
   }
 }
 
+function shareService(
+  options: BrokerOptions,
+  deps: BrokerDeps,
+  services: Pick<ShareDeps, 'replicas' | 'codecs' | 'groups' | 'repair' | 'produce'>,
+): ShareService {
+  const clock = deps.runningClock ?? deps.clock
+  return new ShareService(options.share, { ...options, ...deps, ...deps.share, ...services, clock }, deps.quorum.image)
+}
+
 function groupCoordinator(
   { groups }: BrokerOptions,
-  { quorum, logs, clock, logger }: BrokerDeps,
+  { quorum, logs, clock, runningClock = clock, turns, logger }: BrokerDeps,
   replicas: LocalReplicas,
   services: Pick<GroupCoordinatorDeps, 'joins' | 'leadership' | 'repair'>,
 ): GroupCoordinatorService {
@@ -376,14 +395,14 @@ function groupCoordinator(
   const find: FindPartition = (topicPartition) => replicas.get(topicPartition)
   return new GroupCoordinatorService(
     groups,
-    { logs, clock, logger, find, ...services, makeShard: () => createShard(core) },
+    { logs, clock: runningClock, turns, logger, find, ...services, makeShard: () => createShard(core) },
     quorum.image,
   )
 }
 
 function transactionCoordinator(
   { nodeId, transactions }: BrokerOptions,
-  { quorum, logs, clock, logger, askNode }: BrokerDeps,
+  { quorum, logs, clock, runningClock = clock, turns, logger, askNode }: BrokerDeps,
   replicas: LocalReplicas,
   nextProducerId: Broker['nextProducerId'],
   write: WriteMarkers,
@@ -391,7 +410,7 @@ function transactionCoordinator(
   const find: FindPartition = (topicPartition) => replicas.get(topicPartition)
   return new TransactionCoordinatorService(
     transactions,
-    { nodeId, logs, clock, logger, find, nextProducerId, writeMarkers: write, askNode },
+    { nodeId, logs, clock: runningClock, turns, logger, find, nextProducerId, writeMarkers: write, askNode },
     quorum.image,
   )
 }

@@ -7,8 +7,11 @@ import type { IsrProposal as PartitionIsrProposal } from '../replication/isr.ts'
 /** The metadata that this node has replayed, and a broker's requests to the controller. */
 export interface MetadataQuorum {
   readonly image: MetadataImage
-  /** Calls `listener` after every metadata change, until the returned function is called. */
-  subscribe(listener: (delta: MetadataDelta, image: MetadataImage) => void): () => void
+  /**
+   * Calls `listener` after every metadata change, until the returned function is called. If the listener returns a
+   * promise, further changes normally wait for it.
+   */
+  subscribe(listener: (delta: MetadataDelta, image: MetadataImage) => unknown): () => void
   /** Allocates a block of producer ids. Throws ApiError. */
   request(request: {
     readonly kind: 'allocateProducerIds'

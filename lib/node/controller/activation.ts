@@ -10,6 +10,7 @@ import type { SecurityRecord } from '../metadata/security-records.ts'
 import { initialFeatures, clusterMinInSync } from './features.ts'
 import { unfinishedUpdates } from './leader-isr-updates.ts'
 import { storeFeature } from '../../common/store-feature.ts'
+import type { Steps } from '../../common/steps.ts'
 
 /**
  * Returns the first records of a new cluster: the initial security settings, the feature levels, and the cluster-wide
@@ -30,8 +31,8 @@ function initialSecurity(config: BrokerConfig): SecurityRecord[] {
  * cluster, the feature levels of a cluster that predates them, or the leader and ISR updates that the previous
  * controller did not finish. They do not need to be written atomically.
  */
-export function activationRecords(image: MetadataImage, config: BrokerConfig): MetadataRecord[] {
-  if (image.features.size > 0) return [...unfinishedUpdates(image, config)]
+export function* activationRecords(image: MetadataImage, config: BrokerConfig): Steps<MetadataRecord[]> {
+  if (image.features.size > 0) return yield* unfinishedUpdates(image, config)
   const hasMinIsr = image.configs.get(configKey('broker', ''))?.has('min.insync.replicas') === true
   const records = hasMinIsr ? initialFeatures() : bootstrapRecords(config)
   // A cluster that already has brokers is being upgraded, and its operator decides when to enable these features.

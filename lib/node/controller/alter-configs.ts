@@ -21,17 +21,18 @@ import { type Decision, type DecisionInputs, failure, itemError, type ItemResult
 import { minInSyncConfig, isElrEnabled } from './features.ts'
 import type { ItemError } from './item-error.ts'
 import type { ConfigChange, DecidedRequest, ControllerResponses, ResourceChanges } from './requests.ts'
+import { mapSteps, type Steps } from '../../common/steps.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'alterConfigs' }>
 
 /** Changes configs, and writes the resulting leader and ELR changes. */
-export function alterConfigs(
+export function* alterConfigs(
   image: MetadataImage,
   { resources, replace, validateOnly }: Request,
   inputs: DecisionInputs,
-): Decision<ControllerResponses['alterConfigs']> {
+): Steps<Decision<ControllerResponses['alterConfigs']>> {
   const records: ConfigRecord[] = []
-  const results = resources.map((resource) => {
+  const results = yield* mapSteps(resources, (resource) => {
     const { resourceType, resourceName } = resource
     const before: ConfigTexts = image.configs.get(configKey(resourceType, resourceName)) ?? new Map<string, string>()
     const after = validateResource(image, resource) ?? applyChanges(image, resource, before, replace, inputs)
@@ -41,7 +42,7 @@ export function alterConfigs(
   })
   const { before, after } = validateOnly
     ? { before: [], after: [] }
-    : partitionChangesForConfigs(image, records, inputs.config)
+    : yield* partitionChangesForConfigs(image, records, inputs.config)
   return {
     records: validateOnly ? [] : [...before, ...records, ...after],
     atomic: false,

@@ -23,6 +23,7 @@ import {
 import type { ItemError } from './item-error.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
 import { isUnfenced } from './broker-state.ts'
+import { mapSteps, type Steps } from '../../common/steps.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'alterPartitionReassignments' }>
 type RequestedReassignment = Request['partitions'][number]
@@ -31,12 +32,12 @@ type RequestedReassignment = Request['partitions'][number]
  * Processes the reassignments that a client requested. Changing the replication factor of an internal topic also
  * disables the automatic increase of that factor.
  */
-export function alterPartitionReassignments(
+export function* alterPartitionReassignments(
   image: MetadataImage,
   { partitions, allowReplicationFactorChange }: Request,
   inputs: DecisionInputs,
-): Decision<ControllerResponses['alterPartitionReassignments']> {
-  const decision = decideReassignments(image, partitions, allowReplicationFactorChange, inputs)
+): Steps<Decision<ControllerResponses['alterPartitionReassignments']>> {
+  const decision = yield* decideReassignments(image, partitions, allowReplicationFactorChange, inputs)
   const { response } = decision
   const resized = partitions
     .filter((requested, i) => response.partitions[i]?.failed === undefined && isResized(image, requested))
@@ -61,15 +62,15 @@ function disableRaise(image: MetadataImage, resourceName: string): readonly Conf
 }
 
 /** Starts, changes and cancels reassignments, for clients and for the controller itself. */
-export function decideReassignments(
+export function* decideReassignments(
   image: MetadataImage,
   partitions: readonly RequestedReassignment[],
   allowReplicationFactorChange: boolean,
   inputs: DecisionInputs,
-): Decision<ControllerResponses['alterPartitionReassignments']> {
+): Steps<Decision<ControllerResponses['alterPartitionReassignments']>> {
   const records: PartitionChangeRecord[] = []
   const seen = new Set<string>()
-  const results = partitions.map((requested) => {
+  const results = yield* mapSteps(partitions, (requested) => {
     const { topic, partition } = requested
     const name = `${topic}-${partition}`
     const change = seen.has(name)

@@ -5,35 +5,35 @@ import { credentialKey, quotaKey } from '../metadata/security-image.ts'
 import type { SecurityRecord } from '../metadata/security-records.ts'
 import { type Decision, itemError, maxAtomicRecords } from './decision.ts'
 import type { SecurityRequest, SecurityResponses } from './security-requests.ts'
+import { forEachStep, mapSteps, type Steps } from '../../common/steps.ts'
 
 type Request<K extends SecurityRequest['kind']> = Extract<SecurityRequest, { kind: K }>
 
 /** Creates the ACLs that do not exist yet. */
-export function createAcls(
+export function* createAcls(
   { security }: MetadataImage,
   { acls }: Request<'createAcls'>,
-): Decision<SecurityResponses['createAcls']> {
+): Steps<Decision<SecurityResponses['createAcls']>> {
   const newAcls = new Map<string, Acl>()
-  for (const acl of acls) if (!security.acls.has(aclKey(acl))) newAcls.set(aclKey(acl), acl)
-  return decision(
-    Array.from(newAcls.values(), (acl) => ({ type: 'acl', ...acl })),
-    {},
-  )
+  yield* forEachStep(acls, (acl) => {
+    const key = aclKey(acl)
+    if (!security.acls.has(key)) newAcls.set(key, acl)
+  })
+  return decision(yield* mapSteps(newAcls.values(), (acl) => ({ type: 'acl', ...acl }) as const), {})
 }
 
 /**
  * Deletes all ACLs that match a filter. An ACL that matches several filters is listed in the response for each of them.
  */
-export function deleteAcls(
+export function* deleteAcls(
   { security }: MetadataImage,
   { filters }: Request<'deleteAcls'>,
-): Decision<SecurityResponses['deleteAcls']> {
+): Steps<Decision<SecurityResponses['deleteAcls']>> {
   const acls = [...security.acls.values()]
-  const deleted = filters.map((filter) => acls.filter((acl) => matchesFilter(filter, acl)))
-  return decision(
-    Array.from(new Set(deleted.flat()), (acl) => ({ type: 'removeAcl', ...acl })),
-    { deleted },
-  )
+  const deleted = yield* mapSteps(filters, (filter) => acls.filter((acl) => matchesFilter(filter, acl)))
+  return decision(yield* mapSteps(new Set(deleted.flat()), (acl) => ({ type: 'removeAcl', ...acl }) as const), {
+    deleted,
+  })
 }
 
 /** Creates, updates and deletes SCRAM credentials. */

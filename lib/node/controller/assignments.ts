@@ -9,14 +9,15 @@ import type { TopicName } from './partition-change.ts'
 import { placeReplicas } from './placement.ts'
 import type { ItemError } from './item-error.ts'
 import { firstLeaderCandidate, brokerStateOf, isCordoned } from './broker-state.ts'
+import { mapSteps, type Steps } from '../../common/steps.ts'
 
 /** Places the replicas of `partitions` new partitions. */
-export function placePartitions(
+export function* placePartitions(
   image: MetadataImage,
   { random }: DecisionInputs,
   partitions: number,
   replicationFactor: number,
-): ItemResult<NodeId[][]> {
+): Steps<ItemResult<NodeId[][]>> {
   const brokers = [...image.brokers.values()].filter(({ brokerId }) => !isCordoned(image, brokerId))
   const best = brokers.some((broker) => brokerStateOf(broker) === 'active') ? 'active' : 'diskFull'
   const candidates = brokers.map((broker) => ({ ...broker, fenced: brokerStateOf(broker) !== best }))
@@ -27,7 +28,7 @@ export function placePartitions(
   }
   if (candidates.every(({ fenced }) => fenced))
     return failure('INVALID_REPLICATION_FACTOR', `${unable}All brokers are currently fenced.`)
-  return { value: placeReplicas(candidates, partitions, replicationFactor, random.below(candidates.length)) }
+  return { value: yield* placeReplicas(candidates, partitions, replicationFactor, random.below(candidates.length)) }
 }
 
 const wrong = (message: string): ItemError =>
@@ -92,10 +93,10 @@ export function partitionRecords(
   { topicId, name, minInSync }: GrowingTopic,
   first: number,
   assignments: readonly (readonly NodeId[])[],
-): PartitionRecord[] {
+): Steps<PartitionRecord[]> {
   const leaderEpoch: LeaderEpoch = Number(image.endOffset)
   const rules = leaderRules(image, config)
-  return assignments.map((replicas, i) => {
+  return mapSteps(assignments.entries(), ([i, replicas]) => {
     const isr = initialIsr(rules, replicas)
     // Nothing can be committed while the ISR is below its minimum size, so the other replicas are complete too. Putting
     // them in the ELR keeps the partition available if the leader loses its disk.

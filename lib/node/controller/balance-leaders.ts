@@ -10,15 +10,16 @@ import type { Decision, DecisionInputs } from './decision.ts'
 import { leaderRules } from './leader-rules.ts'
 import { partitionChange } from './partition-change.ts'
 import type { ControllerResponses } from './requests.ts'
+import type { Steps } from '../../common/steps.ts'
 
 /** The maximum number of elections per round, as in Kafka. Each election forces clients to look up the new leader. */
 const maxElections = 1000
 
 /** Elects the preferred replicas of imbalanced brokers, provided that those replicas are active and in sync. */
-export function balanceLeaders(
+export function* balanceLeaders(
   image: MetadataImage,
   { config }: DecisionInputs,
-): Decision<ControllerResponses['balanceLeaders']> {
+): Steps<Decision<ControllerResponses['balanceLeaders']>> {
   const records: PartitionChangeRecord[] = []
   const allowed = config['leader.imbalance.per.broker.percentage'] / 100
   const shares = sharesOf(image)
@@ -37,6 +38,7 @@ export function balanceLeaders(
       if (!partition.isr.includes(first) || rules.brokerState(first) !== 'active') continue
       if (records.length === maxElections) return { records, atomic: false, response: {} }
       records.push(partitionChange(rules, topic, partition, { leader: first }, { reason: 'balancing', because: first }))
+      yield
     }
   }
   return { records, atomic: false, response: {} }

@@ -13,6 +13,7 @@ import { leaderRules, type LeaderRules } from './leader-rules.ts'
 import { rankByLog } from './log-comparison.ts'
 import type { PartitionReports } from './log-reports.ts'
 import { partitionChange, type PartitionTarget } from './partition-change.ts'
+import type { Steps } from '../../common/steps.ts'
 
 /** How long to wait for offline replicas after the last leader has returned. Nodes rarely start at the same moment. */
 const absentReplicaWaitMs: Millis = 5000
@@ -20,7 +21,10 @@ const absentReplicaWaitMs: Millis = 5000
 const reportWaitMs: Millis = 5000
 
 /** Elects a leader for each partition for which enough replicas have reported their logs. */
-export function electBestReplicas(image: MetadataImage, { config, reportsOf }: DecisionInputs): Decision<object> {
+export function* electBestReplicas(
+  image: MetadataImage,
+  { config, reportsOf }: DecisionInputs,
+): Steps<Decision<object>> {
   const rules = leaderRules(image, config)
   const records: MetadataRecord[] = []
   for (const topic of image.topicsById.values()) {
@@ -30,6 +34,7 @@ export function electBestReplicas(image: MetadataImage, { config, reportsOf }: D
       const best = bestReplica(image, rules, topic, partition, reports)
       if (best !== undefined)
         records.push(partitionChange(rules, topic, partition, { best }, { reason: 'logsCompared', because: best.id }))
+      yield
     }
   }
   return { records, atomic: false, response: {} }

@@ -12,10 +12,12 @@ import { cordonConfig, isCordoned } from './broker-state.ts'
 import { type Decision, type DecisionInputs, maxAtomicRecords } from './decision.ts'
 import { leaderAndIsrUpdates, returnedReplicas } from './leader-isr-updates.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
+import type { Steps } from '../../common/steps.ts'
 
 type Registration = Extract<DecidedRequest, { kind: 'registerBroker' }>
 type Removal = Extract<DecidedRequest, { kind: 'unregisterBroker' }>
-type Heartbeat = Extract<DecidedRequest, { kind: 'brokerHeartbeat' }>
+/** A broker's heartbeat. */
+export type Heartbeat = Extract<DecidedRequest, { kind: 'brokerHeartbeat' }>
 type Fencing = Extract<DecidedRequest, { kind: 'fenceBroker' }>
 
 /** Returns the broker with the given id and epoch. Throws ApiError BROKER_ID_NOT_REGISTERED or STALE_BROKER_EPOCH. */
@@ -35,11 +37,11 @@ export function registeredBroker(image: MetadataImage, brokerId: NodeId, brokerE
  * open. The broker is removed from every ISR, and also from every ELR if it has lost data. Throws ApiError
  * DUPLICATE_BROKER_REGISTRATION.
  */
-export function registerBroker(
+export function* registerBroker(
   image: MetadataImage,
   { kind: _, keptLogs, isOutdated, returned = [], ...registration }: Registration,
   { session, config }: DecisionInputs,
-): Decision<ControllerResponses['registerBroker']> {
+): Steps<Decision<ControllerResponses['registerBroker']>> {
   const { brokerId, incarnationId, directoryId } = registration
   const previous = image.brokers.get(brokerId)
   if (previous?.incarnationId === incarnationId)
@@ -61,7 +63,7 @@ export function registerBroker(
     isOutdated === true ? 'brokerOutdatedDisk' : isLost === undefined ? 'brokerRegistered' : 'brokerLostLog'
   const cause = { reason, because: brokerId } as const
   const records: MetadataRecord[] = [
-    ...leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause, isLost }),
+    ...(yield* leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause, isLost })),
     ...returnedReplicas(image, config, brokerId, returned),
     {
       type: 'registerBroker',
@@ -80,17 +82,22 @@ export function registerBroker(
  * Unregisters a broker, even if it is alive. A live broker finds out when its next heartbeat is rejected. Throws
  * ApiError BROKER_ID_NOT_REGISTERED.
  */
-export function unregisterBroker(
+export function* unregisterBroker(
   image: MetadataImage,
   { brokerId }: Removal,
   { config }: DecisionInputs,
-): Decision<ControllerResponses['unregisterBroker']> {
+): Steps<Decision<ControllerResponses['unregisterBroker']>> {
   const broker = image.brokers.get(brokerId)
   if (broker === undefined)
     throw new ApiError('BROKER_ID_NOT_REGISTERED', `Broker ID ${brokerId} is not currently registered`)
   const changed = { id: brokerId, state: 'fenced' } as const
   const records: MetadataRecord[] = [
-    ...leaderAndIsrUpdates({ image, config, changed, cause: { reason: 'brokerUnregistered', because: brokerId } }),
+    ...(yield* leaderAndIsrUpdates({
+      image,
+      config,
+      changed,
+      cause: { reason: 'brokerUnregistered', because: brokerId },
+    })),
     { type: 'unregisterBroker', brokerId, brokerEpoch: broker.brokerEpoch },
   ]
   // A later broker with the same id must not inherit the cordon.
@@ -114,11 +121,11 @@ export function unregisterBroker(
  *
  * Throws ApiError BROKER_ID_NOT_REGISTERED or STALE_BROKER_EPOCH.
  */
-export function brokerHeartbeat(
+export function* brokerHeartbeat(
   image: MetadataImage,
   heartbeat: Heartbeat,
   { config }: DecisionInputs,
-): Decision<ControllerResponses['brokerHeartbeat']> {
+): Steps<Decision<ControllerResponses['brokerHeartbeat']>> {
   const { brokerId, brokerEpoch, metadataEndOffset, wantFence, wantShutDown } = heartbeat
   const broker = registeredBroker(image, brokerId, brokerEpoch)
   const isCaughtUp = metadataEndOffset > brokerEpoch
@@ -132,25 +139,32 @@ export function brokerHeartbeat(
   })
   if (wantShutDown) {
     if (broker.fenced) return respond([], true, true)
-    const moves = wantFence ? [] : handoverRecords(image, config, broker)
+    const moves = wantFence ? [] : yield* handoverRecords(image, config, broker)
     return moves.length > 0
       ? respond(moves, false, false)
-      : respond(fencingRecords(image, config, broker, 'shutDown'), true, true)
+      : respond(yield* fencingRecords(image, config, broker, 'shutDown'), true, true)
   }
-  if (wantFence) return respond(broker.fenced ? [] : fencingRecords(image, config, broker, 'asked'), true, false)
+  if (wantFence) return respond(broker.fenced ? [] : yield* fencingRecords(image, config, broker, 'asked'), true, false)
   if (broker.fenced && !isCaughtUp) return respond([], true, false)
-  return respond(unfencingRecords(image, config, broker, heartbeat.isDiskFull), false, false)
+  return respond(yield* unfencingRecords(image, config, broker, heartbeat.isDiskFull), false, false)
+}
+
+/** Whether a heartbeat only renews the session of an unfenced broker, so that `brokerHeartbeat` returns no records. */
+export function isRoutineHeartbeat(image: MetadataImage, heartbeat: Heartbeat): boolean {
+  const broker = image.brokers.get(heartbeat.brokerId)
+  if (broker === undefined || broker.fenced || broker.isShuttingDown) return false
+  return !heartbeat.wantFence && !heartbeat.wantShutDown && heartbeat.isDiskFull === broker.isDiskFull
 }
 
 /** Fences a broker whose session has expired, unless it has registered again or is fenced already. */
-export function fenceBroker(
+export function* fenceBroker(
   image: MetadataImage,
   { brokerId, brokerEpoch, reason }: Fencing,
   { config }: DecisionInputs,
-): Decision<ControllerResponses['fenceBroker']> {
+): Steps<Decision<ControllerResponses['fenceBroker']>> {
   const broker = image.brokers.get(brokerId)
   const records =
-    broker?.brokerEpoch === brokerEpoch && !broker.fenced ? fencingRecords(image, config, broker, reason) : []
+    broker?.brokerEpoch === brokerEpoch && !broker.fenced ? yield* fencingRecords(image, config, broker, reason) : []
   return { ...group(records), response: {} }
 }
 
@@ -158,15 +172,15 @@ export function fenceBroker(
  * Returns the records that fence a broker. The partition changes come first, so if the controller fails partway
  * through, the next controller fences the broker again.
  */
-function fencingRecords(
+function* fencingRecords(
   image: MetadataImage,
   config: BrokerConfig,
   { brokerId, brokerEpoch }: BrokerImage,
   reason: FencingReason,
-): MetadataRecord[] {
+): Steps<MetadataRecord[]> {
   const cause = { reason: reason === 'shutDown' ? 'brokerShuttingDown' : 'brokerFenced', because: brokerId } as const
   return [
-    ...leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause }),
+    ...(yield* leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause })),
     { type: 'fenceBroker', brokerId, brokerEpoch, fenced: true, reason },
   ]
 }
@@ -175,13 +189,13 @@ function fencingRecords(
  * Returns the records that move leadership away from a broker in controlled shutdown, or none if it has nothing to hand
  * over. The broker stays in its ISRs, because it is still alive.
  */
-function handoverRecords(
+function* handoverRecords(
   image: MetadataImage,
   config: BrokerConfig,
   { brokerId, brokerEpoch, isShuttingDown, isDiskFull }: BrokerImage,
-): MetadataRecord[] {
+): Steps<MetadataRecord[]> {
   const cause = { reason: 'brokerShuttingDown', because: brokerId } as const
-  const moves = [...leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'shuttingDown' }, cause })]
+  const moves = yield* leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'shuttingDown' }, cause })
   return moves.length === 0 || isShuttingDown
     ? moves
     : [{ type: 'brokerState', brokerId, brokerEpoch, isDiskFull, isShuttingDown: true }, ...moves]
@@ -192,12 +206,12 @@ function handoverRecords(
  * fenced broker must not lead. If the controller fails partway through, the next controller completes the partition
  * changes (`activationRecords`).
  */
-function unfencingRecords(
+function* unfencingRecords(
   image: MetadataImage,
   config: BrokerConfig,
   broker: BrokerImage,
   isDiskFull: boolean,
-): MetadataRecord[] {
+): Steps<MetadataRecord[]> {
   const { brokerId, brokerEpoch } = broker
   const records: MetadataRecord[] = []
   if (broker.isDiskFull !== isDiskFull || broker.isShuttingDown)
@@ -207,12 +221,12 @@ function unfencingRecords(
   const cause = { reason: isDiskFull ? 'brokerDiskFull' : 'brokerReturned', because: brokerId } as const
   return [
     ...records,
-    ...leaderAndIsrUpdates({
+    ...(yield* leaderAndIsrUpdates({
       image,
       config,
       changed: { id: brokerId, state: isDiskFull ? 'diskFull' : 'active' },
       cause,
-    }),
+    })),
   ]
 }
 

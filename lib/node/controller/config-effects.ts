@@ -9,6 +9,7 @@ import type { ConfigRecord, PartitionChangeRecord } from '../metadata/records.ts
 import { replay } from '../metadata/replay.ts'
 import { leaderRules } from './leader-rules.ts'
 import { hasChanges, partitionChange } from './partition-change.ts'
+import type { Steps } from '../../common/steps.ts'
 
 /**
  * The partition changes to write before and after the config records. This order remains safe no matter how the records
@@ -22,11 +23,11 @@ export interface ConfigEffects {
 const concerned: ReadonlySet<string> = new Set(['min.insync.replicas', 'unclean.leader.election.enable'])
 
 /** Returns the partition changes that result from `configs`. */
-export function partitionChangesForConfigs(
+export function* partitionChangesForConfigs(
   image: MetadataImage,
   configs: readonly ConfigRecord[],
   config: BrokerConfig,
-): ConfigEffects {
+): Steps<ConfigEffects> {
   const effective = configs.filter(({ name }) => concerned.has(name))
   const [before, after]: [PartitionChangeRecord[], PartitionChangeRecord[]] = [[], []]
   if (effective.length === 0) return { before, after }
@@ -38,6 +39,7 @@ export function partitionChangesForConfigs(
       if (hasLeader && partition.elr.length === 0) continue
       const change = partitionChange(rules, topic, partition, {}, { reason: 'configChanged' })
       if (hasChanges(change)) (hasLeader ? before : after).push(change)
+      yield
     }
   }
   return { before, after }

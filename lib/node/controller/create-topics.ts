@@ -16,15 +16,16 @@ import {
 } from './decision.ts'
 import type { ItemError } from './item-error.ts'
 import type { DecidedRequest, ControllerResponses, CreatedTopic, TopicToCreate } from './requests.ts'
+import type { Steps } from '../../common/steps.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'createTopics' }>
 
 /** Creates topics. Throws ApiError POLICY_VIOLATION if the request has too many partitions. */
-export function createTopics(
+export function* createTopics(
   image: MetadataImage,
   { topics, validateOnly }: Request,
   inputs: DecisionInputs,
-): Decision<ControllerResponses['createTopics']> {
+): Steps<Decision<ControllerResponses['createTopics']>> {
   checkPartitionLimit(topics.reduce((sum, topic) => sum + partitionCount(topic, inputs), 0))
   const repeated = repeatedIn(topics.map(({ name }) => name))
   const records: MetadataRecord[] = []
@@ -32,6 +33,7 @@ export function createTopics(
   const results: CreatedTopic[] = []
   const fresh: CreatedSoFar = { names: new Set(), ids: new Set() }
   for (const topic of topics) {
+    yield
     const { name } = topic
     const isRepeated = repeated.has(name)
     const before = createdBefore(image, topic)
@@ -42,7 +44,7 @@ export function createTopics(
     const failed = isRepeated
       ? itemError('INVALID_REQUEST', 'Duplicate topic name.')
       : (validateNameAndId(image, topic, fresh) ?? validateConfigs(topic))
-    const assignments = failed === undefined ? assignmentsOf(image, topic, inputs) : { failed }
+    const assignments = failed === undefined ? yield* assignmentsOf(image, topic, inputs) : { failed }
     if (assignments.failed !== undefined) {
       results.push({ name, failed: assignments.failed })
       continue
@@ -51,7 +53,7 @@ export function createTopics(
     fresh.names.add(name)
     fresh.ids.add(topicId)
     parts.push(records.length)
-    records.push(...topicRecords(image, inputs, topic, topicId, assignments.value))
+    records.push(...(yield* topicRecords(image, inputs, topic, topicId, assignments.value)))
     results.push({
       name,
       topicId,
@@ -111,13 +113,13 @@ function validateConfigs({ configs }: TopicToCreate): ItemError | undefined {
   return problem === undefined ? undefined : itemError('INVALID_CONFIG', problem)
 }
 
-function assignmentsOf(
+function* assignmentsOf(
   image: MetadataImage,
   topic: TopicToCreate,
   inputs: DecisionInputs,
-): ItemResult<readonly (readonly NodeId[])[]> {
+): Steps<ItemResult<readonly (readonly NodeId[])[]>> {
   const { partitions, replicationFactor, assignments } = topic
-  if (assignments.length > 0) return manualAssignments(image, topic)
+  if (assignments.length > 0) return yield* manualAssignments(image, topic)
   if (replicationFactor < -1 || replicationFactor === 0)
     return failure(
       'INVALID_REPLICATION_FACTOR',
@@ -127,7 +129,7 @@ function assignmentsOf(
     return failure('INVALID_PARTITIONS', 'Number of partitions was set to an invalid non-positive value.')
   const { config } = inputs
   const count = partitions === -1 ? config['num.partitions'] : partitions
-  return placePartitions(
+  return yield* placePartitions(
     image,
     inputs,
     count,
@@ -135,10 +137,10 @@ function assignmentsOf(
   )
 }
 
-function manualAssignments(
+function* manualAssignments(
   image: MetadataImage,
   { partitions, replicationFactor, assignments }: TopicToCreate,
-): ItemResult<readonly (readonly NodeId[])[]> {
+): Steps<ItemResult<readonly (readonly NodeId[])[]>> {
   const both = 'A manual partition assignment was specified, but '
   if (replicationFactor !== -1) return failure('INVALID_REQUEST', `${both}replication factor was not set to -1.`)
   if (partitions !== -1) return failure('INVALID_REQUEST', `${both}numPartitions was not set to -1.`)
@@ -152,6 +154,7 @@ function manualAssignments(
     const failed = assignmentProblem(image, partition, replicas, expected)
     if (failed !== undefined) return { failed }
     byPartition.push(replicas)
+    yield
   }
   return { value: byPartition }
 }
@@ -169,12 +172,14 @@ function* topicRecords(
   { name, configs }: TopicToCreate,
   topicId: TopicId,
   assignments: readonly (readonly NodeId[])[],
-): Generator<MetadataRecord> {
-  yield { type: 'topic', topicId, name }
+): Steps<MetadataRecord[]> {
   const own = configs.findLast((config) => config.name === 'min.insync.replicas' && config.value !== null)
-  yield* partitionRecords(image, inputs, { topicId, name, minInSync: own && Number(own.value) }, 0, assignments)
-  for (const config of configs) {
-    if (config.value !== null)
-      yield { type: 'config', resourceType: 'topic', resourceName: name, name: config.name, value: config.value }
-  }
+  const topic = { topicId, name, minInSync: own && Number(own.value) }
+  const records: MetadataRecord[] = [
+    { type: 'topic', topicId, name },
+    ...(yield* partitionRecords(image, inputs, topic, 0, assignments)),
+  ]
+  for (const { name: key, value } of configs)
+    if (value !== null) records.push({ type: 'config', resourceType: 'topic', resourceName: name, name: key, value })
+  return records
 }

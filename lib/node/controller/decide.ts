@@ -20,54 +20,55 @@ import { raiseReplicas } from './raise-replicas.ts'
 import type { ControllerResponse, ControllerResponses, DecidedRequest } from './requests.ts'
 import { resignReplicas } from './resign-replicas.ts'
 import { ApiError } from '../../common/errors.ts'
+import type { Steps } from '../../common/steps.ts'
 
 /** Computes the decision for `request`, without side effects. Throws ApiError if the whole request is rejected. */
-export function decide<R extends DecidedRequest>(
+export function* decide<R extends DecidedRequest>(
   image: MetadataImage,
   request: R,
   inputs: DecisionInputs,
-): Decision<ControllerResponse<R>> {
+): Steps<Decision<ControllerResponse<R>>> {
   // TypeScript cannot correlate the kind of the request with the type of the response.
-  return decideKind(image, request, inputs) as Decision<ControllerResponse<R>>
+  return (yield* decideKind(image, request, inputs)) as Decision<ControllerResponse<R>>
 }
 
-function decideKind(
+function* decideKind(
   image: MetadataImage,
   request: DecidedRequest,
   inputs: DecisionInputs,
-): Decision<ControllerResponses[DecidedRequest['kind']]> {
+): Steps<Decision<ControllerResponses[DecidedRequest['kind']]>> {
   switch (request.kind) {
     case 'createTopics':
-      return createTopics(image, request, inputs)
+      return yield* createTopics(image, request, inputs)
     case 'deleteTopics':
       return deleteTopics(image, request)
     case 'createPartitions':
-      return createPartitions(image, request, inputs)
+      return yield* createPartitions(image, request, inputs)
     case 'alterConfigs':
-      return alterConfigs(image, request, inputs)
+      return yield* alterConfigs(image, request, inputs)
     case 'allocateProducerIds':
       return allocateProducerIds(image, request, inputs)
     case 'registerBroker':
-      return registerBroker(image, request, inputs)
+      return yield* registerBroker(image, request, inputs)
     case 'unregisterBroker':
-      return unregisterBroker(image, request, inputs)
+      return yield* unregisterBroker(image, request, inputs)
     case 'brokerHeartbeat':
-      return brokerHeartbeat(image, request, inputs)
+      return yield* brokerHeartbeat(image, request, inputs)
     case 'fenceBroker':
-      return fenceBroker(image, request, inputs)
+      return yield* fenceBroker(image, request, inputs)
     case 'alterPartition':
       return alterPartition(image, request, inputs)
     case 'electLeaders':
-      return electLeaders(image, request, inputs)
+      return yield* electLeaders(image, request, inputs)
     case 'balanceLeaders':
-      return balanceLeaders(image, inputs)
+      return yield* balanceLeaders(image, inputs)
     case 'alterPartitionReassignments':
-      return alterPartitionReassignments(image, request, inputs)
+      return yield* alterPartitionReassignments(image, request, inputs)
     case 'raiseReplicas':
-      return raiseReplicas(image, request, inputs)
+      return yield* raiseReplicas(image, request, inputs)
     case 'reportLogs':
     case 'compareLogs':
-      return electBestReplicas(image, inputs)
+      return yield* electBestReplicas(image, inputs)
     case 'challengeLeader':
       return challengeLeader(image, request, inputs)
     case 'resignReplicas':
@@ -77,9 +78,9 @@ function decideKind(
     case 'updateFeatures':
       return updateFeatures(image, request, inputs)
     case 'createAcls':
-      return createAcls(image, request)
+      return yield* createAcls(image, request)
     case 'deleteAcls':
-      return deleteAcls(image, request)
+      return yield* deleteAcls(image, request)
     case 'alterCredentials':
       return alterCredentials(image, request)
     case 'alterQuotas':

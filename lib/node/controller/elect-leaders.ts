@@ -9,6 +9,7 @@ import { leaderRules, type LeaderRules } from './leader-rules.ts'
 import type { ReportsOf } from './log-reports.ts'
 import { partitionChange } from './partition-change.ts'
 import type { ControllerResponses, DecidedRequest, ElectionType, PartitionElection } from './requests.ts'
+import type { Steps } from '../../common/steps.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'electLeaders' }>
 
@@ -16,11 +17,11 @@ type Request = Extract<DecidedRequest, { kind: 'electLeaders' }>
  * Elects a leader for each partition independently. If the request is for all partitions, the response omits the
  * partitions that need no election.
  */
-export function electLeaders(
+export function* electLeaders(
   image: MetadataImage,
   { election, partitions }: Request,
   { config, reportsOf }: DecisionInputs,
-): Decision<ControllerResponses['electLeaders']> {
+): Steps<Decision<ControllerResponses['electLeaders']>> {
   const rules = leaderRules(image, config)
   const records: MetadataRecord[] = []
   const elected = new Set<string>()
@@ -34,6 +35,7 @@ export function electLeaders(
     }
     if (partitions !== null || change.failed?.error !== 'ELECTION_NOT_NEEDED')
       results.push({ topic, partition, failed: change.failed })
+    yield
   }
   return { records, atomic: false, response: { partitions: results } }
 }

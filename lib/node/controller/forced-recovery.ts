@@ -6,6 +6,7 @@ import { imageOf } from '../metadata/replay.ts'
 import { snapshotRecords } from '../metadata/snapshot.ts'
 import { generationSize } from '../../common/generations.ts'
 import { producerIdsPerRecovery } from './allocate-producer-ids.ts'
+import { complete } from '../../common/steps.ts'
 
 /**
  * The lost voters may have committed changes that the survivor never received. Every counter therefore skips more
@@ -49,7 +50,7 @@ export function recoveredImage(image: MetadataImage, voter: MetadataVoter, start
     { type: 'voters', voters: [voter], offset: start - 1 },
     { type: 'producerIds', brokerId: -1, nextProducerId: image.nextProducerId + gaps.producerIds },
   )
-  return imageOf(records, start, start)
+  return complete(imageOf(records, start, start))
 }
 
 /** Returns the replicas that had all acknowledged records according to the metadata. */

@@ -5,6 +5,7 @@ import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { PartitionChangeRecord } from '../metadata/records.ts'
 import { type ChangedBroker, leaderRules, type LeaderRules } from './leader-rules.ts'
 import { type Cause, hasChanges, type LostReplica, partitionChange, type PartitionTarget } from './partition-change.ts'
+import type { Steps } from '../../common/steps.ts'
 
 /** A broker state change. */
 export interface BrokerUpdate {
@@ -18,7 +19,7 @@ export interface BrokerUpdate {
 }
 
 /**
- * Yields the changes to the partitions of a broker. A fenced broker leaves every ISR and loses its leaderships. A
+ * Returns the changes to the partitions of a broker. A fenced broker leaves every ISR and loses its leaderships. A
  * broker that is shutting down or has a full disk hands over its leaderships where possible. A broker that has returned
  * becomes the leader of its leaderless partitions.
  */
@@ -28,10 +29,16 @@ export function* leaderAndIsrUpdates({
   changed,
   cause,
   isLost,
-}: BrokerUpdate): Generator<PartitionChangeRecord> {
+}: BrokerUpdate): Steps<PartitionChangeRecord[]> {
   const { id } = changed
   const target: PartitionTarget = isLost === undefined ? {} : { lost: { id, ...isLost } }
-  yield* changes(image, leaderRules(image, config, changed), ({ replicas }) => replicas.includes(id), target, cause)
+  return yield* changes(
+    image,
+    leaderRules(image, config, changed),
+    ({ replicas }) => replicas.includes(id),
+    target,
+    cause,
+  )
 }
 
 /**
@@ -55,9 +62,16 @@ export function* returnedReplicas(
   }
 }
 
-/** Yields the leader and ISR updates that the previous controller did not finish. */
-export function* unfinishedUpdates(image: MetadataImage, config: BrokerConfig): Generator<PartitionChangeRecord> {
-  yield* changes(image, leaderRules(image, config), () => true, {}, { reason: undefined })
+/** Returns the leader and ISR updates that the previous controller did not finish. */
+export function* unfinishedUpdates(image: MetadataImage, config: BrokerConfig): Steps<PartitionChangeRecord[]> {
+  const rules = leaderRules(image, config)
+  // A failover waits for this scan, so it skips the partitions that are led and fully in sync on active brokers.
+  const mayChange = ({ leader, replicas, isr, lastKnownElr }: PartitionImage): boolean =>
+    leader === -1 ||
+    isr.length < replicas.length ||
+    lastKnownElr.length > 0 ||
+    isr.some((id) => rules.brokerState(id) !== 'active')
+  return yield* changes(image, rules, mayChange, {}, { reason: undefined })
 }
 
 function* changes(
@@ -66,14 +80,17 @@ function* changes(
   concerns: (partition: PartitionImage) => boolean,
   target: PartitionTarget,
   cause: Cause,
-): Generator<PartitionChangeRecord> {
+): Steps<PartitionChangeRecord[]> {
+  const records: PartitionChangeRecord[] = []
   for (const topic of image.topicsById.values()) {
     for (const partition of topic.partitions) {
       if (!concerns(partition)) continue
       const change = partitionChange(rules, topic, partition, target, cause)
-      if (hasChanges(change)) yield change
+      if (hasChanges(change)) records.push(change)
+      yield
     }
   }
+  return records
 }
 
 /**

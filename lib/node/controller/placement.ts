@@ -5,6 +5,7 @@
 import { assert } from '../../common/assert.ts'
 import type { NodeId } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
+import { mapSteps, type Steps } from '../../common/steps.ts'
 
 /** A broker to place replicas on. */
 export interface Candidate {
@@ -27,12 +28,12 @@ interface Load {
  * `replicationFactor` candidates, and at least one must be unfenced. `start` is a random offset into the round-robin
  * order, so that single-partition topics do not all land on the same broker.
  */
-export function placeReplicas(
+export function* placeReplicas(
   candidates: readonly Candidate[],
   partitions: number,
   replicationFactor: number,
   start: number,
-): NodeId[][] {
+): Steps<NodeId[][]> {
   assert(
     replicationFactor >= 1 && replicationFactor <= candidates.length,
     `${replicationFactor} replicas on ${candidates.length} brokers`,
@@ -42,7 +43,7 @@ export function placeReplicas(
     'at least one broker must be able to lead',
   )
   const loads = emptyLoads(candidates)
-  return Array.from({ length: partitions }, (_, partition) => {
+  return yield* mapSteps(Array(partitions).keys(), (partition) => {
     const chosen: Load[] = []
     // The followers shift by one position in every round, so that a failed broker's leaderships move to several other
     // brokers.

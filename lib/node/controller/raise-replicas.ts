@@ -7,6 +7,7 @@ import { addReplicas } from './placement.ts'
 import { isReassigning, targetReplicas } from './reassignment.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
 import { brokerStateOf, isCordoned } from './broker-state.ts'
+import type { Steps } from '../../common/steps.ts'
 
 type Request = Extract<DecidedRequest, { kind: 'raiseReplicas' }>
 
@@ -42,11 +43,11 @@ function acceptsReplicas(image: MetadataImage, broker: BrokerImage): boolean {
 }
 
 /** Starts the next reassignments that add replicas, if there are enough active brokers. */
-export function raiseReplicas(
+export function* raiseReplicas(
   image: MetadataImage,
   { topic: name, replicationFactor }: Request,
   inputs: DecisionInputs,
-): Decision<ControllerResponses['raiseReplicas']> {
+): Steps<Decision<ControllerResponses['raiseReplicas']>> {
   const topic = image.topicsByName.get(name)
   if (topic === undefined || countActiveBrokers(image) < replicationFactor)
     return { records: [], atomic: false, response: {} }
@@ -59,5 +60,5 @@ export function raiseReplicas(
   const reassignments = partitionsToRaise(image, topic, replicationFactor)
     .slice(0, Math.max(0, room))
     .map((partition) => ({ topic: name, partition, replicas: assignments[partition] ?? null }))
-  return { ...decideReassignments(image, reassignments, true, inputs), response: {} }
+  return { ...(yield* decideReassignments(image, reassignments, true, inputs)), response: {} }
 }

@@ -23,6 +23,7 @@ import type {
   PartitionRecord,
   PartitionState,
 } from './records.ts'
+import { forEachStep, mapSteps, type Steps } from '../../common/steps.ts'
 
 /** A position in the metadata log. The timestamp is -1 if unknown. */
 export interface LogPosition {
@@ -158,20 +159,26 @@ export class PartitionHistory {
   }
 
   /** Adds the next entry. Entries beyond the image are ignored. */
-  add({ offset, timestamp, records }: LogEntry): void {
+  *add({ offset, timestamp, records }: LogEntry): Steps {
     if (offset >= this.#image.endOffset) return
     const position = { offset, timestamp }
     this.#logStart ??= position
     // Track brokers first, because the record with the fencing reason may follow the partition changes that it caused.
     for (const record of records) this.#trackBroker(position, record)
-    for (const record of records) this.#process(position, record)
+    yield* forEachStep(records, (record) => this.#process(position, record))
+    // Trim only between entries, because all events of a large entry may have to be kept.
+    const { maxEvents } = this.#query
+    if (this.#events.length >= 2 * maxEvents && this.#events.at(-1)?.offset === offset)
+      this.#events = this.#newest(maxEvents)
   }
 
   /** Returns the result. */
-  finish(): HistoryResult {
+  *finish(): Steps<HistoryResult> {
     // If the topic has never existed, return no events, even if cluster configs have changed.
     const isKnown = this.#topicIds.size > 0
-    const events = isKnown ? this.#newest(this.#query.maxEvents).map((event) => this.#withEpochs(event)) : []
+    const events = isKnown
+      ? yield* mapSteps(this.#newest(this.#query.maxEvents), (event) => this.#withEpochs(event))
+      : []
     return {
       events,
       isCutOff: this.#isCutOff,
@@ -289,11 +296,10 @@ export class PartitionHistory {
   }
 
   #add(event: Draft): void {
-    const { since, before, maxEvents } = this.#query
+    const { since, before } = this.#query
     if (before !== undefined && event.offset >= before) return
     if (event.timestamp !== -1 && event.timestamp < since) return
     this.#events.push(event)
-    if (this.#events.length >= 2 * maxEvents) this.#events = this.#newest(maxEvents)
   }
 
   /** Returns the newest events. An entry that would be cut in two is omitted, so the next query returns it in full. */

@@ -17,6 +17,7 @@ import {
 import { MapDraft } from './layered-map.ts'
 import type { ConfigRecord, MetadataRecord, PartitionChangeRecord, PartitionRecord } from './records.ts'
 import { SecurityDraft } from './security-image.ts'
+import { complete, forEachStep, type Steps } from '../../common/steps.ts'
 
 /** The new image, and what has changed in it. */
 export interface ReplayResult {
@@ -35,15 +36,20 @@ export interface RecordGroup {
  * image, which indicates a bug.
  */
 export function replay(image: MetadataImage, groups: Iterable<RecordGroup>): ReplayResult {
+  return complete(replayInSteps(image, groups))
+}
+
+/** Like `replay`, with one step for each record. */
+export function* replayInSteps(image: MetadataImage, groups: Iterable<RecordGroup>): Steps<ReplayResult> {
   const draft = new Draft(image)
-  for (const group of groups) draft.applyGroup(group)
+  for (const group of groups) yield* draft.applyGroup(group)
   return draft.finish(draft.endOffset, draft.epoch)
 }
 
 /** Creates the image of a snapshot that ends at `endOffset`. */
-export function imageOf(records: Iterable<MetadataRecord>, endOffset: Offset, epoch: Epoch): MetadataImage {
+export function* imageOf(records: Iterable<MetadataRecord>, endOffset: Offset, epoch: Epoch): Steps<MetadataImage> {
   const draft = new Draft(emptyImage)
-  for (const record of records) draft.apply(record)
+  yield* forEachStep(records, (record) => draft.apply(record))
   return draft.finish(endOffset, epoch).image
 }
 
@@ -98,9 +104,9 @@ class Draft {
     this.#voters = base.voters
   }
 
-  applyGroup({ epoch, records }: RecordGroup): void {
+  *applyGroup({ epoch, records }: RecordGroup): Steps {
     assert(epoch >= this.epoch, `epoch ${epoch} after epoch ${this.epoch} at offset ${this.endOffset}`)
-    for (const record of records) this.apply(record)
+    yield* forEachStep(records, (record) => this.apply(record))
     this.endOffset++
     this.epoch = epoch
   }

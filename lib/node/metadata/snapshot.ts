@@ -3,6 +3,7 @@ import type { NodeId } from '../../common/ids.ts'
 import { emptyImage, type MetadataImage, type PartitionImage } from './image.ts'
 import type { ConfigResourceType, MetadataRecord } from './records.ts'
 import { securityRecords } from './security-image.ts'
+import type { Steps } from '../../common/steps.ts'
 
 /** Yields the records that recreate `image`, except for its end offset and epoch. */
 export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord> {
@@ -26,7 +27,7 @@ export function* snapshotRecords(image: MetadataImage): Generator<MetadataRecord
 }
 
 /** Validates an image and returns its inconsistencies. The result is empty if the image is valid. */
-export function imageProblems(image: MetadataImage): string[] {
+export function* imageProblems(image: MetadataImage): Steps<string[]> {
   const problems: string[] = []
   if (image.topicsById.size !== image.topicsByName.size)
     problems.push(`${image.topicsById.size} topics by id, ${image.topicsByName.size} by name`)
@@ -38,6 +39,7 @@ export function imageProblems(image: MetadataImage): string[] {
       if (partition.partition !== index)
         problems.push(`${topic.name}-${index} has partition index ${partition.partition}`)
       problems.push(...partitionProblems(partition).map((problem) => `${topic.name}-${index} ${problem}`))
+      yield
     }
   }
   for (const [brokerId, broker] of image.brokers) {

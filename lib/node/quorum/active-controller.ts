@@ -2,6 +2,9 @@
  * The controller of a node. It is active while the node leads the metadata quorum. An active controller decides
  * requests sequentially, appends the resulting entries, and responds once they are committed. An inactive controller
  * rejects all requests.
+ *
+ * A large decision takes several turns of the event loop. Meanwhile, heartbeats that change nothing get their response,
+ * and the cluster's own requests overtake the waiting requests of clients.
  */
 import { ApiError } from '../../common/errors.ts'
 import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
@@ -15,8 +18,8 @@ import type {
   QuorumRequest,
   QuorumView,
 } from '../controller/requests.ts'
+import { type Heartbeat, isRoutineHeartbeat } from '../controller/brokers.ts'
 import type { ExpiredSession } from '../controller/broker-sessions.ts'
-import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 import { ChangeQuotas } from '../quotas/change-quotas.ts'
@@ -24,9 +27,13 @@ import { SessionMonitor } from './session-monitor.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
 import { NodeVersions } from './node-versions.ts'
-import { UncommittedState } from './uncommitted-state.ts'
+import { type PreparedDecision, type PreparedEntries, UncommittedState } from './uncommitted-state.ts'
 import { QuorumRequests, type VoterCheck } from './quorum-requests.ts'
 import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
+import { complete, type Steps } from '../../common/steps.ts'
+import { SerialJobs } from '../../io/serial-jobs.ts'
+import type { Turns } from '../../io/turns.ts'
+import { concernsRegistration, isFromClient, isQuorumRequest } from './request-kinds.ts'
 
 /** Options that are fixed at startup. */
 export interface ControllerOptions {
@@ -39,6 +46,7 @@ export interface ControllerDeps {
   readonly replica: MetadataReplica
   readonly checkVoter: VoterCheck
   readonly clock: Clock
+  readonly turns: Turns
   readonly random: Random
   readonly logger: Logger
 }
@@ -49,6 +57,7 @@ const unknown = { kind: 'unknown' } as const
 interface Decided {
   readonly outcome: RequestOutcome
   readonly records: readonly MetadataRecord[]
+  readonly epoch: Epoch
 }
 
 /** The controller of one node. */
@@ -59,6 +68,9 @@ export class ActiveController {
   readonly #quorumRequests: QuorumRequests
   readonly #versions: NodeVersions
   readonly #comparisons: LogComparisons
+  readonly #decisions: SerialJobs
+  /** The requests about the registration of a broker that are waiting, or are being decided. */
+  readonly #undecided = new Set<{ readonly brokerId: NodeId }>()
   readonly #unsubscribe: () => void
   /** The state of the epoch that this node leads; undefined while the controller is not active. */
   #state: UncommittedState | undefined
@@ -86,6 +98,7 @@ export class ActiveController {
     })
     this.#quorumRequests = new QuorumRequests(nodeId, replica, clock, changeQuotas, deps.checkVoter)
     this.#versions = new NodeVersions(nodeId)
+    this.#decisions = new SerialJobs(deps.turns)
     this.#comparisons = new LogComparisons({
       clock,
       config,
@@ -137,58 +150,85 @@ export class ActiveController {
     return (await this.#activate()) === undefined ? notActive : this.#quorumRequests.request(request, timeoutMs)
   }
 
-  async #decide<R extends DecidedRequest>(request: R): Promise<RequestOutcome> {
-    let state = this.#currentState()
-    while (state === undefined) {
-      if ((await this.#activate()) === undefined) return notActive
-      // Requests that were queued ahead of this one may have appended to the log in the meantime.
-      state = this.#currentState()
+  async #decide(request: DecidedRequest): Promise<RequestOutcome> {
+    let decided: Decided | undefined
+    while (decided === undefined) {
+      if (this.#currentState() === undefined && (await this.#activate()) === undefined) return notActive
+      decided = await this.#decideInOrder(request)
     }
-    // There is no await between here and the append, so requests are decided in the order of arrival.
-    const since = state.endOffset
-    const { outcome, records } = this.#decideNow(state, request)
+    const { outcome, records, epoch } = decided
     if (outcome.kind === 'notActive' || outcome.kind === 'unknown') return outcome
-    const hasAppended = state.endOffset > since
     // A heartbeat that changes nothing does not need to wait for any entry to be committed.
-    if (request.kind === 'brokerHeartbeat' && !hasAppended) return { ...outcome, endOffset: 0 }
-    if (!(await this.#committed(outcome.endOffset, state.epoch))) return hasAppended ? unknown : notActive
+    if (request.kind === 'brokerHeartbeat' && records.length === 0) return { ...outcome, endOffset: 0 }
+    // Replaying a large change takes time, during which the broker would send no further heartbeat.
+    const until = request.kind === 'brokerHeartbeat' ? 'committed' : 'replayed'
+    if (!(await this.#committed(outcome.endOffset, epoch, until))) return records.length > 0 ? unknown : notActive
     this.#logBrokers(records)
     return outcome
   }
 
-  #decideNow(state: UncommittedState, request: DecidedRequest): Decided {
+  #decideInOrder(request: DecidedRequest): Decided | undefined | Promise<Decided | undefined> {
+    const steps = this.#decision(request)
+    if (request.kind === 'brokerHeartbeat' && this.#isRoutine(request)) return complete(steps)
+    const kind = `the controller's ${request.kind}`
+    if (isFromClient(request)) return this.#decisions.run(kind, steps, 'normal')
+    const decided = this.#decisions.run(kind, steps, 'urgent')
+    if (!(decided instanceof Promise) || !concernsRegistration(request)) return decided
+    this.#undecided.add(request)
+    return decided.finally(() => this.#undecided.delete(request))
+  }
+
+  /**
+   * Whether a heartbeat may overtake all decisions. Its response renews the broker's lease, so it must not overtake a
+   * decision that may fence that broker.
+   */
+  #isRoutine(heartbeat: Heartbeat): boolean {
+    const image = this.#state?.image
+    if (image === undefined || !isRoutineHeartbeat(image, heartbeat)) return false
+    return ![...this.#undecided].some(({ brokerId }) => brokerId === heartbeat.brokerId)
+  }
+
+  /** Decides a request and appends the entries. Returns undefined if the state is stale, or becomes stale meanwhile. */
+  *#decision(request: DecidedRequest): Steps<Decided | undefined> {
+    const state = this.#currentState()
+    if (state === undefined) return undefined
+    const { epoch } = state
     try {
-      return this.#append(state, request)
+      const prepared = yield* this.#prepare(state, request)
+      return this.#currentState() === state ? this.#append(state, request, prepared) : undefined
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
-      return { outcome: { kind: 'refused', error, endOffset: state.endOffset }, records: [] }
+      return { outcome: { kind: 'refused', error, endOffset: state.endOffset }, records: [], epoch }
     }
   }
 
-  /** Decides a request and appends the entries. Throws ApiError. */
-  #append<R extends DecidedRequest>(state: UncommittedState, request: R): Decided {
-    const { config } = this.#options
-    const { replica, random } = this.#deps
+  /** Computes the entries and the response for a request. Throws ApiError. */
+  #prepare(state: UncommittedState, request: DecidedRequest): Steps<PreparedDecision<DecidedRequest>> {
     if (request.kind === 'registerBroker' || (request.kind === 'brokerHeartbeat' && !request.wantShutDown))
       this.#versions.admit(request.brokerId, state.image)
     this.#comparisons.receive(state.image, request)
-    const { response, records, entries, image } = state.decide(request, {
-      config,
-      random,
+    return state.decide(request, {
+      config: this.#options.config,
+      random: this.#deps.random,
       session: (broker) => this.#sessions.state(broker),
       reportsOf: this.#comparisons.reportsOf,
       now: this.#deps.clock.now(),
     })
+  }
+
+  /** Appends the entries of a decision. Throws ApiError. */
+  #append(state: UncommittedState, request: DecidedRequest, prepared: PreparedDecision<DecidedRequest>): Decided {
+    const { response, records, entries, image } = prepared
+    const { epoch } = state
     if (entries.length > 0) {
       this.#versions.require(records, state.image)
-      const proposed = replica.propose(entries)
-      if (proposed.kind === 'notLeader') return { outcome: notActive, records: [] }
+      const proposed = this.#deps.replica.propose(entries)
+      if (proposed.kind === 'notLeader') return { outcome: notActive, records: [], epoch }
       state.advance(image, proposed.baseOffset)
       this.#comparisons.schedule()
     }
     this.#touchSession(request, response)
-    const typedResponse = response as ControllerResponse<ControllerRequest>
-    return { outcome: { kind: 'answered', response: typedResponse, endOffset: state.endOffset }, records }
+    return { outcome: { kind: 'answered', response, endOffset: state.endOffset }, records, epoch }
   }
 
   /** Logs committed broker state changes. */
@@ -215,9 +255,9 @@ export class ActiveController {
     else if (request.kind === 'unregisterBroker') this.#sessions.forget(request.brokerId)
   }
 
-  async #committed(endOffset: Offset, epoch: Epoch): Promise<boolean> {
+  async #committed(endOffset: Offset, epoch: Epoch, until: 'committed' | 'replayed' = 'replayed'): Promise<boolean> {
     try {
-      await this.#deps.replica.committed(endOffset, epoch)
+      await this.#deps.replica.committed(endOffset, epoch, until)
       return true
     } catch (error) {
       if (error instanceof LeadershipLostError) return false
@@ -254,18 +294,24 @@ export class ActiveController {
       const { role, epoch, isActive, logEndOffset } = replica.status()
       if (role !== 'leader' || this.#closed) return undefined
       if (!isActive) await nextStatus(replica)
-      else if ((await this.#committed(logEndOffset, epoch)) && this.#isUpToDate(epoch, replica.image.endOffset))
-        return this.#startEpoch(replica.image, epoch)
+      else if ((await this.#committed(logEndOffset, epoch)) && this.#isUpToDate(epoch, replica.image.endOffset)) {
+        const state = new UncommittedState(replica.image, epoch, () => this.#deps.clock.now())
+        if (this.#state?.epoch === epoch) return (this.#state = state)
+        const activation = await this.#deps.turns.hurry('activating the controller', this.#activationOf(state))
+        if (this.#isUpToDate(epoch, state.endOffset)) return this.#startEpoch(state, activation)
+      }
     }
   }
 
-  /** Creates the state from `image`. At the start of a new epoch, this also appends the activation records. */
-  #startEpoch(image: MetadataImage, epoch: Epoch): UncommittedState | undefined {
-    const { clock, logger, replica } = this.#deps
-    const isNew = this.#state?.epoch !== epoch
-    const state = new UncommittedState(image, epoch, () => clock.now())
+  *#activationOf(state: UncommittedState): Steps<PreparedEntries> {
+    return yield* state.entries(yield* activationRecords(state.image, this.#options.config))
+  }
+
+  /** Becomes the active controller of a new epoch, and appends the activation records. */
+  #startEpoch(state: UncommittedState, { entries, image: next }: PreparedEntries): UncommittedState | undefined {
+    const { logger, replica } = this.#deps
+    const { epoch, image } = state
     this.#state = state
-    if (!isNew) return state
     this.#sessions.begin()
     this.#scheduleBalancing()
     this.#comparisons.schedule()
@@ -273,7 +319,6 @@ export class ActiveController {
       { epoch, endOffset: image.endOffset, topics: image.topicsById.size, brokers: image.brokers.size },
       'this node is the active controller',
     )
-    const { entries, image: next } = state.entries(activationRecords(image, this.#options.config))
     if (entries.length === 0) return state
     const proposed = replica.propose(entries)
     // A leadership transfer rejects the records too. If the transfer fails, the next request repeats the activation.
@@ -332,20 +377,4 @@ function nextStatus(replica: MetadataReplica): Promise<void> {
       resolve()
     })
   })
-}
-
-function isQuorumRequest(request: ControllerRequest): request is QuorumRequest {
-  switch (request.kind) {
-    case 'describeQuorum':
-    case 'addVoter':
-    case 'removeVoter':
-    case 'updateVoter':
-    case 'transferLeadership':
-    case 'countChanges':
-    case 'reportFork':
-    case 'listForks':
-      return true
-    default:
-      return false
-  }
 }

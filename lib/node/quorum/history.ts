@@ -1,23 +1,23 @@
 /**
- * Rereads committed entries of the metadata log to build the history of partitions. It reads small pages, so that a
+ * Rereads committed entries of the metadata log to build the history of partitions. It works in slices, so that a
  * long log does not block the event loop. If a snapshot deletes entries in the meantime, reading continues at the new
  * log start.
  */
 import type { Epoch, Offset } from '../../common/ids.ts'
 import type { MetadataEntry, MetadataStore } from '../../../storage/types.ts'
 import type { EntryCache } from './entry-cache.ts'
-import { decodeEntry } from './record-codec.ts'
-import type { Pause } from './snapshot-codec.ts'
+import type { Turns } from '../../io/turns.ts'
+import { decodeInSteps } from './record-codec.ts'
 import type { HistoryEntry } from './types.ts'
 
-/** Bytes of entries that are decoded before yielding to the event loop. */
 const pageBytes = 64 << 10
+const kind = 'reading the metadata log'
 
 /** Dependencies of the history reader. */
 export interface HistoryDeps {
   readonly store: MetadataStore
   readonly cache: EntryCache
-  readonly pause: Pause
+  readonly turns: Turns
   /** The current log start and the end of the committed entries. */
   extent(): { readonly startOffset: Offset; readonly endOffset: Offset }
   epochAt(offset: Offset): Epoch
@@ -25,7 +25,7 @@ export interface HistoryDeps {
 
 /** Yields the entries from `from` (or the log start) to the current high watermark. Throws StorageError. */
 export async function* readHistory(deps: HistoryDeps, from: Offset): AsyncGenerator<HistoryEntry> {
-  const { store, pause } = deps
+  const { store, turns } = deps
   const { endOffset } = deps.extent()
   let offset = from
   for (;;) {
@@ -36,8 +36,8 @@ export async function* readHistory(deps: HistoryDeps, from: Offset): AsyncGenera
     if (offset < deps.extent().startOffset) continue
     const page = entriesAt(deps, offset, Math.min(endOffset, offset + Math.max(1, stored.length)), stored)
     if (page.length === 0) return
-    for (const entry of page) yield { offset: offset++, epoch: entry.epoch, ...decodeEntry(entry.bytes) }
-    await pause()
+    for (const { epoch, bytes } of page)
+      yield { offset: offset++, epoch, ...(await turns.complete(kind, decodeInSteps(bytes))) }
   }
 }
 

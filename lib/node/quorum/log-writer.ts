@@ -60,10 +60,7 @@ export class LogWriter {
     return isFull ? 'full' : 'slow'
   }
 
-  /**
-   * Advances the stall timer. It counts ticks, so that time during which the process was suspended is not blamed on the
-   * disk.
-   */
+  /** Advances the stall timer. */
   tick(ticks: Ticks): void {
     if (this.#writeTicks !== undefined) this.#writeTicks += ticks
   }

@@ -56,11 +56,11 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
   )
   const checkVoter: VoterCheck = async (voter, timeoutMs) =>
     voterAddressProblem(voter, clusterId, await deps.askIntroduction(voter.address, timeoutMs))
-  const controller = new ActiveController({ nodeId: self.id, config }, { replica, checkVoter, clock, random, logger })
+  const controller = new ActiveController({ nodeId: self.id, config }, { ...deps, replica, checkVoter })
   const requestTimeoutMs: Millis = config['controller.quorum.request.timeout.ms']
   const quorum = new ClusterQuorum(
     { nodeId: self.id, requestTimeoutMs },
-    { replica, controller, peers, clock, random, logger },
+    { replica, controller, peers, clock, turns: deps.turns, random, logger },
   )
   if (!isController) return quorum
   const join = new VoterJoin({ self, autoJoin: joinsVoters(options) }, quorum, deps)

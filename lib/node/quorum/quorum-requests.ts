@@ -17,9 +17,6 @@ import { LeadershipLostError, type MetadataReplica } from './replica-types.ts'
 /** The retry interval for a change that must wait for a commit or for a replica to catch up. */
 const retryMs: Millis = 20
 
-/** A longer time between two checks means that this process was suspended. */
-const maxGapMs: Millis = 80
-
 /** The interval at which a node whose data has forked repeats its `reportFork` request. */
 export const forkReportMs: Millis = 1000
 const maxForks = 100
@@ -134,16 +131,12 @@ export class QuorumRequests {
    * the rejection, or undefined if the removal may be attempted.
    */
   async #checkRemainingMajority(leaving: ReplicaKey, deadline: Millis): Promise<RequestOutcome | undefined> {
-    let since = this.#clock.monotonic()
-    let checkedAt = since
+    const since = this.#clock.monotonic()
     for (;;) {
       const { role, voters, replicas } = this.#replica.status()
       const left = voters.filter((voter) => !sameReplica(voter, leaving))
       if (role !== 'leader' || left.length === voters.length || left.length === 0) return undefined
       const now = this.#clock.monotonic()
-      // Restart the wait if this process was suspended, because the voters' tick counts do not include that time.
-      if (now - checkedAt > maxGapMs) since = now
-      checkedAt = now
       const silent = left.filter((voter) => {
         const replicaProgress = replicas.find(({ key }) => sameReplica(key, voter))
         return (

@@ -29,6 +29,8 @@ import { RepeatedRequests } from './repeated-requests.ts'
 import { outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
 import { lacksCommitted } from './fork-proof.ts'
+import { isFromClient } from './request-kinds.ts'
+import type { Turns } from '../../io/turns.ts'
 
 /** Options that are fixed at startup. */
 export interface QuorumOptions {
@@ -43,6 +45,7 @@ export interface QuorumDeps {
   readonly controller: ActiveController
   readonly peers: Peers
   readonly clock: Clock
+  readonly turns: Turns
   readonly random: Random
   readonly logger: Logger
 }
@@ -65,7 +68,7 @@ export interface NodeQuorum extends Quorum {
   resign(timeoutMs: Millis): Promise<void>
 }
 
-/** The maximum number of requests that may wait for the active controller. */
+/** The maximum number of requests that may wait for the active controller. Heartbeats are never rejected. */
 const maxPendingRequests = 1000
 /** Backoff between attempts to reach the active controller. */
 const minBackoffMs: Millis = 10
@@ -84,6 +87,8 @@ const shortReplayMs: Millis = 200
 const stallWaitMs: Millis = 2000
 /** The controller gives up this much earlier than the requesting node, so that its response still arrives in time. */
 const maxMarginMs: Millis = 200
+
+const clientWork = 'requests to the controller'
 
 const withMargin = (left: Millis): Millis => left - Math.min(left / 10, maxMarginMs)
 
@@ -204,7 +209,7 @@ export class ClusterQuorum implements NodeQuorum {
     timeoutMs = this.#options.requestTimeoutMs,
   ): Promise<ControllerResponse<R>> {
     if (this.#closed) throw new ApiError('NOT_CONTROLLER', `node ${this.#options.nodeId} is stopping`)
-    if (this.#pendingRequests >= maxPendingRequests)
+    if (this.#pendingRequests >= maxPendingRequests && isFromClient(request))
       throw new ApiError(
         'NOT_CONTROLLER',
         `${maxPendingRequests} requests are already waiting for the active controller`,
@@ -252,6 +257,7 @@ export class ClusterQuorum implements NodeQuorum {
   async #sendUntilAnswered<R extends ControllerRequest>(pending: PendingRequest<R>): Promise<ControllerResponse<R>> {
     let attempts = 0
     for (;;) {
+      if (this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
       const { leader, epoch } = this.#deps.replica.status()
       if (leader === undefined) {
         const hasLeader = await this.#waitForStatus(
@@ -267,6 +273,7 @@ export class ClusterQuorum implements NodeQuorum {
           ? await this.#requestLocally(pending)
           : await this.#requestFromLeader(pending, leader, epoch)
       const finished = await this.#finish(pending, outcome)
+      if (finished !== undefined && this.#mustYield(pending.request)) await this.#deps.turns.next(clientWork)
       if (finished !== undefined) return finished.response
       if (this.#remainingMs(pending) <= 0 || this.#closed) throw this.#failure(pending)
       // Retry with the next leader, or with the same one after the backoff.
@@ -276,6 +283,11 @@ export class ClusterQuorum implements NodeQuorum {
       // failed.
       if (!hasNewEpoch && pauseMs >= leftMs) throw this.#failure(pending)
     }
+  }
+
+  /** Whether a client's request must continue in a later turn. One commit may complete a thousand of them. */
+  #mustYield(request: ControllerRequest): boolean {
+    return isFromClient(request) && !this.#deps.turns.mayRun(clientWork)
   }
 
   /** Returns the response once its effect is replayed here, or undefined to retry. Throws ApiError for a rejection. */

@@ -24,7 +24,8 @@ import type { EntryCache } from './entry-cache.ts'
 import { epochOfEntry } from './raft-sender.ts'
 import type { LogLineage } from './lineage.ts'
 import { decodeMessage, type ReceivedMessage } from './raft-codec.ts'
-import { decodeSnapshot, type Pause } from './snapshot-codec.ts'
+import type { Turns } from '../../io/turns.ts'
+import { decodeSnapshot } from './snapshot-codec.ts'
 import { SnapshotDownload } from './snapshot-download.ts'
 import { forkProof, lacksCommitted } from './fork-proof.ts'
 import type { ReplicaDeps } from './replica-options.ts'
@@ -59,7 +60,7 @@ export interface RaftReceiverDeps {
   readonly cache: EntryCache
   readonly lineage: LogLineage
   readonly logger: Logger
-  readonly pause: Pause
+  readonly turns: Turns
   /** Passes a message to the core, which may install the downloaded snapshot. */
   readonly step: (delivery: Delivery) => void
   readonly send: (envelope: Envelope) => void
@@ -225,11 +226,11 @@ export class RaftReceiver {
   /** Decodes the whole snapshot before the core may install it. */
   async #decode(delivery: ChunkDelivery, bytes: Uint8Array): Promise<void> {
     const { from, message } = delivery
-    const { pause, step } = this.#deps
+    const { turns, step } = this.#deps
     const { endOffset, epoch } = message.snapshot
     let image: MetadataImage
     try {
-      image = await decodeSnapshot(bytes, endOffset, epoch, pause)
+      image = await turns.hurry('loading a metadata snapshot', decodeSnapshot(bytes, endOffset, epoch))
     } catch (error) {
       if (!(error instanceof UnknownFormatError)) throw error
       this.#logDropped(from, error.message)

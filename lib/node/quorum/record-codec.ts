@@ -9,6 +9,7 @@ import { entryVersionOf } from '../metadata/entry-version.ts'
 import { metadataRecord, type MetadataRecord, type MetadataVoter } from '../metadata/records.ts'
 import { MalformedMessageError, messageCodec } from '../rpc/message-codec.ts'
 import { beginsWithVoters, metadataEntryVersion } from '../rpc/metadata-entry.ts'
+import { complete, type Steps } from '../../common/steps.ts'
 
 /** Thrown for metadata that is corrupt or was written by a later release. */
 export class UnknownFormatError extends Error {
@@ -35,15 +36,44 @@ export interface DecodedEntry {
   readonly records: readonly MetadataRecord[]
 }
 
+/** The number of records in one slice, which takes one or two milliseconds to encode or decode. */
+const recordsPerSlice = 250
+
 /** Encodes an atomic group and its timestamp. */
 export function encodeRecords(records: Iterable<MetadataRecord>, timestamp?: Timestamp): Uint8Array {
-  const group = [...records]
-  return entryCodec.encode({ version: entryVersionOf(group), records: group, timestampMs: timestamp })
+  return complete(encodeInSteps([...records], timestamp))
+}
+
+/**
+ * Like `encodeRecords`, with one step for each slice. Each slice is a complete message, and protobuf reads a sequence
+ * of messages like a single one with all their records.
+ */
+export function* encodeInSteps(records: readonly MetadataRecord[], timestampMs?: Timestamp): Steps<Uint8Array> {
+  const written = entryVersionOf(records)
+  if (records.length <= recordsPerSlice) return entryCodec.encode({ version: written, records, timestampMs })
+  const slices: Uint8Array[] = []
+  for (let from = 0; from < records.length; from += recordsPerSlice) {
+    slices.push(
+      entryCodec.encode({ version: written, records: records.slice(from, from + recordsPerSlice), timestampMs }),
+    )
+    yield
+  }
+  return Buffer.concat(slices)
 }
 
 /** Decodes the records of an atomic group. Throws UnknownFormatError for data from a later release. */
 export function decodeRecords(bytes: Uint8Array): readonly MetadataRecord[] {
   return decodeEntry(bytes).records
+}
+
+/** Like `decodeEntry`, with one step for each slice. */
+export function* decodeInSteps(bytes: Uint8Array): Steps<DecodedEntry> {
+  const slices: DecodedEntry[] = []
+  for (const slice of slicesOf(bytes)) {
+    if (slices.length > 0) yield
+    slices.push(decodeEntry(slice))
+  }
+  return { timestamp: slices.at(-1)?.timestamp ?? -1, records: slices.flatMap(({ records }) => records) }
 }
 
 /** Decodes the records and their timestamp. Throws UnknownFormatError. */
@@ -83,4 +113,32 @@ function withSharedLists(record: MetadataRecord): MetadataRecord {
   return record.type === 'partition' && isSame(record.isr, record.replicas)
     ? { ...record, isr: record.replicas }
     : record
+}
+
+/** Splits the bytes into slices, each of which starts with a version field. Malformed bytes are left to the decoder. */
+function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
+  const versionTag = 0x08
+  let from = 0
+  for (let cursor = 0; cursor < bytes.length;) {
+    const tag = bytes[cursor] as number
+    if (tag === versionTag && cursor > from) {
+      yield bytes.subarray(from, cursor)
+      from = cursor
+    }
+    const { value, end } = varint(bytes, cursor + 1)
+    // The low bits of a tag are its wire type: 0 for a number, and otherwise a length that the content follows.
+    cursor = (tag & 7) === 0 ? end : end + value
+  }
+  yield bytes.subarray(from)
+}
+
+function varint(bytes: Uint8Array, from: number): { readonly value: number; readonly end: number } {
+  let [value, scale, cursor] = [0, 1, from]
+  while (cursor < bytes.length) {
+    const byte = bytes[cursor++] as number
+    value += (byte & 0x7f) * scale
+    scale *= 128
+    if (byte < 0x80) break
+  }
+  return { value, end: cursor }
 }

@@ -6,6 +6,7 @@ import type { Peers } from '../rpc/types.ts'
 import type { RaftOptions } from '../../../raft/options.ts'
 import type { Voter } from '../../../raft/replica.ts'
 import type { MetadataStore } from '../../../storage/types.ts'
+import type { Turns } from '../../io/turns.ts'
 
 /** Timeouts of the quorum. */
 export interface ReplicaTimes {
@@ -72,7 +73,9 @@ export interface ReplicaOptions {
 export interface ReplicaDeps {
   readonly store: MetadataStore
   readonly peers: Peers
+  /** The running clock, because a process that was suspended must read its messages before it times out. */
   readonly clock: Clock
+  readonly turns: Turns
   readonly random: Random
   readonly logger: Logger
   /** Whether the disk is full, in which case writes are considered stalled sooner. */

@@ -45,10 +45,10 @@ export interface MetadataReplica {
   /** Appends entries if this replica is active. All proposals in one turn of the event loop share a disk write. */
   propose(entries: readonly ProposedEntry[]): ProposeResult
   /**
-   * Resolves when everything below `endOffset`, proposed in `epoch`, is committed and replayed here. Rejects with
-   * LeadershipLostError if leadership is lost first.
+   * Resolves when everything below `endOffset`, proposed in `epoch`, is committed and, by default, replayed here.
+   * Rejects with LeadershipLostError if leadership is lost first.
    */
-  committed(endOffset: Offset, epoch: Epoch): Promise<void>
+  committed(endOffset: Offset, epoch: Epoch, until?: 'committed' | 'replayed'): Promise<void>
   /** Resolves when `image.endOffset` has reached `endOffset`. */
   replayed(endOffset: Offset): { readonly done: Promise<void>; cancel(): void }
   addVoter(voter: Voter): VoterChangeResult

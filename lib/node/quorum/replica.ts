@@ -3,7 +3,6 @@
  * every event: its messages are sent immediately, its writes go to disk one at a time, and committed entries are
  * replayed.
  */
-import { delay } from '../../io/delay.ts'
 import { assert } from '../../common/assert.ts'
 import type { EpochId } from '../../common/epoch-ids.ts'
 import type { Epoch, NodeId, Offset, Timestamp } from '../../common/ids.ts'
@@ -35,11 +34,6 @@ const defaultSnapshotBytes = 20 << 20
 const defaultCacheBytes = 4 << 20
 /** Proposals are rejected while more than this many bytes of entries are waiting in memory. */
 const maxPendingBytes = 64 << 20
-/**
- * The maximum number of ticks to catch up in one step. A process that was suspended must read its waiting messages
- * before it times out.
- */
-const maxTicksAtOnce = 5
 /** Timeouts run this many times faster until the replica has found its first leader, which speeds up startup. */
 const startupTickFactor = 5
 
@@ -75,11 +69,10 @@ class Replica implements MetadataReplica {
   #encoded = { epoch: -1, voterSet: -1 }
   #tickedMs: number
   #timer: Timer | undefined
-  readonly #pause = (): Promise<void> => delay(this.#deps.clock, 0)
 
   constructor(options: ReplicaOptions, deps: ReplicaDeps, { restored, image, quorumState }: RestoredReplica) {
     const { self, clusterId, maxFetchBytes = defaultFetchBytes } = options
-    const { store, peers, clock, logger, random, isDiskFull = () => false } = deps
+    const { store, peers, clock, turns, logger, random, isDiskFull = () => false } = deps
     const times = { ...defaultReplicaTimes, ...options.times }
     const bootstrap = options.bootstrap.filter((address) => address !== self.address)
     const raft = new Raft(self, raftOptions(times, bootstrap.length), restored, random)
@@ -110,7 +103,7 @@ class Replica implements MetadataReplica {
     )
     const epochAt = (offset: Offset): Epoch => raft.log.epochs.epochAt(offset)
     const onReplayed = (entries: number, bytes: number): void => this.#onReplayed(entries, bytes)
-    this.#loader = new MetadataLoader({ store, cache, clock, epochAt, onFailure, onReplayed }, image)
+    this.#loader = new MetadataLoader({ store, cache, turns, epochAt, onFailure, onReplayed }, image)
     const snapshots = this.#createSnapshots(options, onFailure)
     this.#snapshots = snapshots
     const shared = { raft, cache, lineage, onFailure }
@@ -120,7 +113,7 @@ class Replica implements MetadataReplica {
       self,
       clusterId,
       logger,
-      pause: this.#pause,
+      turns,
       step: (delivery) => this.#step(delivery),
       send: (envelope) => this.#sender.send(envelope),
       onFork: (proof, leader) => this.#forked(proof, leader),
@@ -132,7 +125,7 @@ class Replica implements MetadataReplica {
   }
 
   #createSnapshots(options: ReplicaOptions, onFailure: (error: unknown) => void): Snapshots {
-    const { store, clock, logger } = this.#deps
+    const { store, clock, turns, logger } = this.#deps
     return new Snapshots(
       {
         afterBytes: options.snapshotBytes ?? defaultSnapshotBytes,
@@ -143,7 +136,7 @@ class Replica implements MetadataReplica {
         store,
         clock,
         logger,
-        pause: this.#pause,
+        turns,
         onFailure,
         mayCompact: (endOffset) => this.#mayCompact(endOffset),
         inTurn: (job) => this.#writer.enqueue(job),
@@ -182,7 +175,7 @@ class Replica implements MetadataReplica {
       endOffset: this.image.endOffset,
     })
     const epochAt = (offset: Offset): Epoch => log.epochs.epochAt(offset)
-    return readHistory({ store, cache: this.#cache, pause: this.#pause, extent, epochAt }, from)
+    return readHistory({ store, cache: this.#cache, turns: this.#deps.turns, extent, epochAt }, from)
   }
 
   onStatus(listener: () => void): () => void {
@@ -208,10 +201,10 @@ class Replica implements MetadataReplica {
     })
   }
 
-  async committed(endOffset: Offset, epoch: Epoch): Promise<void> {
+  async committed(endOffset: Offset, epoch: Epoch, until: 'committed' | 'replayed' = 'replayed'): Promise<void> {
     if (this.#state !== 'open') throw new LeadershipLostError('the replica is closed')
     await this.#pendingCommits.committed(endOffset, epoch, this.#logView())
-    await this.#loader.whenReplayed(endOffset).done
+    if (until === 'replayed') await this.#loader.whenReplayed(endOffset).done
   }
 
   replayed(endOffset: Offset): { readonly done: Promise<void>; cancel(): void } {
@@ -455,10 +448,8 @@ class Replica implements MetadataReplica {
   }
 
   #tick(): void {
-    const nowMs = this.#deps.clock.monotonic()
-    const elapsed = Math.floor((nowMs - this.#tickedMs) / tickMs)
-    const ticks = Math.min(elapsed, maxTicksAtOnce)
-    this.#tickedMs = ticks < elapsed ? nowMs : this.#tickedMs + ticks * tickMs
+    const ticks = Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / tickMs)
+    this.#tickedMs += ticks * tickMs
     this.#do(() => {
       for (let i = 0; i < (this.#isStarting ? ticks * startupTickFactor : ticks); i++) this.#raft.tick()
       this.#writer.tick(ticks)

@@ -9,11 +9,9 @@ import { sameReplica, type Voter, type VoterSetEntry } from '../../../raft/repli
 import { type MetadataStore, type QuorumState, StorageError } from '../../../storage/types.ts'
 import { votersOf } from './record-codec.ts'
 import { decodeSnapshot } from './snapshot-codec.ts'
+import { complete } from '../../common/steps.ts'
 
 const pageBytes = 1 << 20
-
-/** Decoding does not need to yield, because the event loop has nothing else to do while a node starts. */
-const noPause = (): Promise<void> => Promise.resolve()
 
 /** The state that a replica starts from. */
 export interface RestoredReplica {
@@ -34,9 +32,7 @@ export async function restoreReplica(
 ): Promise<RestoredReplica> {
   const snapshot = await store.latestSnapshot()
   const image =
-    snapshot === undefined
-      ? emptyImage
-      : await decodeSnapshot(snapshot.bytes, snapshot.endOffset, snapshot.epoch, noPause)
+    snapshot === undefined ? emptyImage : complete(decodeSnapshot(snapshot.bytes, snapshot.endOffset, snapshot.epoch))
   const { epochs, voterSets } = await readLog(store)
   const saved = store.quorumState ?? {
     epoch: 0,

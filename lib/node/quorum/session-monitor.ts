@@ -14,6 +14,7 @@ import type { BrokerImage } from '../metadata/image.ts'
 
 /** Dependencies of the session monitor. */
 export interface SessionDeps {
+  /** The running clock, so that a pause of the controller expires no session. */
   readonly clock: Clock
   /** Returns the brokers, with all decisions applied. */
   readonly brokers: () => Iterable<BrokerImage>
@@ -86,14 +87,11 @@ export class SessionMonitor {
     const { clock } = this.#deps
     const now = clock.monotonic()
     const deadline = Math.max(now, Math.min(this.#sessions.deadline() ?? Infinity, now + this.#limits.timeoutMs))
-    this.#timer = clock.after(deadline - now, () => this.#check(deadline))
+    this.#timer = clock.after(deadline - now, () => this.#check())
   }
 
-  #check(deadline: number): void {
-    const now = this.#deps.clock.monotonic()
-    // This process was suspended, so heartbeats may be waiting to be read: start new sessions.
-    if (now - deadline > this.#limits.timeoutMs / 2) return this.begin()
-    for (const session of this.#sessions?.expired(now) ?? []) this.#deps.fence(session)
+  #check(): void {
+    for (const session of this.#sessions?.expired(this.#deps.clock.monotonic()) ?? []) this.#deps.fence(session)
     this.#schedule()
   }
 }

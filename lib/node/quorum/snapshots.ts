@@ -7,7 +7,8 @@ import type { Clock, Logger } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { SnapshotId } from '../../../raft/messages.ts'
 import type { MetadataSnapshot, MetadataStore } from '../../../storage/types.ts'
-import { encodeSnapshot, type Pause } from './snapshot-codec.ts'
+import type { Turns } from '../../io/turns.ts'
+import { encodeSnapshot } from './snapshot-codec.ts'
 
 /** How long a snapshot stays in memory after the last fetch. */
 const keptMs = 10_000
@@ -27,7 +28,7 @@ export interface SnapshotDeps {
   readonly store: MetadataStore
   readonly clock: Clock
   readonly logger: Logger
-  readonly pause: Pause
+  readonly turns: Turns
   /**
    * Returns the end of the previous snapshot and the log start, or undefined if no snapshot may end at `endOffset` yet.
    */
@@ -75,9 +76,9 @@ export class Snapshots {
   }
 
   async #take(image: MetadataImage): Promise<void> {
-    const { store, pause, inTurn, mayCompact, compacted, logger } = this.#deps
+    const { store, turns, inTurn, mayCompact, compacted, logger } = this.#deps
     const { endOffset, epoch } = image
-    const bytes = await encodeSnapshot(image, pause)
+    const bytes = await turns.complete('taking a metadata snapshot', encodeSnapshot(image))
     await inTurn(async () => {
       // A newer snapshot may have been installed in the meantime.
       const log = mayCompact(endOffset)

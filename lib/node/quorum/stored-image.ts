@@ -4,6 +4,7 @@ import { replay } from '../metadata/replay.ts'
 import type { MetadataStore } from '../../../storage/types.ts'
 import { decodeRecords } from './record-codec.ts'
 import { decodeSnapshot } from './snapshot-codec.ts'
+import { complete } from '../../common/steps.ts'
 
 const pageBytes = 1 << 20
 
@@ -11,9 +12,7 @@ const pageBytes = 1 << 20
 export async function storedImage(store: MetadataStore): Promise<MetadataImage> {
   const snapshot = await store.latestSnapshot()
   let image =
-    snapshot === undefined
-      ? emptyImage
-      : await decodeSnapshot(snapshot.bytes, snapshot.endOffset, snapshot.epoch, () => Promise.resolve())
+    snapshot === undefined ? emptyImage : complete(decodeSnapshot(snapshot.bytes, snapshot.endOffset, snapshot.epoch))
   for (let offset = Math.max(store.startOffset, image.endOffset); offset < store.endOffset;) {
     const entries = await store.read(offset, pageBytes)
     if (entries.length === 0) break

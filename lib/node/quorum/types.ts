@@ -14,8 +14,8 @@ export interface HistoryEntry {
   readonly records: readonly MetadataRecord[]
 }
 
-/** Called after committed records are replayed. */
-export type MetadataListener = (delta: MetadataDelta, image: MetadataImage) => void
+/** Called after committed records are replayed. If it returns a promise, the next records wait for that promise. */
+export type MetadataListener = (delta: MetadataDelta, image: MetadataImage) => unknown
 
 /** The quorum as this node sees it. */
 export interface LocalQuorumStatus {

@@ -9,22 +9,25 @@ import type { DecisionInputs } from '../controller/decision.ts'
 import type { ControllerResponse, DecidedRequest } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
-import { replay } from '../metadata/replay.ts'
-import { encodeRecords } from './record-codec.ts'
+import { replayInSteps } from '../metadata/replay.ts'
+import { encodeInSteps } from './record-codec.ts'
 import type { ProposedEntry } from './replica-types.ts'
+import type { Steps } from '../../common/steps.ts'
 
-/** A decision whose entries are not appended yet. */
-export interface PreparedDecision<R extends DecidedRequest> {
-  readonly response: ControllerResponse<R>
-  readonly records: readonly MetadataRecord[]
+/** Entries that are not appended yet. */
+export interface PreparedEntries {
   readonly entries: readonly ProposedEntry[]
   /** The state with the entries applied. */
   readonly image: MetadataImage
 }
 
-/**
- * The number of records per entry when a decision may be split. Replaying this many blocks the event loop only briefly.
- */
+/** A decision whose entries are not appended yet. */
+export interface PreparedDecision<R extends DecidedRequest> extends PreparedEntries {
+  readonly response: ControllerResponse<R>
+  readonly records: readonly MetadataRecord[]
+}
+
+/** The number of records per entry when a decision may be split. Nodes apply each entry as soon as it is committed. */
 const recordsPerEntry = 1000
 
 /** The indexes at which records may be split into several entries. */
@@ -71,21 +74,18 @@ export class UncommittedState {
   }
 
   /** Decides a request. Throws ApiError if the whole request is rejected. */
-  decide<R extends DecidedRequest>(request: R, inputs: DecisionInputs): PreparedDecision<R> {
-    const { records, atomic, parts = [], response } = decide(this.#pending, request, inputs)
-    return { response, records, ...this.entries(records, atomic ? parts : 'anywhere') }
+  *decide<R extends DecidedRequest>(request: R, inputs: DecisionInputs): Steps<PreparedDecision<R>> {
+    const { records, atomic, parts = [], response } = yield* decide(this.#pending, request, inputs)
+    return { response, records, ...(yield* this.entries(records, atomic ? parts : 'anywhere')) }
   }
 
   /** Encodes records as entries. */
-  entries(
-    records: readonly MetadataRecord[],
-    splits: Splits = 'anywhere',
-  ): Pick<PreparedDecision<DecidedRequest>, 'entries' | 'image'> {
+  *entries(records: readonly MetadataRecord[], splits: Splits = 'anywhere'): Steps<PreparedEntries> {
     const entries: ProposedEntry[] = []
     let image = this.#pending
     for (const group of groupsOf(records, splits)) {
-      const replayed = replay(image, [{ epoch: this.epoch, records: group }])
-      entries.push({ bytes: encodeRecords(group, this.#now()), replayed })
+      const replayed = yield* replayInSteps(image, [{ epoch: this.epoch, records: group }])
+      entries.push({ bytes: yield* encodeInSteps(group, this.#now()), replayed })
       image = replayed.image
     }
     return { entries, image }

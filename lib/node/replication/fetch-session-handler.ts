@@ -5,12 +5,14 @@
  */
 import type { BrokerEpoch } from '../../common/ids.ts'
 import { samePosition, type FetchPosition, type SessionResponse, type SessionRequest } from './fetch-messages.ts'
+import { takeFirst } from '../../common/lists.ts'
 
 const maxInFlight = 2
 
 /** A fetch session with one leader. Partition keys are compared by identity, as in a Map. */
 export class FetchSessionHandler<Key> {
   readonly #brokerEpoch: BrokerEpoch
+  readonly #maxPartitions: number
   #sessionId = 0
   #sequence = 0
   /** The sequence number of the newest request that has received a response. */
@@ -21,7 +23,9 @@ export class FetchSessionHandler<Key> {
   readonly #changed = new Set<Key>()
   readonly #inFlight = new Set<number>()
 
-  constructor(brokerEpoch: BrokerEpoch) {
+  /** A request lists at most `maxPartitions` partitions. Further changes wait for the next requests. */
+  constructor(brokerEpoch: BrokerEpoch, maxPartitions = Infinity) {
+    this.#maxPartitions = maxPartitions
     this.#brokerEpoch = brokerEpoch
   }
 
@@ -52,7 +56,7 @@ export class FetchSessionHandler<Key> {
     if (this.#changed.size === 0 && (inFlight > 0 || this.#positions.size === 0)) return undefined
     const changed: { key: Key; position: FetchPosition }[] = []
     const forgotten: Key[] = []
-    for (const key of this.#changed) {
+    for (const key of takeFirst(this.#changed, this.#maxPartitions)) {
       const position = this.#positions.get(key)
       if (position === undefined) {
         this.#reported.delete(key)
@@ -62,7 +66,6 @@ export class FetchSessionHandler<Key> {
         changed.push({ key, position })
       }
     }
-    this.#changed.clear()
     const sequence = this.#sequence++
     this.#inFlight.add(sequence)
     return {

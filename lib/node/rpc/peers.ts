@@ -83,7 +83,6 @@ class PeerConnections implements PeerNode, LinkOwner {
   #owner: ConnectionOwner | undefined
   #introduction: (() => Introduction) | undefined
   #sweep: Timer | undefined
-  #sweptAt: Millis = 0
   #stopped = false
 
   constructor(limits: PeerLimits, deps: PeerDeps) {
@@ -345,15 +344,9 @@ class PeerConnections implements PeerNode, LinkOwner {
     if (this.#sweep !== undefined || this.#connected.size === 0 || this.#stopped) return
     const { clock } = this.deps
     const period = Math.max(1, Math.min(this.limits.pingAfterMs, this.limits.closeAfterMs) / 2)
-    this.#sweptAt = clock.monotonic()
     this.#sweep = clock.after(period, () => {
       this.#sweep = undefined
-      // After this process was suspended (SIGSTOP, a sleeping machine), received data may not have been read yet.
-      const wasSuspended = clock.monotonic() - this.#sweptAt > 2 * period + 100
-      for (const connection of [...this.#connected]) {
-        if (wasSuspended) connection.resetSilence()
-        else connection.check()
-      }
+      for (const connection of [...this.#connected]) connection.check()
       this.#scheduleSweep()
     })
   }

@@ -5,6 +5,7 @@ import type { Fault } from '../../common/faults.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
 import type { Later } from '../../io/later.ts'
+import type { Turns } from '../../io/turns.ts'
 import type { Broker } from '../broker/types.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { ApiSchema, Decoded, Encodable, Fields } from '../../protocol/schema.ts'
@@ -69,6 +70,8 @@ export interface Services {
   /** Undefined unless the node has an HTTP listener. */
   readonly history?: RecentHistory | undefined
   readonly clock: Clock
+  /** A handler uses this to continue after a shared wait, and to split long work. */
+  readonly turns: Turns
   readonly random: Random
   readonly logger: Logger
   /** Path of the data directory, as DescribeLogDirs shows it. */

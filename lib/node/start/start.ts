@@ -8,6 +8,7 @@ import { epochIdOf } from '../../common/epoch-ids.ts'
 import { resolve } from 'node:path'
 import { formatAddress } from '../../common/address.ts'
 import type { Millis } from '../../common/ids.ts'
+import type { Clock } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { openQuorum } from '../quorum/open.ts'
 import type { Quorum } from '../quorum/types.ts'
@@ -48,6 +49,9 @@ import { systemRefusal } from './process/system-refusal.ts'
 import { duplicateNode, type NodeOptions, type RunningNode, StartError, stoppedEarly } from './types.ts'
 import { upgradeStoreWhenFinalized } from './disk/store-upgrade.ts'
 import { stayOut } from './disk/stay-out.ts'
+import { RunningClock } from '../../io/running-clock.ts'
+import { Turns } from '../../io/turns.ts'
+import { LongTurns } from './process/long-turns.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
@@ -108,11 +112,12 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
   const faults = config['chaos.enabled'] ? new NodeFaults(random) : undefined
   const { clock: ownClock = systemClock } = options
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
-  const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger }) : undefined
+  const { runningClock, turns } = watchEventLoop(options, clock, ports)
+  const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger, turns }) : undefined
   ports.push(() => listeners?.cut())
   const view = new LocalNodeView(options, clock)
   const peerDeps: PeerDeps = {
-    clock,
+    clock: runningClock,
     random,
     logger,
     respondToNonPeer: (frame) => view.parts.replica && respondToKafkaClient(frame, view.parts.replica),
@@ -140,6 +145,8 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
     ...options,
     settings,
     clock,
+    runningClock,
+    turns,
     random,
     incarnationId: random.uuid(),
     listeners,
@@ -151,6 +158,18 @@ async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: S
     ports,
     fail,
   }
+}
+
+function watchEventLoop(
+  { limits, logger, ownsProcess = false }: NodeOptions,
+  clock: Clock,
+  ports: ShutdownStack,
+): Pick<NodeContext, 'runningClock' | 'turns'> {
+  const runningClock = new RunningClock(clock)
+  const turns = new Turns(clock, limits?.turnBudgetMs)
+  const longTurns = ownsProcess ? new LongTurns({ clock, turns, logger }) : undefined
+  ports.push(() => [runningClock, longTurns].forEach((part) => part?.close()))
+  return { runningClock, turns }
 }
 
 async function watchCertificates(
@@ -209,13 +228,14 @@ async function openStorage(context: NodeContext): Promise<NodeStorage> {
 }
 
 async function openNodeStore(context: NodeContext): Promise<Store> {
-  const { config, settings, clock, logger, fail, faults, storage = 'disk' } = context
+  const { config, settings, clock, runningClock, logger, fail, faults, storage = 'disk' } = context
   if (typeof storage === 'object' && !(storage instanceof MemoryDisk)) return storage
   // Load the codecs first: if the address space is limited, zstd needs it more than the store's optional CRC
   // acceleration does. An error is ignored here, because the broker reports it when it starts.
   if (storage === 'disk' && config['process.roles'].includes('broker')) await loadCodecs().catch(() => undefined)
   return openStore({
-    clock,
+    clock: runningClock,
+    realClock: clock,
     logger,
     onFailure: fail,
     // Write no segment files until the metadata is loaded, because their folders are named after the topics.
@@ -252,7 +272,8 @@ async function joinQuorum(
     {
       store: store.metadata,
       peers,
-      clock,
+      clock: context.runningClock,
+      turns: context.turns,
       random,
       logger,
       isDiskFull: () => store.logs.state === 'full',

@@ -18,6 +18,8 @@ export interface NodeLimits {
   readonly store?: Pick<StoreOptions, 'limits' | 'journalFileBytes' | 'checkpointBytes'>
   /** The time for which a node keeps store format 3 after it has learned that the upgrade is finalized. */
   readonly storeUpgradeDelayMs?: Millis
+  /** The time for client requests and background jobs in one turn of the event loop. */
+  readonly turnBudgetMs?: Millis
 }
 
 /** Options of a node. None of them is process-wide, so one process may run several nodes. */
@@ -45,6 +47,8 @@ export interface NodeOptions {
   /** Runs `samsa chaos` with the given arguments on this node's cluster, on behalf of the web UI. */
   readonly runChaos?: LocalNode['chaos']
   readonly chaosNews?: LocalNode['chaosNews']
+  /** Whether only this node uses the event loop, so that it can log what has blocked the loop. */
+  readonly ownsProcess?: boolean
   /** For tests: replaces the handler of a client API. */
   readonly wrapApi?: (api: ApiHandler) => ApiHandler
   /** Aborts a startup that is still in progress, which then throws StartError. */

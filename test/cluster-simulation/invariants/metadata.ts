@@ -3,6 +3,7 @@ import type { NodeId, Offset, ProducerId } from '../../../lib/common/ids.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
 import type { Fail, Internals, Invariants } from './internals.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 export class Metadata implements Invariants {
   readonly #internals: Internals
@@ -23,7 +24,8 @@ export class Metadata implements Invariants {
     const isReplaced = first?.image.epoch !== image.epoch && this.#internals.hasSnapshotDisk
     if (first === undefined || isReplaced) {
       this.#images.set(image.endOffset, { id, image })
-      for (const problem of imageProblems(image)) this.#fail(`the metadata at offset ${image.endOffset}: ${problem}`)
+      for (const problem of complete(imageProblems(image)))
+        this.#fail(`the metadata at offset ${image.endOffset}: ${problem}`)
       return
     }
     const path = firstDifference(first.image, image)

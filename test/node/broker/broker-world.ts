@@ -3,16 +3,14 @@
  * in the next event loop turn or are dropped. It contains a simple controller.
  */
 import type { BrokerEpoch, NodeId, TopicPartition } from '../../../lib/common/ids.ts'
-import type { Clock, Logger } from '../../../lib/common/deps.ts'
+import type { Clock } from '../../../lib/common/deps.ts'
 import { baseOffset, partitionLeaderEpoch } from '../../../lib/common/record-batch.ts'
 import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.ts'
-import type { CleanupOptions } from '../../../lib/node/broker/cleanup/cleanup.ts'
 import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
 import type { IsrResponse, IsrProposal, MetadataQuorum } from '../../../lib/node/broker/metadata-quorum.ts'
 import type { RecoveryQuorum } from '../../../lib/node/broker/recovery/recovery-quorum.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { noChange } from '../controller/cluster.ts'
-import type { Participation } from '../../../lib/node/broker/transactions/types.ts'
 import type { FetchRequest, FetchResult, ProduceResult } from '../../../lib/node/broker/types.ts'
 import {
   emptyImage,
@@ -21,7 +19,6 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '../../../lib/node/metadata/image.ts'
-import { systemRandom } from '../../../lib/common/system-deps.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import {
   groupsOptions,
@@ -36,24 +33,9 @@ import {
 } from './fixture.ts'
 import { type HeldLog, HeldLogs } from './held-logs.ts'
 import { type MemoryNetwork, MemoryReplicator } from './replication/memory-replicator.ts'
-
-/** The options that all nodes share. */
-export interface WorldOptions {
-  readonly flushBeforeAck?: boolean
-  readonly lagMs?: number
-  /** Whether retention and compaction run, once a minute. */
-  readonly cleanup?: boolean
-  readonly logger?: Logger
-  /** The transaction coordinators. Without them, transactional requests are rejected. */
-  readonly participation?: Participation
-}
-
-const everyMinute: CleanupOptions = {
-  retentionCheckMs: 60_000,
-  compacts: true,
-  cleanerSettings: () => ({ backoffMs: 60_000, bytesPerSecond: Infinity, mapBytes: 1 << 20 }),
-  random: systemRandom,
-}
+import { Turns } from '../../../lib/io/turns.ts'
+import { RunningClock } from '../../../lib/io/running-clock.ts'
+import { everyMinute, type WorldOptions } from './world-options.ts'
 
 type Listener = (delta: MetadataDelta, image: MetadataImage) => void
 
@@ -137,6 +119,8 @@ export class World implements MemoryNetwork {
         recovery: this.#recoveryOf(id),
         logs,
         clock: this.#clockOf(id),
+        runningClock: this.#options.hasRunningClock === true ? new RunningClock(this.#clockOf(id)) : undefined,
+        turns: new Turns(this.clock),
         logger: this.#options.logger ?? silent,
         onFailure: raise,
         participation: this.#options.participation,

@@ -37,6 +37,7 @@ import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from '../../../lib/node/quorum/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
 import { HeldLogs } from './held-logs.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 /** A clock that advances only when the test calls `advance`. */
 export class HeldClock implements Clock {
@@ -216,7 +217,7 @@ export function loneDeps(clock: Clock, logs: LogStore): PartitionDeps {
     clock,
     logger: silent,
     flushes: new FlushScheduler(logs, clock),
-    ticks: new ReplicaTicks(clock, 200),
+    ticks: new ReplicaTicks(clock, new Turns(clock), 200),
     highWatermarks: new HighWatermarkCheckpoint(5000, { logs, clock, logger: silent }),
     replicator: { scheduleFetch: nothing, wakeFollowers: nothing, remove: nothing },
     isrChanges: { request: nothing },
@@ -405,6 +406,7 @@ export async function brokerOver<Logs extends LogStore>(
       recovery: quorum,
       logs,
       clock,
+      turns: new Turns(clock),
       logger: silent,
       onFailure: options.onFailure ?? raise,
       participation: options.participation,

@@ -12,6 +12,7 @@ import { maxAtomicRecords } from '../../../lib/node/controller/decision.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Cluster, refusalOf } from './cluster.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 const registration = (brokerId: number, incarnationId: string, directoryId = `directory-${brokerId}`) =>
   ({
@@ -294,9 +295,9 @@ t.test(
     } as const
     cluster.replay(cluster.decide(letIn).records.slice(0, 1000))
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [11_001, false])
-    cluster.replay(activationRecords(cluster.image, config))
+    cluster.replay(complete(activationRecords(cluster.image, config)))
     t.equal(leaderless(), 0)
-    t.strictSame(activationRecords(cluster.image, config), [])
+    t.strictSame(complete(activationRecords(cluster.image, config)), [])
     t.end()
   },
 )
@@ -377,22 +378,22 @@ t.test(
       value: '2',
     }
     const fresh = new Cluster([], {}, [])
-    t.strictSame(activationRecords(fresh.image, config), [
+    t.strictSame(complete(activationRecords(fresh.image, config)), [
       ...features,
       { type: 'featureLevel', name: 'share.version', level: 2 },
       { type: 'featureLevel', name: 'samsa.store.version', level: 1 },
       floor,
     ])
-    fresh.replay(activationRecords(fresh.image, config))
-    t.strictSame(activationRecords(fresh.image, config), [])
+    fresh.replay(complete(activationRecords(fresh.image, config)))
+    t.strictSame(complete(activationRecords(fresh.image, config)), [])
     const older = new Cluster([{ id: 1 }], {}, [])
     t.strictSame(
-      activationRecords(older.image, config),
+      complete(activationRecords(older.image, config)),
       [...features, floor],
       'share groups stay disabled during an upgrade',
     )
     older.replay([{ ...floor, value: '1' }])
-    t.strictSame(activationRecords(older.image, config), features, 'its own min.insync.replicas stays')
+    t.strictSame(complete(activationRecords(older.image, config)), features, 'its own min.insync.replicas stays')
     t.end()
   },
 )

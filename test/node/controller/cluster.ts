@@ -13,6 +13,7 @@ import { emptyImage, type MetadataImage, type PartitionImage } from '../../../li
 import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 /** A random source that returns sequential values. */
 export class CountingRandom implements Random {
@@ -96,13 +97,13 @@ export class Cluster {
 
   replay(records: readonly MetadataRecord[]): void {
     this.replayUnchecked(records)
-    const problems = imageProblems(this.image)
+    const problems = complete(imageProblems(this.image))
     if (problems.length > 0) throw new Error(problems.join('; '))
   }
 
   /** Decides a request without replaying the result. */
   decide<R extends DecidedRequest>(request: R): Decision<ControllerResponse<R>> {
-    return decide(this.image, request, this.inputs)
+    return complete(decide(this.image, request, this.inputs))
   }
 
   /** Decides a request and replays the result. */

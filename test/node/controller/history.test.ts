@@ -18,6 +18,7 @@ import { decodeRecords, encodeRecords } from '../../../lib/node/quorum/record-co
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { Holders } from './holders.ts'
 import { randomRequest } from './random-request.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> =>
   typeof value === 'object' && value !== null && 'entries' in value && !Array.isArray(value)
@@ -91,7 +92,7 @@ class History {
       ['eligible.leader.replicas.version', hasElr ? 1 : 0],
     ] as const
     this.#append([
-      ...activationRecords(this.image, this.#config),
+      ...complete(activationRecords(this.image, this.#config)),
       ...levels.map(([name, level]) => ({ type: 'featureLevel', name, level }) as const),
     ])
   }
@@ -99,7 +100,7 @@ class History {
   #append(records: readonly MetadataRecord[]): void {
     this.image = replay(this.image, [{ epoch: 1, records }]).image
     this.#replica = replay(this.#replica, [{ epoch: 1, records: decodeRecords(encodeRecords(records)) }]).image
-    for (const problem of [...imageProblems(this.image), ...this.#holders.problems(this.image, records)])
+    for (const problem of [...complete(imageProblems(this.image)), ...this.#holders.problems(this.image, records)])
       throw new Error(problem)
   }
 
@@ -108,12 +109,14 @@ class History {
       this.#random.pick(['connected', 'disconnected', 'expired'])
     const before = text(this.image)
     this.#holders.beforeDecision(this.image, request)
-    const { records, atomic, parts } = decide(this.image, request, {
-      config: this.#config,
-      random: this.#deps,
-      session,
-      reportsOf: () => ({ waitedMs: Infinity, logOf: () => undefined }),
-    })
+    const { records, atomic, parts } = complete(
+      decide(this.image, request, {
+        config: this.#config,
+        random: this.#deps,
+        session,
+        reportsOf: () => ({ waitedMs: Infinity, logOf: () => undefined }),
+      }),
+    )
     if (text(this.image) !== before) throw new Error('a decision changed its input image')
     const anywhere = (): readonly number[] => records.map((_, at) => at)
     const splits = (atomic ? (parts ?? []) : anywhere()).filter((at) => at > 0 && this.#random.below(3) > 0)
@@ -138,17 +141,15 @@ class History {
     } catch (error) {
       if (!(error instanceof ApiError)) throw error
     }
-    if (activationRecords(this.image, this.#config).length > 0)
+    if (complete(activationRecords(this.image, this.#config)).length > 0)
       throw new Error('a new controller has to complete a decision')
   }
 
   check(): void {
     if (text(this.#replica) !== text(this.image))
       throw new Error('replaying the encoded records gives a different image')
-    const restored = imageOf(
-      decodeRecords(encodeRecords(snapshotRecords(this.image))),
-      this.image.endOffset,
-      this.image.epoch,
+    const restored = complete(
+      imageOf(decodeRecords(encodeRecords(snapshotRecords(this.image))), this.image.endOffset, this.image.epoch),
     )
     if (text(restored) !== text(this.image)) throw new Error('restoring a snapshot gives a different image')
   }

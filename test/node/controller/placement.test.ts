@@ -4,6 +4,7 @@ import { type Candidate, placeReplicas } from '../../../lib/node/controller/plac
 import { startCpuTime } from '../../support/cpu-time.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { Cluster } from './cluster.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 const spread = (counts: Iterable<number>): number => {
   const list = [...counts]
@@ -29,7 +30,7 @@ t.test('replicas are distinct and spread over racks, leaders are alive and balan
     }))
     const replicationFactor = 1 + random.below(brokers)
     const partitions = 1 + random.below(60)
-    const placed = placeReplicas(candidates, partitions, replicationFactor, random.below(1000))
+    const placed = complete(placeReplicas(candidates, partitions, replicationFactor, random.below(1000)))
     const live = candidates.filter(({ fenced }) => !fenced).map(({ brokerId }) => brokerId)
     const rackOf = new Map(candidates.map(({ brokerId, rack }) => [brokerId, rack ?? `own-${brokerId}`]))
     const possible = Math.min(replicationFactor, new Set(rackOf.values()).size)
@@ -60,7 +61,7 @@ t.test('replicas are distinct and spread over racks, leaders are alive and balan
 
 t.test('the partitions of a failed broker are taken over by several brokers', (t) => {
   const candidates = Array.from({ length: 6 }, (_, i) => ({ brokerId: i, rack: undefined, fenced: false }))
-  const placed = placeReplicas(candidates, 60, 3, 0)
+  const placed = complete(placeReplicas(candidates, 60, 3, 0))
   for (let gone = 0; gone < 6; gone++) {
     const successors = new Set(placed.filter(([leader]) => leader === gone).map((replicas) => replicas[1]))
     t.ok(successors.size >= 2, `leaders of ${gone} go to ${[...successors].join()}`)
@@ -70,7 +71,7 @@ t.test('the partitions of a failed broker are taken over by several brokers', (t
 
 t.test('topics with one partition are spread over the brokers', (t) => {
   const candidates = Array.from({ length: 5 }, (_, i) => ({ brokerId: i, rack: undefined, fenced: false }))
-  const leaders = Array.from({ length: 5 }, (_, start) => placeReplicas(candidates, 1, 2, start)[0]?.[0])
+  const leaders = Array.from({ length: 5 }, (_, start) => complete(placeReplicas(candidates, 1, 2, start))[0]?.[0])
   t.strictSame([...leaders].sort(), [0, 1, 2, 3, 4])
   t.end()
 })

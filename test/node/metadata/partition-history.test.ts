@@ -17,6 +17,7 @@ import { assertMatch } from '../../support/assertions.ts'
 import { noChange } from '../controller/cluster.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { randomGroup } from './records.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 const everything: HistoryQuery = { topic: 'a', partition: undefined, since: -1, before: undefined, maxEvents: 1000 }
 
@@ -39,8 +40,8 @@ class Log {
 
   request(query: Partial<HistoryQuery> = {}, from = 0): HistoryResult {
     const history = new PartitionHistory({ ...everything, ...query }, this.image)
-    for (const entry of this.entries.slice(from)) history.add(entry)
-    return history.finish()
+    for (const entry of this.entries.slice(from)) complete(history.add(entry))
+    return complete(history.finish())
   }
 }
 
@@ -238,8 +239,8 @@ t.test('queries are limited by time, offset and number of events', (t) => {
 t.test('the partition history omits log entries that are newer than the metadata image', (t) => {
   const log = failoverLog()
   const history = new PartitionHistory(everything, log.images[6] as MetadataImage)
-  for (const entry of log.entries) history.add(entry)
-  t.equal(history.finish().events.at(-1)?.offset, 6)
+  for (const entry of log.entries) complete(history.add(entry))
+  t.equal(complete(history.finish()).events.at(-1)?.offset, 6)
   t.end()
 })
 

@@ -8,6 +8,7 @@ import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { noChange } from '../controller/cluster.ts'
 import { randomGroup } from './records.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 const after = (image: MetadataImage, ...records: MetadataRecord[]): MetadataImage =>
   replay(image, [{ epoch: 1, records }]).image
@@ -88,7 +89,7 @@ t.test("the metadata image has the newest voter set, and snapshots preserve that
   t.strictSame(emptyImage.voters, { offset: -1, voters: [] })
   t.strictSame(image.voters, { offset: 1, voters })
   t.equal(after(image, registration(1)).voters, image.voters)
-  t.strictSame(imageOf(snapshotRecords(image), 9, 1).voters, { offset: 1, voters })
+  t.strictSame(complete(imageOf(snapshotRecords(image), 9, 1)).voters, { offset: 1, voters })
   t.strictSame(after(image, { type: 'voters', voters: [], offset: undefined }).voters, { offset: 2, voters: [] })
   t.notOk([...snapshotRecords(emptyImage)].some(({ type }) => type === 'voters'))
   t.end()
@@ -132,7 +133,7 @@ t.test("deleting a topic removes its configs, and the delta contains the topic's
   assertMatch(t, delta.deletedTopics, [{ name: 'a', partitions: [{ leader: 1 }] }])
   t.strictSame([...delta.configs], ['topic/a'])
   t.ok(delta.topics.has('id-a'))
-  t.strictSame(imageProblems(after(without, ...topic('a', 'second'))), [], 'the name is available again')
+  t.strictSame(complete(imageProblems(after(without, ...topic('a', 'second')))), [], 'the name is available again')
   const gone = after(image, { ...config, value: undefined })
   t.notOk(gone.configs.has(configKey('topic', 'a')), 'a resource without configs is absent')
   t.end()
@@ -183,11 +184,11 @@ t.test(
       )
       t.equal(text(replay(emptyImage, groups).image), text(image), `run ${run}: at once`)
       t.equal(
-        text(imageOf(snapshotRecords(image), image.endOffset, image.epoch)),
+        text(complete(imageOf(snapshotRecords(image), image.endOffset, image.epoch))),
         text(image),
         `run ${run}: from a snapshot`,
       )
-      t.strictSame(imageProblems(image), [], `run ${run}: sound`)
+      t.strictSame(complete(imageProblems(image)), [], `run ${run}: sound`)
     }
     t.end()
   },
@@ -204,9 +205,9 @@ t.test('validation detects metadata images with inconsistent topics, partitions 
     }
     return { ...sound, topicsById: new Map([['id-a', broken]]), topicsByName: new Map([['a', broken]]) }
   }
-  t.strictSame(imageProblems(sound), [])
+  t.strictSame(complete(imageProblems(sound)), [])
   t.strictSame(
-    imageProblems(withPartition({ isr: [], leader: -1, elr: [2], lastKnownElr: [1] })),
+    complete(imageProblems(withPartition({ isr: [], leader: -1, elr: [2], lastKnownElr: [1] }))),
     [],
     'an empty ISR without a leader',
   )
@@ -224,12 +225,16 @@ t.test('validation detects metadata images with inconsistent topics, partitions 
     { addingReplicas: [3] },
     { removingReplicas: [1, 1] },
   ]) {
-    t.not(imageProblems(withPartition(change)).length, 0, JSON.stringify(change))
+    t.not(complete(imageProblems(withPartition(change))).length, 0, JSON.stringify(change))
   }
-  t.equal(imageProblems({ ...sound, topicsByName: new Map() }).length, 2)
-  t.equal(imageProblems({ ...sound, endOffset: 0 }).length, 1)
+  t.equal(complete(imageProblems({ ...sound, topicsByName: new Map() })).length, 2)
+  t.equal(complete(imageProblems({ ...sound, endOffset: 0 })).length, 1)
   const voter = { id: 1, directoryId: 'd', address: 'h:1' }
-  t.equal(imageProblems({ ...sound, voters: { offset: sound.endOffset, voters: [voter] } }).length, 1)
-  t.equal(imageProblems({ ...sound, voters: { offset: 0, voters: [voter, { ...voter, directoryId: 'e' }] } }).length, 1)
+  t.equal(complete(imageProblems({ ...sound, voters: { offset: sound.endOffset, voters: [voter] } })).length, 1)
+  t.equal(
+    complete(imageProblems({ ...sound, voters: { offset: 0, voters: [voter, { ...voter, directoryId: 'e' }] } }))
+      .length,
+    1,
+  )
   t.end()
 })

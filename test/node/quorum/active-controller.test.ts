@@ -13,6 +13,7 @@ import { Cluster, CountingRandom, noChange } from '../controller/cluster.ts'
 import { FakeReplica, recordingLogger, watch } from './fake-replica.ts'
 import { create } from './quorum-world.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 const activated = 'this node is the active controller'
 const deactivated = 'this node is no longer the active controller'
@@ -50,12 +51,12 @@ const registration = (brokerId, incarnationId = 'new') => ({
   keptLogs: true,
 })
 
-async function start({ image = threeBrokers().image, status = {}, ...behavior } = {}) {
+async function start({ image = threeBrokers().image, status = {}, budgetMs = 10, ...behavior } = {}) {
   const [clock, logger] = [new SimulatedClock(), recordingLogger()]
   const replica = Object.assign(new FakeReplica(status, image), behavior)
   const controller = new ActiveController(
     { nodeId: 1, config },
-    { replica, clock, logger, random: new CountingRandom() },
+    { replica, clock, turns: new Turns(clock, budgetMs), logger, random: new CountingRandom() },
   )
   await turn()
   const send = async (request) => {
@@ -397,4 +398,56 @@ t.test('a failed connection to a bootstrap address does not reschedule the sessi
   clock.after = (ms) => delays.push(ms)
   for (const nodeId of [-2, 0]) controller.disconnected(nodeId)
   t.strictSame(delays, [20_000])
+})
+
+/** Starts a controller whose decisions take one turn of the event loop for each step, and 100 partitions. */
+async function slowController() {
+  const cluster = threeBrokers()
+  cluster.create([{ name: 'a', partitions: 100, replicationFactor: 3 }])
+  const node = await start({ image: cluster.image, budgetMs: 0, commitsAtOnce: true })
+  const finished = []
+  const request = (name, sent) => node.controller.request(sent, 1000).then((outcome) => (finished.push(name), outcome))
+  await request('activation', heartbeat(1))
+  finished.length = 0
+  return { ...node, request, finished }
+}
+
+const largeCreation = (name) => {
+  const { topics, ...request } = create(name)
+  return { ...request, topics: [{ ...topics[0], partitions: 100 }] }
+}
+const fencing = { kind: 'fenceBroker', brokerId: 2, brokerEpoch: 1, reason: 'sessionTimeout' }
+
+t.test('a heartbeat does not wait for a long decision, and a fencing overtakes waiting clients', async (t) => {
+  const { request, finished } = await slowController()
+  await Promise.all([
+    request('first topic', largeCreation('b')),
+    request('second topic', largeCreation('c')),
+    request('fencing', fencing),
+    request('heartbeat', heartbeat(3)),
+  ])
+  t.strictSame(finished, ['heartbeat', 'first topic', 'fencing', 'second topic'])
+})
+
+t.test('the lease of a broker is not renewed while the controller is deciding to fence that broker', async (t) => {
+  const { request, finished, takeMessages } = await slowController()
+  takeMessages()
+  await Promise.all([request('fencing', fencing), request('heartbeat', heartbeat(2))])
+  t.strictSame(finished, ['fencing', 'heartbeat'])
+  t.strictSame(takeMessages(), ['broker fenced', 'broker unfenced'])
+})
+
+t.test('a long decision is repeated if the log has changed meanwhile, and dropped if leadership is lost', async (t) => {
+  const { request, replica } = await slowController()
+  const creation = request('topic', largeCreation('b'))
+  await turn()
+  replica.appendDirectly()
+  replica.commit()
+  t.equal((await creation).kind, 'answered')
+  t.equal(replica.image.topicsByName.get('b').partitions.length, 100)
+
+  const second = request('topic', largeCreation('c'))
+  await turn()
+  replica.loseLeadership()
+  t.strictSame([await second, replica.latest.topicsByName.has('c')], [notActive, false])
 })

@@ -7,6 +7,7 @@ import { SessionMonitor } from '../../../lib/node/quorum/session-monitor.ts'
 import { SimulatedClock } from './simulated-time.ts'
 import { checkCombinations } from '../../support/combinations.ts'
 import { QuorumWorld } from './quorum-world.ts'
+import { RunningClock } from '../../../lib/io/running-clock.ts'
 
 type Settings = Partial<Record<BrokerConfigName, string>>
 
@@ -82,8 +83,8 @@ t.test('leadership does not move if automatic balancing is disabled', async (t) 
   t.equal(partition().leader, b)
 })
 
-t.test('a broker is fenced when its session expires, unless the controller itself was suspended', async (t) => {
-  // The events are 10 ms apart, and a number suspends the process for that many ms.
+t.test('a broker is fenced when its session expires, not counting a suspension of the controller', async (t) => {
+  // The events are 10 ms apart, and a number suspends the process for that many ms. The results are running times.
   // A session without a heartbeat lasts half of the timeout.
   const fencedAt = {
     begin: [500],
@@ -94,13 +95,11 @@ t.test('a broker is fenced when its session expires, unless the controller itsel
     'disconnected connected begin': [520],
     'begin forget': [],
     'begin end disconnected': [],
-    'begin 500': [1000],
-    'begin 501': [1501],
+    'begin 60000': [500],
   }
   await checkCombinations(t, { events: Object.keys(fencedAt) }, async ({ events }) => {
     const [timers, fenced] = [new SimulatedClock(), []]
-    let suspendedMs = 0
-    const clock = { monotonic: () => timers.monotonic() + suspendedMs, after: (ms, call) => timers.after(ms, call) }
+    const clock = new RunningClock(timers)
     const deps = {
       clock,
       brokers: () => [{ brokerId: 0, brokerEpoch: 7 }],
@@ -109,7 +108,7 @@ t.test('a broker is fenced when its session expires, unless the controller itsel
     const monitor = new SessionMonitor({ timeoutMs: 1000, graceMs: 100 }, deps)
     for (const event of events.split(' ')) {
       if (event in monitor) monitor[event](0, 7)
-      else suspendedMs = Number(event)
+      else timers.suspend(Number(event))
       await timers.pass(10)
     }
     await timers.pass(3000)

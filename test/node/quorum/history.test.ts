@@ -12,6 +12,7 @@ import { create, QuorumWorld } from './quorum-world.ts'
 import { ReplicaWorld, set, setting } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 async function historyOf(world: ReplicaWorld, replica: MetadataReplica, from = 0): Promise<readonly HistoryEntry[]> {
   const entries: HistoryEntry[] = []
@@ -136,7 +137,7 @@ t.test('committed entries are read from the cache while the disk still has trunc
     const deps = {
       store,
       cache,
-      pause: () => Promise.resolve(),
+      turns: new Turns({ monotonic: () => 0 }),
       extent: () => ({ startOffset: 0, endOffset: 3 }),
       epochAt: (offset: number) => (offset === 0 ? 1 : 2),
     }
@@ -174,7 +175,7 @@ t.test('entries are timestamped by the active controller; old-format entries hav
   t.strictSame(decodeEntry(ofTheFirstFormat), { timestamp: -1, records: [{ type: 'noOp' }] })
 })
 
-t.test('the history reads only pages with committed entries, and yields to the event loop after each', async (t) => {
+t.test('the history reads only pages with committed entries', async (t) => {
   const log = Array.from({ length: 6 }, (_, i) => ({ epoch: 1, bytes: setting(`k${i}`, '') }))
   const choices = { from: [0, 1, 3, 5, 9], startOffset: [0, 2], endOffset: [2, 5, 6], pageSize: [1, 2, 9] }
   await checkCombinations(t, choices, async ({ from, pageSize, ...extent }) => {
@@ -183,16 +184,16 @@ t.test('the history reads only pages with committed entries, and yields to the e
       events.push(`read ${offset}`)
       return log.slice(offset, offset + pageSize)
     }
-    const pause = () => Promise.resolve().then(() => void events.push('pause'))
+    const turns = new Turns({ monotonic: () => 0 })
     for await (const { records } of readHistory(
-      { store: { read }, pause, extent: () => extent, epochAt: () => 1 },
+      { store: { read }, turns, extent: () => extent, epochAt: () => 1 },
       from,
     ))
       events.push(records[0].name)
     const wanted = [...log.keys()].slice(Math.max(from, extent.startOffset), extent.endOffset)
     const expected: string[] = []
     while (wanted.length > 0)
-      expected.push(`read ${wanted[0]}`, ...wanted.splice(0, pageSize).map((offset) => `k${offset}`), 'pause')
+      expected.push(`read ${wanted[0]}`, ...wanted.splice(0, pageSize).map((offset) => `k${offset}`))
     deepStrictEqual(events, expected)
   })
 })

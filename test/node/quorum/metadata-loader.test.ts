@@ -13,6 +13,7 @@ import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { watch } from './fake-replica.ts'
 import { setting } from './replica-world.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 const noOp = encodeRecords([{ type: 'noOp' }])
 const imageAt = (endOffset) => ({ ...emptyImage, endOffset, epoch: 1 })
@@ -34,7 +35,7 @@ function loaderOf(sources, { bytes = noOp, pageLength = 1000, ...overrides } = {
   const deps = {
     store: { read },
     cache,
-    clock,
+    turns: new Turns(clock),
     epochAt: () => 1,
     onReplayed: (...run) => seen.runs.push(run),
     onFailure: (error) => seen.failures.push(error),
@@ -90,31 +91,43 @@ t.test('exactly the committed entries are replayed, and each wait ends when its 
   t.strictSame([...reached].sort(), ['cache', 'own', 'snapshot', 'store'])
 })
 
-t.test('a slice has at most eight runs, each of at most 128 entries or 128 KiB', async (t) => {
-  const overhead = setting('k', 'x'.repeat(30_000)).length - 30_000
-  const sizes = [
-    { bytes: noOp, perRun: 128 },
-    { bytes: setting('k', 'x'.repeat((64 << 10) - overhead)), perRun: 2 },
-  ]
-  await checkCombinations(t, { source: ['own', 'cache'], size: sizes }, async ({ source, size: { bytes, perRun } }) => {
-    const { loader, clock } = loaderOf(Array(9 * perRun).fill(source), { bytes })
-    loader.commitTo(9 * perRun - 1)
-    loader.commitTo(9 * perRun)
-    deepStrictEqual([loader.image.endOffset, clock.timers], [8 * perRun, 1])
-    await clock.step()
-    deepStrictEqual([loader.image.endOffset, clock.timers], [9 * perRun, 0])
-  })
+t.test('a backlog is replayed over several turns, and a closed loader does not continue', async (t) => {
+  let replayed = 0
+  const turns = new Turns({ monotonic: () => replayed })
+  const { loader } = loaderOf(Array(100).fill('own'), { turns, onReplayed: () => replayed++ })
+  loader.commitTo(100)
+  const afterOneTurn = loader.image.endOffset
+  await turn()
+  const afterTwoTurns = loader.image.endOffset
+  t.ok(0 < afterOneTurn && afterOneTurn < afterTwoTurns && afterTwoTurns < 50, `${afterOneTurn}, ${afterTwoTurns}`)
+  loader.close(closed)
+  await turn()
+  t.equal(loader.image.endOffset, afterTwoTurns)
 })
 
-t.test('a slice ends after 15 ms, and a closed loader does not start the next slice', async (t) => {
-  const timers = []
-  const clock = { monotonic: () => 5 * runs.length, after: (_, call) => timers.push(call) }
-  const { loader, runs } = loaderOf(['own', 'cache', 'own', 'cache', 'own'], { clock })
-  loader.commitTo(5)
-  t.strictSame([loader.image.endOffset, timers.length], [3, 1])
-  loader.close(closed)
-  timers[0]()
-  t.equal(loader.image.endOffset, 3)
+t.test('later entries and waiting requests wait for a listener that needs several turns', async (t) => {
+  const { loader, failures } = loaderOf(['own', 'own', 'own'])
+  const listeners = []
+  loader.subscribe(() => new Promise((resolve, reject) => listeners.push({ resolve, reject })))
+  loader.commitTo(3)
+  const first = watch(loader.whenReplayed(1).done)
+  await turn()
+  t.strictSame([loader.image.endOffset, first.result], [1, 'pending'])
+  listeners[0].resolve()
+  await turn()
+  t.strictSame([loader.image.endOffset, first.result], [2, undefined])
+  const bug = new Error('bug')
+  listeners[1].reject(bug)
+  await turn()
+  t.strictSame([loader.image.endOffset, failures], [2, [bug]])
+})
+
+t.test('a snapshot that is installed while an entry is being decoded is not overwritten', async (t) => {
+  const { loader, failures } = loaderOf(['cache', 'cache'], { turns: new Turns({ monotonic: () => 0 }, 0) })
+  loader.commitTo(2)
+  loader.install(imageAt(9))
+  for (let turns = 0; turns < 20; turns++) await turn()
+  t.strictSame([loader.image.endOffset, failures], [9, []])
 })
 
 t.test('a page of the store is read once, however many commits it serves', async (t) => {

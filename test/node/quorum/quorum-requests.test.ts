@@ -29,21 +29,6 @@ t.test('a node that has lost its leadership does not wait for the remaining vote
   t.strictSame(await new QuorumRequests(1, replica, new SimulatedClock()).request(removal, 0), { kind: 'notActive' })
 })
 
-t.test('a voter does not count as alive because this process was suspended for more than 80 ms', async (t) => {
-  await checkCombinations(t, { gapMs: [80, 81] }, async ({ gapMs }) => {
-    const replica = new FakeReplica({ replicas: [{ key: voters[1], silentTicks: 1 }] })
-    replica.removeVoter = () => ({ kind: 'notLeader' })
-    const timers = []
-    let nowMs = 0
-    const clock = { monotonic: () => nowMs, after: (_, call) => timers.push(call) }
-    const outcome = watch(new QuorumRequests(1, replica, clock).request(removal, 1000))
-    nowMs = gapMs
-    timers[0]()
-    await turn()
-    deepStrictEqual(outcome.result, gapMs === 80 ? { kind: 'notActive' } : 'pending')
-  })
-})
-
 t.test('the leader keeps the newest fork report and the 100 before it', async (t) => {
   const requests = new QuorumRequests(1, new FakeReplica(), new SimulatedClock())
   const ids = Array.from({ length: 103 }, (_, id) => id)

@@ -14,6 +14,8 @@ import type { Voter } from '../../../raft/replica.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import { emptyDisk, type SimulatedDisk, SimulatedStore } from './simulated-store.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { Turns } from '../../../lib/io/turns.ts'
+import { RunningClock } from '../../../lib/io/running-clock.ts'
 
 const silent: Logger = { debug() {}, info() {}, warn() {}, error() {}, fatal() {}, child: () => silent }
 
@@ -150,7 +152,8 @@ export class QuorumWorld {
       {
         store,
         peers: this.#peers(id, incarnation as Incarnation),
-        clock: own,
+        clock: new RunningClock(own),
+        turns: new Turns(own),
         random,
         logger: silent,
         onFailure: (error) => void this.failures.push(error),

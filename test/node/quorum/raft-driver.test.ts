@@ -19,11 +19,13 @@ import { seeded } from '../../support/seed.ts'
 import { setting } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { complete } from '../../../lib/common/steps.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 const [self, sender, third] = [1, 2, 3].map((id) => ({ id, directoryId: `d${id}`, address: `n${id}:1` }))
 const peer = { nodeId: 2, directoryId: 'd2' }
 const from = { id: 2, directoryId: 'd2' }
-const pause = async () => {}
+const turns = new Turns(new SimulatedClock())
 const position = { offset: 10, epoch: 2 }
 const epochs = [
   { epoch: 1, startOffset: 0, id: 11 },
@@ -51,7 +53,7 @@ function receiverIn(role = { kind: 'unattached' }, overrides = {}) {
     cache,
     lineage: { stored: { epochs, committedEnd: 6, endOffset: 10 } },
     logger: { warn: (_, message) => seen.warnings.push(message) },
-    pause,
+    turns,
     step: (delivery) => seen.steps.push(delivery),
     send: (envelope) => seen.sent.push(envelope),
     onFork: (_, leader) => seen.forks.push(leader),
@@ -110,6 +112,7 @@ t.test('a replica reports every fork, but stops only for the established leader 
         store: new SimulatedStore(disk, clock, () => 0),
         peers: { send() {} },
         clock,
+        turns,
         random: seeded(1),
         logger: silentLogger,
         onFork: (...fork) => forks.push(fork),
@@ -183,7 +186,7 @@ t.test('messages for other replicas are dropped, and each of the first 100 reaso
 })
 
 const snapshotId = { endOffset: 20, epoch: 4 }
-const snapshotBytes = await encodeSnapshot(emptyImage, pause)
+const snapshotBytes = complete(encodeSnapshot(emptyImage))
 
 function downloader(overrides = {}) {
   const role = { kind: 'follower', leader: sender }
@@ -225,7 +228,7 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
     },
   )
   const bug = new Error('bug')
-  const { deliver, steps, failures } = downloader({ pause: () => Promise.reject(bug) })
+  const { deliver, steps, failures } = downloader({ turns: { hurry: () => Promise.reject(bug) } })
   deliver(snapshotBytes, 0, snapshotBytes.length)
   await turn()
   t.strictSame([steps, failures], [[], [bug]], 'any other error fails the replica')
@@ -259,7 +262,7 @@ function snapshotsWith(options, mayCompact = () => ({ previousEnd: 3, logStart: 
     saveSnapshot: ({ endOffset }, start) => turn().then(() => events.push(`saved ${start}-${endOffset}`)),
   }
   const compacted = (end, start) => events.push(`compacted ${start}-${end}`)
-  const deps = { store, clock, logger: silentLogger, pause, mayCompact, inTurn: (job) => job(), compacted }
+  const deps = { store, clock, logger: silentLogger, turns, mayCompact, inTurn: (job) => job(), compacted }
   const snapshots = new Snapshots({ afterBytes: 100, afterMs: 0, chunkBytes: 2, ...options }, deps)
   return { snapshots, store, clock, events, check: () => snapshots.takeIfDue({ ...emptyImage, ...snapshotId }) }
 }

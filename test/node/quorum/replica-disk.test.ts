@@ -16,6 +16,7 @@ import { openStore } from '../../../storage/open.ts'
 import type { Store } from '../../../storage/types.ts'
 import { until } from '../../support/waiting.ts'
 import { set, settings } from './replica-world.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 const silent: Logger = { debug() {}, info() {}, warn() {}, error() {}, fatal() {}, child: () => silent }
 const commits = 200
@@ -54,6 +55,7 @@ async function start(self: Voter): Promise<void> {
     store: store.metadata,
     peers: peersOf(self),
     clock: systemClock,
+    turns: new Turns(systemClock),
     random: systemRandom,
     logger: silent,
     onFailure: fatal,

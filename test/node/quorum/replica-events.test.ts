@@ -16,6 +16,8 @@ import { recordingLogger, voters, watch } from './fake-replica.ts'
 import { ReplicaWorld, set, setting } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { complete } from '../../../lib/common/steps.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 const [self] = voters
 const entry = { bytes: setting('k', 'v'), replayed: undefined }
@@ -31,6 +33,7 @@ async function open({ disk = emptyDisk(), ...options } = {}, overrides = {}) {
     {
       store,
       clock,
+      turns: new Turns(clock),
       logger,
       peers: { send: (to) => sent.push(to) },
       random: { below: () => 0 },
@@ -69,8 +72,6 @@ async function historyOf({ replica, clock }) {
     for await (const one of replica.history(0)) entries.push(one)
   }
   const history = watch(read())
-  await turn()
-  deepStrictEqual(history.result, 'pending', 'the reader yields to the event loop')
   await clock.until('the history', () => history.result !== 'pending')
   return entries.map(({ offset, records }) => `${offset} ${records.map(({ type }) => type).join()}`)
 }
@@ -93,23 +94,27 @@ t.test('a leader is active, and a commit is complete, only once the entries are 
   const disk = { ...emptyDisk(), quorumState: { epoch: 1, recovering: false } }
   disk.entries = Array(1100).fill({ epoch: 1, bytes: entry.bytes })
   const { replica, clock } = await open({ disk })
+  let finishApplying
+  const unsubscribe = replica.subscribe(() => new Promise((resolve) => (finishApplying = resolve)))
   await clock.until('the commit', () => replica.status().highWatermark === 1101)
   const committed = watch(replica.committed(1101, 2))
   await turn()
-  t.strictSame([replica.image.endOffset, replica.status().isActive, committed.result], [1024, false, 'pending'])
-  await clock.step()
+  t.strictSame([replica.status().isActive, committed.result], [false, 'pending'])
+  unsubscribe()
+  finishApplying()
+  await turn()
   t.strictSame([replica.image.endOffset, replica.status().isActive, committed.result], [1101, true, undefined])
 })
 
-t.test('the core gets one tick per 20 ms, and at most five after a pause', async (t) => {
+t.test('the core gets one tick per 20 ms, also if its timer fires late', async (t) => {
   const timers = []
   let nowMs = 0
   const clock = { now: () => 0, monotonic: () => nowMs, after: (_, call) => timers.push(call) }
   const { clock: storeClock } = await open({}, { clock })
   await storeClock.pass(10)
   const ticks = []
-  for (nowMs of [30, 40, 59, 150, 160, 1005, 1020, 1025]) ticks.push(await countCalls('tick', timers.shift()))
-  t.strictSame(ticks, [1, 1, 0, 5, 1, 5, 0, 1])
+  for (nowMs of [30, 40, 59, 150, 160, 165]) ticks.push(await countCalls('tick', timers.shift()))
+  t.strictSame(ticks, [1, 1, 0, 5, 1, 0])
 })
 
 t.test('time runs five times faster only while a replica searches for its first leader', async (t) => {
@@ -299,7 +304,7 @@ t.test('listeners are not notified while nothing changes, and the log names the 
 
 t.test('a downloaded snapshot is used only if the core accepts it, and is not taken again', async (t) => {
   const [leader, snapshot] = [voters[1], { endOffset: 20, epoch: 1 }]
-  const bytes = await encodeSnapshot(emptyImage, async () => {})
+  const bytes = complete(encodeSnapshot(emptyImage, async () => {}))
   await checkCombinations(t, { isAccepted: booleans }, async ({ isAccepted }) => {
     const { replica, clock, lines, failures } = await open({ initialVoters: voters, snapshotIntervalMs: 100 })
     const receive = (message, attached = noAttachment) =>

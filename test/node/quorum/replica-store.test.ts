@@ -13,6 +13,8 @@ import { restoreReplica } from '../../../lib/node/quorum/restore.ts'
 import { encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { complete } from '../../../lib/common/steps.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 /** Creates a log writer whose store records all writes. */
 function recordingWriter({ raft = {}, recovering = false, ...deps }) {
@@ -147,7 +149,7 @@ t.test('a replica with lost entries starts unless the newest known voters are on
   const sets = [[], [self], [other], [self, other]]
   const choices = { inLog: sets, inSnapshot: sets, initial: sets, vote: [self, other] }
   await checkCombinations(t, choices, async ({ inLog, inSnapshot, initial, vote }) => {
-    const bytes = await encodeSnapshot({ ...emptyImage, voters: { offset: 0, voters: inSnapshot } }, async () => {})
+    const bytes = complete(encodeSnapshot({ ...emptyImage, voters: { offset: 0, voters: inSnapshot } }, async () => {}))
     const record = inLog.length > 0 ? { type: 'voters', voters: inLog } : { type: 'noOp' }
     const store = {
       startOffset: 1,
@@ -174,7 +176,13 @@ t.test('the history continues at the new log start if a snapshot deletes entries
     return from < startOffset ? [] : [{ epoch: 1, bytes: encodeRecords([]) }]
   }
   const extent = () => ({ startOffset, endOffset: 3 })
-  const deps = { store: { read }, cache: new EntryCache(0), pause() {}, extent, epochAt: () => 1 }
+  const deps = {
+    store: { read },
+    cache: new EntryCache(0),
+    turns: new Turns({ monotonic: () => 0 }),
+    extent,
+    epochAt: () => 1,
+  }
   const offsets = []
   for await (const { offset } of readHistory(deps, 0)) offsets.push(offset)
   t.strictSame(offsets, [2])

@@ -13,6 +13,8 @@ import type { Voter } from '../../../raft/replica.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import { emptyDisk, type SimulatedDisk, SimulatedStore } from './simulated-store.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { Turns } from '../../../lib/io/turns.ts'
+import { RunningClock } from '../../../lib/io/running-clock.ts'
 
 const silent: Logger = { debug() {}, info() {}, warn() {}, error() {}, fatal() {}, child: () => silent }
 
@@ -129,7 +131,15 @@ export class ReplicaWorld {
         checksInvariants: true,
         ...this.options,
       },
-      { store, peers, clock: ownClock, random, logger, onFailure: (error) => void node.failures.push(error) },
+      {
+        store,
+        peers,
+        clock: new RunningClock(ownClock),
+        turns: new Turns(ownClock),
+        random,
+        logger,
+        onFailure: (error) => void node.failures.push(error),
+      },
     )
     node.store = store
     node.replica = replica

@@ -12,6 +12,7 @@ import { StorageError } from '../../../storage/types.ts'
 import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 import { ReplicaWorld, set, setting, settings } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 /** Resolves with the error of a promise. */
 function failureOf(promise: Promise<unknown>): Promise<unknown> {
@@ -441,7 +442,7 @@ t.test('entries that were truncated after being read ahead are not replayed', as
   const deps = {
     store,
     cache,
-    clock: world.clock,
+    turns: new Turns(world.clock),
     epochAt: (at: number) => epochs[at] ?? 0,
     onReplayed: () => undefined,
     onFailure: (error: unknown) => void failures.push(error),

@@ -1,56 +1,46 @@
 /** Tests how metadata is divided into snapshot slices and log entries, and how it is read back. */
 import { deepStrictEqual } from 'node:assert'
-import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { imageOf } from '../../../lib/node/metadata/replay.ts'
-import { decodeRecords, encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
+import { decodeEntry, decodeInSteps, decodeRecords, encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import { decodeSnapshot, encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
 import { SnapshotDownload } from '../../../lib/node/quorum/snapshot-download.ts'
 import { storedImage } from '../../../lib/node/quorum/stored-image.ts'
 import { UncommittedState } from '../../../lib/node/quorum/uncommitted-state.ts'
-import { assertRejects } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { leaderlessPartition } from '../metadata/records.ts'
 import { setting, settings } from './replica-world.ts'
+import { complete } from '../../../lib/common/steps.ts'
+import { assertThrows } from '../../support/assertions.ts'
 
 const config = (name, value) => ({ type: 'config', resourceType: 'topic', resourceName: 'world', name, value })
-const noPause = async () => {}
 const partition = (replicas, isr) => leaderlessPartition({ topicId: 'id', partition: 0, replicas, isr })
 
-/** Runs `work` and returns its result with the number of its pauses that had ended before it continued. */
-async function countPauses(work) {
-  let [started, awaited] = [0, 0]
-  const result = await work(async () => {
-    const own = ++started
-    await turn()
-    if (own === started) awaited++
-  })
-  return [result, awaited]
-}
-
-t.test('a snapshot has slices of 250 records, and each is followed by a pause', async (t) => {
-  await checkCombinations(t, { count: [0, 1, 249, 250, 251, 500, 501] }, async ({ count }) => {
-    // The lengths of the records take one to three bytes. The values consist of the byte that starts a slice.
-    const records = Array.from({ length: count }, (_, i) =>
-      config(`k${i}`, '\b'.repeat(i % 250 === 0 ? 20_000 : i % 250)),
-    )
-    const slices = Array.from({ length: Math.ceil(count / 250) || 1 }, (_, i) => records.slice(250 * i, 250 * i + 250))
-    const [bytes, encodePauses] = await countPauses((pause) => encodeSnapshot(imageOf(records, 9, 2), pause))
-    deepStrictEqual(Buffer.compare(bytes, Buffer.concat(slices.map((slice) => encodeRecords(slice)))), 0)
-    const [image, decodePauses] = await countPauses((pause) => decodeSnapshot(bytes, 9, 2, pause))
-    deepStrictEqual(
-      [...settings(image)],
-      records.map(({ name, value }) => [name, value]),
-    )
-    deepStrictEqual([encodePauses, decodePauses], [Math.floor(count / 250), slices.length + 1])
-  })
-})
+t.test(
+  'a snapshot or a large entry reads the same in steps, and in one piece as earlier releases read it',
+  async (t) => {
+    await checkCombinations(t, { count: [0, 1, 249, 250, 251, 500, 501] }, async ({ count }) => {
+      // The lengths of the records take one to three bytes. The values consist of the byte that starts a slice.
+      const records = Array.from({ length: count }, (_, i) =>
+        config(`k${i}`, '\b'.repeat(i % 250 === 0 ? 20_000 : i % 250)),
+      )
+      const bytes = complete(encodeSnapshot(complete(imageOf(records, 9, 2))))
+      deepStrictEqual(
+        [...settings(complete(decodeSnapshot(bytes, 9, 2)))],
+        records.map(({ name, value }) => [name, value]),
+      )
+      const entry = encodeRecords(records, 77)
+      deepStrictEqual(decodeEntry(entry), { timestamp: 77, records })
+      deepStrictEqual(complete(decodeInSteps(entry)), { timestamp: 77, records })
+    })
+  },
+)
 
 t.test('each record of a snapshot is applied once', async (t) => {
   const slices = [[{ type: 'topic', topicId: 'id', name: 'a' }], [partition([1], [1])], [{ type: 'noOp' }]]
-  const image = await decodeSnapshot(Buffer.concat(slices.map((slice) => encodeRecords(slice))), 9, 2, noPause)
-  t.strictSame(image, imageOf(slices.flat(), 9, 2))
+  const image = complete(decodeSnapshot(Buffer.concat(slices.map((slice) => encodeRecords(slice))), 9, 2))
+  t.strictSame(image, complete(imageOf(slices.flat(), 9, 2)))
 })
 
 t.test('a snapshot that is truncated or inconsistent is rejected', async (t) => {
@@ -61,7 +51,7 @@ t.test('a snapshot that is truncated or inconsistent is rejected', async (t) => 
     [encodeRecords([{ type: 'topic', topicId: 'id', name: 'a' }]), /snapshot: topic a has no partition$/],
   ]
   for (const [bytes, message] of cases)
-    await assertRejects(t, decodeSnapshot(bytes, 9, 2, noPause), { name: 'UnknownFormatError', message })
+    assertThrows(t, () => complete(decodeSnapshot(bytes, 9, 2)), { name: 'UnknownFormatError', message })
 })
 
 t.test('a decoded partition shares its ISR with its replica list exactly if they are equal', async (t) => {
@@ -83,9 +73,8 @@ t.test('a decision is split into entries of at most 1000 records, but only where
     [2200, [1100, 1200], [1100, 100, 1000]],
   ]
   await checkCombinations(t, { row: cases }, ({ row: [count, splits, sizes] }) => {
-    const { entries } = new UncommittedState(emptyImage, 1, () => 0).entries(
-      Array(count).fill({ type: 'noOp' }),
-      splits,
+    const { entries } = complete(
+      new UncommittedState(emptyImage, 1, () => 0).entries(Array(count).fill({ type: 'noOp' }), splits),
     )
     deepStrictEqual(
       entries.map(({ bytes }) => decodeRecords(bytes).length),
@@ -95,7 +84,7 @@ t.test('a decision is split into entries of at most 1000 records, but only where
 })
 
 t.test('the stored image is the snapshot plus each readable entry after it', async (t) => {
-  const bytes = await encodeSnapshot(imageOf([config('old', 'v')], 2, 1), noPause)
+  const bytes = complete(encodeSnapshot(complete(imageOf([config('old', 'v')], 2, 1))))
   const log = [0, 1, 2, 3, 4].map((offset) => ({ epoch: 1, bytes: setting(`k${offset}`, 'v') }))
   await checkCombinations(t, { hasSnapshot: booleans, endOffset: [5, 6] }, async ({ hasSnapshot, endOffset }) => {
     const reads = []

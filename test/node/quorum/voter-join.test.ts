@@ -15,6 +15,7 @@ import { recordingLogger, voters } from './fake-replica.ts'
 import { QuorumWorld } from './quorum-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
 import { SimulatedClock } from './simulated-time.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 const [self, ...others] = voters
 
@@ -111,6 +112,7 @@ t.test('a controller joins if that is configured, or by default if it is one of 
       { self, isController, config, clusterId: 'cluster', epochId: 1, initialVoters: others, bootstrap: [] },
       {
         clock,
+        turns: new Turns(clock),
         store: new SimulatedStore(emptyDisk(), clock, () => 1),
         peers: { send() {}, request: async (to) => Promise.reject(new Error(`request ${requests.push(to)}`)) },
         random: { below: () => 0 },

@@ -16,6 +16,7 @@ import type { Assignment } from '../../../lib/node/replication/state.ts'
 import { partitionViolations } from '../controller/holders.ts'
 import { Violation } from '../../support/violation.ts'
 import type { ControllerImage, Loss, ModelController } from './controller.ts'
+import { complete } from '../../../lib/common/steps.ts'
 
 const topicId = 'topic'
 const name = 'topic'
@@ -174,7 +175,7 @@ export class MetadataController implements ModelController {
   }
 
   #do<R extends DecidedRequest>(request: R): ControllerResponse<R> {
-    const { records, response } = decide(this.#metadata, request, this.#inputs)
+    const { records, response } = complete(decide(this.#metadata, request, this.#inputs))
     if (records.length > 0) this.#append(records)
     return response
   }
@@ -184,7 +185,7 @@ export class MetadataController implements ModelController {
     const { brokers } = this.#metadata
     this.images.push({ brokers, partitions: this.#topic.partitions })
     const broken = [
-      ...imageProblems(this.#metadata),
+      ...complete(imageProblems(this.#metadata)),
       ...this.#topic.partitions.flatMap((partition) => [
         ...partitionViolations(this.#metadata, partition, this.#floor, true),
       ]),

@@ -12,6 +12,7 @@ import { keepBusy, resolveBoth } from '../../support/two-addresses.ts'
 import { until, within } from '../../support/waiting.ts'
 import { type PeerNodeOptions, startPeer, testCluster, type TestPeer, text, textOf } from './peer-nodes.ts'
 import { RawPeer } from './raw-peer.ts'
+import { RunningClock } from '../../../lib/io/running-clock.ts'
 
 const start = (t: Test, nodeId: number, options: PeerNodeOptions = {}): Promise<TestPeer> =>
   startPeer((close) => t.teardown(close), { ...options, nodeId })
@@ -349,7 +350,8 @@ t.test('an idle connection is kept alive', async (t) => {
 
 t.test('suspending this process does not close connections', async (t) => {
   let ahead = 0
-  const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + ahead }
+  const clock = new RunningClock({ ...systemClock, monotonic: () => systemClock.monotonic() + ahead })
+  t.teardown(() => clock.close())
   const [one, two] = [await start(t, 1, { clock, limits: { pingAfterMs: 100, closeAfterMs: 1000 } }), await start(t, 2)]
   await send(one, two.target, 'x')
   ahead = 60_000

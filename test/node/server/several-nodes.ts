@@ -35,6 +35,7 @@ import { FetchSessions } from '../../../lib/node/server/apis/shared/fetch-sessio
 import { GroupActivity } from '../../../lib/node/server/monitoring/group-activity.ts'
 import { ThrottledClients } from '../../../lib/node/server/throttling/throttled-clients.ts'
 import { decodeKnown } from '../../support/response-errors.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 
 /** A request that was sent to the quorum, with its timeout. */
 export interface AskedRequest {
@@ -269,12 +270,13 @@ export class NodeOfSeveral {
       groupActivity: new GroupActivity(systemClock, silentLogger),
       throttledClients: new ThrottledClients(systemClock),
       clock: systemClock,
+      turns: new Turns(systemClock),
       random: { below: () => 0, uuid: () => this.#uuid() },
       logger: silentLogger,
       dataDir: '/data',
       diskSpace: async () => ({ totalBytes: 1, usableBytes: 1 }),
     }
-    this.#dispatcher = new Dispatcher(clientApis(services), this.#logger)
+    this.#dispatcher = new Dispatcher(clientApis(services), { logger: this.#logger, turns: services.turns })
   }
 
   /** Replays records as one committed group. */

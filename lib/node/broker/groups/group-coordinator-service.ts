@@ -29,6 +29,7 @@ import { ImageTopics } from './topics-view.ts'
 import type { TransactionJoins } from '../transactions/joins.ts'
 import { limitInheritedOffsets } from '../repair/inherited-offsets.ts'
 import type { RepairQueries } from '../repair/repair-queries.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** Options that are fixed at startup. */
 export interface GroupCoordinatorOptions {
@@ -44,6 +45,7 @@ export interface GroupCoordinatorOptions {
 export interface GroupCoordinatorDeps {
   readonly logs: Pick<LogStore, 'state'>
   readonly clock: Clock
+  readonly turns: Turns
   readonly logger: Logger
   readonly makeShard: () => Shard
   readonly find: FindPartition

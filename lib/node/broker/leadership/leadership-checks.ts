@@ -10,6 +10,8 @@ import { maximalIsr } from '../../replication/isr.ts'
 import type { ControllerContact, Partition } from '../partition.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
 import { FollowerPolls } from './follower-polls.ts'
+import { forEachStep, type Steps } from '../../../common/steps.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** The broker's session with the controller. Both values are read from the clock, because timers may fire late. */
 export interface BrokerSession {
@@ -21,7 +23,9 @@ export interface BrokerSession {
 /** Dependencies of the checks. */
 export interface LeadershipDeps {
   readonly nodeId: NodeId
+  /** The real clock, because a confirmation is a lease. */
   readonly clock: Clock
+  readonly turns: Turns
   readonly session: BrokerSession | undefined
   readonly askNode: AskNode | undefined
   readonly partitions: () => Iterable<Partition>
@@ -47,6 +51,7 @@ export class LeadershipChecks implements ControllerContact {
   readonly #polls: FollowerPolls
   readonly #confirmations = new WeakMap<Partition, Confirmations>()
   #isReportedLost = false
+  #isPolling = false
   #timer: Timer | undefined
   #isClosed = false
 
@@ -83,10 +88,16 @@ export class LeadershipChecks implements ControllerContact {
 
   /** Polls the followers until a heartbeat succeeds, so that their confirmations arrive before the session expires. */
   heartbeatOverdue(): void {
-    if (this.#timer !== undefined || this.#isClosed) return
-    for (const partition of this.#led()) this.#poll(partition)
+    if (this.#isPolling || this.#isClosed) return
+    this.#isPolling = true
+    void this.#deps.turns.hurry('polling followers', this.#pollAll())
+  }
+
+  *#pollAll(): Steps {
+    yield* forEachStep(this.#led(), (partition) => this.#poll(partition))
+    if (this.#isClosed) return
     this.#timer = this.#deps.clock.after(pollIntervalMs, () => {
-      this.#timer = undefined
+      this.#isPolling = false
       if (this.isLost) this.#deps.onChange()
       if (this.#deps.session?.isHeartbeatOverdue === true) this.heartbeatOverdue()
     })

@@ -1,11 +1,12 @@
 /**
  * Sends the ISR changes of this node's leaders to the controller (AlterPartition, KIP-497). One request is in flight at
- * a time, and it contains all changes since the previous request. An accepted change takes effect when it arrives as
+ * a time, and it contains the changes since the previous request. An accepted change takes effect when it arrives as
  * metadata.
  */
 import { ApiError } from '../../../common/errors.ts'
 import { type BrokerEpoch, type Millis, type NodeId, partitionKey } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import { takeFirst } from '../../../common/lists.ts'
 import type { IsrProposal, MetadataQuorum } from '../metadata-quorum.ts'
 
 /** A leader that may want to change its ISR. */
@@ -25,13 +26,15 @@ export interface IsrChangesDeps {
 
 /** The backoff after a failed request, which may be caused by a controller failover. */
 const retryMs: Millis = 50
+/** The maximum number of partitions in a request, which keeps the work for one request short on both nodes. */
+const maxPartitions = 500
 
 /** Batches the ISR changes of a node into AlterPartition requests. */
 export class IsrChanges {
   readonly #nodeId: NodeId
   readonly #brokerEpoch: BrokerEpoch
   readonly #deps: IsrChangesDeps
-  #waiting = new Set<IsrSource>()
+  readonly #waiting = new Set<IsrSource>()
   #running = false
   #closed = false
   #retry: Timer | undefined
@@ -58,8 +61,7 @@ export class IsrChanges {
 
   async #run(): Promise<void> {
     while (this.#waiting.size > 0 && !this.#closed) {
-      const sources = this.#waiting
-      this.#waiting = new Set()
+      const sources = takeFirst(this.#waiting, maxPartitions)
       if (await this.#send(sources)) continue
       for (const source of sources) this.#waiting.add(source)
       await new Promise<void>((resolve) => (this.#retry = this.#deps.clock.after(retryMs, resolve)))
@@ -68,7 +70,7 @@ export class IsrChanges {
   }
 
   /** Sends one request. Returns true if the controller responded. */
-  async #send(sources: ReadonlySet<IsrSource>): Promise<boolean> {
+  async #send(sources: readonly IsrSource[]): Promise<boolean> {
     const sent = new Map<string, { readonly source: IsrSource; readonly proposal: IsrProposal }>()
     for (const source of sources) {
       const proposal = source.isrProposal()

@@ -69,7 +69,7 @@ export class PartitionSender {
    */
   sendReady(maxBytes: number): ReadonlyMap<SessionKey, readonly Buffer[]> {
     const round: Round = { remainingBytes: maxBytes, batchCount: 0, returned: new Map() }
-    for (const partition of this.#session.readyPartitions(this.#deps.limits.maxResponsePartitions))
+    for (const partition of this.#session.readyPartitions(this.#deps.limits.maxMessagePartitions))
       this.#advance(partition, round)
     return round.returned
   }

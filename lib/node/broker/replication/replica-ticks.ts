@@ -1,6 +1,8 @@
 /** Ticks the leaders that have followers which may join the ISR or start lagging. Other partitions cost nothing. */
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
+import { forEachStep, type Steps } from '../../../common/steps.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** A replica that needs periodic ticks. */
 export interface Ticking {
@@ -11,12 +13,14 @@ export interface Ticking {
 /** The shared tick timer of a node. */
 export class ReplicaTicks {
   readonly #clock: Clock
+  readonly #turns: Turns
   readonly #intervalMs: Millis
   readonly #replicas = new Set<Ticking>()
   #timer: Timer | undefined
   #closed = false
 
-  constructor(clock: Clock, intervalMs: Millis) {
+  constructor(clock: Clock, turns: Turns, intervalMs: Millis) {
+    this.#turns = turns
     this.#clock = clock
     this.#intervalMs = intervalMs
   }
@@ -37,10 +41,15 @@ export class ReplicaTicks {
   }
 
   #schedule(): void {
-    this.#timer = this.#clock.after(this.#intervalMs, () => {
-      for (const replica of [...this.#replicas]) if (!replica.tick()) this.#replicas.delete(replica)
-      this.#timer = undefined
-      if (this.#replicas.size > 0 && !this.#closed) this.#schedule()
-    })
+    this.#timer = this.#clock.after(
+      this.#intervalMs,
+      () => void this.#turns.hurry('checking followers', this.#tickAll()),
+    )
+  }
+
+  *#tickAll(): Steps {
+    yield* forEachStep([...this.#replicas], (replica) => replica.tick() || this.#replicas.delete(replica))
+    this.#timer = undefined
+    if (this.#replicas.size > 0 && !this.#closed) this.#schedule()
   }
 }

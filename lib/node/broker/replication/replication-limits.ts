@@ -10,7 +10,8 @@ export interface ReplicationLimits {
    * this many bytes of that leader's responses are not stored.
    */
   readonly maxUnstoredBytes: number
-  readonly maxResponsePartitions: number
+  /** The maximum number of partitions in a fetch request or response. A node handles each message in one turn. */
+  readonly maxMessagePartitions: number
   readonly maxResponseBatches: number
   /** The delay of a message that only advances the high watermark or log start. Records usually carry them sooner. */
   readonly offsetUpdateDelayMs: Millis
@@ -20,7 +21,7 @@ export interface ReplicationLimits {
 export const defaultReplicationLimits: ReplicationLimits = {
   pushWindowBytes: 4 << 20,
   maxUnstoredBytes: 8 << 20,
-  maxResponsePartitions: 5000,
+  maxMessagePartitions: 250,
   maxResponseBatches: 16_384,
   offsetUpdateDelayMs: 25,
 }

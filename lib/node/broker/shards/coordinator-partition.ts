@@ -14,9 +14,11 @@ import type { Partition } from '../partition.ts'
 import { type Load, loadShard } from './load-shard.ts'
 import { type ServingDeps, ServingShard, type ShardOwner } from './serving-shard.ts'
 import { generationOf } from '../../../common/generations.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** The dependencies that all partitions of a coordinator share. */
 export interface CoordinatorPartitionDeps<T extends ShardTypes> extends ServingDeps<T> {
+  readonly turns: Turns
   readonly makeShard: () => CoordinatorShard<T>
   /** Schedules a call to `flush`. */
   readonly scheduleFlush: (partition: CoordinatorPartition<T>) => void
@@ -167,14 +169,14 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
 
   async #load(leaderEpoch: LeaderEpoch, load: Load): Promise<void> {
     const { partition } = this
-    const { clock, makeShard, format } = this.#deps
+    const { clock, turns, makeShard, format } = this.#deps
     const { log } = partition
     const shard = makeShard()
     const endOffset = log.logEndOffset
     const startedMs = clock.monotonic()
     try {
       if (log.isDamaged) throw new Error('the log has lost records')
-      await loadShard(log, endOffset, shard, format, clock, load)
+      await loadShard(log, endOffset, shard, format, turns, load)
     } catch (error) {
       if (load.cancelled) return
       if (isCorruption(error)) partition.report(error, 'could not read a batch')

@@ -33,24 +33,13 @@ export interface CoordinatorDeps<T extends ShardTypes> extends Omit<
   CoordinatorPartitionDeps<T>,
   'nextToken' | 'scheduleFlush' | 'scheduleLeadershipCheck'
 > {
+  /** The running clock, so that no session expires because this process was suspended. */
   readonly clock: Clock
   readonly find: FindPartition
 }
 
 /** The maximum wait for the previous batch to be replicated. */
 const maxLingerMs: Millis = 10
-/**
- * If the timer is this late, the process was suspended and could not receive heartbeats, so all sessions are restarted.
- */
-const suspendedMs: Millis = 3000
-/**
- * If the timer is this late, heartbeats may still be waiting in the sockets. Expiring sessions is then postponed by
- * `readFirstMs`.
- */
-const lateMs: Millis = 250
-const readFirstMs: Millis = 25
-/** A tick yields to the event loop after this long, because many sessions may expire at the same time. */
-const maxBlockingMs: Millis = 8
 
 /** A coordinator, which lives from the start of the broker until `close`. */
 export class CoordinatorService<T extends ShardTypes> {
@@ -67,10 +56,8 @@ export class CoordinatorService<T extends ShardTypes> {
   readonly #endOfTurn = new Debounced(() => this.#endTurn())
   #lingering: Timer | undefined
   #timer: { readonly at: Millis; readonly timer: Timer } | undefined
-  /** Index of the partition at which an interrupted tick continues; otherwise 0. */
-  #tickFrom = 0
-  /** Whether a late tick has already been postponed once, so that heartbeats waiting in the sockets could be read. */
-  #hasReadSockets = false
+  /** True while the shards run their timers, which may take several turns of the event loop. */
+  #isTicking = false
   #metadataChanged = false
   #deletedTopics: string[] = []
 
@@ -251,52 +238,26 @@ export class CoordinatorService<T extends ShardTypes> {
     for (const partition of this.#partitions) if (partition !== undefined) this.#schedule(partition)
   }
 
-  /**
-   * Reschedules the timer for the partition's next deadline if that is earlier. An interrupted tick has already set the
-   * timer.
-   */
+  /** Reschedules the timer for the partition's next deadline if that is earlier. A tick does that when it ends. */
   #schedule(partition: CoordinatorPartition<T>): void {
-    if (this.#tickFrom > 0) return
-    const deadline = partition.nextDeadlineMs
-    if (deadline !== undefined && deadline < (this.#timer?.at ?? Infinity)) this.#setTimer(deadline)
-  }
-
-  #setTimer(deadline: Millis): void {
+    const deadline = this.#isTicking ? undefined : partition.nextDeadlineMs
+    if (deadline === undefined || deadline >= (this.#timer?.at ?? Infinity)) return
     const { clock } = this.#deps
     this.#timer?.timer.cancel()
-    this.#timer = {
-      at: deadline,
-      timer: clock.after(Math.max(0, deadline - clock.monotonic()), () => this.#tick(deadline)),
-    }
+    this.#timer = { at: deadline, timer: clock.after(Math.max(0, deadline - clock.monotonic()), () => this.#tick(0)) }
   }
 
-  #tick(plannedMs: Millis): void {
+  /** Runs the timers of the shards from index `first` on, in slices, because many sessions may expire at once. */
+  #tick(first: number, now = this.#deps.clock.monotonic()): void {
+    const { turns } = this.#deps
+    const kind = `timers of ${this.#options.topic}`
     this.#timer = undefined
-    const now = this.#deps.clock.monotonic()
-    const wasSuspended = now - plannedMs > suspendedMs
-    if (now - plannedMs > lateMs && !wasSuspended && !this.#hasReadSockets) {
-      this.#hasReadSockets = true
-      this.#setTimer(now + readFirstMs)
-      return
-    }
-    this.#hasReadSockets = false
-    if (wasSuspended) {
-      this.#tickFrom = 0
-      for (const partition of this.#partitions) partition?.reload('the process was suspended')
-    } else this.#tickPartitions(now)
-    for (const partition of this.#partitions) if (partition !== undefined) this.#schedule(partition)
-  }
-
-  /** Calls `tick` on each partition, resuming where an interrupted tick left off. */
-  #tickPartitions(now: Millis): void {
-    const { clock } = this.#deps
-    for (let index = this.#tickFrom; index < this.#partitions.length; index++) {
+    this.#isTicking = true
+    for (let index = first; index < this.#partitions.length; index++) {
+      if (!turns.mayRun(kind) && index > first) return turns.defer(kind, () => this.#tick(index, now))
       this.#partitions[index]?.tick(now)
-      if (clock.monotonic() - now < maxBlockingMs || index + 1 >= this.#partitions.length) continue
-      this.#tickFrom = index + 1
-      this.#setTimer(clock.monotonic())
-      return
     }
-    this.#tickFrom = 0
+    this.#isTicking = false
+    for (const partition of this.#partitions) if (partition !== undefined) this.#schedule(partition)
   }
 }

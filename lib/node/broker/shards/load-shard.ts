@@ -1,9 +1,8 @@
 /** Loads a shard by replaying its partition, including transaction markers. Records of unknown types are skipped. */
-import { setImmediate } from 'node:timers/promises'
-import type { Millis, Offset } from '../../../common/ids.ts'
-import type { Clock } from '../../../common/deps.ts'
+import type { Offset } from '../../../common/ids.ts'
 import { isControl, isTransactional, partitionLeaderEpoch, producerId } from '../../../common/record-batch.ts'
 import { readMarker } from '../../../common/transaction-marker.ts'
+import type { Turns } from '../../../io/turns.ts'
 import type { CoordinatorShard, ShardTypes } from '../../coordinator/shard.ts'
 import { recordsSection } from '../../../protocol/records/batch-reader.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
@@ -20,9 +19,7 @@ export interface Load {
 }
 
 const readBytes = 1024 * 1024
-/** The load yields to the event loop after this long. It checks the clock every `recordsPerCheck` records. */
-const maxBlockingMs: Millis = 8
-const recordsPerCheck = 64
+const kind = 'loading a coordinator'
 
 /**
  * Replays all records below `endOffset`. Returns early when `load` is cancelled. Rejects with StorageError, CodecError
@@ -33,17 +30,16 @@ export async function loadShard<T extends ShardTypes>(
   endOffset: Offset,
   shard: CoordinatorShard<T>,
   format: CoordinatorFormat<T>,
-  clock: Clock,
+  turns: Turns,
   load: Load,
 ): Promise<void> {
-  const yieldTimer = new YieldTimer(clock)
   for (let from = log.logStartOffset; from < endOffset && !load.cancelled;) {
     const limits: ReadLimits = { maxBytes: readBytes, endOffset, atLeastOne: true }
     // A new leader has just fetched the newest records, so most of them are cached.
     const slice = log.readCached(from, limits) ?? (await log.read(from, limits))
     for (const batch of slice.batches) {
       if (isControl(batch)) replayMarker(batch, shard)
-      else await replayBatch(batch, from, shard, format, yieldTimer, load)
+      else await replayBatch(batch, from, shard, format, turns, load)
       if (load.cancelled) return
     }
     // Compaction may have removed the last records below `endOffset`.
@@ -62,7 +58,7 @@ async function replayBatch<T extends ShardTypes>(
   from: Offset,
   shard: CoordinatorShard<T>,
   format: CoordinatorFormat<T>,
-  yieldTimer: YieldTimer,
+  turns: Turns,
   load: Load,
 ): Promise<void> {
   const producer = isTransactional(batch) ? producerId(batch) : undefined
@@ -75,33 +71,9 @@ async function replayBatch<T extends ShardTypes>(
     const read = format.decode(key, value)
     if (read.kind === 'damaged') throw new DecodeError(`record at offset ${offset} is invalid: ${read.why}`)
     if (read.kind === 'record') shard.replay(read.record, offset, producer, inheritedFrom)
-    if (yieldTimer.isDue()) {
-      await yieldTimer.yieldToOthers()
+    if (!turns.mayRun(kind)) {
+      await turns.next(kind)
       if (load.cancelled) return
     }
-  }
-}
-
-/** Decides when a load must yield to the event loop. */
-class YieldTimer {
-  readonly #clock: Clock
-  #since: Millis
-  #records = 0
-
-  constructor(clock: Clock) {
-    this.#clock = clock
-    this.#since = clock.monotonic()
-  }
-
-  /** Whether to yield now. Call this once for each record. */
-  isDue(): boolean {
-    if (++this.#records < recordsPerCheck) return false
-    this.#records = 0
-    return this.#clock.monotonic() - this.#since >= maxBlockingMs
-  }
-
-  async yieldToOthers(): Promise<void> {
-    await setImmediate()
-    this.#since = this.#clock.monotonic()
   }
 }

@@ -40,6 +40,7 @@ import {
   shareStateTopic,
 } from './types.ts'
 import type { RepairQueries } from '../repair/repair-queries.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** The configs of share groups. */
 export interface ShareOptions {
@@ -69,6 +70,7 @@ export interface ShareDeps extends ShareNodeDeps {
   readonly configOf: DeadLetterTopicDeps['configOf']
   readonly logs: Pick<LogStore, 'state'>
   readonly clock: Clock
+  readonly turns: Turns
   readonly logger: Logger
 }
 
@@ -82,7 +84,7 @@ export class ShareService implements LocalShareGroups {
   #image: MetadataImage
 
   constructor(options: ShareOptions, deps: ShareDeps, image: MetadataImage) {
-    const { logs, clock, logger, replicas } = deps
+    const { logs, clock, turns, logger, replicas } = deps
     this.#deps = deps
     this.#image = image
     const context: StateContext = { partitionExists: (topicPartition) => this.#leaderOf(topicPartition) !== undefined }
@@ -94,7 +96,7 @@ export class ShareService implements LocalShareGroups {
     }
     this.#coordinator = new CoordinatorService<StateShardTypes>(
       { topic: shareStateTopic, appendLingerMs: 0 },
-      { logs, clock, logger, find: (key) => replicas.get(key), commitTimeoutMs: callTimeoutMs, ...format },
+      { logs, clock, turns, logger, find: (key) => replicas.get(key), commitTimeoutMs: callTimeoutMs, ...format },
       image,
     )
     const router = new CallRouter({

@@ -34,6 +34,7 @@ import { type LocalTransactionCoordinator, transactionsTopic } from './transacti
 import { transactionFormat } from './transaction-format.ts'
 import type { Markers, Participation, WriteMarkers } from './types.ts'
 import { isPrepared } from '../../coordinator/transactions/transaction.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** Options that are fixed at startup. */
 export interface TransactionCoordinatorOptions {
@@ -52,6 +53,7 @@ export interface TransactionCoordinatorDeps {
   readonly nodeId: NodeId
   readonly logs: Pick<LogStore, 'state'>
   readonly clock: Clock
+  readonly turns: Turns
   readonly logger: Logger
   readonly find: FindPartition
   readonly nextProducerId: () => Promise<ProducerId>
@@ -86,7 +88,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
   #closed = false
 
   constructor(options: TransactionCoordinatorOptions, deps: TransactionCoordinatorDeps, image: MetadataImage) {
-    const { nodeId, logs, clock, logger, find } = deps
+    const { nodeId, logs, clock, turns, logger, find } = deps
     this.#deps = deps
     this.commits = new CommitGate(clock)
     this.#startedMs = clock.now()
@@ -96,6 +98,7 @@ export class TransactionCoordinatorService implements LocalTransactionCoordinato
       {
         logs,
         clock,
+        turns,
         logger,
         find,
         format: transactionFormat,

@@ -84,6 +84,8 @@ function planProduce(request: Request, topics: WritableTopics, context: RequestC
     const { name, topicId, partitionData } = topicData
     const topic = topics.find(topicData, context.apiVersion >= 13, context)
     const slots: Slot[] = []
+    /** The position of each partition in the request to the broker. */
+    const positions = partitionData.length > 1 ? new Map<number, number>() : undefined
     for (const { index, records } of partitionData) {
       if (typeof topic === 'string') {
         slots.push({ index, error: topic, at: -1 })
@@ -99,10 +101,10 @@ function planProduce(request: Request, topics: WritableTopics, context: RequestC
       } else {
         const part: ProducePartition = { topicPartition: { topicId: topic.image.topicId, partition: index }, records }
         // If a partition is listed twice, only the last entry is used, as in Kafka.
-        const slot =
-          partitionData.length > 1 ? slots.find((other) => other.index === index && other.at >= 0) : undefined
-        if (slot !== undefined) plan.partitions[slot.at] = part
-        else slots.push({ index, error: 'NONE', at: plan.partitions.push(part) - 1 })
+        const at = positions?.get(index) ?? plan.partitions.length
+        if (at === plan.partitions.length) slots.push({ index, error: 'NONE', at })
+        plan.partitions[at] = part
+        positions?.set(index, at)
       }
     }
     if (slots.length > 0) plan.topics.push({ name, topicId, slots })

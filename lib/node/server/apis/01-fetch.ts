@@ -18,6 +18,7 @@ import { fetch } from '../../../protocol/schemas/01-fetch.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import type { FetchContext, ForgottenPartition, RequestedPartition } from './shared/fetch-sessions.ts'
 import { currentLeader, findPartition, findTopic, nodeEndpoints } from './shared/topics.ts'
+import { partitionsPerSlice } from '../../broker/fetch/fetch.ts'
 
 type Request = RequestOf<typeof fetch>
 type Response = ResponseInput<typeof fetch>
@@ -42,7 +43,7 @@ interface Plan {
 }
 
 export function fetchApi(services: Services): ApiHandler {
-  const { broker, quorum, fetchSessions, clock } = services
+  const { broker, quorum, fetchSessions, clock, turns } = services
   // The requests of an idle consumer change nothing in their session, so its plan can be reused.
   const plans = new WeakMap<readonly RequestedPartition[], Plan>()
 
@@ -104,7 +105,10 @@ export function fetchApi(services: Services): ApiHandler {
         },
         context.signal,
       )
-      return pending.map((results) => merge(scope, plan, results, quorum.image, context))
+      const respond = (results: readonly FetchResult[]): Response => merge(scope, plan, results, quorum.image, context)
+      if (plan.partitions.length <= partitionsPerSlice) return pending.map(respond)
+      // The dispatcher encodes the result of a promise in slices.
+      return pending.then(async (results) => turns.next(fetch.name).then(() => respond(results)))
     },
     errorResponse: errorResponse,
   })

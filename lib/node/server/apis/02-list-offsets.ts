@@ -17,6 +17,7 @@ import type { OffsetResult } from '../../broker/types.ts'
 import { listOffsets } from '../../../protocol/schemas/02-list-offsets.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { findPartition, findTopic } from './shared/topics.ts'
+import { respondInSlices } from './shared/partition-responses.ts'
 
 /** The first version that supports each special timestamp, indexed by the negated timestamp. */
 const sinceVersion: readonly number[] = [0, 1, 1, 7, 8, 9, 11]
@@ -30,18 +31,20 @@ const debuggingReplicaId = -2
 /** First version with OFFSET_NOT_AVAILABLE. */
 const firstVersionWithOffsetNotAvailable = 5
 
-export function listOffsetsApi({ broker, quorum }: Services): ApiHandler {
+export function listOffsetsApi({ broker, quorum, turns }: Services): ApiHandler {
   return defineApi({
     schema: listOffsets,
     async handle(request, context) {
       const isolation = isolationLevels[request.isolationLevel]
       if (isolation === undefined) throw new ApiError('UNKNOWN_SERVER_ERROR')
       const fromFollower = request.replicaId === debuggingReplicaId
-      const topics = request.topics.map(async ({ name, partitions }) => {
+      const responses = await respondInSlices(turns, listOffsets, request.topics, ({ name, partitions }) => {
         const topic = findTopic(quorum.image, { name, topicId: '' }, false, context, 'describe')
         const repeated = repeatedIn(partitions.map(({ partitionIndex }) => partitionIndex))
         const others = partitions.filter(({ partitionIndex }) => !repeated.has(partitionIndex))
-        const responses = others.map(async ({ partitionIndex, currentLeaderEpoch, timestamp }) => {
+        const respond = async (partition: number | (typeof others)[number]) => {
+          if (typeof partition === 'number') return failure(partition, 'INVALID_REQUEST')
+          const { partitionIndex, currentLeaderEpoch, timestamp } = partition
           const { error } = findPartition(topic, partitionIndex)
           if (topic.found === undefined || error !== 'NONE') return failure(partitionIndex, error)
           if (timestamp < 0 && !(context.apiVersion >= (sinceVersion[-timestamp] ?? Infinity)))
@@ -56,11 +59,10 @@ export function listOffsetsApi({ broker, quorum }: Services): ApiHandler {
             context.signal,
           )
           return partitionResponse(partitionIndex, result, context.apiVersion)
-        })
-        const rejected = Array.from(repeated, (partitionIndex) => failure(partitionIndex, 'INVALID_REQUEST'))
-        return { name, partitions: [...rejected, ...(await Promise.all(responses))] }
+        }
+        return { partitions: [...repeated, ...others], respond }
       })
-      return { topics: await Promise.all(topics) }
+      return { topics: request.topics.map(({ name }, index) => ({ name, partitions: responses[index] ?? [] })) }
     },
     errorResponse(request, error) {
       return {

@@ -17,13 +17,14 @@ import { topicNameProblem } from '../../../common/topic-names.ts'
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { zeroUuid } from '../../../common/ids.ts'
 import { isInternalTopic } from '../../../config/internal-topics.ts'
-import type { MetadataImage, PartitionImage, TopicImage } from '../../metadata/image.ts'
+import type { MetadataImage, TopicImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { metadata } from '../../../protocol/schemas/03-metadata.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { authorize, authorizedOperations, clusterResource, operationsOmitted } from '../security/authorization.ts'
 import { AutoCreation } from './shared/auto-creation.ts'
-import { controllerOf, endpointOf, isOffline, liveBrokers } from './shared/topics.ts'
+import { DescribedPartitions } from './shared/described-partitions.ts'
+import { controllerOf, liveBrokers } from './shared/topics.ts'
 
 type Request = RequestOf<typeof metadata>
 type Response = ResponseInput<typeof metadata>
@@ -33,7 +34,8 @@ type TopicResponse = Response['topics'][number]
 const lastVersionWithCreatedTopics = 6
 
 export function metadataApi(services: Services): ApiHandler {
-  const { quorum } = services
+  const { quorum, turns } = services
+  const cache = new DescribedPartitions()
   const creations = new AutoCreation(services)
   return defineApi({
     schema: metadata,
@@ -45,25 +47,24 @@ export function metadataApi(services: Services): ApiHandler {
       if ((topics ?? []).some(({ topicId, name }) => topicId === zeroUuid && name === null))
         return errorResponse(services, request, 'UNKNOWN_SERVER_ERROR', context)
       const isForAll = topics === null || (context.apiVersion === 0 && topics.length === 0)
-      if (isForAll || topics.length > 0) await services.lostBrokersSettled?.()
+      const settled = isForAll || topics.length > 0 ? services.lostBrokersSettled?.() : undefined
+      if (settled !== undefined) await settled.then(() => turns.next(metadata.name))
       if (isForAll) {
-        const image = quorum.image
-        const all = [...image.topicsByName.values()].filter(({ name }) =>
-          authorize(context, 'describe', { type: 'topic', name }),
-        )
-        return buildResponse(
-          services,
-          request,
-          all.map((topic) => describe(image, topic, request, context)),
-          context,
-        )
+        const describe = topicDescriber(cache, quorum.image, request, context)
+        const all: TopicResponse[] = []
+        for (const topic of quorum.image.topicsByName.values())
+          if (authorize(context, 'describe', { type: 'topic', name: topic.name })) all.push(describe(topic))
+        return buildResponse(services, request, all, context)
       }
       const { missing, denied } = findMissingTopics(services, request, context)
       // Newer versions do not wait for the topic to be created. If creation fails, the client's retry triggers it
       // again.
       const creation = missing.length === 0 ? undefined : creations.create(missing)
-      const creationErrors = context.apiVersion <= lastVersionWithCreatedTopics ? await creation : undefined
+      const waits = creation !== undefined && context.apiVersion <= lastVersionWithCreatedTopics
+      const creationErrors = waits ? await creation : undefined
+      if (waits) await turns.next(metadata.name)
       const { image } = quorum
+      const describe = topicDescriber(cache, image, request, context)
       const seen = new Set<string>()
       const described: TopicResponse[] = []
       for (const { topicId, name } of topics) {
@@ -77,7 +78,7 @@ export function metadataApi(services: Services): ApiHandler {
           // The response must not reveal the id that belongs to a name, or the name that belongs to an id.
           described.push(topicFailure(topicId === zeroUuid ? name : null, topicId, 'TOPIC_AUTHORIZATION_FAILED'))
         } else if (topic !== undefined) {
-          described.push(describe(image, topic, request, context))
+          described.push(describe(topic))
         } else {
           const problem = topicNameProblem(name ?? '') === undefined ? undefined : 'INVALID_TOPIC_EXCEPTION'
           described.push(
@@ -117,48 +118,24 @@ function findMissingTopics({ config, quorum }: Services, request: Request, conte
   return { missing: [...missing], denied }
 }
 
-function describe(image: MetadataImage, topic: TopicImage, request: Request, context: RequestContext): TopicResponse {
-  return {
+/** Returns a function that describes the topics of `image` in the response to one request. */
+function topicDescriber(
+  cache: DescribedPartitions,
+  image: MetadataImage,
+  request: Request,
+  context: RequestContext,
+): (topic: TopicImage) => TopicResponse {
+  const partitionsOf = cache.describer(image, context)
+  return (topic) => ({
     errorCode: 0,
     name: topic.name,
     topicId: topic.topicId,
     isInternal: isInternalTopic(topic.name),
-    partitions: topic.partitions.map((partition) => describePartition(image, partition, context)),
+    partitions: partitionsOf(topic),
     topicAuthorizedOperations: request.includeTopicAuthorizedOperations
       ? authorizedOperations(context, { type: 'topic', name: topic.name })
       : operationsOmitted,
-  }
-}
-
-function describePartition(image: MetadataImage, partition: PartitionImage, context: RequestContext) {
-  const { leader, replicas, isr } = partition
-  const offlineReplicas = replicas.filter((replica) => isOffline(image, replica))
-  const error = leaderError(image, leader, context)
-  const described = {
-    partitionIndex: partition.partition,
-    leaderId: error === 'NONE' ? leader : -1,
-    leaderEpoch: partition.leaderEpoch,
-    offlineReplicas,
-  }
-  if (context.apiVersion > 0)
-    return { ...described, errorCode: errorCode(error), replicaNodes: replicas, isrNodes: isr }
-  // Version 0 has no list of offline replicas, so offline replicas are omitted from the replica list and the ISR.
-  const replicaNodes = replicas.filter((replica) => !offlineReplicas.includes(replica))
-  const isrNodes = isr.filter((replica) => !offlineReplicas.includes(replica))
-  const allOnline = replicaNodes.length === replicas.length && isrNodes.length === isr.length
-  return {
-    ...described,
-    errorCode: errorCode(error === 'NONE' && !allOnline ? 'REPLICA_NOT_AVAILABLE' : error),
-    replicaNodes,
-    isrNodes,
-  }
-}
-
-function leaderError(image: MetadataImage, leader: number, context: RequestContext): ErrorName {
-  const broker = image.brokers.get(leader)
-  if (broker === undefined || broker.fenced) return 'LEADER_NOT_AVAILABLE'
-  if (endpointOf(broker, context.listener) !== undefined) return 'NONE'
-  return context.apiVersion >= 6 ? 'LISTENER_NOT_FOUND' : 'LEADER_NOT_AVAILABLE'
+  })
 }
 
 function topicFailure(name: string | null, topicId: string, error: ErrorName): TopicResponse {

@@ -15,13 +15,13 @@ import {
   PartitionHistory,
 } from '../../metadata/partition-history.ts'
 import type { PartitionState } from '../../metadata/records.ts'
-import type { Quorum } from '../../quorum/types.ts'
 import { describePartitionHistory } from '../../../protocol/schemas/10002-describe-partition-history.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { authorize } from '../security/authorization.ts'
 import { layersOf } from './shared/configs.ts'
 import { messageOf } from './shared/error-messages.ts'
+import { mapSteps, type Steps } from '../../../common/steps.ts'
 
 type Request = RequestOf<typeof describePartitionHistory>
 type Response = ResponseInput<typeof describePartitionHistory>
@@ -30,6 +30,7 @@ type Response = ResponseInput<typeof describePartitionHistory>
 const maxEvents = 2000
 /** Maximum number of pending requests, including the one that is reading the log. */
 const maxPending = 16
+const { name: api } = describePartitionHistory
 
 export function describePartitionHistoryApi(services: Services): ApiHandler {
   let reading: Promise<unknown> = Promise.resolve()
@@ -61,10 +62,10 @@ export function describePartitionHistoryApi(services: Services): ApiHandler {
 }
 
 async function describeHistory(services: Services, request: Request, signal: AbortSignal): Promise<Response> {
-  const { quorum } = services
+  const { quorum, turns } = services
   const { image } = quorum
   const { topic, partition } = request
-  const history = await read(quorum, image, request, signal)
+  const history = await read(services, image, request, signal)
   const topicImage = image.topicsByName.get(topic)
   if (topicImage === undefined && history.events.length === 0)
     throw new ApiError(
@@ -79,17 +80,17 @@ async function describeHistory(services: Services, request: Request, signal: Abo
   }
   return {
     errorCode: 0,
-    events: history.events.map(eventFields),
+    events: await turns.complete(api, mapSteps(history.events, eventFields)),
     isCutOff: history.isCutOff,
     logStart: history.logStart ?? null,
     ...(topicImage === undefined
       ? { partitions: [], brokers: [] }
-      : currentState(services, image, topicImage, request, history)),
+      : await turns.complete(api, currentState(services, image, topicImage, request, history))),
   }
 }
 
 async function read(
-  quorum: Quorum,
+  { quorum, turns }: Services,
   image: MetadataImage,
   request: Request,
   signal: AbortSignal,
@@ -107,27 +108,27 @@ async function read(
   )
   for await (const entry of quorum.history(0)) {
     if (signal.aborted) break
-    history.add(entry)
+    await turns.complete(api, history.add(entry))
   }
-  return history.finish()
+  return turns.complete(api, history.finish())
 }
 
 type CurrentState = Pick<Response, 'partitions' | 'brokers' | 'minInsyncReplicas'>
 
 /** The current state of partitions and their brokers. */
-function currentState(
+function* currentState(
   services: Services,
   image: MetadataImage,
   topic: TopicImage,
   { partition: requestedPartition }: Request,
   history: HistoryResult,
-): CurrentState {
+): Steps<CurrentState> {
   const partitions = topic.partitions.filter(
     ({ partition }) => requestedPartition < 0 || partition === requestedPartition,
   )
   const nodes = [...new Set(partitions.flatMap(({ replicas }) => replicas))].sort((a, b) => a - b)
   return {
-    partitions: partitions.map((partitionImage) => ({
+    partitions: yield* mapSteps(partitions, (partitionImage) => ({
       partition: partitionImage.partition,
       state: stateFields(partitionImage),
       leaderEpoch: partitionImage.leaderEpoch,

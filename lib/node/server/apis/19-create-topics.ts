@@ -16,6 +16,7 @@ import { authorize, clusterResource } from '../security/authorization.ts'
 import { configSourceCode, layersOf, topicDefaults } from './shared/configs.ts'
 import { controllerTimeoutOf } from './shared/controller-timeout.ts'
 import { messageOf } from './shared/error-messages.ts'
+import { forEachStep } from '../../../common/steps.ts'
 
 type Response = ResponseInput<typeof createTopics>
 type TopicResponse = Response['topics'][number]
@@ -49,8 +50,9 @@ export function createTopicsApi(services: Services): ApiHandler {
           controllerTimeoutOf(timeoutMs),
         )
         const byName = new Map(topicsToCreate.map((topic) => [topic.name, topic]))
-        for (const created of topics)
+        const describe = (created: CreatedTopic): unknown =>
           responses.push(topicResponse(services, created, byName.get(created.name), context))
+        await services.turns.complete(createTopics.name, forEachStep(topics, describe))
       }
       return { topics: responses }
     },

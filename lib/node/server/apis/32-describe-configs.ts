@@ -24,6 +24,7 @@ import { authorize, clusterResource } from '../security/authorization.ts'
 import { brokerIdProblem, resourceTypeCode } from './shared/config-resources.ts'
 import { describedConfig, layersOf } from './shared/configs.ts'
 import { messageOf } from './shared/error-messages.ts'
+import { mapSteps } from '../../../common/steps.ts'
 
 type Request = RequestOf<typeof describeConfigs>
 type Resource = Request['resources'][number]
@@ -35,9 +36,10 @@ const loggerSource = 6
 export function describeConfigsApi(services: Services): ApiHandler {
   return defineApi({
     schema: describeConfigs,
-    handle: (request, context) => ({
-      results: request.resources.map((resource) => describe(services, request, resource, context)),
-    }),
+    async handle(request, context) {
+      const steps = mapSteps(request.resources, (resource) => describe(services, request, resource, context))
+      return { results: await services.turns.complete(describeConfigs.name, steps) }
+    },
     errorResponse: (request, error, message) => ({
       results: request.resources.map((resource) => failure(resource, { error, message })),
     }),

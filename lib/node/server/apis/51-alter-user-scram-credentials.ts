@@ -12,10 +12,11 @@ import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
 import { controllerTimeoutMs } from './shared/controller-timeout.ts'
 import { scramIterations, storedKeys, scramMechanisms } from './shared/scram-mechanisms.ts'
+import { mapSteps } from '../../../common/steps.ts'
 
 type Request = RequestOf<typeof alterUserScramCredentials>
 
-export function alterUserScramCredentialsApi({ quorum }: Services): ApiHandler {
+export function alterUserScramCredentialsApi({ quorum, turns }: Services): ApiHandler {
   return defineApi({
     schema: alterUserScramCredentials,
     async handle(request, context) {
@@ -31,7 +32,7 @@ export function alterUserScramCredentialsApi({ quorum }: Services): ApiHandler {
         const mechanism = scramMechanisms[code]
         return mechanism === undefined || failed.has(name) ? [] : [{ user: name, mechanism }]
       })
-      const upsertions = request.upsertions.flatMap((change): ScramCredential[] => {
+      const credentials = mapSteps(request.upsertions, (change): ScramCredential[] => {
         const mechanism = scramMechanisms[change.mechanism]
         if (mechanism === undefined || failed.has(change.name)) return []
         const { name: user, iterations, salt, saltedPassword } = change
@@ -39,6 +40,7 @@ export function alterUserScramCredentialsApi({ quorum }: Services): ApiHandler {
           { user, mechanism, iterations, salt: salt.toString('base64'), ...storedKeys(mechanism, saltedPassword) },
         ]
       })
+      const upsertions = (await turns.complete(alterUserScramCredentials.name, credentials)).flat()
       const { users } =
         deletions.length + upsertions.length === 0
           ? { users: [] }

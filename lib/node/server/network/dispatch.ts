@@ -8,7 +8,14 @@ import { ApiError, errorCode } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
 import { Later } from '../../../io/later.ts'
-import { decodeRequest, encodeResponse, readRequestHeader, type RequestHeader } from '../../../protocol/frames.ts'
+import type { Turns } from '../../../io/turns.ts'
+import {
+  decodeRequest,
+  encodeResponse,
+  encodeResponseInSteps,
+  readRequestHeader,
+  type RequestHeader,
+} from '../../../protocol/frames.ts'
 import { DecodeError } from '../../../protocol/reader.ts'
 import { inRange, type ResponseInput, type ApiSchema } from '../../../protocol/schema.ts'
 import { fetch } from '../../../protocol/schemas/01-fetch.ts'
@@ -18,6 +25,7 @@ import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import type { ApiResponse, ApiHandler, Eventually, RequestContext } from '../handler.ts'
 import { messageOf } from '../apis/shared/error-messages.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
+import type { Steps } from '../../../common/steps.ts'
 
 /** The buffers of a response frame, no response, or an instruction to close the connection. */
 export type Reply = readonly Buffer[] | 'none' | 'close'
@@ -32,24 +40,37 @@ export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' |
 export type RequestDispatcher = Pick<Dispatcher, 'traitsOf' | 'dispatch'>
 
 /** How a connection treats the requests of an API. */
-export type RequestTraits = Pick<ApiHandler, 'overlaps' | 'waits' | 'releasesRequest'>
+export type RequestTraits = Pick<ApiHandler, 'overlaps' | 'waits' | 'releasesRequest'> & {
+  readonly schema: Pick<ApiSchema, 'name'>
+}
+
+/** Dependencies of a dispatcher. */
+export interface DispatcherDeps {
+  readonly logger: Logger
+  readonly turns: Turns
+  /** Without an authorizer, everything is allowed. */
+  readonly authorizer?: Authorizer | undefined
+  readonly throttling?: Throttling | undefined
+}
 
 /** Limits memory usage if clients keep changing their client ids. */
 const maxLoggedRejections = 1000
+const largeRequestBytes = 16 * 1024
 
 /** Dispatches the requests of a listener to their handlers. */
 export class Dispatcher {
   readonly #handlers = new Map<number, ApiHandler>()
   readonly #logger: Logger
+  readonly #turns: Turns
   readonly #authorizer: Authorizer | undefined
   readonly #throttling: Throttling | undefined
   /** Unsupported requests that have already been logged. */
   readonly #loggedRejections = new Set<string>()
 
-  /** Without `authorizer`, everything is allowed. */
-  constructor(handlers: readonly ApiHandler[], logger: Logger, authorizer?: Authorizer, throttling?: Throttling) {
+  constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling }: DispatcherDeps) {
     this.install(handlers)
     this.#logger = logger
+    this.#turns = turns
     this.#authorizer = authorizer
     this.#throttling = throttling
   }
@@ -110,19 +131,37 @@ export class Dispatcher {
       frame,
       startedAt: handler.timing?.now(),
     }
+    // Decoding a large request may have used up the slice. The order of overlapping requests must not change.
+    if (frame.length < largeRequestBytes || handler.overlaps || this.#turns.mayRun(handler.schema.name))
+      return this.#handle(exchange)
+    usage?.wait()
+    return this.#turns.next(handler.schema.name).then(() => {
+      usage?.resume()
+      return this.#handle(exchange)
+    })
+  }
+
+  #handle(exchange: Exchange): Eventually<Reply> {
+    const { handler, request, context } = exchange
     let response
     try {
       response = handler.handle(request, context)
     } catch (error) {
       return this.#failed(exchange, error)
     }
-    if (!(response instanceof Later || response instanceof Promise)) return this.#reply(exchange, response)
-    usage?.wait()
-    const reply = this.#reply.bind(this, exchange)
-    const failed = this.#failed.bind(this, exchange)
-    return response instanceof Later ? response.map(reply, failed) : response.then(reply, failed)
+    if (response instanceof Later) {
+      context.usage?.wait()
+      return response.map(this.#reply.bind(this, exchange), this.#failed.bind(this, exchange))
+    }
+    const replyInTurns = (value: unknown): Eventually<Reply> =>
+      this.#turns.complete(handler.schema.name, this.#replyInSteps(exchange, value))
+    if (!(response instanceof Promise)) return replyInTurns(response)
+    context.usage?.wait()
+    this.#turns.includeCallbacks()
+    return response.then(replyInTurns, this.#failed.bind(this, exchange))
   }
 
+  /** Replies in the current pass, as Produce and Fetch need. */
   #reply(exchange: Exchange, response: ApiResponse<unknown>): Reply {
     try {
       return this.#encode(exchange, response)
@@ -131,17 +170,35 @@ export class Dispatcher {
     }
   }
 
-  #encode(exchange: Exchange, response: ApiResponse<unknown>): Reply {
+  /**
+   * Replies within the budget. A response may describe the whole cluster, and one event may complete thousands of
+   * requests, such as a rebalance or the replication of their offset commits.
+   */
+  *#replyInSteps(exchange: Exchange, response: ApiResponse<unknown>): Steps<Reply> {
+    if (response === 'none' || response === 'close') return this.#reply(exchange, response)
+    const { handler, header, context } = exchange
+    try {
+      const value = response as ResponseInput<ApiSchema>
+      // The time between the steps belongs to other clients, so it must not count against this client's quota.
+      context.usage?.wait()
+      const encoded = yield* encodeResponseInSteps(handler.schema, header.apiVersion, header.correlationId, value)
+      return this.#encode(exchange, response, encoded)
+    } catch (error) {
+      return this.#failed(exchange, error)
+    }
+  }
+
+  #encode(exchange: Exchange, response: ApiResponse<unknown>, encoded?: Reply): Reply {
     if (exchange.startedAt !== undefined) exchange.handler.timing?.finished(exchange.startedAt)
     exchange.startedAt = undefined
     const { usage } = exchange.context
-    return usage === undefined ? encodeReply(exchange, response) : this.#throttled(exchange, usage, response)
+    usage?.resume()
+    const reply = encoded ?? encodeReply(exchange, response)
+    return usage === undefined ? reply : this.#throttled(exchange, usage, response, reply)
   }
 
-  /** Encodes a response. If the client has exceeded a quota, throttles the connection and sets the throttle time. */
-  #throttled(exchange: Exchange, usage: RequestUsage, response: ApiResponse<unknown>): Reply {
-    usage.resume()
-    const reply = encodeReply(exchange, response)
+  /** Counts a reply. If the client has exceeded a quota, throttles the connection and sets the throttle time. */
+  #throttled(exchange: Exchange, usage: RequestUsage, response: ApiResponse<unknown>, reply: Reply): Reply {
     const { schema } = exchange.handler
     if (schema === produce) usage.produced(exchange.frame.length)
     if ((schema === fetch || schema === shareFetch) && typeof reply !== 'string')

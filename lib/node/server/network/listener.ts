@@ -3,6 +3,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { assert } from '../../../common/assert.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import type { Turns } from '../../../io/turns.ts'
 import { TlsAcceptor, type TlsOptions } from '../../tls/acceptor.ts'
 import { BadFrames } from './bad-frames.ts'
 import { Connection, type ConnectionLimits, type ConnectionDeps } from './connection.ts'
@@ -39,6 +40,7 @@ export interface ListenerDeps {
   readonly memory: RequestMemory
   readonly quotas: ConnectionQuotas
   readonly unauthenticated: UnauthenticatedConnections
+  readonly turns: Turns
   readonly clock: Clock
   readonly logger: Logger
 }

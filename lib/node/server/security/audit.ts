@@ -107,7 +107,7 @@ export class Audit {
 
   #logChange(api: ApiHandler, context: RequestContext, changes: readonly string[], errors: readonly ErrorName[]) {
     if (errors.length > 0 && errors.every((error) => error.endsWith('_AUTHORIZATION_FAILED'))) return
-    const failures = [...new Set(errors)].filter((error) => error !== 'NONE')
+    const failures = errors.filter((error) => error !== 'NONE')
     const what = changes.join(', ').slice(0, maxTextLength)
     const all = {
       ...requesterFields(api, context),
@@ -131,13 +131,24 @@ function requesterFields({ schema }: ApiHandler, { principal, remote, clientId }
 }
 
 /**
- * Collects the errors in a response, including NONE. Closing the connection (acks=0) counts as every authorization
+ * Collects the distinct errors in a response, including NONE. Closing the connection (acks=0) counts as every authorization
  * error.
  */
 function errorsIn(response: unknown): readonly ErrorName[] {
   if (response === 'close') return Object.values(errorOf)
-  if (typeof response !== 'object' || response === null || Buffer.isBuffer(response)) return []
-  return Object.entries(response).flatMap(([name, value]) =>
-    name === 'errorCode' ? [errorName(value as number)] : errorsIn(value),
-  )
+  const codes = new Set<number>()
+  collectErrorCodes(response, codes)
+  return [...codes].map(errorName)
+}
+
+function collectErrorCodes(value: unknown, codes: Set<number>): void {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return
+  if (Array.isArray(value)) for (const item of value) collectErrorCodes(item, codes)
+  else
+    for (const name in value) {
+      const field = (value as Readonly<Record<string, unknown>>)[name]
+      if (name === 'errorCode') codes.add(field as number)
+      // A new topic lists dozens of configs, which have no errors.
+      else if (name !== 'configs') collectErrorCodes(field, codes)
+    }
 }

@@ -12,6 +12,7 @@ import { StartError } from '../types.ts'
 import { emptyHistory, supersede } from './history-rules.ts'
 import type { EpochId } from '../../../common/epoch-ids.ts'
 import { forkProof } from '../../quorum/fork-proof.ts'
+import { complete } from '../../../common/steps.ts'
 
 /** A partition for which the surviving node may be missing acknowledged records. */
 export interface PartitionAtRisk {
@@ -141,7 +142,7 @@ async function writeQuorum(
   now: Timestamp,
 ): Promise<void> {
   const recovered = recoveredImage(image, voter, lineage.endOffset)
-  const bytes = await encodeSnapshot(recovered, () => Promise.resolve())
+  const bytes = complete(encodeSnapshot(recovered))
   await store.metadata.write({
     quorumState: { epoch: recovered.epoch, votedFor: undefined, votedForDirectory: undefined, recovering: false },
     install: { endOffset: recovered.endOffset, epoch: recovered.epoch, bytes },

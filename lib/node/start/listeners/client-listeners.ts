@@ -8,6 +8,7 @@ import type { ListenerAddress } from '../../../config/listeners.ts'
 import { protocolOf } from '../../../config/listener-configs.ts'
 import { parseIpOverride, perIpLimitProblem } from '../../../config/network-configs.ts'
 import { type BrokerConfig, listenersOf } from '../../../config/resolve.ts'
+import type { Turns } from '../../../io/turns.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import type { Endpoint } from '../../metadata/records.ts'
 import type { NodeQuorum } from '../../quorum/quorum.ts'
@@ -37,7 +38,7 @@ export interface ClientListeners {
 /** Binds all client listeners. If one cannot be bound, releases all ports and throws StartError. */
 export async function bindListeners(
   config: BrokerConfig,
-  { clock, random, logger }: ListenerSecurityDeps,
+  { clock, random, logger, turns }: ListenerSecurityDeps & { readonly turns: Turns },
 ): Promise<ClientListeners> {
   const memory = new RequestMemory(requestBytes(config))
   const quotas = new ConnectionQuotas(maxClientSockets(openFilesLimit()), { clock, logger })
@@ -62,6 +63,7 @@ export async function bindListeners(
       memory,
       quotas,
       unauthenticated,
+      turns,
       clock,
       logger,
     })

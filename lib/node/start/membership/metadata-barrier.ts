@@ -8,6 +8,7 @@
 import { ApiError } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
+import type { Turns } from '../../../io/turns.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import type { ApiHandler } from '../../server/handler.ts'
 import { replayed } from './quorum-wait.ts'
@@ -37,6 +38,7 @@ const describingApis: ReadonlySet<string> = new Set([
 interface BarrierDeps {
   readonly quorum: Pick<Quorum, 'image' | 'leader' | 'request' | 'subscribe'>
   readonly clock: Clock
+  readonly turns: Turns
   readonly logger: Logger
 }
 
@@ -59,7 +61,9 @@ export class MetadataBarrier {
     return {
       ...api,
       handle: (request, context) =>
-        this.catchUp()?.then(() => api.handle(request, context)) ?? api.handle(request, context),
+        this.catchUp()
+          ?.then(() => this.#deps.turns.next(api.schema.name))
+          .then(() => api.handle(request, context)) ?? api.handle(request, context),
     }
   }
 

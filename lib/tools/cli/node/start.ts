@@ -68,6 +68,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
       logger,
       stop: stop.signal,
       onFailure: exitAfterFailure,
+      ownsProcess: true,
       ...(initialVoters === undefined ? {} : { initialVoters }),
       ...(flags.background === true ? { runChaos, chaosNews } : {}),
     })

@@ -9,8 +9,9 @@ import type {
   GroupResponse,
   RequestKind,
 } from '../../../../lib/node/coordinator/groups/requests.ts'
-import { type World, type WorldOptions, world } from '../broker-world.ts'
+import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
+import type { WorldOptions } from '../world-options.ts'
 
 let requests = 0
 const neverAborted = new AbortController().signal

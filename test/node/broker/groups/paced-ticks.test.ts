@@ -40,10 +40,6 @@ t.test('groups that expire together are deleted over several event loop turns, w
   await f.topic(offsetsTopic, partitions)
   await turns(20)
   for (const groupId of groupIds) assertMatch(t, await commit(f, groupId), { errors: ['NONE'] })
-  // A suspension of the process restarts all cleanup timers.
-  f.clock.advance(plainGroups.offsetsRetentionMs + day)
-  await turns(20)
-  t.equal((await groupsOf(f)).length, partitions)
 
   // From now on each reading of the clock takes 3 ms.
   const read = f.clock.monotonic.bind(f.clock)
@@ -53,13 +49,13 @@ t.test('groups that expire together are deleted over several event loop turns, w
   }
   const taken: number[] = []
   let left = partitions
-  f.clock.stall(plainGroups.offsetsRetentionCheckIntervalMs)
+  f.clock.stall(plainGroups.offsetsRetentionMs + day)
   for (let turn = 0; turn < 200 && left > 0; turn++) {
     f.clock.advance(1)
     const now = (await groupsOf(f)).length
     taken.push(left - now)
     left = now
-    await turns(3)
+    await turns(1)
   }
   t.equal(left, 0, 'all groups are deleted')
   t.ok(Math.max(...taken) <= 5, `${taken.join(', ')} groups in each turn`)

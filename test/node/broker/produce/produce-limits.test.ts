@@ -29,11 +29,10 @@ t.test('an expensive produce request yields to the event loop and keeps the appe
   })
   const next = produce({ ...a, partition: 19 }, batchOf(1))
   const appended = (): number => partitions.filter((each) => logs.log(each).logEndOffset > 0).length
-  t.equal(appended(), 4)
-  void produce({ ...a, partition: 19 }, batchOf(1), { connection: {} })
-  t.equal(appended(), 5, 'another connection does not wait')
+  const other = produce({ ...a, partition: 19 }, batchOf(1), { connection: {} })
   await turns(1)
   t.ok(appended() < 20, 'one turn is not enough')
+  assertMatch(t, await other, { baseOffset: 0 }, 'another connection does not wait for the whole request')
   t.strictSame(
     (await many).map(({ baseOffset }) => baseOffset),
     [...Array(19).fill(0), 1],
@@ -47,7 +46,7 @@ t.test('many connections together cannot keep the event loop busy', async (t) =>
   let now = 0
   clock.monotonic = () => (now += 10)
   const results = Array.from({ length: 30 }, () => produce(a, batchOf(1), { connection: {} }))
-  t.equal(logs.log(a).logEndOffset, 5)
+  t.ok(logs.log(a).logEndOffset < 5, 'most appends wait for a later turn')
   t.strictSame(
     (await Promise.all(results)).map(({ baseOffset }) => baseOffset),
     [...results.keys()],

@@ -35,7 +35,7 @@ function serving(records = [], { bucket, link, maxResponseBatches = 99, ...limit
   const leader = { clock, logger, responses, streamIndex, replicas, link, bucket, scheduled: 0, sequence: 0 }
   const session = new FollowerSession(2, {
     ...{ clock, logger, streamIndex },
-    limits: { pushWindowBytes: 1 << 20, maxResponsePartitions: 99, maxResponseBatches, offsetUpdateDelayMs: 25 },
+    limits: { pushWindowBytes: 1 << 20, maxMessagePartitions: 99, maxResponseBatches, offsetUpdateDelayMs: 25 },
     findReplica: ({ partition }) => replicas[partition],
     throttle: (replica) => (replica === replicas.at(-1) ? leader.bucket : undefined),
     scheduleResponse: () => void (leader.scheduled++, queueMicrotask(() => session.respond())),

@@ -4,7 +4,6 @@ import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { ApiError } from '../../../../lib/common/errors.ts'
 import { BadFrameError } from '../../../../lib/common/frame-splitter.ts'
-import { AppendTurns } from '../../../../lib/node/broker/produce/append-turns.ts'
 import { IsrChanges } from '../../../../lib/node/broker/replication/isr-changes.ts'
 import { OutgoingStreams } from '../../../../lib/node/broker/replication/outgoing-streams.ts'
 import { decodePush, encodeAcks } from '../../../../lib/node/broker/replication/stream-frames.ts'
@@ -19,40 +18,10 @@ import { StorageError } from '../../../../storage/types.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { Turns } from '../../../../lib/io/turns.ts'
 
 const range = (length) => Array.from({ length }, (_, i) => i)
 const sleep = (clock, ms) => new Promise((resolve) => clock.after(ms, resolve))
-
-t.test('connections take turns of 2 ms in order, and yield to the event loop after 50 ms in total', async (t) => {
-  await checkCombinations(
-    t,
-    { connections: [1, 2, 25, 26, 60], appendMs: [1, 2] },
-    async ({ connections, appendMs }) => {
-      let now = 1000
-      const ran = []
-      const turns = new AppendTurns({ monotonic: () => now }, (append) => {
-        now += appendMs
-        ran.push(append)
-      })
-      const queue = range(connections).map((id) => range(6).map((i) => `${id}.${i}`))
-      for (const appends of queue)
-        for (const part of [[], appends.slice(0, 3), appends.slice(3)]) turns.start(appends, part)
-      deepStrictEqual(
-        ran.splice(0),
-        queue.slice(0, 25).flatMap((appends) => appends.splice(0, 2 / appendMs)),
-      )
-      while (queue.length > 0) {
-        await turn()
-        const served = queue.splice(0, 25)
-        deepStrictEqual(
-          ran.splice(0),
-          served.flatMap((appends) => appends.splice(0, 2 / appendMs)),
-        )
-        queue.push(...served.filter(({ length }) => length > 0))
-      }
-    },
-  )
-})
 
 t.test('a commit waits for at most one pause, and is in flight until it succeeds or fails', async (t) => {
   await checkCombinations(t, { endedAt: [50, 150], fails: booleans }, async ({ endedAt, fails }) => {
@@ -223,7 +192,15 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others 
   const followed = { role: 'follower', topicPartition, leaderEpoch: 9, image: { isr: [2] } }
   const partitions = () => [partition, followed, ...others]
   const onChange = () => changes.push(clock.monotonic())
-  const checks = new LeadershipChecks({ nodeId: 1, clock, session, askNode, partitions, onChange })
+  const checks = new LeadershipChecks({
+    nodeId: 1,
+    clock,
+    turns: new Turns(clock),
+    session,
+    askNode,
+    partitions,
+    onChange,
+  })
   return { checks, partition, clock, polls, changes }
 }
 

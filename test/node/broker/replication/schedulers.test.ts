@@ -7,6 +7,7 @@ import { ReplicaTicks } from '../../../../lib/node/broker/replication/replica-ti
 import { StorageError } from '../../../../storage/types.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { Turns } from '../../../../lib/io/turns.ts'
 
 const sleep = (clock, ms) => new Promise((resolve) => clock.after(ms, resolve))
 
@@ -71,7 +72,7 @@ t.test('closing a checkpoint waits for the running write, and then for a last on
 t.test('a replica is ticked until it is settled or removed, or the node stops', async (t) => {
   await checkCombinations(t, { end: ['settled', 'removed', 'closed'] }, async ({ end }) => {
     const [clock, times] = [new SimulatedClock(), []]
-    const ticks = new ReplicaTicks(clock, 10)
+    const ticks = new ReplicaTicks(clock, new Turns(clock), 10)
     const replica = { tick: () => times.push(clock.monotonic()) < 2 || end !== 'settled' }
     ticks.add(replica)
     await clock.pass(25)

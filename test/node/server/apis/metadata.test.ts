@@ -33,8 +33,7 @@ t.test('with auto-creation, old Metadata versions wait for the new topic, and ne
     Array.from({ length: 4 }, () => 'INVALID_TOPIC_EXCEPTION 0'),
     'names that collide with existing topics are rejected',
   )
-  const first = ['UNKNOWN_TOPIC_OR_PARTITION 0']
-  t.strictSame(await Promise.all([request(12, ['newer']), request(12, ['newer'])]), [first, first])
+  t.strictSame(await request(12, ['newer']), ['UNKNOWN_TOPIC_OR_PARTITION 0'])
   await until('the topic is there', async () => (await request(12, ['newer'], false))[0] === 'NONE 1')
 })
 

@@ -20,6 +20,7 @@ import { ConnectionQuotas, type QuotaLimits } from '../../../../lib/node/server/
 import { Listener, type ListenerOptions } from '../../../../lib/node/server/network/listener.ts'
 import { UnauthenticatedConnections } from '../../../../lib/node/server/network/unauthenticated-connections.ts'
 import { RequestMemory } from '../../../../lib/node/server/network/request-memory.ts'
+import { Turns } from '../../../../lib/io/turns.ts'
 
 /** A promise that is settled from outside. */
 class Later<T> {
@@ -75,7 +76,8 @@ export class Fixture {
     const clock: Clock = { ...systemClock, monotonic: () => systemClock.monotonic() + this.aheadMs }
     this.quotas = options.quotas ?? new ConnectionQuotas(options.maxSockets ?? 100, { clock, logger })
     this.memory = new RequestMemory(options.memoryBytes ?? 64 * 1024 * 1024)
-    this.dispatcher = new Dispatcher(this.#apis(), logger)
+    const turns = new Turns(clock)
+    this.dispatcher = new Dispatcher(this.#apis(), { logger, turns })
     const limits = { maxFrameBytes: 8 * 1024 * 1024, maxRequests: 64, maxUnsentBytes: 1024 * 1024 }
     this.listener = new Listener(
       {
@@ -91,6 +93,7 @@ export class Fixture {
         memory: this.memory,
         quotas: this.quotas,
         unauthenticated: new UnauthenticatedConnections(10, 10_000, { clock, logger }),
+        turns,
         clock,
         logger,
       },

@@ -6,6 +6,7 @@ import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
 import { metadata } from '../../../../lib/protocol/schemas/03-metadata.ts'
 import { HeldClock, turns } from '../../broker/fixture.ts'
+import { Turns } from '../../../../lib/io/turns.ts'
 
 /** Broker 1, whose Metadata handler responds with the end offset of its image. */
 function broker() {
@@ -21,7 +22,7 @@ function broker() {
       return () => listeners.delete(listener)
     },
   }
-  const barrier = new MetadataBarrier(1, { quorum, clock, logger: silentLogger })
+  const barrier = new MetadataBarrier(1, { quorum, clock, turns: new Turns(clock), logger: silentLogger })
   const responses = []
   const api = barrier.wrap({ schema: metadata, handle: () => responses.push(quorum.image.endOffset) })
   const replay = (endOffset) => {

@@ -1,0 +1,80 @@
+/** Tests the log line for a blocked event loop. */
+import { setImmediate as turn } from 'node:timers/promises'
+import t, { type Test } from 'tap'
+import { systemClock } from '../../../lib/common/system-deps.ts'
+import { Turns } from '../../../lib/io/turns.ts'
+import { silentLogger } from '../../../lib/node/start/process/logger.ts'
+import { LongTurns } from '../../../lib/node/start/process/long-turns.ts'
+
+/** Starts a monitor. Its clock is simulated, so that the test does not depend on how busy the machine is. */
+function watch(t: Test) {
+  const timers = []
+  let nowMs = 0
+  const clock = {
+    ...systemClock,
+    monotonic: () => nowMs,
+    after: (ms, fire) => (timers.push([nowMs + ms, fire]), { cancel() {} }),
+  }
+  const turns = new Turns(clock)
+  const lines = []
+  const monitor = new LongTurns({ clock, turns, logger: { ...silentLogger, warn: (fields) => lines.push(fields) } })
+  t.teardown(() => monitor.close())
+  return {
+    turns,
+    lines,
+    /** Uses `ms` of real CPU time, while as much simulated time passes. */
+    compute(ms: number): void {
+      const before = process.cpuUsage()
+      while (Object.values(process.cpuUsage(before)).reduce((sum, micros) => sum + micros) < ms * 1000);
+      nowMs += ms
+    },
+    suspend: (ms: number) => void (nowMs += ms),
+    async check(): Promise<void> {
+      await turn()
+      for (const _ of ['check', 'log']) {
+        const [at, fire] = timers.shift()
+        nowMs = Math.max(nowMs, at)
+        fire()
+      }
+    },
+  }
+}
+
+t.test('a long request is logged with its API and its client', async (t) => {
+  const { turns, lines, compute, check } = watch(t)
+  turns.mayRun('Metadata', '10.0.0.7:50000')
+  compute(250)
+  await check()
+  t.strictSame(
+    lines.map(({ cause, workMs, remote }) => ({ cause, workMs, remote })),
+    [{ cause: 'Metadata', workMs: 250, remote: '10.0.0.7:50000' }],
+  )
+})
+
+t.test('a request is not blamed for a suspension, or for other work in the same turn', async (t) => {
+  const { turns, lines, compute, suspend, check } = watch(t)
+  turns.mayRun('Produce')
+  suspend(60_000)
+  await check()
+  turns.mayRun('Produce')
+  compute(5)
+  await Promise.resolve()
+  compute(250)
+  await check()
+  t.strictSame(
+    lines.map(({ cause }) => cause),
+    ['the process was suspended, had no free CPU, or waited for the operating system', 'no single request or job'],
+  )
+})
+
+t.test('short turns are not logged, and repeated long ones only a few times a minute', async (t) => {
+  const { lines, suspend, check } = watch(t)
+  suspend(50)
+  await check()
+  t.strictSame(lines, [])
+  for (let count = 0; count < 50; count++) {
+    suspend(1000)
+    await check()
+  }
+  t.ok(lines.length > 0 && lines.length <= 10, `${lines.length} lines`)
+})
