@@ -90,6 +90,10 @@ class NullLog implements PartitionLog {
     // There is always one segment.
   }
 
+  replicated(highWatermark: number): void {
+    this.transactions.replicated(highWatermark)
+  }
+
   setPurgedTo(): void {
     return undefined
   }
@@ -119,6 +123,7 @@ export function nullLogs(): LogStore {
     state: 'open',
     isStalled: false,
     unstoredBytes: 0,
+    throttledTopics: new Map(),
     get logCount() {
       return logs.size
     },
