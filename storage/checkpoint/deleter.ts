@@ -4,8 +4,8 @@ import { markGone } from './log-checkpoint.ts'
 import type { Database, Operation } from '../leveldb/database.ts'
 import type { IndexWriter } from '../index/index-writer.ts'
 import { type LogNumber, table, tableRange } from '../leveldb/keys.ts'
-import type { SegmentFile } from '../segments/segment-file.ts'
-import type { SegmentFolder } from '../segments/segment-folder.ts'
+import type { SegmentFile } from '../segment-files/segment-file.ts'
+import type { SegmentFolder } from '../segment-files/segment-folder.ts'
 
 /** The store components that the deleter uses. */
 export interface DeleterParts {

@@ -11,7 +11,7 @@ import type { BatchLocation } from '../journal/reading.ts'
 import type { StoreLimits } from '../limits.ts'
 import type { LogState } from '../log/log-state.ts'
 import type { StoredLog } from '../log/stored-log.ts'
-import { hasRoom, type SegmentFile } from '../segments/segment-file.ts'
+import { hasRoom, type SegmentFile } from '../segment-files/segment-file.ts'
 import { assessStaleFiles, isRewriteDue, liveBytesOf } from './rewrite-policy.ts'
 
 /** The goal of a round of the drain, or of one of its passes. */

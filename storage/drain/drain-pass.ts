@@ -11,7 +11,7 @@ import { StorageError } from '../types.ts'
 import { type CopyPlan, CopyPlanner, type DrainGoal } from './copy-plan.ts'
 import type { SpaceBudget } from './space-budget.ts'
 import { batchesPerRead, FileCopy } from './file-copy.ts'
-import { concurrentSyncs, type SegmentFolder } from '../segments/segment-folder.ts'
+import { concurrentSyncs, type SegmentFolder } from '../segment-files/segment-folder.ts'
 
 /** The store components that a pass uses. */
 export interface PassParts {

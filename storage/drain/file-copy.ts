@@ -9,9 +9,9 @@ import { type Address, addressOf, type IndexPage } from '../index/index-page.ts'
 import type { PageSource } from '../index/offset-index.ts'
 import type { BatchLocation } from '../journal/reading.ts'
 import type { StoredBatches } from '../log/batch-reader.ts'
-import type { SegmentFile } from '../segments/segment-file.ts'
+import type { SegmentFile } from '../segment-files/segment-file.ts'
 import type { CopyPlan } from './copy-plan.ts'
-import type { SegmentFolder } from '../segments/segment-folder.ts'
+import type { SegmentFolder } from '../segment-files/segment-folder.ts'
 
 /** The maximum number of batches in one read, which bounds the time for which its setup blocks the event loop. */
 export const batchesPerRead = 8192

@@ -7,7 +7,7 @@ import type { Timestamp } from '../../lib/common/ids.ts'
 import type { PageStore } from '../index/page-store.ts'
 import type { StoreLimits } from '../limits.ts'
 import type { StoredLog } from '../log/stored-log.ts'
-import type { SegmentFile } from '../segments/segment-file.ts'
+import type { SegmentFile } from '../segment-files/segment-file.ts'
 
 /** Sets `liveBytes` and `staleSince` of a log's stale files. */
 export async function assessStaleFiles(log: StoredLog, pages: PageStore, now: Timestamp): Promise<void> {

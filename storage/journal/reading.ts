@@ -6,7 +6,7 @@ import type { LogNumber } from '../leveldb/keys.ts'
 import { headerBytes, type Position } from './entry.ts'
 import { fileHeaderBytes, type JournalFile } from './journal-file.ts'
 import { forEachLimited } from '../../lib/io/concurrency.ts'
-import type { FileIdentity } from '../segments/segment-file.ts'
+import type { FileIdentity } from '../segment-files/segment-file.ts'
 
 /** The location of a batch. `log`, `base` and `epoch` are needed to find a batch only in format 2. */
 export interface BatchLocation {

@@ -12,8 +12,8 @@ import type { Journal } from './journal.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import type { StorageError, WriteDone } from '../types.ts'
 import type { StallDetector } from '../disk/stall-detector.ts'
-import type { DirectWrite } from '../segments/direct-files.ts'
-import type { Reference } from '../segments/reference.ts'
+import type { DirectWrite } from '../segment-files/direct-files.ts'
+import type { Reference } from '../segment-files/reference.ts'
 
 /** A log that the queue notifies, in append order, when its batches are stored. */
 export interface StoredListener {

@@ -6,7 +6,7 @@
 import type { Offset } from '../../lib/common/ids.ts'
 import { fileOffsetOf, type IndexPage } from '../index/index-page.ts'
 import { firstIndex } from '../index/search.ts'
-import type { SegmentFile } from '../segments/segment-file.ts'
+import type { SegmentFile } from '../segment-files/segment-file.ts'
 
 const noFiles: readonly SegmentFile[] = []
 

@@ -7,9 +7,9 @@ import type { Clock } from '../../lib/common/deps.ts'
 import type { Millis, Offset } from '../../lib/common/ids.ts'
 import type { StoreLimits } from '../limits.ts'
 import type { LogState } from './log-state.ts'
-import { hasRoom, type SegmentFile } from '../segments/segment-file.ts'
-import type { DirectFiles } from '../segments/direct-files.ts'
-import type { SegmentFolder } from '../segments/segment-folder.ts'
+import { hasRoom, type SegmentFile } from '../segment-files/segment-file.ts'
+import type { DirectFiles } from '../segment-files/direct-files.ts'
+import type { SegmentFolder } from '../segment-files/segment-folder.ts'
 
 /** The maximum number of logs that write directly. */
 const maxDirectLogs = 32

@@ -12,7 +12,7 @@ import { truncateProducers } from '../log/producer-rebuild.ts'
 import type { SavedLogs, SavedSource } from './saved-logs.ts'
 import { CachedTail } from '../log/tail-cache.ts'
 import { assert } from '../../lib/common/assert.ts'
-import type { SegmentFile } from '../segments/segment-file.ts'
+import type { SegmentFile } from '../segment-files/segment-file.ts'
 import type { ReferencedBatch } from './referenced-batches.ts'
 
 /** The inputs of a replay. */

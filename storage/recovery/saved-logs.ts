@@ -15,7 +15,7 @@ import { type LogRecord, restoreLog } from '../log/log-record.ts'
 import { type LogState, unknownEnd } from '../log/log-state.ts'
 import { rebuildProducers } from '../log/producer-rebuild.ts'
 import { CachedTail } from '../log/tail-cache.ts'
-import { type FileRecord, restoreFile, type SegmentFile } from '../segments/segment-file.ts'
+import { type FileRecord, restoreFile, type SegmentFile } from '../segment-files/segment-file.ts'
 import type { StorageError } from '../types.ts'
 
 /** Access to the index database and the batches that it refers to. */

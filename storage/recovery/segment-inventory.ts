@@ -3,9 +3,9 @@ import type { Logger } from '../../lib/common/deps.ts'
 import type { FolderEntry } from '../disk/folder.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import type { LogState } from '../log/log-state.ts'
-import type { FileIdentity } from '../segments/segment-file.ts'
-import { type ParsedPath, parsePath } from '../segments/names.ts'
-import type { SegmentFolder } from '../segments/segment-folder.ts'
+import type { FileIdentity } from '../segment-files/segment-file.ts'
+import { type ParsedPath, parsePath } from '../segment-files/names.ts'
+import type { SegmentFolder } from '../segment-files/segment-folder.ts'
 
 /** The files and folders that existed at startup. Entries with other names are never touched. */
 export class SegmentInventory {

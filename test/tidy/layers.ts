@@ -249,7 +249,7 @@ export const storageLayers: readonly (readonly string[])[] = [
   ['types.ts', 'limits.ts', 'deferred.ts'],
   ['leveldb/'],
   ['disk/'],
-  ['segments/'],
+  ['segment-files/'],
   ['journal/'],
   ['index/'],
   ['metadata/'],

@@ -15,7 +15,7 @@ import { dataDir, type SimulatedNode } from '../cluster.ts'
 import type { Plan } from '../plan.ts'
 import { earlier } from '../releases.ts'
 import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
-import type { SegmentFile } from '../../../storage/segments/segment-file.ts'
+import type { SegmentFile } from '../../../storage/segment-files/segment-file.ts'
 
 /** The journal entry of a batch. */
 interface BatchEntry {

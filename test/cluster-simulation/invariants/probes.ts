@@ -27,7 +27,7 @@ import { LogState } from '../../../storage/log/log-state.ts'
 import { NodeLogStore } from '../../../storage/store/log-store.ts'
 import { StoredLog } from '../../../storage/log/stored-log.ts'
 import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
-import type { SegmentFile } from '../../../storage/segments/segment-file.ts'
+import type { SegmentFile } from '../../../storage/segment-files/segment-file.ts'
 import { FileCopy } from '../../../storage/drain/file-copy.ts'
 import { currentWorld } from '../world/world.ts'
 

@@ -1,8 +1,8 @@
 /** Checks that nothing relies on a part of a segment file before a power loss would leave that part intact. */
 import type { Position } from '../../../storage/journal/entry.ts'
 import type { LogState } from '../../../storage/log/log-state.ts'
-import type { SegmentFile } from '../../../storage/segments/segment-file.ts'
-import { fileName } from '../../../storage/segments/names.ts'
+import type { SegmentFile } from '../../../storage/segment-files/segment-file.ts'
+import { fileName } from '../../../storage/segment-files/names.ts'
 import type { Process } from '../world/process.ts'
 import { currentWorld } from '../world/world.ts'
 import type { Fail, Internals, Invariants } from './internals.ts'

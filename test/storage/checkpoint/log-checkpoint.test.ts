@@ -7,7 +7,7 @@ import { highWatermarkKey, putHighWatermark, readHighWatermarks } from '../../..
 import { openMemory } from '../../../storage/leveldb/database.ts'
 import { table, tableKey } from '../../../storage/leveldb/keys.ts'
 import { decodeJson, encodeValue } from '../../../storage/leveldb/value-codec.ts'
-import { emptyFile } from '../../../storage/segments/segment-file.ts'
+import { emptyFile } from '../../../storage/segment-files/segment-file.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { corruptRecord } from '../leveldb/databases.ts'

@@ -3,7 +3,7 @@ import type { Clock } from '../../../lib/common/deps.ts'
 import { MemoryFolder } from '../../../storage/disk/folder.ts'
 import { type Entry, entryKind, firstPosition, headerBytes } from '../../../storage/journal/entry.ts'
 import { Journal, type JournalOptions } from '../../../storage/journal/journal.ts'
-import type { DirectFiles } from '../../../storage/segments/direct-files.ts'
+import type { DirectFiles } from '../../../storage/segment-files/direct-files.ts'
 import { CallTrace } from '../call-trace.ts'
 import { tracedFolder } from '../disk/traced-folder.ts'
 
