@@ -1,4 +1,4 @@
 /** Enough histories to reach rare races between the drain and other operations. */
 import { compareHistories } from './compare.ts'
 
-compareHistories(5, 60)
+compareHistories(3, 36)

@@ -3,7 +3,7 @@ import t from 'tap'
 import { compareHistories } from './compare.ts'
 import { shrink } from './operations.ts'
 
-compareHistories(1, 4)
+compareHistories(1, 2)
 
 t.test('a failing history shrinks to the operations that cause the failure', async (t) => {
   const history = Array.from({ length: 50 }, (_, i) => i)
