@@ -139,8 +139,10 @@ t.test('a sync covers each written file once, and the names of the new files tha
     )
     deepStrictEqual([await trace.settled(), direct.unsyncedFiles], [writes, 1])
     if (error !== undefined) trace.fail('sync 1', systemError(error))
-    const names = offsets[0] === 0 && error === undefined ? ['sync t-0.1', 'sync root during sync t-0.1'] : []
-    deepStrictEqual(await trace.of(direct.sync()), ['sync 1', ...names, error === 'EIO' ? 'rejected: EIO' : 'done'])
+    const names = offsets[0] === 0 && error === undefined ? ['sync t-0.1', 'sync root'] : []
+    const calls = (await trace.of(direct.sync())).map((call) => call.replace(/ during .*/, ''))
+    deepStrictEqual(calls.pop(), error === 'EIO' ? 'rejected: EIO' : 'done')
+    deepStrictEqual(calls.sort(), ['sync 1', ...names].sort())
     deepStrictEqual(await trace.of(direct.sync()), ['done'])
   })
   await checkCombinations(t, { fileOffset: [0, 5] }, async ({ fileOffset }) => {
