@@ -294,7 +294,12 @@ export const pureExceptions: Readonly<Record<string, { readonly modules: readonl
 
 /** For each package, the only folders outside test/ that may import it. */
 export const packageHomes: Readonly<Record<string, readonly string[]>> = {
-  '@bradenmacdonald/s3-lite-client': ['lib/tools/backup/stores'],
+  '@aws-sdk/client-s3': ['lib/tools/backup/stores'],
+  '@smithy/core': ['lib/tools/backup/stores'],
+  '@smithy/node-http-handler': ['lib/tools/backup/stores'],
+  'http-proxy-agent': ['lib/tools/backup/stores'],
+  'https-proxy-agent': ['lib/tools/backup/stores'],
+  'proxy-from-env': ['lib/tools/backup/stores'],
   'cross-spawn': ['lib/platform'],
   level: ['storage'],
   'memory-level': ['storage'],

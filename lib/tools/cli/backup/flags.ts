@@ -7,7 +7,7 @@ const locationHelp = 'a folder, or s3://BUCKET/PREFIX'
 
 /** The help for S3 locations. */
 export const s3Help =
-  'An S3 location uses AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_REGION. For a store other than AWS, set AWS_ENDPOINT_URL.'
+  'An S3 location finds its credentials and region as the AWS command line does: in AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_REGION, in the profile AWS_PROFILE, or through a role. For a store other than AWS, set AWS_ENDPOINT_URL.'
 
 export const declareCreate = (backup: CliCommand) =>
   backup

@@ -3,7 +3,6 @@ import { bytes } from '../../../common/quantities.ts'
 import type { Reporter } from '../../backup/reporter.ts'
 import { FolderStore } from '../../backup/stores/folder-store.ts'
 import type { ObjectStore } from '../../backup/stores/object-store.ts'
-import { S3Store } from '../../backup/stores/s3-store.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { Progress, say } from '../shared/output.ts'
 
@@ -38,10 +37,14 @@ export async function withLocation<T>(
       `"${location}" is not a backup location.`,
       'Use a folder, or s3://BUCKET/PREFIX. AWS_ENDPOINT_URL selects another store than AWS.',
     )
-  const s3Options = { environment: process.env, retryMs: timeout * 1000, warn }
+  // Load the AWS SDK only when it is needed, because that takes longer than starting a command.
+  const s3 = isS3
+    ? await (await import('../../backup/stores/s3-store.ts')).openS3Store(location, { timeoutMs: timeout * 1000, warn })
+    : undefined
   try {
-    return await work(isS3 ? new S3Store(location, s3Options) : new FolderStore(location), { progress, warn })
+    return await work(s3 ?? new FolderStore(location), { progress, warn })
   } finally {
+    s3?.close()
     line.clear()
   }
 }
