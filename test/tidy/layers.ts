@@ -345,7 +345,7 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
   'node:child_process': ['lib/platform', 'lib/tools/cli', 'lib/tools/local-cluster', 'lib/tools/testing'],
   'node:dgram': ['lib/tools/local-cluster'],
   'node:worker_threads': ['lib/platform', 'lib/tools/local-cluster'],
-  'node:http': ['lib/web/http'],
+  'node:http': ['lib/web/http', 'lib/tools/backup/stores'],
 }
 
 /** The modules that users of the package import. */

@@ -7,12 +7,9 @@ import { baseOffset, nextOffset, recordCount } from '../../common/record-batch.t
 import type { Cluster } from '../cluster.ts'
 import { type FetchedBatch, streamBatch } from '../consumer/fetched-batches.ts'
 import type { NamedPartition } from '../topic-partition.ts'
+import { BackwardWindows } from './backward-windows.ts'
 import type { Isolation } from './offsets.ts'
 import { type Scan, scanRanges } from './scan-ranges.ts'
-
-/** The log is read backward in windows, which grow by this factor up to a size that bounds the memory. */
-const growth = 8
-const maxWindow = 100_000
 
 /** The consecutive offsets [from, to). */
 interface Span {
@@ -20,12 +17,19 @@ interface Span {
   readonly to: Offset
 }
 
+/** The scan of one window, which collects the offsets of the readable records. */
+interface WindowScan extends Scan {
+  readonly search: Search
+  readonly readable: readonly Span[]
+  isAbandoned: boolean
+}
+
 interface Search {
   readonly range: NamedPartition & Span
   /** The lowest offset that has been read so far. It becomes the result of the search once `missing` reaches 0. */
   offset: Offset
   missing: number
-  window: number
+  readonly windows: BackwardWindows
 }
 
 /**
@@ -41,16 +45,17 @@ export async function startsOfLast(
 ): Promise<readonly Offset[]> {
   const searches = ranges.map((range): Search => {
     const offset = count >= range.to - range.from ? range.from : range.to
-    return { range, offset, missing: count, window: Math.min(count, maxWindow) }
+    return { range, offset, missing: count, windows: new BackwardWindows(range.from, offset, count) }
   })
   for (;;) {
     const windows = searches.filter(({ range, offset, missing }) => missing > 0 && offset > range.from).map(nextWindow)
     if (windows.length === 0) return searches.map(({ offset }) => offset)
     const { error } = await scanRanges(cluster, windows, timeoutMs, isolation)
     if (error !== undefined) throw error
-    for (const { search, from, readable } of windows) {
-      search.offset = from
-      search.window = Math.min(search.window * growth, maxWindow)
+    for (const { search, from, readable, isAbandoned } of windows) {
+      if (!isAbandoned) search.offset = from
+      search.windows.next(search.offset)
+      if (isAbandoned) continue
       for (const span of readable.toReversed()) {
         const taken = Math.min(search.missing, span.to - span.from)
         search.missing -= taken
@@ -62,9 +67,9 @@ export async function startsOfLast(
   }
 }
 
-/** Creates the scan of a search's next window, which collects the offsets of the readable records. */
-function nextWindow(search: Search): Scan & { readonly search: Search; readonly readable: readonly Span[] } {
-  const { range, offset: to, window } = search
+function nextWindow(search: Search): WindowScan {
+  const { range, windows } = search
+  const { from, to } = windows
   const readable: Span[] = []
   const add = (from: Offset, end: Offset): void => {
     const last = readable.at(-1)
@@ -72,19 +77,15 @@ function nextWindow(search: Search): Scan & { readonly search: Search; readonly 
     else readable.push({ from, to: end })
   }
   const visit = (batch: FetchedBatch): boolean => {
+    scan.isAbandoned = !windows.admit(batch.bytes)
+    if (scan.isAbandoned) return false
     const [base, next] = [baseOffset(batch.bytes), nextOffset(batch.bytes)]
     // Only a batch from which compaction has removed records must be decoded.
     if (!batch.skipped && recordCount(batch.bytes) === next - base) add(Math.max(base, batch.from), Math.min(next, to))
     else for (const { offset } of streamBatch(batch).records) add(offset, offset + 1)
     return true
   }
-  return {
-    topic: range.topic,
-    partition: range.partition,
-    from: Math.max(range.from, to - window),
-    to,
-    visit,
-    search,
-    readable,
-  }
+  const { topic, partition } = range
+  const scan: WindowScan = { topic, partition, from, to, visit, search, readable, isAbandoned: false }
+  return scan
 }

@@ -11,12 +11,11 @@ import type { Cluster } from '../cluster.ts'
 import { batchesOf, fetchOnce, type PartitionResponse } from '../consumer/fetch-once.ts'
 import { decodedBatch, type FetchedBatch } from '../consumer/fetched-batches.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
+import { BackwardWindows } from './backward-windows.ts'
 
 /** The fetch size per partition, which is large enough for any transaction marker. */
 const partitionMaxBytes = 64 * 1024
 const partitionsPerFetch = 100
-/** The factor by which the window grows at each step. */
-const growth = 16
 /** The read budget for all partitions together. Progress is cached, so the next call continues the scan. */
 const maxReadBytes = 32 * 1024 * 1024
 /** Cache lifetime. Compaction and retention can remove the last record even if the end offset does not change. */
@@ -42,8 +41,7 @@ interface ScanResult {
 /** The state of a scan in progress. */
 interface Search extends UnreadRange {
   readonly scanned: ScanResult
-  /** Size of the next window, in offsets. */
-  window: number
+  readonly windows: BackwardWindows
   /** Start of the current window. */
   start: Offset
   /** Offset of the next fetch within the window. */
@@ -74,7 +72,9 @@ export class ReadableEnds {
       let cached = this.#cache.get(key)
       if (cached?.end !== range.end)
         this.#cache.set(key, (cached = { end: range.end, since: now, readable: range.end, isFound: false }))
-      return isDone(cached, range) ? [] : [{ ...range, scanned: cached, window: 1, start: 0, at: 0, found: undefined }]
+      if (isDone(cached, range)) return []
+      const windows = new BackwardWindows(range.from, cached.readable, 1)
+      return [{ ...range, scanned: cached, windows, start: windows.from, at: windows.from, found: undefined }]
     })
     if (searches.length > 0) await this.#search(searches, now + timeoutMs)
     return new Map(
@@ -85,7 +85,6 @@ export class ReadableEnds {
   async #search(searches: readonly Search[], deadline: Millis): Promise<void> {
     const byLeader = new Map<NodeId, Search[]>()
     for (const search of searches) {
-      nextWindow(search)
       const leader = this.#cluster.knownTopic(search.topic)?.partitions[search.partition]?.leader ?? -1
       if (leader >= 0) addTo(byLeader, leader, search)
     }
@@ -144,11 +143,11 @@ function isDone({ isFound, readable }: ScanResult, { from }: UnreadRange): boole
   return isFound || readable <= from
 }
 
-function nextWindow(search: Search): void {
-  const { scanned, from, window } = search
-  search.start = search.at = Math.max(from, scanned.readable - window)
+function nextWindow(search: Search): 'open' {
+  search.windows.next(search.scanned.readable)
+  search.start = search.at = search.windows.from
   search.found = undefined
-  search.window = window * growth
+  return 'open'
 }
 
 /** Advances a scan with a fetch result. Returns `passedOver` if the next batch exceeded the fetch size limit. */
@@ -168,19 +167,19 @@ async function advanceScan(
     // An aborted transaction always ends with a small marker, so a large batch at the very end must be visible.
     return at === scanned.end - 1 && !isThrottled ? finish(scanned, scanned.end) : 'passedOver'
   }
+  let isCrowded = false
   for (const batch of batches) {
     if (baseOffset(batch.bytes) >= scanned.readable) break
+    isCrowded = !search.windows.admit(batch.bytes)
     search.start = Math.min(search.start, baseOffset(batch.bytes))
     search.found = (await endOfRecords(batch, search)) ?? search.found
   }
   const last = batches.at(-1)
   search.at = last === undefined ? scanned.readable : nextOffset(last.bytes)
-  if (search.at < scanned.readable) return 'open'
+  if (search.at < scanned.readable) return isCrowded ? nextWindow(search) : 'open'
   if (search.found !== undefined) return finish(scanned, search.found)
   scanned.readable = Math.min(scanned.readable, search.start)
-  if (isDone(scanned, search)) return 'done'
-  nextWindow(search)
-  return 'open'
+  return isDone(scanned, search) ? 'done' : nextWindow(search)
 }
 
 function finish(result: ScanResult, readable: Offset): 'done' {
