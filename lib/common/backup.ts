@@ -1,6 +1,7 @@
 /** Definitions that nodes and the backup tool share. */
 import type { Acl } from './acls.ts'
-import type { Millis, NodeId, TopicId } from './ids.ts'
+import type { IdentifiedEpoch } from './epoch-ids.ts'
+import type { Millis, NodeId, Offset, TopicId } from './ids.ts'
 
 /** The topic config that reserves a topic for a restore. Its value identifies that restore. */
 export const restoringConfig = 'samsa.restoring'
@@ -14,7 +15,27 @@ export const cutExpiryMs: Millis = 60_000
 /** The longest pause of transaction commits that a node accepts. */
 export const maxCommitPauseMs: Millis = 2000
 
-type Configs = Readonly<Record<string, string>>
+/** Config values by name. */
+export type Configs = Readonly<Record<string, string>>
+
+/**
+ * The topic configs whose defaults a restore needs to know, each with the cluster config that it inherits from. The
+ * fallbacks apply to nodes and backups of version 0.4.0, which do not report their static configs.
+ */
+export const inheritedConfigs = {
+  'cleanup.policy': { from: 'log.cleanup.policy', fallback: 'delete' },
+  'retention.ms': { from: 'log.retention.ms', fallback: '604800000' },
+  'retention.bytes': { from: 'log.retention.bytes', fallback: '-1' },
+  'delete.retention.ms': { from: 'log.cleaner.delete.retention.ms', fallback: '86400000' },
+  'min.compaction.lag.ms': { from: 'log.cleaner.min.compaction.lag.ms', fallback: '0' },
+  'min.insync.replicas': { from: 'min.insync.replicas', fallback: '1' },
+} as const
+
+/** The latest epochs of the metadata log, oldest first, and its committed end. */
+export interface ExportedLineage {
+  readonly epochs: readonly (IdentifiedEpoch & { readonly startOffset: Offset })[]
+  readonly endOffset: Offset
+}
 
 /** A topic in the metadata. */
 export interface ExportedTopic {
@@ -57,4 +78,8 @@ export interface ExportedMetadata {
   readonly clusterId: string
   readonly topics: readonly ExportedTopic[]
   readonly settings: ExportedSettings
+  /** Version 0.4.0 reports neither this field nor the next one. */
+  readonly lineage?: ExportedLineage | undefined
+  /** The effective defaults of `inheritedConfigs`. */
+  readonly topicDefaults?: Configs | undefined
 }

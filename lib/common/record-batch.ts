@@ -16,7 +16,7 @@ export const currentMagic = 2
 const attributesAt = 21
 
 /** The flags in a batch's attributes. */
-export const batchFlags = { codec: 7, logAppendTime: 8, transactional: 16, control: 32 } as const
+export const batchFlags = { codec: 7, logAppendTime: 8, transactional: 16, control: 32, deleteHorizon: 64 } as const
 
 /** The fields of a header. Code that runs for every batch decodes them once, instead of calling the accessors. */
 export interface BatchHeader {
@@ -157,6 +157,11 @@ export function lastOffsetDelta(batch: Buffer): number {
   return int32At(batch, 23)
 }
 
+/** Sets the last offset minus the base offset; the CRC covers it. */
+export function setLastOffsetDelta(batch: Buffer, delta: number): void {
+  putInt32(batch, 23, delta)
+}
+
 /** Offset of the last record (inclusive). */
 export function lastOffset(batch: Buffer): Offset {
   return baseOffset(batch) + lastOffsetDelta(batch)
@@ -218,6 +223,16 @@ export function clearProducer(batch: Buffer): void {
   rewriteCrc(batch)
 }
 
+/**
+ * Removes the delete horizon, so that the next compaction sets a new one, and updates the CRC. The base timestamp keeps
+ * the old horizon, because the timestamps of the records are relative to it.
+ */
+export function clearDeleteHorizon(batch: Buffer): void {
+  if ((attributes(batch) & batchFlags.deleteHorizon) === 0) return
+  batch.writeInt16BE(attributes(batch) & ~batchFlags.deleteHorizon, attributesAt)
+  rewriteCrc(batch)
+}
+
 /** Sequence number of the last record, or -1; wraps from 2³¹ - 1 to 0. */
 export function lastSequence(batch: Buffer): number {
   return readHeader(batch).lastSequence
@@ -235,14 +250,14 @@ export function withoutRecords(batch: Buffer): Buffer {
   const header = Buffer.from(batch.subarray(0, batchHeaderBytes))
   header.writeInt32BE(batchHeaderBytes - batchOverheadBytes, 8)
   // Clear the codec and the delete horizon flag, whose value is stored in the base timestamp.
-  header.writeInt16BE(attributes(batch) & ~(7 | 64), attributesAt)
+  header.writeInt16BE(attributes(batch) & ~(batchFlags.codec | batchFlags.deleteHorizon), attributesAt)
   header.writeBigInt64BE(-1n, 27)
   header.writeInt32BE(0, 57)
   rewriteCrc(header)
   return header
 }
 
-/** Copies an uncompressed batch with only some of its records. The offsets in the header stay, as after compaction. */
+/** Copies a batch with other records, encoded in its codec. The offsets in the header stay, as after compaction. */
 export function withRecords(batch: Buffer, records: Buffer, count: number): Buffer {
   const copy = Buffer.concat([batch.subarray(0, batchHeaderBytes), records])
   copy.writeInt32BE(copy.length - batchOverheadBytes, 8)

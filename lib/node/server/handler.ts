@@ -16,7 +16,7 @@ import type { RequestUsage } from './throttling/throttling.ts'
 import type { ThrottledClients } from './throttling/throttled-clients.ts'
 import type { ClusterEvents } from './monitoring/cluster-events.ts'
 import type { TrafficHistory } from './monitoring/traffic-history.ts'
-import type { StoreLayout } from '../../../storage/types.ts'
+import type { LineageEpoch, StoreLayout } from '../../../storage/types.ts'
 
 /** The client that sent a request, and its connection. */
 export interface RequestContext {
@@ -75,6 +75,8 @@ export interface Services {
   readonly dataDir: string
   diskSpace(): Promise<DiskSpace>
   storeLayout(): StoreLayout
+  /** Returns the latest epochs of the metadata log, oldest first. */
+  metadataEpochs(): readonly LineageEpoch[]
   /**
    * Resolves once the metadata reflects recently lost brokers, or after a short timeout. Returns undefined if there are
    * none.

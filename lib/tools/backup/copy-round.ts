@@ -6,6 +6,7 @@ import { errorName } from '../../common/errors.ts'
 import { partitionKey } from '../../common/ids.ts'
 import { forEachLimited } from '../../io/concurrency.ts'
 import { backupRead } from '../../protocol/schemas/10041-backup-read.ts'
+import { exit, Failure } from '../common/failure.ts'
 import { type Cut, type CutPartition, reasonOf, savedTopics } from './cut.ts'
 import type { ExtentWriter } from './extents.ts'
 import { type SavedTopic, sizeOf } from './manifest.ts'
@@ -64,7 +65,19 @@ export class CopyRound {
       clearInterval(renewals)
       for (const connection of connections) connection.close()
     }
+    if (this.#obstacle === undefined) this.#requireComplete()
     return this.#obstacle
+  }
+
+  /** Throws Failure unless every copy covers exactly the offsets that its partition has in the cut. */
+  #requireComplete(): void {
+    for (const { name, cut, saved } of this.#topics.flatMap(({ copies }) => copies)) {
+      if (saved.startOffset === cut.startOffset && saved.endOffset === cut.endOffset) continue
+      const [has, needs] = [saved, cut].map(({ startOffset, endOffset }) => `${startOffset} to ${endOffset}`)
+      throw new Failure(exit.failed, `the copy of ${name} covers the offsets ${has}, but the partition has ${needs}.`, {
+        advice: 'No backup was created. Run the command again with --full, and please report this bug.',
+      })
+    }
   }
 
   async #copyFrom(connection: Connection, copied: Copied): Promise<void> {

@@ -8,19 +8,12 @@ import type { Millis } from '../../common/ids.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { CopyRound } from './copy-round.ts'
 import { type Cut, Cutter, exportMetadata } from './cut.ts'
-import { ExtentWriter, listedFaults } from './extents.ts'
+import { ExtentWriter } from './extents.ts'
+import { mayFollow, mayHaveRolledBack } from './incarnation.ts'
 import { type ConfirmLock, withLock } from './lock.ts'
-import {
-  type Checkpoint,
-  checkpointName,
-  encodeManifest,
-  listBackupIds,
-  type Manifest,
-  manifestName,
-  readIfIntact,
-  type SavedTopic,
-} from './manifest.ts'
+import { type Checkpoint, checkpointName, encodeManifest, type Manifest, manifestName } from './manifest.ts'
 import type { Reporter, Tally } from './reporter.ts'
+import { startingPoint } from './starting-point.ts'
 import type { ObjectStore } from './stores/object-store.ts'
 
 /** The source, the destination and the settings of a backup. */
@@ -45,9 +38,9 @@ const maxRounds = 10
 
 /** Creates a backup while holding the location's lock. Throws Failure, ResponseError and ClientError. */
 export async function createBackup(job: BackupJob): Promise<CreatedBackup> {
-  const { clusterId } = await exportMetadata(job.cluster, job.timeoutMs)
+  const cluster = await exportMetadata(job.cluster, job.timeoutMs)
   return withLock(job.store, async (confirmLock) => {
-    const created = await copyRecords(job, await startingPoint(job, clusterId), confirmLock)
+    const created = await copyRecords(job, await startingPoint(job, cluster), confirmLock)
     const name = manifestName(created.manifest.id)
     // Check the lock again, because a process that has taken it over may have pruned the new objects.
     await confirmLock()
@@ -58,70 +51,39 @@ export async function createBackup(job: BackupJob): Promise<CreatedBackup> {
   })
 }
 
-/** Returns the records of the interrupted run, or else of the latest backup. */
-async function startingPoint({ store, isFull, warn }: BackupJob, clusterId: string): Promise<Checkpoint> {
-  const ids = await listBackupIds(store)
-  const id = (ids.at(-1) ?? 0) + 1
-  let latest: Checkpoint | undefined
-  for (const name of ids.toReversed().map(manifestName)) {
-    latest = await readIfIntact(store, name)
-    if (latest !== undefined) break
-    warn(`${name} is corrupt, so this backup does not continue it.`)
-  }
-  // Reject another cluster's location. Otherwise, a scheduled job would replace the backups of a lost cluster with
-  // backups of its empty successor.
-  if (latest !== undefined && latest.clusterId !== clusterId)
-    throw new Failure(
-      exit.conflict,
-      `${store.location} has the backups of cluster ${latest.clusterId}, but this is cluster ${clusterId}.`,
-      { advice: 'Use a separate location for each cluster.' },
-    )
-  const checkpoint = await readIfIntact(store, checkpointName)
-  const earlier = checkpoint?.id === id && checkpoint.clusterId === clusterId ? checkpoint : latest
-  if (isFull || earlier === undefined) return { format: 1, clusterId, id, topics: [] }
-  const faultOf = await listedFaults(store)
-  const topics = earlier.topics.map((topic) => ({
-    ...topic,
-    partitions: topic.partitions.map((partition, index) => {
-      const lost = partition.extents.find(faultOf)
-      if (lost === undefined) return partition
-      warn(`${lost.object} is ${faultOf(lost)}, so ${topic.name}/${index} is copied again.`)
-      return { ...partition, extents: [], copiedTo: 0 }
-    }),
-  }))
-  return { format: 1, clusterId, id, topics }
-}
-
 async function copyRecords(job: BackupJob, start: Checkpoint, confirmLock: ConfirmLock): Promise<CreatedBackup> {
   const [cutter, writer] = [new Cutter(job.cluster), new ExtentWriter(job.store)]
   const tally: Tally = { records: 0, bytes: 0, expectedBytes: 0 }
   let checkpointAt = performance.now() + job.checkpointMs
-  const saveProgress = async (written: readonly SavedTopic[]): Promise<void> => {
+  const saveProgress = async (written: Checkpoint): Promise<void> => {
     checkpointAt = Infinity
     await writer.flush()
     await confirmLock()
-    await job.store.put(checkpointName, encodeManifest({ ...start, topics: written }))
+    await job.store.put(checkpointName, encodeManifest(written))
     checkpointAt = performance.now() + job.checkpointMs
   }
-  for (let rounds = 1, { topics } = start; ; rounds++) {
+  for (let rounds = 1, earlier = start; ; rounds++) {
     const cut = await cutter.take(job.timeoutMs)
-    if (cut.metadata.clusterId !== start.clusterId)
+    if (!mayFollow(earlier, cut.metadata))
       throw new Failure(exit.conflict, 'the cluster was replaced during the backup.')
-    const round = new CopyRound(cut, topics, writer)
+    const mustRecopy = earlier.topics.length > 0 && mayHaveRolledBack(earlier, cut.metadata)
+    if (mustRecopy) job.warn('the cluster may have been recovered from older disks, so all records are copied again.')
+    const round = new CopyRound(cut, mustRecopy ? [] : earlier.topics, writer)
+    const copied = (): Checkpoint => ({ ...start, lineage: cut.metadata.lineage, topics: round.topics })
     tally.expectedBytes = tally.bytes + round.expectedBytes
     const obstacle = await round.run(async (records, bytes) => {
       tally.records += records
       tally.bytes += bytes
       job.progress(tally)
-      if (performance.now() >= checkpointAt) await saveProgress(round.topics)
+      if (performance.now() >= checkpointAt) await saveProgress(copied())
     })
-    topics = round.topics
+    earlier = copied()
     if (obstacle === undefined) {
       await writer.flush()
-      const manifest = manifestOf({ ...start, topics }, cut, job)
+      const manifest = manifestOf(earlier, cut, job)
       return { manifest, copiedBytes: tally.bytes, longestPauseMs: cutter.longestPauseMs }
     }
-    await saveProgress(topics)
+    await saveProgress(earlier)
     if (rounds === maxRounds)
       throw new Failure(exit.failed, `the backup is incomplete after ${maxRounds} attempts: ${obstacle}.`, {
         advice: `Run the command again${job.isFull ? ' without --full' : ''}. It keeps the records that it has copied.`,
@@ -134,5 +96,12 @@ function manifestOf(records: Checkpoint, cut: Cut, { warn }: Reporter): Manifest
   const { time, metadata, consumerOffsets, shareOffsets } = cut
   for (const { name, configs } of metadata.topics)
     if (configs[restoringConfig]) warn(`topic "${name}" is left out, because its restore has not finished.`)
-  return { ...records, time, consumerOffsets, shareOffsets, settings: metadata.settings }
+  return {
+    ...records,
+    time,
+    consumerOffsets,
+    shareOffsets,
+    settings: metadata.settings,
+    topicDefaults: metadata.topicDefaults,
+  }
 }

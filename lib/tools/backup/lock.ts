@@ -4,15 +4,15 @@
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { hostname } from 'node:os'
-import type { Millis } from '../../common/ids.ts'
+import type { Millis, Timestamp } from '../../common/ids.ts'
 import { processExists, processNamespace } from '../../platform/process-table.ts'
 import { exit, Failure } from '../common/failure.ts'
-import type { ObjectStore } from './stores/object-store.ts'
+import { isOutOfSpace, type ObjectStore, type StoredObject } from './stores/object-store.ts'
 
-const renewalMs: Millis = 30_000
+/** How often a holder shows that it is alive. */
+export const renewalMs: Millis = 30_000
 const expiryMs: Millis = 5 * 60_000
-/** The fields of a name are the machine, the process id and a random value. */
-const lockName = /^locks\/([0-9a-f]{16})-(\d+)-[0-9a-f]{16}$/
+const lockName = /^locks\/([0-9a-f]{16}-\d+-[0-9a-f]{16})$/
 
 /** Checks that the lock is still held, and renews it. Throws Failure. */
 export type ConfirmLock = () => Promise<void>
@@ -47,9 +47,29 @@ export async function withLock<T>(store: ObjectStore, work: (confirm: ConfirmLoc
 }
 
 async function writeLock(store: ObjectStore): Promise<string> {
-  const name = `locks/${machineId()}-${process.pid}-${randomBytes(8).toString('hex')}`
-  await store.put(name, [Buffer.from(`process ${process.pid} on ${hostname()}`)])
+  const name = `locks/${newHolder()}`
+  await store.put(name, [Buffer.from(`process ${process.pid} on ${hostname()}`)]).catch((error: unknown) => {
+    // Most file systems can still create an empty file when they are full.
+    if (isOutOfSpace(error)) return store.put(name, [])
+    throw error
+  })
   return name
+}
+
+/** Returns a new name for this process as a holder. Its fields are the machine, the process id and a random value. */
+export function newHolder(): string {
+  return `${machineId()}-${process.pid}-${randomBytes(8).toString('hex')}`
+}
+
+/** Whether the holder of an object of this age may still be running. */
+export function isHeld(holder: string, ageMs: Millis): boolean {
+  const [machine, pid] = holder.split('-')
+  return ageMs < expiryMs && (machine !== machineId() || processExists(Number(pid)))
+}
+
+/** Returns the recent time by the store's clock if this process has a lock among `locks`, and else the local time. */
+export function storeTime(locks: readonly StoredObject[]): Timestamp {
+  return locks.find(({ name }) => name.startsWith(`locks/${machineId()}-${process.pid}-`))?.modifiedAt ?? Date.now()
 }
 
 /** Identifies the set of processes whose ids this process can check. Containers may share a host name. */
@@ -70,9 +90,8 @@ async function requireNoOthers(store: ObjectStore, own: string): Promise<void> {
       })
     const other = locks.find(({ name }) => name !== own)
     if (other === undefined) return
-    const [, machine, pid] = lockName.exec(other.name) ?? []
-    if (now - other.modifiedAt < expiryMs && (machine !== machineId() || processExists(Number(pid)))) {
-      const holder = (await store.get(other.name))?.toString() ?? 'another process'
+    if (isHeld(other.name.slice('locks/'.length), now - other.modifiedAt)) {
+      const holder = (await store.get(other.name))?.toString() || 'another process'
       throw new Failure(exit.conflict, `${store.location} is locked by ${holder}.`, {
         advice: 'Wait until that backup or pruning has ended. The lock of a dead process expires after 5 minutes.',
       })

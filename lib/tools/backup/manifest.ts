@@ -3,10 +3,20 @@
  * does not depend on other manifests. The files are gzipped JSON, so gzip's checksum covers them.
  */
 import { gunzipSync, gzipSync } from 'node:zlib'
-import type { ExportedSettings } from '../../common/backup.ts'
-import type { Offset, TopicId } from '../../common/ids.ts'
+import type { Configs, ExportedLineage, ExportedSettings } from '../../common/backup.ts'
+import type { Offset, Timestamp, TopicId } from '../../common/ids.ts'
 import { exit, Failure } from '../common/failure.ts'
 import type { ByteRange, ObjectStore } from './stores/object-store.ts'
+
+/** Facts about an extent that save a restore from reading it for its plan. */
+export interface ExtentSummary {
+  /** The lowest and the highest of the batches' maximum timestamps. */
+  readonly minTimestamp: Timestamp
+  readonly maxTimestamp: Timestamp
+  readonly hasTransactions: boolean
+  /** The time of the cut that the batches were read from. */
+  readonly copiedAt: Timestamp
+}
 
 /** Consecutive batches of one partition, in a data object. */
 export interface Extent extends ByteRange {
@@ -15,11 +25,15 @@ export interface Extent extends ByteRange {
   readonly records: number
   /** The offset after the last batch. */
   readonly endOffset: Offset
+  /** Version 0.4.0 wrote no summaries. */
+  readonly summary?: ExtentSummary
 }
 
 /** The committed records of a partition that a later backup can continue. */
 export interface CopiedRecords {
   readonly extents: readonly Extent[]
+  /** The offset from which the copy is complete. A restore ignores the records below it. */
+  readonly startOffset: Offset
   /** The offset up to which the log was copied. No transaction was open there. */
   readonly copiedTo: Offset
   /** Identifies the leader that wrote the record before `copiedTo`. */
@@ -28,7 +42,7 @@ export interface CopiedRecords {
 
 /** A partition at the time of a backup. */
 export interface SavedPartition extends CopiedRecords {
-  readonly startOffset: Offset
+  /** The offset up to which the copy is complete, including its tail. */
   readonly endOffset: Offset
   /** The records after `copiedTo`, without open transactions. The next backup copies this range again. */
   readonly tail: readonly Extent[]
@@ -39,7 +53,7 @@ export interface SavedTopic {
   readonly name: string
   readonly topicId: TopicId
   readonly replicas: number
-  readonly configs: Readonly<Record<string, string>>
+  readonly configs: Configs
   readonly partitions: readonly SavedPartition[]
 }
 
@@ -55,7 +69,11 @@ export interface SavedOffset {
 /** The records that a run has stored so far. An interrupted run leaves this file for the next one. */
 export interface Checkpoint {
   readonly format: 1
+  /** Absent if version 0.4.0 wrote the file, whose start offsets may be lower than those of the copies. */
+  readonly hasCheckedRanges?: true
   readonly clusterId: string
+  /** The cluster's lineage at the cut. Absent if version 0.4.0 was involved. */
+  readonly lineage?: ExportedLineage | undefined
   /** The number of the backup. */
   readonly id: number
   readonly topics: readonly SavedTopic[]
@@ -68,6 +86,7 @@ export interface Manifest extends Checkpoint {
   readonly consumerOffsets: readonly SavedOffset[]
   readonly shareOffsets: readonly SavedOffset[]
   readonly settings: ExportedSettings
+  readonly topicDefaults?: Configs | undefined
 }
 
 export const checkpointName = 'backups/unfinished.json.gz'
@@ -123,9 +142,14 @@ export async function readManifest(store: ObjectStore, id: number): Promise<Mani
   })
 }
 
+/** Returns the extents of a partition, in the order of their offsets. */
+export function allExtents({ extents, tail }: SavedPartition): readonly Extent[] {
+  return [...extents, ...tail]
+}
+
 /** Returns all extents of a backup. */
 export function extentsOf({ topics }: Pick<Checkpoint, 'topics'>): readonly Extent[] {
-  return topics.flatMap(({ partitions }) => partitions.flatMap(({ extents, tail }) => [...extents, ...tail]))
+  return topics.flatMap(({ partitions }) => partitions.flatMap(allExtents))
 }
 
 /** Returns the total size of extents. */

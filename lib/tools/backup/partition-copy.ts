@@ -1,13 +1,13 @@
 /** The progress of copying one partition up to a cut. */
 import { ClientError } from '../../client/errors.ts'
-import type { Offset } from '../../common/ids.ts'
-import { computedCrc, recordCount, storedCrc } from '../../common/record-batch.ts'
+import type { Offset, Timestamp } from '../../common/ids.ts'
+import { computedCrc, isTransactional, maxTimestamp, recordCount, storedCrc } from '../../common/record-batch.ts'
 import { splitBatches } from '../../protocol/records/split.ts'
 import type { RequestInput, ResponseOf } from '../../protocol/schema.ts'
 import type { backupRead } from '../../protocol/schemas/10041-backup-read.ts'
 import type { CutPartition } from './cut.ts'
 import { type ExtentWriter, objectBytes } from './extents.ts'
-import { type CopiedRecords, type SavedPartition, sizeOf } from './manifest.ts'
+import { type CopiedRecords, type ExtentSummary, type SavedPartition, sizeOf } from './manifest.ts'
 
 /** A partition is copied again in full if it has more extents than this, plus one per `bytesPerExtent` saved. */
 const spareExtents = 32
@@ -18,31 +18,59 @@ const bytesPerExtent = 256 << 10
  * them, or if many small increments would make manifests and restores grow with the number of backups.
  */
 function reusable(earlier: CopiedRecords | undefined, cut: CutPartition): CopiedRecords | undefined {
-  if (earlier === undefined || earlier.copiedTo <= cut.startOffset) return undefined
+  // The start of a log can also fall, for example when a replica with an older disk becomes the leader.
+  if (earlier === undefined || cut.startOffset < earlier.startOffset || cut.startOffset >= earlier.copiedTo)
+    return undefined
   const extents = earlier.extents.filter(({ endOffset }) => endOffset > cut.startOffset)
   const { bytes } = sizeOf(extents)
   if (bytes > 2 * cut.sizeBytes || extents.length > spareExtents + bytes / bytesPerExtent) return undefined
-  return { extents, copiedTo: earlier.copiedTo, history: earlier.history }
+  const startOffset = Math.max(earlier.startOffset, cut.startOffset)
+  return { extents, startOffset, copiedTo: earlier.copiedTo, history: earlier.history }
+}
+
+/** The batches that were read, but not yet passed to the writer. */
+interface Pending {
+  readonly parts: Buffer[]
+  bytes: number
+  records: number
+  summary: ExtentSummary
+}
+
+function nothingPending(copiedAt: Timestamp): Pending {
+  const summary = { minTimestamp: Infinity, maxTimestamp: -Infinity, hasTransactions: false, copiedAt }
+  return { parts: [], bytes: 0, records: 0, summary }
+}
+
+function summaryWith(summary: ExtentSummary, batches: readonly Buffer[]): ExtentSummary {
+  const timestamps = batches.map(maxTimestamp)
+  return {
+    minTimestamp: timestamps.reduce((a, b) => Math.min(a, b), summary.minTimestamp),
+    maxTimestamp: timestamps.reduce((a, b) => Math.max(a, b), summary.maxTimestamp),
+    hasTransactions: summary.hasTransactions || batches.some(isTransactional),
+    copiedAt: summary.copiedAt,
+  }
 }
 
 /** Collects the batches of a partition into extents. */
 export class PartitionCopy {
   readonly name: string
   readonly cut: CutPartition
-  /** The records that were passed to the writer. */
+  /** The records that were passed to the writer. Its offsets are those of the records, and not those of the cut. */
   saved: SavedPartition
   /** The next read. */
   position: RequestInput<typeof backupRead>['partitions'][number]
   isDone = false
-  #pending = { parts: [] as Buffer[], bytes: 0, records: 0 }
+  #pending: Pending
 
   constructor(name: string, cut: CutPartition, earlier: CopiedRecords | undefined) {
-    const { topicId, partition, startOffset, endOffset } = cut
+    const { topicId, partition, startOffset } = cut
     const kept = reusable(earlier, cut)
     this.name = name
     this.cut = cut
-    this.saved = { startOffset, endOffset, extents: [], copiedTo: startOffset, history: '', ...kept, tail: [] }
-    const { copiedTo: offset, history } = this.saved
+    const start = kept ?? { startOffset, extents: [], copiedTo: startOffset, history: '' }
+    const { copiedTo: offset, history } = start
+    this.saved = { ...start, endOffset: offset, tail: [] }
+    this.#pending = nothingPending(cut.time)
     this.position = { topicId, partition, offset, continuesAt: kept?.copiedTo ?? -1, history }
   }
 
@@ -67,18 +95,19 @@ export class PartitionCopy {
     this.#pending.parts.push(bytes)
     this.#pending.bytes += bytes.length
     this.#pending.records += records
+    this.#pending.summary = summaryWith(this.#pending.summary, batches)
     if (this.isDone || nextOffset === this.cut.stableOffset || this.#pending.bytes >= objectBytes)
       this.#write(nextOffset, history, writer)
     return records
   }
 
   #write(endOffset: Offset, history: string, writer: ExtentWriter): void {
-    const [{ parts, bytes, records }, { saved }] = [this.#pending, this]
-    const added = bytes === 0 ? [] : [{ ...writer.add(parts), records, endOffset }]
-    this.#pending = { parts: [], bytes: 0, records: 0 }
+    const [{ parts, bytes, records, summary }, { saved }] = [this.#pending, this]
+    const added = bytes === 0 ? [] : [{ ...writer.add(parts), records, endOffset, summary }]
+    this.#pending = nothingPending(this.cut.time)
     this.saved =
       endOffset > this.cut.stableOffset
-        ? { ...saved, tail: saved.tail.concat(added) }
-        : { ...saved, extents: saved.extents.concat(added), copiedTo: endOffset, history }
+        ? { ...saved, endOffset, tail: saved.tail.concat(added) }
+        : { ...saved, endOffset, extents: saved.extents.concat(added), copiedTo: endOffset, history }
   }
 }

@@ -1,5 +1,6 @@
 /** Deletes old backups, and then the objects that no remaining backup refers to. */
 import type { Timestamp } from '../../common/ids.ts'
+import { ranges } from '../../common/quantities.ts'
 import { forEachLimited } from '../../io/concurrency.ts'
 import { exit, Failure } from '../common/failure.ts'
 import { listedFaults } from './extents.ts'
@@ -13,8 +14,9 @@ import {
   readManifest,
   requireBackupIds,
 } from './manifest.ts'
+import { listReaders } from './readers.ts'
 import type { Reporter } from './reporter.ts'
-import type { ObjectStore, StoredObject } from './stores/object-store.ts'
+import { isOutOfSpace, type ObjectStore, type StoredObject } from './stores/object-store.ts'
 
 /** A backup stays if it is among the newest `count`, or was taken at or after `since`. */
 export interface KeptBackups {
@@ -36,18 +38,26 @@ const concurrentDeletions = 8
  * Chooses the backups and objects to delete. Throws Failure if a backup that would remain is known to be unusable,
  * because an older one may then be needed.
  */
-export async function planPruning(store: ObjectStore, { count, since }: KeptBackups): Promise<PrunePlan> {
+export async function planPruning(
+  store: ObjectStore,
+  { count, since }: KeptBackups,
+  { warn }: Reporter,
+): Promise<PrunePlan> {
   const stored = await store.list('data')
   const ids = await requireBackupIds(store)
   const faultOf = await listedFaults(store)
+  const readers = await listReaders(store)
   const unfinished = await readIfIntact(store, checkpointName)
   const used = new Set(extentsOf(unfinished ?? { topics: [] }).map(({ object }) => object))
   const kept: number[] = []
   for (const [index, id] of ids.entries()) {
     const isNewest = index >= ids.length - count
-    if (!isNewest && since === Infinity) continue
+    if (!isNewest && since === Infinity && !readers.ids.has(id)) continue
     const manifest = await readManifest(store, id)
-    if (!isNewest && Date.parse(manifest.time) < since) continue
+    if (!isNewest && Date.parse(manifest.time) < since) {
+      if (!readers.ids.has(id)) continue
+      warn(`backup ${id} is kept, because a restore is reading it.`)
+    }
     kept.push(id)
     for (const extent of extentsOf(manifest)) {
       used.add(extent.object)
@@ -58,25 +68,65 @@ export async function planPruning(store: ObjectStore, { count, since }: KeptBack
     }
   }
   const objects = stored.filter(({ name }) => dataName.test(name.replace(/\.tmp$/, '')) && !used.has(name))
-  const bytes = objects.reduce((sum, object) => sum + object.bytes, 0)
-  return { kept, deleted: ids.filter((id) => !kept.includes(id)), objects, bytes }
+  return withObjects({ kept, deleted: ids.filter((id) => !kept.includes(id)) }, objects)
+}
+
+function withObjects(
+  { kept, deleted }: Pick<PrunePlan, 'kept' | 'deleted'>,
+  objects: readonly StoredObject[],
+): PrunePlan {
+  return { kept, deleted, objects, bytes: objects.reduce((sum, object) => sum + object.bytes, 0) }
 }
 
 /** Deletes old backups. After an interruption, every listed backup is still complete. Throws Failure. */
-export async function pruneBackups(store: ObjectStore, keep: KeptBackups, { progress }: Reporter): Promise<PrunePlan> {
+export async function pruneBackups(store: ObjectStore, keep: KeptBackups, reporter: Reporter): Promise<PrunePlan> {
   // Check for backups first, because taking the lock would create the folder if its name is misspelled.
   await requireBackupIds(store)
-  return withLock(store, async (confirmLock) => {
-    const plan = await planPruning(store, keep)
-    // From here on, losing the lock is harmless, because a new backup reuses only objects that the plan keeps.
-    await confirmLock()
-    for (const id of plan.deleted) await store.remove(manifestName(id))
-    const tally = { records: 0, bytes: 0, expectedBytes: plan.bytes }
-    await forEachLimited(plan.objects, concurrentDeletions, async ({ name, bytes }) => {
-      await store.remove(name)
-      tally.bytes += bytes
-      progress(tally)
+  try {
+    return await withLock(store, async (confirmLock) => {
+      const plan = await planPruning(store, keep, reporter)
+      // From here on, losing the lock is harmless, because a new backup reuses only objects that the plan keeps.
+      await confirmLock()
+      return execute(store, plan, reporter)
     })
-    return plan
+  } catch (error) {
+    if (!isOutOfSpace(error)) throw error
+  }
+  // The lock protects only the new objects of a running backup, and no deleted backup refers to those.
+  reporter.warn(
+    'the location has no space for a lock, so the leftovers of interrupted commands stay until the next run.',
+  )
+  const plan = await planPruning(store, keep, reporter)
+  const released = new Set<string>()
+  for (const id of plan.deleted)
+    for (const { object } of extentsOf((await readIfIntact(store, manifestName(id))) ?? { topics: [] }))
+      released.add(object)
+  return execute(
+    store,
+    withObjects(
+      plan,
+      plan.objects.filter(({ name }) => released.has(name)),
+    ),
+    reporter,
+  )
+}
+
+async function execute(store: ObjectStore, plan: PrunePlan, { progress, warn }: Reporter): Promise<PrunePlan> {
+  for (const id of plan.deleted) await store.remove(manifestName(id))
+  const readers = await listReaders(store)
+  for (const name of readers.dead) await store.remove(name)
+  const late = [...readers.ids].filter((id) => !plan.kept.includes(id)).sort((a, b) => a - b)
+  if (late.length > 0) {
+    warn(
+      `no data is deleted, because a restore is reading the deleted backup ${ranges(late)}. Prune again when it has ended.`,
+    )
+    return withObjects(plan, [])
+  }
+  const tally = { records: 0, bytes: 0, expectedBytes: plan.bytes }
+  await forEachLimited(plan.objects, concurrentDeletions, async ({ name, bytes }) => {
+    await store.remove(name)
+    tally.bytes += bytes
+    progress(tally)
   })
+  return plan
 }

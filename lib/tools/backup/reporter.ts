@@ -6,6 +6,8 @@ export interface Tally {
   bytes: number
   /** An estimate of the final value of `bytes`. */
   expectedBytes: number
+  /** The name of a preliminary step, for which there is no estimate. */
+  readonly activity?: string
 }
 
 /** Receives progress and warnings. */

@@ -1,7 +1,7 @@
 /** Reads everything that backups refer to, and compares it with their checksums. */
 import { forEachLimited } from '../../io/concurrency.ts'
 import { type ExtentFault, readExtent } from './extents.ts'
-import { type Extent, manifestName, readIfIntact, sizeOf } from './manifest.ts'
+import { allExtents, type Extent, listBackupIds, manifestName, readIfIntact, sizeOf } from './manifest.ts'
 import type { Reporter } from './reporter.ts'
 import type { ObjectStore } from './stores/object-store.ts'
 
@@ -20,8 +20,8 @@ const concurrentReads = 4
 export async function verifyBackups(
   store: ObjectStore,
   ids: readonly number[],
-  { progress }: Reporter,
-): Promise<{ readonly bytes: number; readonly faults: readonly BackupFault[] }> {
+  { progress, warn }: Reporter,
+): Promise<{ readonly intact: readonly number[]; readonly bytes: number; readonly faults: readonly BackupFault[] }> {
   const faults: BackupFault[] = []
   const uses = new Map<string, Extent & { readonly partition: string; readonly backups: number[] }>()
   for (const id of ids) {
@@ -29,8 +29,8 @@ export async function verifyBackups(
     if (manifest === undefined)
       faults.push({ object: manifestName(id), fault: 'corrupt', partition: null, backups: [id] })
     for (const { name, partitions } of manifest?.topics ?? [])
-      for (const [index, { extents, tail }] of partitions.entries())
-        for (const extent of [...extents, ...tail]) {
+      for (const [index, saved] of partitions.entries())
+        for (const extent of allExtents(saved)) {
           const key = `${extent.object} ${extent.position}`
           if (!uses.has(key)) uses.set(key, { ...extent, partition: `${name}/${index}`, backups: [] })
           uses.get(key)?.backups.push(id)
@@ -44,5 +44,14 @@ export async function verifyBackups(
     tally.bytes += extent.bytes
     progress(tally)
   })
-  return { bytes: tally.bytes, faults }
+  const remaining = faults.length === 0 ? ids : await listBackupIds(store)
+  const exists = (id: number): boolean => remaining.includes(id)
+  for (const id of ids) if (!exists(id)) warn(`backup ${id} was pruned during the verification.`)
+  return {
+    intact: ids.filter((id) => exists(id) && !faults.some(({ backups }) => backups.includes(id))),
+    bytes: tally.bytes,
+    faults: faults
+      .map((fault) => ({ ...fault, backups: fault.backups.filter(exists) }))
+      .filter(({ backups }) => backups.length > 0),
+  }
 }

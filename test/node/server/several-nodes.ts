@@ -273,6 +273,7 @@ export class NodeOfSeveral {
       logger: silentLogger,
       dataDir: '/data',
       diskSpace: async () => ({ totalBytes: 1, usableBytes: 1 }),
+      metadataEpochs: () => [],
     }
     this.#dispatcher = new Dispatcher(clientApis(services), this.#logger)
   }

@@ -142,8 +142,12 @@ t.test('an increment does not continue records of another history, or of an earl
     await producer.send('a', { value })
     if (value === 'two') {
       // A copy of a saved cluster gets a new id, but a cluster whose disks were restored does not.
+      // Without a lineage, as in version 0.4.0, only the partition's own history reveals the difference.
       const [store, { clusterId }] = [new FolderStore(location), await admin.describeCluster()]
-      await store.put(manifestName(1), encodeManifest({ ...(await readManifest(store, 1)), clusterId }))
+      await store.put(
+        manifestName(1),
+        encodeManifest({ ...(await readManifest(store, 1)), clusterId, lineage: undefined }),
+      )
     }
     await backUp(client, location)
     await json(`restore ${location} --topic a --rename a=copy`)

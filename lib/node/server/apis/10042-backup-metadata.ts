@@ -1,20 +1,37 @@
 /** BackupMetadata (10042), version 0, a Samsa extension. The response includes the stored keys of all SCRAM users. */
-import type { ExportedMetadata, ExportedSettings, ExportedTopic } from '../../../common/backup.ts'
+import {
+  type Configs,
+  type ExportedMetadata,
+  type ExportedSettings,
+  type ExportedTopic,
+  inheritedConfigs,
+} from '../../../common/backup.ts'
 import { errorCode } from '../../../common/errors.ts'
+import { effectiveTopicConfigs } from '../../../config/effective.ts'
 import { isInternalTopic } from '../../../config/internal-topics.ts'
 import { backupMetadata } from '../../../protocol/schemas/10042-backup-metadata.ts'
 import { configKey, type MetadataImage } from '../../metadata/image.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
 import { entityFields } from './shared/client-quotas.ts'
+import { layersOf } from './shared/configs.ts'
 
-export function backupMetadataApi({ quorum, clusterId }: Services): ApiHandler {
+export function backupMetadataApi(services: Services): ApiHandler {
+  const { quorum, clusterId } = services
   return defineApi({
     schema: backupMetadata,
     handle(_, context) {
       requireCluster(context, 'alter')
       const { image } = quorum
-      const metadata: ExportedMetadata = { clusterId, topics: topicsOf(image), settings: settingsOf(image) }
+      const { endOffset } = image
+      const epochs = services.metadataEpochs().filter(({ startOffset }) => startOffset < endOffset)
+      const metadata: ExportedMetadata = {
+        clusterId,
+        topics: topicsOf(image),
+        settings: settingsOf(image),
+        lineage: { epochs, endOffset },
+        topicDefaults: topicDefaultsOf(services),
+      }
       return { errorCode: 0, document: Buffer.from(JSON.stringify(metadata)) }
     },
     errorResponse: (_, error, errorMessage) => ({
@@ -23,6 +40,11 @@ export function backupMetadataApi({ quorum, clusterId }: Services): ApiHandler {
       document: Buffer.alloc(0),
     }),
   })
+}
+
+function topicDefaultsOf(services: Services): Configs {
+  const configs = effectiveTopicConfigs(new Map(), layersOf(services), Object.keys(inheritedConfigs))
+  return Object.fromEntries(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
 }
 
 function topicsOf({ topicsById, configs }: MetadataImage): readonly ExportedTopic[] {

@@ -8,32 +8,40 @@ import { addTo } from '../../../common/lists.ts'
 import { failureOf } from '../../common/failure.ts'
 import type { RestoreJob } from './job.ts'
 
-/** Returns the offsets that each group has in the restored topics. */
-export function restoredOffsets({
-  manifest,
-  topics,
-  includesGroups,
-}: RestoreJob): ReadonlyMap<string, readonly NewOffset[]> {
+/** The offsets that a restore commits for a group. */
+export interface PlannedGroup {
+  readonly groupId: string
+  readonly isShareGroup: boolean
+  readonly offsets: readonly NewOffset[]
+}
+
+/** Returns the offsets that each group has in the restored topics, limited to the ends of the restored logs. */
+export function planGroups({ manifest, topics, includesGroups, warn }: RestoreJob): readonly PlannedGroup[] {
+  if (!includesGroups) return []
   const byOriginalName = new Map(topics.map((topic) => [topic.originalName, topic]))
   const byGroup = new Map<string, NewOffset[]>()
-  if (!includesGroups) return byGroup
+  const rewound = new Set<string>()
   for (const { groupId, partition, metadata, ...saved } of [...manifest.consumerOffsets, ...manifest.shareOffsets]) {
     const topic = byOriginalName.get(saved.topic)
     const end = topic?.partitions[partition]?.endOffset
-    if (topic !== undefined && end !== undefined)
-      addTo(byGroup, groupId, { topic: topic.name, partition, offset: Math.min(saved.offset, end), metadata })
+    if (topic === undefined || end === undefined) continue
+    if (saved.offset > end) rewound.add(groupId)
+    addTo(byGroup, groupId, { topic: topic.name, partition, offset: Math.min(saved.offset, end), metadata })
   }
-  return byGroup
+  for (const groupId of rewound)
+    warn(
+      `group "${groupId}" has read beyond the restored records, and resumes at their end. To process earlier records again, use "samsa group reset".`,
+    )
+  const shareGroups = new Set(manifest.shareOffsets.map(({ groupId }) => groupId))
+  return Array.from(byGroup, ([groupId, offsets]) => ({ groupId, isShareGroup: shareGroups.has(groupId), offsets }))
 }
 
-/** Commits the saved group offsets in the target cluster. Throws Failure and ClientError. */
-export async function writeOffsets(job: RestoreJob): Promise<void> {
-  const { cluster, timeoutMs, manifest } = job
-  const byGroup = restoredOffsets(job)
-  const shareGroups = new Set(manifest.shareOffsets.map(({ groupId }) => groupId))
-  const outcomes = await eachGroup([...byGroup.keys()], async (groupId) => {
-    const offsets = byGroup.get(groupId) ?? []
-    if (shareGroups.has(groupId)) await alterShareOffsets(cluster, groupId, offsets, timeoutMs)
+/** Commits the planned offsets in the target cluster. Throws Failure and ClientError. */
+export async function writeOffsets({ cluster, timeoutMs }: RestoreJob, groups: readonly PlannedGroup[]): Promise<void> {
+  const byId = new Map(groups.map((group) => [group.groupId, group]))
+  const outcomes = await eachGroup([...byId.keys()], async (groupId) => {
+    const { isShareGroup, offsets } = byId.get(groupId) as PlannedGroup
+    if (isShareGroup) await alterShareOffsets(cluster, groupId, offsets, timeoutMs)
     else throwError(await commitOffsets(new GroupCoordinator(cluster, groupId), offsets, timeoutMs))
   })
   for (const { name, error } of outcomes) {

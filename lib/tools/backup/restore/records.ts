@@ -1,19 +1,14 @@
 /** Writes the records of a backup at their original offsets. Each partition continues at the end of its log. */
-import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
 import { checkCode, isTransient } from '../../../client/errors.ts'
-import type { Offset, Timestamp } from '../../../common/ids.ts'
-import { plural } from '../../../common/quantities.ts'
-import * as recordBatch from '../../../common/record-batch.ts'
+import type { Offset } from '../../../common/ids.ts'
+import { clearDeleteHorizon, clearProducer } from '../../../common/record-batch.ts'
 import { forEachLimited } from '../../../io/concurrency.ts'
-import { splitBatches } from '../../../protocol/records/split.ts'
 import type { RequestInput } from '../../../protocol/schema.ts'
 import { restoreRecords } from '../../../protocol/schemas/10043-restore-records.ts'
-import { exit, Failure } from '../../common/failure.ts'
-import { type ExtentFault, readExtent } from '../extents.ts'
-import { type Extent, extentsOf, type SavedPartition, sizeOf } from '../manifest.ts'
-import type { RestoredTopic, RestoreJob } from './job.ts'
+import { allExtents, type Extent, extentsOf, sizeOf } from '../manifest.ts'
+import { concurrentPartitions, partitionsOf, readBatches, type RestoredPartition } from './batches.ts'
+import type { RestoreJob } from './job.ts'
 
-const concurrentPartitions = 8
 /** The limits for the bytes and batches in one request, so that no request keeps a broker busy for long. */
 const requestBytes = 1 << 20
 const requestBatches = 1000
@@ -21,60 +16,33 @@ const requestBatches = 1000
 /** Writes the records of all restored topics. Throws Failure, ResponseError and ClientError. */
 export async function writeRecords(job: RestoreJob): Promise<void> {
   const tally = { records: 0, bytes: 0, expectedBytes: sizeOf(extentsOf(job)).bytes }
-  const expiryTimes = await readExpiryTimes(job)
-  const expired = new Map<string, number>()
-  const all = job.topics.flatMap((topic) => topic.partitions.map((saved, partition) => ({ topic, partition, saved })))
-  await forEachLimited(all, concurrentPartitions, ({ topic, partition, saved }) =>
-    writePartition(job, topic, partition, saved, (extent, batches) => {
-      for (const { maxTimestamp, recordCount } of batches.map(recordBatch.readHeader))
-        if (maxTimestamp >= 0 && maxTimestamp < (expiryTimes.get(topic.name) ?? 0))
-          expired.set(topic.name, (expired.get(topic.name) ?? 0) + recordCount)
-      tally.records += extent.records
-      tally.bytes += extent.bytes
+  await forEachLimited(partitionsOf(job.topics), concurrentPartitions, (saved) =>
+    writePartition(job, saved, ({ records, bytes }) => {
+      tally.records += records
+      tally.bytes += bytes
       job.progress(tally)
     }),
   )
-  for (const [name, records] of expired)
-    job.warn(
-      `retention will delete ${plural(records, 'old record')} of "${name}". To keep old records, restore with --config retention.ms=-1.`,
-    )
-}
-
-/** Returns the timestamp below which retention deletes the records of each topic. */
-async function readExpiryTimes({ cluster, topics, timeoutMs }: RestoreJob): Promise<ReadonlyMap<string, Timestamp>> {
-  const times = new Map<string, Timestamp>()
-  const names = ['retention.ms', 'cleanup.policy']
-  for (const [topic, entries] of await describeTopicsConfigs(
-    cluster,
-    topics.map(({ name }) => name),
-    names,
-    timeoutMs,
-  )) {
-    const [retentionMs, policy] = names.map((wanted) => entries.find(({ name }) => name === wanted)?.value)
-    if (policy?.includes('delete') === true && Number(retentionMs) >= 0)
-      times.set(topic, Date.now() - Number(retentionMs))
-  }
-  return times
 }
 
 async function writePartition(
   job: RestoreJob,
-  { name: topic, restoreId }: RestoredTopic,
-  partition: number,
-  { startOffset, endOffset, extents, tail }: SavedPartition,
-  written: (extent: Extent, batches: readonly Buffer[]) => void,
+  saved: RestoredPartition,
+  written: (extent: Extent) => void,
 ): Promise<void> {
-  const target = { topic, partition, restoreId, timeoutMs: job.timeoutMs, batches: [] }
+  const { topic, partition, startOffset, endOffset } = saved
+  const target = { topic: topic.name, partition, restoreId: topic.restoreId, timeoutMs: job.timeoutMs, batches: [] }
   let end = await append(job, { ...target, previousEndOffset: 0 })
-  for (const extent of [...extents, ...tail]) {
-    const bytes = extent.endOffset <= end ? Buffer.alloc(0) : await readExtent(job.store, extent)
-    if (typeof bytes === 'string') throw unusableExtent(job, extent, bytes, topic)
-    const retained = splitBatches(bytes).batches.filter((batch) => recordBatch.nextOffset(batch) > startOffset)
-    for (const batches of inRequests(retained)) {
-      for (const batch of batches) recordBatch.clearProducer(batch)
+  for (const extent of allExtents(saved)) {
+    for (const batches of inRequests(extent.endOffset <= end ? [] : await readBatches(job, saved, extent))) {
+      for (const batch of batches) {
+        clearProducer(batch)
+        // An expired tombstone could be removed together with its old value while a reader is between the two.
+        clearDeleteHorizon(batch)
+      }
       end = await append(job, { ...target, previousEndOffset: end, batches })
     }
-    written(extent, retained)
+    written(extent)
   }
   await append(job, { ...target, previousEndOffset: end, startOffset, endOffset: endOffset + job.offsetGap })
 }
@@ -105,12 +73,4 @@ function append({ cluster, timeoutMs }: RestoreJob, request: RequestInput<typeof
     }
   }
   return cluster.retry(timeoutMs, attempt, isTransient)
-}
-
-/** Creates the failure for an object that cannot be restored. */
-export function unusableExtent({ store }: RestoreJob, { object }: Extent, fault: ExtentFault, topic: string): Failure {
-  return new Failure(exit.failed, `${object} in ${store.location} is ${fault}, so "${topic}" cannot be restored.`, {
-    advice:
-      '"samsa backup verify" shows which backups and topics are affected. Select others with --backup or --topic.',
-  })
 }

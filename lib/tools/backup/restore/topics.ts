@@ -5,47 +5,75 @@ import { askEveryBroker } from '../../../client/admin/every-broker.ts'
 import { createTopics, describeCluster } from '../../../client/admin/topics.ts'
 import { wholeRanges } from '../../../client/consumer/ranges.ts'
 import { checkCode } from '../../../client/errors.ts'
-import { type ExportedMetadata, type ExportedTopic, restoringConfig } from '../../../common/backup.ts'
+import { type Configs, type ExportedMetadata, type ExportedTopic, restoringConfig } from '../../../common/backup.ts'
 import { plural } from '../../../common/quantities.ts'
 import { metadata } from '../../../protocol/schemas/03-metadata.ts'
 import { incrementalAlterConfigs } from '../../../protocol/schemas/44-incremental-alter-configs.ts'
 import { exit, Failure, failureOf } from '../../common/failure.ts'
+import { configDeltas } from './config-deltas.ts'
 import type { RestoredTopic, RestoreJob } from './job.ts'
 
 const topicsPerCreation = 50
 const [topicResource, deleteOperation] = [2, 1]
 
-/** Creates the missing topics. It changes nothing if a topic already has other records. Throws Failure. */
-export async function reserveTopics(job: RestoreJob, target: ExportedMetadata): Promise<void> {
-  const { cluster, timeoutMs, isDryRun } = job
-  const existing = new Map(target.topics.map((topic) => [topic.name, topic]))
-  const configsOf = ({ configs, restoreId }: RestoredTopic) => ({ ...configs, [restoringConfig]: restoreId })
-  for (const topic of job.topics) await requireUsable(job, topic, existing.get(topic.name))
-  const brokers = (await describeCluster(cluster, timeoutMs)).brokers.filter(({ fenced }) => !fenced).length
-  const missing = job.topics.filter(({ name }) => !existing.has(name))
-  const reduced = missing.filter(({ replicas }) => replicas > brokers).length
-  if (reduced > 0)
+/** A topic that a restore creates or fills. */
+export interface PlannedTopic {
+  readonly topic: RestoredTopic
+  /** The replication factor in the target cluster. */
+  readonly replicas: number
+  readonly existing: ExportedTopic | undefined
+}
+
+/** Checks that all topics can be restored, without changing the cluster. Throws Failure. */
+export async function planTopics(job: RestoreJob, target: ExportedMetadata): Promise<readonly PlannedTopic[]> {
+  const byName = new Map(target.topics.map((topic) => [topic.name, topic]))
+  const brokers = (await describeCluster(job.cluster, job.timeoutMs)).brokers.filter(({ fenced }) => !fenced).length
+  const planned = job.topics.map((topic) => {
+    const existing = byName.get(topic.name)
+    return { topic, existing, replicas: existing?.replicas ?? Math.min(topic.replicas, brokers) }
+  })
+  for (const { topic, existing } of planned) await requireUsable(job, topic, existing)
+  const reduced = planned.filter(({ topic, existing, replicas }) => existing === undefined && replicas < topic.replicas)
+  if (reduced.length > 0)
     job.warn(
-      `the replication factor of ${plural(reduced, 'topic')} is lowered to ${brokers}, the number of live brokers.`,
+      `the replication factor of ${plural(reduced.length, 'topic')} is lowered to ${brokers}, the number of live brokers.`,
     )
-  while (missing.length > 0) {
-    const created = missing.splice(0, topicsPerCreation).map((topic) => ({
-      name: topic.name,
-      partitions: topic.partitions.length,
-      replicationFactor: Math.min(topic.replicas, brokers),
-      configs: configsOf(topic),
-    }))
-    for (const { name, error } of await createTopics(cluster, created, timeoutMs, isDryRun))
-      if (error !== undefined) throw failureOf(error, name)
-  }
-  for (const topic of job.topics.filter(({ name }) => existing.has(name))) {
-    const changes = Object.entries(configsOf(topic)).map(([name, value]) => ({ name, value }))
-    await alterConfigs(cluster, { type: 'topic', name: topic.name }, changes, timeoutMs, isDryRun)
-    // A producer may have written to the topic just before it was reserved.
-    await requireUsable(job, topic, existing.get(topic.name)).catch(async (error: unknown) => {
-      if (!isDryRun) await releaseTopics({ ...job, topics: [topic] })
+  await configureTopics(job, planned, 'validate')
+  return planned
+}
+
+/** Creates the missing topics, and reserves the existing ones. Throws Failure. */
+export async function reserveTopics(job: RestoreJob, planned: readonly PlannedTopic[]): Promise<void> {
+  await configureTopics(job, planned, 'apply')
+  // A producer may have written to a topic just before it was reserved.
+  for (const { topic, existing } of planned)
+    await requireUsable(job, topic, existing).catch(async (error: unknown) => {
+      const taken = planned.filter((other) => other.existing !== undefined && !other.existing.configs[restoringConfig])
+      await releaseTopics({ ...job, topics: taken.map((other) => other.topic) })
       throw error
     })
+}
+
+async function configureTopics(
+  { cluster, timeoutMs }: RestoreJob,
+  planned: readonly PlannedTopic[],
+  mode: 'validate' | 'apply',
+): Promise<void> {
+  const configsOf = ({ configs, restoreId }: RestoredTopic): Configs => ({ ...configs, [restoringConfig]: restoreId })
+  const missing = planned.filter(({ existing }) => existing === undefined)
+  while (missing.length > 0) {
+    const created = missing.splice(0, topicsPerCreation).map(({ topic, replicas }) => ({
+      name: topic.name,
+      partitions: topic.partitions.length,
+      replicationFactor: replicas,
+      configs: configsOf(topic),
+    }))
+    for (const { name, error } of await createTopics(cluster, created, timeoutMs, mode === 'validate'))
+      if (error !== undefined) throw failureOf(error, name)
+  }
+  for (const { topic } of planned.filter(({ existing }) => existing !== undefined)) {
+    const changes = configDeltas(configsOf(topic))
+    await alterConfigs(cluster, { type: 'topic', name: topic.name }, changes, timeoutMs, mode === 'validate')
   }
 }
 
@@ -63,7 +91,8 @@ async function requireUsable(
     new Failure(exit.conflict, `topic "${name}" ${problem}.`, {
       advice: 'Delete it, choose another name with --rename, or select other topics with --topic.',
     })
-  if (existing.configs[restoringConfig]) throw conflict('is reserved for another restore')
+  if (existing.configs[restoringConfig])
+    throw conflict(`is reserved for another restore (topic id ${existing.configs[restoringConfig]})`)
   if (existing.leaders.length !== partitions.length)
     throw conflict(
       `already exists with ${plural(existing.leaders.length, 'partition')} instead of ${partitions.length}`,

@@ -1,5 +1,6 @@
 /** The interface of a backup location: a folder, or a prefix in an S3 bucket. */
 import type { Timestamp } from '../../../common/ids.ts'
+import { Failure } from '../../common/failure.ts'
 
 /** A listed object. */
 export interface StoredObject {
@@ -26,4 +27,12 @@ export interface ObjectStore {
   list(folder: string): Promise<readonly StoredObject[]>
   /** Deletes an object, if it exists. */
   remove(name: string): Promise<void>
+}
+
+/** Whether a write has failed because the disk is full, or because a quota of the user or the bucket is used up. */
+export function isOutOfSpace(error: unknown): boolean {
+  return (
+    error instanceof Failure &&
+    /^ENOSPC$|^EDQUOT$|QuotaExceeded|StorageFull|InsufficientCapacity/.test(error.detail ?? '')
+  )
 }

@@ -49,8 +49,7 @@ export function s3Failure(action: string, error: unknown): Failure {
   // A response that reports success causes an error if it was cut off.
   if (status < 300 || status >= 500 || status === 429 || temporaryCodes.includes(code) || isClockCorrected)
     return new Failure(exit.unreachable, message, { detail: code })
-  if (status === 301)
-    return new Failure(exit.usage, message, { advice: 'Set AWS_REGION to the region of the bucket.' })
+  if (status === 301) return new Failure(exit.usage, message, { advice: 'Set AWS_REGION to the region of the bucket.' })
   const isDenied = status === 401 || status === 403 || deniedCodes.includes(code)
   return new Failure(isDenied ? exit.denied : status === 404 ? exit.notFound : exit.failed, message, {
     advice: messageOf(error).split('\n')[0],

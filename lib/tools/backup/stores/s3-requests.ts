@@ -89,7 +89,11 @@ export class S3Requests {
   }
 }
 
-async function withDeadline<T>(client: S3Client, limitMs: Millis, request: (attempt: Attempt) => Promise<T>): Promise<T> {
+async function withDeadline<T>(
+  client: S3Client,
+  limitMs: Millis,
+  request: (attempt: Attempt) => Promise<T>,
+): Promise<T> {
   const [abort, startedAt] = [new AbortController(), performance.now()]
   let allowedMs = limitMs
   let timer: NodeJS.Timeout | undefined

@@ -69,6 +69,6 @@ function keysInEnvironment(): Pick<S3ClientConfig, 'credentials'> {
 
 function readCaBundle(file: string): Promise<Buffer> {
   return readFile(file).catch((error: unknown) => {
-    throw readFailure(file, error).with({ advice: 'AWS_CA_BUNDLE or the profile\'s ca_bundle names this file.' })
+    throw readFailure(file, error).with({ advice: "AWS_CA_BUNDLE or the profile's ca_bundle names this file." })
   })
 }

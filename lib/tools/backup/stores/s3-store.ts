@@ -22,7 +22,8 @@ class S3Store implements ObjectStore {
 
   constructor(location: string, settings: S3Settings, options: S3Options) {
     const [bucket = '', ...path] = location.split('/').filter(Boolean).slice(1)
-    if (!/^[\w.-]+$/.test(bucket)) throw usageFailure(`"${location}" has no valid bucket name.`, 'Use s3://BUCKET/PREFIX.')
+    if (!/^[\w.-]+$/.test(bucket))
+      throw usageFailure(`"${location}" has no valid bucket name.`, 'Use s3://BUCKET/PREFIX.')
     this.location = location
     this.#bucket = bucket
     this.#prefix = path.map((part) => `${part}/`).join('')

@@ -38,7 +38,11 @@ export class S3Transport {
     const options = { keepAlive: true, ...this.#trust }
     const timeouts = { connectionTimeout: this.#idleMs, socketTimeout: this.#idleMs }
     if (proxy === '')
-      return new NodeHttpHandler({ ...timeouts, httpAgent: new HttpAgent(options), httpsAgent: new HttpsAgent(options) })
+      return new NodeHttpHandler({
+        ...timeouts,
+        httpAgent: new HttpAgent(options),
+        httpsAgent: new HttpsAgent(options),
+      })
     // The message omits the URL, because it may include a password.
     if (!/^https?:\/\//i.test(proxy) || !URL.canParse(proxy))
       throw usageFailure('HTTPS_PROXY, HTTP_PROXY or ALL_PROXY must be a URL that starts with http:// or https://.')

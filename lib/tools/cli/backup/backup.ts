@@ -11,6 +11,7 @@ import {
   sizeOf,
 } from '../../backup/manifest.ts'
 import { planPruning, pruneBackups } from '../../backup/prune.ts'
+import { selectBackup } from '../../backup/select.ts'
 import { verifyBackups } from '../../backup/verify.ts'
 import { exit, usageFailure } from '../../common/failure.ts'
 import { showPreview } from '../shared/dry-run.ts'
@@ -69,9 +70,9 @@ export function backupList(location: string, flags: ListFlags): Promise<number> 
 
 export async function backupVerify(location: string, flags: VerifyFlags): Promise<number> {
   const result = await withLocation(location, flags, async (store, reporter) => {
-    const ids = await requireBackupIds(store, flags.backup)
-    const verified = await verifyBackups(store, ids, reporter)
-    return { intact: ids.filter((id) => !verified.faults.some(({ backups }) => backups.includes(id))), ...verified }
+    const ids =
+      flags.backup === undefined ? await requireBackupIds(store) : [await selectBackup(store, flags.backup, reporter)]
+    return verifyBackups(store, ids, reporter)
   })
   const { intact, faults } = result
   if (flags.json === true) printJson(result)
@@ -94,7 +95,7 @@ export async function backupPrune(location: string, flags: PruneFlags): Promise<
   if (keep === undefined && keepWithin === undefined) throw usageFailure('specify --keep, --keep-within, or both.')
   const rule = { count: keep ?? 1, since: keepWithin === undefined ? Infinity : Date.now() - keepWithin }
   const plan = await withLocation(location, flags, (store, reporter) =>
-    flags.dryRun === true ? planPruning(store, rule) : pruneBackups(store, rule, reporter),
+    flags.dryRun === true ? planPruning(store, rule, reporter) : pruneBackups(store, rule, reporter),
   )
   const json = { ...plan, objects: plan.objects.length }
   const text = `${plural(plan.deleted.length, 'backup')} and ${bytes(plan.bytes)}. Remaining backups: ${ranges(plan.kept)}.`

@@ -1,5 +1,7 @@
 /** Declares the arguments and flags of `samsa backup`, and their parsed types. */
-import { durationMs, integer } from '../../common/values.ts'
+import { parseTime } from '../../../common/time-text.ts'
+import type { BackupChoice } from '../../backup/select.ts'
+import { durationMs, integer, InvalidValue } from '../../common/values.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { positiveNumber } from '../shared/parsers.ts'
 
@@ -8,6 +10,14 @@ const locationHelp = 'a folder, or s3://BUCKET/PREFIX'
 /** The help for S3 locations. */
 export const s3Help =
   'An S3 location finds its credentials and region as the AWS command line does: in AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_REGION, in the profile AWS_PROFILE, or through a role. For a store other than AWS, set AWS_ENDPOINT_URL.'
+
+/** Parses the id of a backup, or a time. The two cannot be confused, because a Unix time has at least nine digits. */
+export function backupChoice(text: string): BackupChoice {
+  if (/^0*[1-9]\d{0,7}$/.test(text)) return { id: Number(text) }
+  const time = parseTime(text, Date.now())
+  if (time !== undefined && !Number.isNaN(new Date(time).getTime())) return { time }
+  throw new InvalidValue('Expected the id of a backup, or a time, such as 2026-01-31T12:00:00Z or 2h ago.')
+}
 
 export const declareCreate = (backup: CliCommand) =>
   backup
@@ -34,7 +44,7 @@ export const declareList = (backup: CliCommand) =>
 
 export const declareVerify = (backup: CliCommand) =>
   onLocation(backup, 'verify', 'read all backups, and name every missing or corrupt object')
-    .option('--backup <id>', 'verify only this backup', integer(1))
+    .option('--backup <id|time>', 'verify only this backup, or the last one at this time', backupChoice)
     .examples('samsa backup verify s3://backups/shop')
 
 export const declarePrune = (backup: CliCommand) =>

@@ -25,7 +25,9 @@ export async function withLocation<T>(
   const progress: Reporter['progress'] = (tally) => {
     const now = performance.now()
     const text = (): string =>
-      `${bytes(tally.bytes)} of about ${bytes(Math.max(tally.bytes, tally.expectedBytes))}, ${bytes((1000 * tally.bytes) / (now - startedAt))}/s`
+      tally.activity === undefined
+        ? `${bytes(tally.bytes)} of about ${bytes(Math.max(tally.bytes, tally.expectedBytes))}, ${bytes((1000 * tally.bytes) / (now - startedAt))}/s`
+        : `${tally.activity}: ${bytes(tally.bytes)} read`
     line.show(text)
     if (process.stderr.isTTY || now - loggedAt < logEveryMs) return
     loggedAt = now

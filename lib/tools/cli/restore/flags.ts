@@ -1,10 +1,16 @@
 /** Declares the arguments and flags of `samsa restore`, and their parsed types. */
-import { integer } from '../../common/values.ts'
-import { s3Help } from '../backup/flags.ts'
+import { integer, InvalidValue } from '../../common/values.ts'
+import { backupChoice, s3Help } from '../backup/flags.ts'
 import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { recordMapHelp } from '../shared/help.ts'
 import { keyValue, names } from '../shared/parsers.ts'
+import { time, timeHelp } from '../shared/time.ts'
+
+function settingsChoice(text: string): 'include' | 'skip' | 'only' {
+  if (text === 'include' || text === 'skip' || text === 'only') return text
+  throw new InvalidValue('Expected include, skip or only.')
+}
 
 export const declareRestore = (program: CliCommand) =>
   program
@@ -15,9 +21,23 @@ export const declareRestore = (program: CliCommand) =>
     .option('-c, --config <key=value>', 'override a config for all restored topics; can be repeated', configEntry)
     .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
     .option('--map <file>', recordMapHelp)
-    .option('--backup <id>', 'the backup to restore (default: the newest)', integer(1))
+    .option(
+      '--backup <id|time>',
+      'the backup to restore, or the last one at this time (default: the newest)',
+      backupChoice,
+    )
+    .option(
+      '--until <time>',
+      'for a backup: restore only the records up to this time, from the first backup after it',
+      time,
+    )
     .option('--topic <names>', 'for a backup: restore only these topics and their group offsets', names)
     .option('--skip-groups', 'for a backup: restore no group offsets')
+    .option(
+      '--settings <choice>',
+      'for a backup: "include" or "skip" users, ACLs, quotas, and cluster and group configs, or restore "only" them (default: include them in a whole restore into a new cluster)',
+      settingsChoice,
+    )
     .option(
       '--offset-gap <count>',
       'for a backup: skip this many offsets at the end of each partition',
@@ -25,10 +45,12 @@ export const declareRestore = (program: CliCommand) =>
     )
     .dryRunOption()
     .clientOptions()
+    .note(timeHelp)
     .note(s3Help)
     .examples(
       'samsa restore s3://backups/shop',
       'samsa restore /var/backups/samsa --backup 12 --topic orders',
+      "samsa restore /var/backups/samsa --until '2026-01-31 12:00' --dry-run",
       'samsa restore shop.jsonl.gz',
       "samsa restore shop.jsonl.gz --rename '*=test-*' --config retention.ms=-1",
     )

@@ -24,10 +24,14 @@ import { requireSeparateRegistries } from '../shared/schemas-topic.ts'
 /** Restores a backup or a dump, and returns the exit code. */
 export async function restore(source: string, flags: RestoreFlags): Promise<number | void> {
   const stats = source === '-' ? undefined : await stat(source).catch(() => undefined)
-  const needsBackup = (flags.backup ?? flags.topic ?? flags.skipGroups ?? flags.offsetGap) !== undefined
+  const needsBackup =
+    (flags.backup ?? flags.until ?? flags.settings ?? flags.topic ?? flags.skipGroups ?? flags.offsetGap) !== undefined
   if (stats?.isDirectory() ?? (needsBackup || source.includes('://')))
     return (await import('./from-backup.ts')).restoreFromBackup(source, flags)
-  if (needsBackup) throw usageFailure('--backup, --topic, --skip-groups and --offset-gap need a backup, not a dump.')
+  if (needsBackup)
+    throw usageFailure(
+      '--backup, --until, --settings, --topic, --skip-groups and --offset-gap need a backup, not a dump.',
+    )
   return restoreDump(source, flags)
 }
 
