@@ -2,12 +2,13 @@
 import { spawnSync } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { S3Client } from '@bradenmacdonald/s3-lite-client'
+import { S3 } from '@aws-sdk/client-s3'
 import type { Test } from 'tap'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { startChild } from '../../support/children.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
+import { awsEnvironment, testKeys } from './aws-environment.ts'
 
 const help = spawnSync('weed', ['help', 'server'], { encoding: 'utf8' })
 
@@ -17,7 +18,7 @@ export const withoutSeaweed = help.error !== undefined && 'SeaweedFS is not inst
 /** Starts a server with the bucket "backups". */
 export async function startSeaweed(t: Test) {
   const folder = await temporaryFolder()
-  const credentials = { accessKey: 'samsa', secretKey: 'not-a-secret' }
+  const credentials = { accessKey: testKeys.AWS_ACCESS_KEY_ID, secretKey: testKeys.AWS_SECRET_ACCESS_KEY }
   await writeFile(
     join(folder, 's3.json'),
     JSON.stringify({ identities: [{ name: 'samsa', credentials: [credentials], actions: ['Admin'] }] }),
@@ -39,8 +40,16 @@ export async function startSeaweed(t: Test) {
     'volume.max': 100,
     'master.volumeSizeLimitMB': 64,
   }
-  const endPoint = `http://127.0.0.1:${ports['s3.port']}`
-  const client = new S3Client({ endPoint, region: 'us-east-1', bucket: 'backups', ...credentials })
+  const env = { ...awsEnvironment(`http://127.0.0.1:${ports['s3.port']}`), ...testKeys }
+  Object.assign(process.env, env)
+  const client = new S3({ region: 'us-east-1', forcePathStyle: true, maxAttempts: 1 })
+  t.teardown(() => client.destroy())
+  const Bucket = 'backups'
+  const bucket = {
+    put: (Key: string, Body: string | Buffer) => client.putObject({ Bucket, Key, Body }),
+    remove: (Key: string) => client.deleteObject({ Bucket, Key }),
+    first: async (Prefix: string) => (await client.listObjectsV2({ Bucket, Prefix })).Contents?.[0],
+  }
   let child
   const start = async () => {
     child = await startChild(
@@ -50,19 +59,12 @@ export async function startSeaweed(t: Test) {
     )
     await until('SeaweedFS accepts writes', async () => {
       if (child.ending() !== undefined) throw new Error(child.stderr())
-      await client.makeBucket('backups').catch(() => {})
-      return client.putObject('ready', 'x').catch(() => false)
+      await client.createBucket({ Bucket }).catch(() => {})
+      return bucket.put('ready', 'x').catch(() => false)
     })
   }
   const kill = () => (child.process.kill('SIGKILL'), child.ended)
   t.teardown(() => kill().then(() => removeFolder(folder)))
   await start()
-  const env = {
-    AWS_ENDPOINT_URL: endPoint,
-    AWS_ENDPOINT_URL_S3: '',
-    AWS_SESSION_TOKEN: '',
-    AWS_ACCESS_KEY_ID: credentials.accessKey,
-    AWS_SECRET_ACCESS_KEY: credentials.secretKey,
-  }
-  return { client, env, start, kill }
+  return { bucket, env, start, kill }
 }

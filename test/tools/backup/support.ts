@@ -20,6 +20,17 @@ export const compacted = {
 }
 export const frequentCleanup = { 'log.cleaner.backoff.ms': '20', 'log.retention.check.interval.ms': '20' }
 
+export const withAuthorizer = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+}
+
+/** Returns a reporter that keeps its warnings. */
+export function collectWarnings() {
+  const warnings: string[] = []
+  return { warnings, progress: () => {}, warn: (text: string) => void warnings.push(text) }
+}
+
 /** Returns the path of a folder that does not exist yet. */
 export async function newLocation(t: Test) {
   const folder = await temporaryFolder()
@@ -85,8 +96,7 @@ export async function backUp(
   const store = new FolderStore(location)
   const put = store.put.bind(store)
   store.put = async (name, parts) => (await beforePut(name), put(name, parts))
-  const warnings: string[] = []
-  const reporter = { progress: () => {}, warn: (text) => void warnings.push(text) }
+  const { warnings, ...reporter } = collectWarnings()
   return {
     ...(await createBackup({ cluster, store, timeoutMs: 60_000, isFull: false, checkpointMs, ...reporter })),
     warnings,

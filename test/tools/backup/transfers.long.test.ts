@@ -118,14 +118,14 @@ t.test('in a folder', async (t) => checkBackups(t, await newLocation(t)))
 
 t.test('in S3', { skip: withoutSeaweed }, async (t) => {
   const server = await startSeaweed(t)
-  const { env, client } = server
+  const { env, bucket } = server
   await checkBackups(t, 's3://backups/bank', env)
 
-  const location = 's3://backups/a+b/ü/'
+  const location = 's3://backups/a+b?/ü/'
   const node = await start(t, { topics: { a: { partitions: 1 } } })
   await fill(node.producer, 'a', 120)
   const backup = node.run(`backup ${location} --timeout 120`, env)
-  await until('the backup has begun', async () => !(await client.listObjects({ prefix: 'a+b/ü/locks/' }).next()).done)
+  await until('the backup has begun', () => bucket.first('a+b?/ü/locks/'))
   await server.kill()
   await server.start()
   assertMatch(
@@ -136,21 +136,22 @@ t.test('in S3', { skip: withoutSeaweed }, async (t) => {
   )
 
   // These names sort first, so the backup's own objects are on the second page of a listing.
-  const unused = Array.from({ length: 1010 }, (_, i) => `a+b/ü/data/${String(i).padStart(32, '0')}`)
-  await forEachLimited(unused, 8, async (name) => void (await client.putObject(name, 'x')))
+  const unused = Array.from({ length: 1010 }, (_, i) => `a+b?/ü/data/${String(i).padStart(32, '0')}`)
+  await forEachLimited(unused, 8, async (name) => void (await bucket.put(name, 'x')))
   t.equal((await node.json(`backup ${location}`, env)).copiedBytes, 0)
   t.equal((await json(`backup prune ${location} --keep 1`, env)).objects, 1010)
   await node.json(`restore ${location} --rename a=b`, env)
   t.strictSame(await node.records('b'), await node.records('a'))
 
-  const { key, size } = (await client.listObjects({ prefix: 'a+b/ü/data/' }).next()).value
-  await client.putObject(key, Buffer.alloc(size))
+  t.strictSame((await json(`backup verify ${location}`, env)).intact, [2])
+  const { Key: key, Size: size } = await bucket.first('a+b?/ü/data/')
+  await bucket.put(key, Buffer.alloc(size))
   assertMatch(t, await node.run(`restore ${location} --rename a=c`, env), {
     code: 1,
-    out: containing(`${key.slice(6)} in ${location} is corrupt`),
+    out: containing(`${key.slice(7)} in ${location} is corrupt`),
   })
-  await client.deleteObject(key)
-  assertMatch(t, await run(`backup verify ${location}`, env), { code: 1, out: containing(`${key.slice(6)}  missing`) })
+  await bucket.remove(key)
+  assertMatch(t, await run(`backup verify ${location}`, env), { code: 1, out: containing(`${key.slice(7)}  missing`) })
   assertMatch(t, await run(`backup list ${location}`, { ...env, AWS_SECRET_ACCESS_KEY: 'wrong' }), {
     code: 4,
     out: containing('SignatureDoesNotMatch'),

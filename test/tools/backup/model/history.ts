@@ -41,7 +41,7 @@ export class History {
   async run(length: number): Promise<void> {
     const weights = {
       ...{ write: 6, transact: 4, commitOffset: 1, compact: 3, deleteRecords: 3, switchPolicy: 1, recreate: 1 },
-      ...{ backUp: 8, prune: 2, copyDisk: 2, rollBack: 2, wipe: 1 },
+      ...{ backUp: 8, prune: 2, copyDisk: 1, rollBack: 1, undoMistake: 2, wipe: 1 },
     }
     const steps = Object.entries(weights).flatMap(([name, weight]) => Array<string>(weight).fill(name))
     this.#node = await startOn()
@@ -123,7 +123,6 @@ export class History {
   async switchPolicy(): Promise<void> {
     this.#knowledge.compacted.add('log')
     await this.#node.admin.alterConfigs({ type: 'topic', name: 'log' }, { 'cleanup.policy': 'compact,delete' })
-    await this.write('log')
     await this.compact()
     await this.#node.admin.alterConfigs({ type: 'topic', name: 'log' }, { 'cleanup.policy': 'delete' })
   }
@@ -150,6 +149,12 @@ export class History {
     if (this.#random.below(2) === 0) await recover(disk)
     this.#knowledge = structuredClone(this.#copy.knowledge)
     this.#node = await startOn(disk)
+  }
+
+  /** Backs up a mistake, undoes it with a copy of the disk, and backs up again. Random steps rarely do all of that. */
+  async undoMistake(topic: string): Promise<void> {
+    const mistake = this.#random.pick(['deleteRecords', 'deleteRecords', 'switchPolicy'])
+    for (const step of ['write', 'copyDisk', mistake, 'backUp', 'rollBack', 'backUp']) await this[step](topic)
   }
 
   /** Loses the disk. The location must reject the successor, into which the newest backup is then restored. */
