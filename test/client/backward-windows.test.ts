@@ -26,6 +26,9 @@ t.test('the cost grows with the logarithm of the gap, and not with the records b
       for (const wanted of [1, 3, 1000]) {
         const { scans, reads } = search(dense, dense + gap, wanted)
         const maxScans = 4 + 2 * Math.log2(1 + gap)
-        t.ok(scans <= maxScans && reads <= (wanted + 1) * (8 + maxScans), `${wanted} of ${dense} before ${gap}: ${scans} scans, ${reads} reads`)
+        t.ok(
+          scans <= maxScans && reads <= (wanted + 1) * (8 + maxScans),
+          `${wanted} of ${dense} before ${gap}: ${scans} scans, ${reads} reads`,
+        )
       }
 })

@@ -174,7 +174,10 @@ t.test('a manifest does not grow with the number of backups', async (t) => {
 })
 
 t.test('backward searches find the last records before an offset gap', async (t) => {
-  const [{ client, producer, json, run }, location] = await Promise.all([start(t, { topics: { a: { partitions: 1 } } }), newLocation(t)])
+  const [{ client, producer, json, run }, location] = await Promise.all([
+    start(t, { topics: { a: { partitions: 1 } } }),
+    newLocation(t),
+  ])
   // The search for a readable end gives up after 32 MB.
   await fill(producer, 'a', 80)
   await backUp(client, location)

@@ -18,7 +18,10 @@ export async function startMoto(t: Test): Promise<string> {
   t.teardown(() => (child.process.kill('SIGKILL'), child.ended))
   await until('moto has created the bucket', async () => {
     if (child.ending() !== undefined) throw new Error(child.stderr())
-    return fetch(`${url}/backups`, { method: 'PUT' }).then(({ ok }) => ok, () => false)
+    return fetch(`${url}/backups`, { method: 'PUT' }).then(
+      ({ ok }) => ok,
+      () => false,
+    )
   })
   return url
 }

@@ -37,7 +37,10 @@ t.test('a backup restores whole, and to a point in time', async (t) => {
 })
 
 t.test('a new backup continues the old ones, and adds the records that they lack', async (t) => {
-  const node = await startNodeProcess({ dataDir: join(folder, 'node'), set: { ...withAuthorizer, 'offsets.topic.num.partitions': 1 } })
+  const node = await startNodeProcess({
+    dataDir: join(folder, 'node'),
+    set: { ...withAuthorizer, 'offsets.topic.num.partitions': 1 },
+  })
   t.teardown(() => node.kill())
   const { id, bytes, copiedBytes } = await json(`backup ${location} -b ${node.address} --timeout 60`)
   const [before, after] = await Promise.all([4, id].map((number) => readManifest(new FolderStore(location), number)))

@@ -34,14 +34,22 @@ t.test('each partition ends before its first later record, and groups stay withi
   t.strictSame(await node.records('old-plain'), (await node.records('plain')).slice(0, 3))
   t.strictSame([summary.records, summary.omittedRecords], [3, 4])
   assertMatch(t, summary.warnings, [/at least 1 earlier record/, /group "ahead" has read beyond/])
-  const offsetOf = async (group) => (await admin.listGroupOffsets(group)).find(({ topic }) => topic === 'old-plain')?.nextOffset
-  t.strictSame([await offsetOf('ahead'), await offsetOf('behind'), (await rangesOf(client, 'old-plain'))[0].to], [3, 1, 3])
+  const offsetOf = async (group) =>
+    (await admin.listGroupOffsets(group)).find(({ topic }) => topic === 'old-plain')?.nextOffset
+  t.strictSame(
+    [await offsetOf('ahead'), await offsetOf('behind'), (await rangesOf(client, 'old-plain'))[0].to],
+    [3, 1, 3],
+  )
 })
 
 t.test('a transaction that continues after the time is left out in all topics', async (t) => {
   const location = await create('debits', 'credits')
   await using writer = new Producer({ ...node.address, transactionalId: 'bank' })
-  for (const [debit, credit] of [[-90_000, -80_000], [-10, 10], [20, 30]])
+  for (const [debit, credit] of [
+    [-90_000, -80_000],
+    [-10, 10],
+    [20, 30],
+  ])
     await writer.transaction(async (transaction) => {
       await transaction.send('debits', at(debit))
       if (debit === -10) await producer.send('debits', at(-5))
@@ -49,7 +57,10 @@ t.test('a transaction that continues after the time is left out in all topics', 
     })
   await backUp(client, location)
   const restore = `restore ${location} --topic debits,credits --rename *=old-* --until`
-  assertMatch(t, await node.run(`${restore} ${time}`), { code: 0, out: containing('leaves out 1 earlier record of transactions') })
+  assertMatch(t, await node.run(`${restore} ${time}`), {
+    code: 0,
+    out: containing('leaves out 1 earlier record of transactions'),
+  })
   const valuesIn = async (topic) => (await node.records(topic)).map(({ value }) => value)
   t.strictSame([await valuesIn('old-debits'), await valuesIn('old-credits')], [['-90000', '-5'], ['-80000']])
 })
@@ -67,7 +78,10 @@ t.test('a time within several transactions of one producer epoch is rejected', a
   }
   await backUp(client, location)
   const restore = `restore ${location} --topic session --rename session=old-session --until`
-  assertMatch(t, await node.run(`${restore} ${time}`), { code: 6, out: containing('does not show where its transactions end') })
+  assertMatch(t, await node.run(`${restore} ${time}`), {
+    code: 6,
+    out: containing('does not show where its transactions end'),
+  })
   await node.json(`${restore} ${time + 10}`)
   t.strictSame(await values('old-session'), ['0=-10', '2=10'])
 })
@@ -75,7 +89,10 @@ t.test('a time within several transactions of one producer epoch is rejected', a
 t.test('a time is rejected if compaction has removed its values, unless an earlier backup has them', async (t) => {
   const [early, late] = [await newLocation(t), await newLocation(t)]
   await admin.createTopic('table', { partitions: 1, configs: compacted })
-  await producer.send('table', [{ key: 'k', value: 'good' }, { key: 'large', value: 'x'.repeat(5000) }])
+  await producer.send('table', [
+    { key: 'k', value: 'good' },
+    { key: 'large', value: 'x'.repeat(5000) },
+  ])
   await backUp(client, early)
   const deployedAt = Date.now()
   await producer.send('table', { key: 'k', value: 'bad', timestamp: deployedAt + 1 })
@@ -85,10 +102,16 @@ t.test('a time is rejected if compaction has removed its values, unless an earli
   })
   await backUp(client, late)
   const flags = `--topic table --rename table=old-table --until ${deployedAt}`
-  assertMatch(t, await node.run(`restore ${late} ${flags}`), { code: 6, out: containing('compaction may have replaced values') })
+  assertMatch(t, await node.run(`restore ${late} ${flags}`), {
+    code: 6,
+    out: containing('compaction may have replaced values'),
+  })
   await backUp(client, early)
   await node.json(`restore ${early} ${flags}`)
-  t.strictSame((await node.records('old-table')).map(({ value }) => value.slice(0, 4)), ['good', 'xxxx'])
+  t.strictSame(
+    (await node.records('old-table')).map(({ value }) => value.slice(0, 4)),
+    ['good', 'xxxx'],
+  )
 })
 
 t.test('--backup takes the last backup before a time, and --until the first one after it', async (t) => {
@@ -98,7 +121,13 @@ t.test('--backup takes the last backup before a time, and --until the first one 
   const second = Date.parse((await backUp(client, location)).manifest.time)
   const preview = `restore ${location} --topic plain --rename plain=unused --dry-run`
   const chosen = []
-  for (const flag of [`--backup ${second - 1}`, `--backup ${second}`, '--backup 0s', `--until ${first}`, `--until ${first + 1}`])
+  for (const flag of [
+    `--backup ${second - 1}`,
+    `--backup ${second}`,
+    '--backup 0s',
+    `--until ${first}`,
+    `--until ${first + 1}`,
+  ])
     chosen.push((await node.json(`${preview} ${flag}`)).backup)
   t.strictSame(chosen, [1, 2, 2, 1, 2])
   for (const [flag, code, text] of [

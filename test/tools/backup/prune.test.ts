@@ -16,7 +16,14 @@ const original = new MemoryStore()
 const { client: cluster, producer } = await start(t, { topics: { a: { partitions: 1 } } })
 await producer.send('a', { value: 'x' })
 for (let i = 0; i < 3; i++)
-  await createBackup({ cluster, store: original, timeoutMs: 30_000, isFull: true, checkpointMs: Infinity, ...collectWarnings() })
+  await createBackup({
+    cluster,
+    store: original,
+    timeoutMs: 30_000,
+    isFull: true,
+    checkpointMs: Infinity,
+    ...collectWarnings(),
+  })
 await original.put(orphan, [Buffer.from('left by an interrupted backup')])
 
 /** Returns a location with three backups that share no object, and with one object that belongs to none. */
@@ -88,7 +95,8 @@ t.test('without space for a lock, pruning spares the objects that a running back
 t.test('verification does not report the objects of a backup that is pruned meanwhile', async (t) => {
   const { store, reporter } = threeBackups()
   let pruning
-  store.before = (operation, name) => operation === 'get' && name.startsWith('data/') && (pruning ??= pruneBackups(store, newest, reporter))
+  store.before = (operation, name) =>
+    operation === 'get' && name.startsWith('data/') && (pruning ??= pruneBackups(store, newest, reporter))
   const { intact, faults } = await verifyBackups(store, [1, 3], reporter)
   t.strictSame([intact, faults, reporter.warnings], [[3], [], ['backup 1 was pruned during the verification.']])
 })

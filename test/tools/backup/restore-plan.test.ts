@@ -12,9 +12,14 @@ const source = await start(t, { topics: { orders: { partitions: 1 } }, set: with
 const setCluster = ({ admin }, configs) => admin.alterConfigs({ type: 'broker', name: '' }, configs)
 const settingsOf = async ({ client }) => (await exportMetadata(client, 30_000)).settings
 
-for (const ageHours of [3, 2, 0, 3]) await source.producer.send('orders', { value: 'x', timestamp: Date.now() - ageHours * 3_600_000 })
+for (const ageHours of [3, 2, 0, 3])
+  await source.producer.send('orders', { value: 'x', timestamp: Date.now() - ageHours * 3_600_000 })
 await source.admin.alterGroupOffsets('billing', [{ topic: 'orders', partition: 0, nextOffset: 1 }])
-for (const words of ['user create contractor --generate', 'acl allow contractor to read orders', 'quota set user contractor read 1MB'])
+for (const words of [
+  'user create contractor --generate',
+  'acl allow contractor to read orders',
+  'quota set user contractor read 1MB',
+])
   await source.json(words)
 await setCluster(source, { 'log.retention.ms': '3600000', 'plugin.token': 'top-secret' })
 await source.json(`backup ${location}`)
@@ -36,15 +41,27 @@ t.test('the dry run and the summary list every change to a new cluster', async (
     ],
   )
   t.strictSame(preview.expiredRecords, { orders: 2 }, 'retention stops at the first recent record')
-  assertMatch(t, preview.warnings, [/keeps min.insync.replicas=2/, /"orders" \(1 instead of 2\)/, /delete up to 2 old records/])
+  assertMatch(t, preview.warnings, [
+    /keeps min.insync.replicas=2/,
+    /"orders" \(1 instead of 2\)/,
+    /delete up to 2 old records/,
+  ])
   t.strictSame([await settingsOf(target), await target.admin.listTopics()], [before.settings, []])
 
   const { code, out } = await target.run(`restore ${location}`)
   t.equal(code, 0)
-  t.strictSame([...preview.warnings, ...preview.changes.map(({ description }) => description)].filter((text) => !out.includes(text)), [])
+  t.strictSame(
+    [...preview.warnings, ...preview.changes.map(({ description }) => description)].filter(
+      (text) => !out.includes(text),
+    ),
+    [],
+  )
   assertExcludes(t, out, 'top-secret')
   const saved = await settingsOf(source)
-  t.strictSame(await settingsOf(target), { ...saved, clusterConfigs: { ...saved.clusterConfigs, 'min.insync.replicas': '2' } })
+  t.strictSame(await settingsOf(target), {
+    ...saved,
+    clusterConfigs: { ...saved.clusterConfigs, 'min.insync.replicas': '2' },
+  })
 
   const bySize = `restore ${location} --rename orders=small -c retention.ms=-1 -c retention.bytes=69 --dry-run`
   t.strictSame((await target.json(bySize)).expiredRecords, { small: 3 })
@@ -61,12 +78,17 @@ t.test('settings do not return to a cluster that is in use, unless a flag asks f
     [other, '', 'this cluster is in use: it has the topic "other"'],
   ] as const) {
     const before = await settingsOf(target)
-    assertMatch(t, await target.run(`restore ${location}${flags}`), { code: 0, out: new RegExp(`leaves out 1 user, 1 ACL.*, because ${reason}`) })
+    assertMatch(t, await target.run(`restore ${location}${flags}`), {
+      code: 0,
+      out: new RegExp(`leaves out 1 user, 1 ACL.*, because ${reason}`),
+    })
     t.strictSame(await settingsOf(target), before)
   }
   assertMatch(t, await source.run(`restore ${location} --settings only`), {
     code: 0,
-    out: containing('Set the cluster config log.retention.ms=3600000 (instead of -1).\nCreated user "contractor".\nAdded the ACL'),
+    out: containing(
+      'Set the cluster config log.retention.ms=3600000 (instead of -1).\nCreated user "contractor".\nAdded the ACL',
+    ),
   })
   await other.json(`restore ${location} --rename orders=again --settings include`)
   t.strictSame(await settingsOf(other), await settingsOf(source))
@@ -75,7 +97,10 @@ t.test('settings do not return to a cluster that is in use, unless a flag asks f
 
 t.test('a restored tombstone gets a new delete horizon', async (t) => {
   const config = { ...compacted, 'delete.retention.ms': '1h' }
-  const [node, folder] = await Promise.all([start(t, { topics: { table: { partitions: 1, config } }, set: frequentCleanup }), newLocation(t)])
+  const [node, folder] = await Promise.all([
+    start(t, { topics: { table: { partitions: 1, config } }, set: frequentCleanup }),
+    newLocation(t),
+  ])
   const compact = (topic: string, key: string) =>
     until(`the first value of ${key} is removed`, async () => {
       await node.producer.send(topic, { key: 'filler', value: 'x' })
@@ -89,5 +114,8 @@ t.test('a restored tombstone gets a new delete horizon', async (t) => {
   await node.json(`restore ${folder} --rename table=copy`)
   for (const value of ['1', '2']) await node.producer.send('copy', { key: 'new', value })
   await compact('copy', 'new')
-  t.strictSame((await node.records('copy')).filter(({ key }) => key === 'deleted'), tombstone)
+  t.strictSame(
+    (await node.records('copy')).filter(({ key }) => key === 'deleted'),
+    tombstone,
+  )
 })

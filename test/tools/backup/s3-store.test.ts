@@ -38,7 +38,10 @@ t.test('a listing retries only the page that has failed', async (t) => {
     const entry = `<Contents><Key>it&#39;s/data/${page}</Key><Size>1</Size></Contents>`
     response.end(`<ListBucketResult><IsTruncated>${page < 2}</IsTruncated>${next}${entry}</ListBucketResult>`)
   })
-  t.strictSame((await (await open(t, url)).list('data')).map(({ name }) => name), ['data/0', 'data/1', 'data/2'])
+  t.strictSame(
+    (await (await open(t, url)).list('data')).map(({ name }) => name),
+    ['data/0', 'data/1', 'data/2'],
+  )
   t.equal(requests.length, 5)
 })
 
@@ -52,13 +55,16 @@ t.test('a request that stalls or is cut off is retried, until the timeout', asyn
     const { url } = await serve(t, trouble)
     await assertRejects(t, (await open(t, url, testKeys, 50)).get('a'), { exitCode: 3, message: /timed out|aborted/ })
   }
-  const { url, requests } = await serve(t, (...exchange) => (requests.length === 1 ? troubles[2] : sendData)(...exchange))
+  const { url, requests } = await serve(t, (...exchange) =>
+    (requests.length === 1 ? troubles[2] : sendData)(...exchange),
+  )
   t.equal(String(await (await open(t, url)).get('a')), 'data')
 })
 
 t.test('the differences between stores are tolerated', async (t) => {
   const { url, requests } = await serve(t, (request, response) => {
-    if (request.method === 'DELETE') return s3Error(response, 404, request.url.includes('gone') ? 'NoSuchKey' : 'NoSuchBucket')
+    if (request.method === 'DELETE')
+      return s3Error(response, 404, request.url.includes('gone') ? 'NoSuchKey' : 'NoSuchBucket')
     response.end(request.method === 'GET' ? 'the whole object' : '')
   })
   const store = await open(t, url)
@@ -73,12 +79,19 @@ t.test('the differences between stores are tolerated', async (t) => {
 t.test('the region comes from the profile, and from the store if that is wrong', async (t) => {
   const regionOf = ({ headers }) => headers.authorization.split('/')[2]
   const { url, requests } = await serve(t, (request, response) =>
-    regionOf(request) === 'eu-north-1' ? response.end('data') : s3Error(response, 301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-north-1' }),
+    regionOf(request) === 'eu-north-1'
+      ? response.end('data')
+      : s3Error(response, 301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-north-1' }),
   )
-  const AWS_CONFIG_FILE = file('config', '[profile shop]\nregion = us-west-2\naws_access_key_id = profile\naws_secret_access_key = x\n')
+  const AWS_CONFIG_FILE = file(
+    'config',
+    '[profile shop]\nregion = us-west-2\naws_access_key_id = profile\naws_secret_access_key = x\n',
+  )
   const store = await open(t, url, { AWS_CONFIG_FILE, AWS_PROFILE: 'shop' })
   for (const name of ['a', 'b']) await store.get(name)
-  await (await open(t, url, { AWS_CONFIG_FILE, AWS_PROFILE: 'shop', AWS_DEFAULT_REGION: 'eu-north-1', ...testKeys })).get('a')
+  await (
+    await open(t, url, { AWS_CONFIG_FILE, AWS_PROFILE: 'shop', AWS_DEFAULT_REGION: 'eu-north-1', ...testKeys })
+  ).get('a')
   t.strictSame(
     requests.map((request) => `${request.accessKey} ${regionOf(request)}`),
     ['profile us-west-2', 'profile eu-north-1', 'profile eu-north-1', 'samsa eu-north-1'],
@@ -87,7 +100,8 @@ t.test('the region comes from the profile, and from the store if that is wrong',
 
 t.test('an expired token is replaced, unless it is in the environment', async (t) => {
   let expired = 'key-1'
-  const credentials = (key: string) => file('credentials', `[default]\naws_access_key_id = ${key}\naws_secret_access_key = x\n`)
+  const credentials = (key: string) =>
+    file('credentials', `[default]\naws_access_key_id = ${key}\naws_secret_access_key = x\n`)
   const { url, requests } = await serve(t, ({ accessKey }, response) => {
     if (accessKey !== expired) return response.end('data')
     credentials('key-2')
@@ -95,11 +109,24 @@ t.test('an expired token is replaced, unless it is in the environment', async (t
   })
   let issued = 0
   const container = await serve(t, (_, response) =>
-    response.end(JSON.stringify({ AccessKeyId: `key-${++issued}`, SecretAccessKey: 'x', Token: 't', Expiration: '2099-01-01T00:00:00Z' })),
+    response.end(
+      JSON.stringify({
+        AccessKeyId: `key-${++issued}`,
+        SecretAccessKey: 'x',
+        Token: 't',
+        Expiration: '2099-01-01T00:00:00Z',
+      }),
+    ),
   )
-  for (const env of [{ AWS_SHARED_CREDENTIALS_FILE: credentials('key-1') }, { AWS_CONTAINER_CREDENTIALS_FULL_URI: container.url }]) {
+  for (const env of [
+    { AWS_SHARED_CREDENTIALS_FILE: credentials('key-1') },
+    { AWS_CONTAINER_CREDENTIALS_FULL_URI: container.url },
+  ]) {
     await (await open(t, url, env)).get('a')
-    t.strictSame(requests.splice(0).map(({ accessKey }) => accessKey), ['key-1', 'key-2'])
+    t.strictSame(
+      requests.splice(0).map(({ accessKey }) => accessKey),
+      ['key-1', 'key-2'],
+    )
   }
   expired = testKeys.AWS_ACCESS_KEY_ID
   await assertRejects(t, (await open(t, url)).get('a'), { exitCode: 4 })
@@ -110,9 +137,14 @@ t.test('a proxy gets the requests in both addressing styles, except for the host
   const [proxy, direct] = [await serve(t, sendData), await serve(t, sendData)]
   const env = { ...testKeys, HTTP_PROXY: proxy.url }
   const AWS_CONFIG_FILE = file('virtual', '[default]\ns3 =\n  addressing_style = virtual\n')
-  for (const more of [{}, { AWS_CONFIG_FILE }]) await (await open(t, `http://localhost:${direct.port}`, { ...env, ...more })).get('a')
+  for (const more of [{}, { AWS_CONFIG_FILE }])
+    await (await open(t, `http://localhost:${direct.port}`, { ...env, ...more })).get('a')
   await (await open(t, direct.url, { ...env, NO_PROXY: '127.0.0.1' })).get('a')
-  assertMatch(t, proxy.requests.map(({ url }) => url), [/^http:\/\/localhost:\d+\/bucket\/it/, /^http:\/\/bucket\.localhost:\d+\/it/])
+  assertMatch(
+    t,
+    proxy.requests.map(({ url }) => url),
+    [/^http:\/\/localhost:\d+\/bucket\/it/, /^http:\/\/bucket\.localhost:\d+\/it/],
+  )
   t.equal(direct.requests.length, 1)
 })
 
@@ -142,5 +174,9 @@ t.test('wrong settings are usage errors', async (t) => {
     [{ ...testKeys, AWS_S3_ADDRESSING_STYLE: 'dns' }, /path, virtual or auto/],
     [{ ...testKeys, HTTP_PROXY: 'socks5://127.0.0.1:1' }, /must be a URL/],
   ] as const)
-    await assertRejects(t, open(t, url, env).then((store) => store.get('a')), { exitCode: 2, message })
+    await assertRejects(
+      t,
+      open(t, url, env).then((store) => store.get('a')),
+      { exitCode: 2, message },
+    )
 })

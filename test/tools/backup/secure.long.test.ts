@@ -8,6 +8,7 @@ import { exportMetadata } from '../../../lib/tools/backup/cut.ts'
 import { localClientDeps } from '../../../lib/tools/local-cluster/node-client.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { endWithTest } from '../../support/children.ts'
+import { runCommand } from '../../support/commands.ts'
 import { json, newLocation, run, start } from './support.ts'
 
 t.setTimeout(240_000)
@@ -24,7 +25,7 @@ async function up(name: string) {
     const { credentials, ...others } = (await exportMetadata(client, 30_000)).settings
     return { ...others, credentials: credentials.filter(({ user }) => user === 'billing') }
   }
-  return { dir, client, settings }
+  return { dir, bootstrap, client, settings }
 }
 
 t.test('the new cluster has the same settings, and its own administrator', async (t) => {
@@ -43,7 +44,14 @@ t.test('the new cluster has the same settings, and its own administrator', async
     [{ name: 'share.auto.offset.reset', value: 'earliest' }],
     30_000,
   )
-  await json(`backup ${location} --dir ${source.dir}`)
+  // The user "app" loses its ACLs, and gets only the permission that the manual names.
+  const asApp = `-b ${source.bootstrap} --command-config ${join(source.dir, 'security/app.properties')}`
+  await runCommand(['produce', 'orders', '--dir', source.dir], { input: 'first order' })
+  await run(`consume orders --group billing --from beginning -n 1 --dir ${source.dir}`)
+  await json(`acl remove app --dir ${source.dir}`)
+  t.equal((await run(`backup ${location} ${asApp}`)).code, 4)
+  await json(`acl allow app to alter cluster --dir ${source.dir}`)
+  assertMatch(t, await json(`backup ${location} ${asApp}`), { topics: ['orders'], groups: ['billing'], records: 1 })
   assertMatch(t, await run(`restore ${location} --dir ${target.dir}`), {
     code: 0,
     out: containing('user "admin" already exists'),
@@ -51,7 +59,7 @@ t.test('the new cluster has the same settings, and its own administrator', async
   const restored = await target.settings()
   t.strictSame(restored, await source.settings())
   for (const [name, value] of Object.entries(restored)) t.not(Object.keys(value).length, 0, name)
-  t.equal((await run(`topic describe orders --dir ${target.dir}`)).code, 0)
+  assertMatch(t, await run(`consume orders --exit-at-end --dir ${target.dir}`), { code: 0, out: /^first order\n/ })
 
   assertMatch(t, await (await start(t)).run(`restore ${location}`), {
     code: 0,

@@ -13,7 +13,11 @@ t.setTimeout(240_000)
 const requestsPerToken = 4
 
 t.test('backup, verify, prune and restore outlast their tokens', { skip: withoutMoto }, async (t) => {
-  const [moto, node, tokenFile] = await Promise.all([startMoto(t), start(t, { topics: { a: { partitions: 1 } } }), newLocation(t)])
+  const [moto, node, tokenFile] = await Promise.all([
+    startMoto(t),
+    start(t, { topics: { a: { partitions: 1 } } }),
+    newLocation(t),
+  ])
   const uses = new Map<string, number>()
   let isReadOnly = false
   // Moto issues tokens, but lets them neither expire nor lack a permission, so a relay adds both.
@@ -22,10 +26,16 @@ t.test('backup, verify, prune and restore outlast their tokens', { skip: without
     if (token !== undefined) uses.set(token, (uses.get(token) ?? 0) + 1)
     if (token !== undefined && uses.get(token) > requestsPerToken) return s3Error(response, 400, 'ExpiredToken')
     if (token !== undefined && isReadOnly && method !== 'GET') return s3Error(response, 403, 'AccessDenied')
-    forward(moto + url, { method, headers }, (answer) => answer.pipe(response.writeHead(answer.statusCode, answer.headers))).end(body)
+    forward(moto + url, { method, headers }, (answer) =>
+      answer.pipe(response.writeHead(answer.statusCode, answer.headers)),
+    ).end(body)
   })
   await writeFile(tokenFile, 'service-account-token')
-  const env = { ...awsEnvironment(relay.url), AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile, AWS_ROLE_ARN: 'arn:aws:iam::123456789012:role/backup' }
+  const env = {
+    ...awsEnvironment(relay.url),
+    AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile,
+    AWS_ROLE_ARN: 'arn:aws:iam::123456789012:role/backup',
+  }
   const location = "s3://backups/shop's/a+b?/ü"
   const renewing = async (command: () => Promise<unknown>) => {
     uses.clear()
@@ -44,7 +54,10 @@ t.test('backup, verify, prune and restore outlast their tokens', { skip: without
   t.strictSame(await node.records('b'), await node.records('a'))
 
   isReadOnly = true
-  assertMatch(t, await node.run(`restore ${location} --topic a --rename a=c`, env), { code: 0, out: containing('is not protected from') })
+  assertMatch(t, await node.run(`restore ${location} --topic a --rename a=c`, env), {
+    code: 0,
+    out: containing('is not protected from'),
+  })
   t.strictSame(await node.records('c'), await node.records('a'))
   t.equal((await run(`backup prune ${location} --keep 1`, env)).code, 4)
 })

@@ -36,8 +36,14 @@ export async function readContents({ admin, client }: ModelNode, groupId: string
   // An open transaction must not hide the committed records behind it.
   const { error } = await scanRanges(client, scans, 30_000, 'readUncommitted')
   if (error !== undefined) throw error
-  const configs = await Promise.all(names.map(async (name) => (await admin.describeConfigs({ type: 'topic', name })).map(({ name, value }) => `${name}=${value}`)))
-  const offsets = (await admin.listGroupOffsets(groupId)).map(({ topic, partition, nextOffset }) => `${topic}/${partition}@${nextOffset}`)
+  const configs = await Promise.all(
+    names.map(async (name) =>
+      (await admin.describeConfigs({ type: 'topic', name })).map(({ name, value }) => `${name}=${value}`),
+    ),
+  )
+  const offsets = (await admin.listGroupOffsets(groupId)).map(
+    ({ topic, partition, nextOffset }) => `${topic}/${partition}@${nextOffset}`,
+  )
   return { partitions, configs, offsets: offsets.sort() }
 }
 
@@ -72,7 +78,10 @@ function withoutObsolete(records: Records, wanted: Records, committed: ReadonlyS
   const offsets = new Set(wanted.map(({ offset }) => offset))
   const lastOffsets = new Map(records.map(({ key, offset }) => [key, offset]))
   return records.filter(({ offset, timestamp, key, value }) => {
-    const isObsolete = value === undefined ? !wanted.some((kept) => kept.key === key && kept.offset < offset) : lastOffsets.get(key) !== offset
+    const isObsolete =
+      value === undefined
+        ? !wanted.some((kept) => kept.key === key && kept.offset < offset)
+        : lastOffsets.get(key) !== offset
     return offsets.has(offset) || !isObsolete || !committed.has(timestamp)
   })
 }

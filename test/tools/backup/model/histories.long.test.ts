@@ -18,9 +18,15 @@ t.test(`every listed backup of ${count} histories restores exactly`, async (t) =
     await history.run(24).catch((cause) => {
       throw new Error(`Repeat it with: ${repeatRoundCommand(seed)}\nSteps: ${history.trace.join(' ')}\n${cause.stack}`)
     })
-    for (const event of history.trace.map((step) => step.replace(/ \d+/, ''))) events.set(event, (events.get(event) ?? 0) + 1)
+    for (const event of history.trace.map((step) => step.replace(/ \d+/, '')))
+      events.set(event, (events.get(event) ?? 0) + 1)
   }
   t.comment(Array.from(events, ([event, times]) => `${event} ${times}`).join(', '))
-  const required = count < 10 ? ['(restore)'] : ['(restore)', '(interrupted)', '(compacted since the copy)', 'undoMistake', 'wipe']
-  t.strictSame(required.filter((event) => !events.has(event)), [], 'the histories include the difficult cases')
+  const required =
+    count < 10 ? ['(restore)'] : ['(restore)', '(interrupted)', '(compacted since the copy)', 'undoMistake', 'wipe']
+  t.strictSame(
+    required.filter((event) => !events.has(event)),
+    [],
+    'the histories include the difficult cases',
+  )
 })

@@ -179,7 +179,14 @@ export class History {
   }
 
   #createBackup(isFull: boolean) {
-    return createBackup({ cluster: this.#node.client, store: this.#store, timeoutMs, isFull, checkpointMs: 0, ...reporter })
+    return createBackup({
+      cluster: this.#node.client,
+      store: this.#store,
+      timeoutMs,
+      isFull,
+      checkpointMs: 0,
+      ...reporter,
+    })
   }
 
   async backUp(): Promise<void> {
@@ -232,7 +239,11 @@ export class History {
       for (const topic of topics) await this.#target.admin.deleteTopic(topic)
       const expected = this.#expected.get(id) as Expected
       requireRestored(restored, expected)
-      if (expected.after.partitions.some(({ records }, index) => records.length < restored.partitions[index].records.length))
+      if (
+        expected.after.partitions.some(
+          ({ records }, index) => records.length < restored.partitions[index].records.length,
+        )
+      )
         this.trace.push('(compacted since the copy)')
     }
   }

@@ -39,7 +39,13 @@ export async function startOn(disk = new MemoryDisk()) {
   const onFailure = (error: Error) => {
     throw error
   }
-  const node = await startNode({ config, storage: disk, logger: silentLogger, onFailure, agingClockOf: () => agingClock })
+  const node = await startNode({
+    config,
+    storage: disk,
+    logger: silentLogger,
+    onFailure,
+    agingClockOf: () => agingClock,
+  })
   const address = { bootstrapServers: `127.0.0.1:${node.client?.port}` }
   const [client, admin, producer] = [openCluster(address), new Admin(address), new Producer(address)]
   const writers = ['a', 'b'].map((transactionalId) => new Producer({ ...address, transactionalId }))
