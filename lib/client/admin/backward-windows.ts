@@ -38,7 +38,7 @@ export class BackwardWindows {
     return !isCrowded
   }
 
-  /** Chooses the next window. `to` is the offset from which the log has been searched, also after an abandoned one. */
+  /** Chooses the next window. The log has been searched from `to` on, which excludes an abandoned window. */
   next(to: Offset): void {
     if (to < this.to) {
       this.#budget = Math.min(Math.max(this.#budget, growth * this.#records), maxBudget)

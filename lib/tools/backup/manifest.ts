@@ -69,7 +69,7 @@ export interface SavedOffset {
 /** The records that a run has stored so far. An interrupted run leaves this file for the next one. */
 export interface Checkpoint {
   readonly format: 1
-  /** Absent if version 0.4.0 wrote the file, whose start offsets may be lower than those of the copies. */
+  /** Absent if version 0.4.0 wrote the file, in which case a copy may begin above its start offset. */
   readonly hasCheckedRanges?: true
   readonly clusterId: string
   /** The cluster's lineage at the cut. Absent if version 0.4.0 was involved. */

@@ -55,7 +55,7 @@ function summaryWith(summary: ExtentSummary, batches: readonly Buffer[]): Extent
 export class PartitionCopy {
   readonly name: string
   readonly cut: CutPartition
-  /** The records that were passed to the writer. Its offsets are those of the records, and not those of the cut. */
+  /** The records that were passed to the writer. Its offsets state what they cover, not what the cut requires. */
   saved: SavedPartition
   /** The next read. */
   position: RequestInput<typeof backupRead>['partitions'][number]

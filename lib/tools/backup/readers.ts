@@ -1,5 +1,5 @@
 /**
- * Tells `prune` which backups are being restored. A reader announces itself, and then reads the manifest. A pruning
+ * Protects backups that are being restored. A reader announces itself, and then reads the manifest. A pruning
  * deletes manifests, and then looks for readers again before it deletes data. One of them therefore sees the other.
  */
 import { failureOf } from '../common/failure.ts'

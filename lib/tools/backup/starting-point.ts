@@ -73,7 +73,7 @@ async function withoutLostObjects({ store, warn }: Destination, topics: readonly
   }))
 }
 
-/** Raises each start offset to the first stored batch, because version 0.4.0 could claim records that it lacked. */
+/** Moves each start offset to the first stored batch, because version 0.4.0 could claim records that it lacked. */
 async function withProvenStarts(store: ObjectStore, topics: readonly SavedTopic[]): Promise<SavedTopic[]> {
   const starts = new Map<SavedPartition, Offset>()
   const all = topics.flatMap(({ partitions }) => partitions)

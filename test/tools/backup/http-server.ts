@@ -10,12 +10,13 @@ export type Request = IncomingMessage & { readonly body: Buffer; readonly access
 /** Starts a server that ends with the test. `pem` has a certificate and its key. */
 export async function serve(t: Test, handle: (request: Request, response: ServerResponse) => unknown, pem?: Buffer) {
   const requests: Request[] = []
-  const listener = async (message: IncomingMessage, response: ServerResponse) => {
+  const receive = async (message: IncomingMessage, response: ServerResponse) => {
     const accessKey = /Credential=([^/]+)/.exec(message.headers.authorization ?? '')?.[1]
     const request = Object.assign(message, { body: await buffer(message), accessKey })
     requests.push(request)
     await handle(request, response)
   }
+  const listener = (message: IncomingMessage, response: ServerResponse) => void receive(message, response)
   const server = pem === undefined ? createServer(listener) : createTlsServer({ key: pem, cert: pem }, listener)
   await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening))
   t.teardown(() => (server.close(), server.closeAllConnections()))

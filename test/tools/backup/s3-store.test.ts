@@ -33,7 +33,7 @@ t.test('a listing retries only the page that has failed', async (t) => {
   const { url, requests } = await serve(t, (request, response) => {
     const page = Number(new URL(request.url, url).searchParams.get('continuation-token') ?? 0)
     if (requests.length === 2) return s3Error(response, 503, 'SlowDown')
-    if (requests.length === 4) return response.end('<html>Please log in</html>')
+    if (requests.length === 4) return response.end('<html>Welcome</html>')
     const next = page < 2 ? `<NextContinuationToken>${page + 1}</NextContinuationToken>` : ''
     const entry = `<Contents><Key>it&#39;s/data/${page}</Key><Size>1</Size></Contents>`
     response.end(`<ListBucketResult><IsTruncated>${page < 2}</IsTruncated>${next}${entry}</ListBucketResult>`)

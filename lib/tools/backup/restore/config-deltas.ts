@@ -1,4 +1,4 @@
-/** Compares the configs of a backup with those of the target cluster. */
+/** Compares the configs of a backup with the target cluster's configs. */
 import type { Configs } from '../../../common/backup.ts'
 
 /** A config that a restore sets. */

@@ -34,7 +34,7 @@ interface LaterProducer {
   hasOtherEpochs: boolean
   /** A partition in which batches of the epoch are left out. */
   omittedIn?: string
-  /** Whether a marker could lie between two batches of the epoch. */
+  /** Whether a marker could be between two batches of the epoch. */
   mayHaveCommitted: boolean
 }
 

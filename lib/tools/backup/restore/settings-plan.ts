@@ -11,7 +11,7 @@ import { isSameIncarnation } from '../incarnation.ts'
 import { type ConfigDelta, configDeltas } from './config-deltas.ts'
 import type { RestoreJob } from './job.ts'
 
-/** The settings that differ from those of the target cluster. */
+/** The settings in which the backup differs from the target cluster. */
 export interface SettingsPlan {
   readonly clusterConfigs: readonly ConfigDelta[]
   readonly groupConfigs: readonly { readonly groupId: string; readonly configs: readonly ConfigDelta[] }[]

@@ -17,7 +17,7 @@ interface SdkError extends Error {
   readonly $response?: { readonly headers?: Readonly<Record<string, string>> }
 }
 
-/** The temporary errors with a status below 500. A wrong digest means that the upload was damaged in transit. */
+/** The temporary errors with a status below 500. A wrong digest means that the upload was corrupted in transit. */
 const temporaryCodes: readonly string[] = [
   ...['RequestTimeout', 'OperationAborted', 'ConditionalRequestConflict', 'BadDigest'],
   ...['Throttling', 'IDPCommunicationError'],

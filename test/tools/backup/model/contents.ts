@@ -5,7 +5,7 @@ import { streamBatch } from '../../../../lib/client/consumer/fetched-batches.ts'
 import { rangesOf } from '../support.ts'
 import type { ModelNode } from './node.ts'
 
-/** What the model knows about the records. It is copied together with a disk. */
+/** The model's knowledge of the records. It is copied together with a disk. */
 export interface Knowledge {
   /** The timestamps of the committed records. Every record has a different one. */
   readonly committed: Set<number>
