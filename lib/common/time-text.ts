@@ -6,7 +6,9 @@
  */
 export function parseTime(text: string, nowMs: number): number | undefined {
   const trimmed = text.trim()
-  const age = shortDurationMs(trimmed.replace(/ ago$/, ''))
+  const age = shortDurationMs(
+    trimmed.replace(/ ago$/, '').replace(/ ?(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?$/, '$1$2$3$4'),
+  )
   if (age !== undefined) return nowMs - age
   if (/^@?\d+(\.\d*)?(e\+?\d+)?$/i.test(trimmed)) return epochMs(Number(trimmed.replace('@', '')))
   // The format of email and HTTP headers: Fri, 18 Dec 2026 15:07:49 GMT.

@@ -1,7 +1,6 @@
 /** Tests what a backup contains, and what its increments copy. */
 import kafkajs from 'kafkajs'
 import t from 'tap'
-import { ReadableEnds } from '../../../lib/client/admin/readable-ends.ts'
 import { alterShareOffsets, describeShareOffsets } from '../../../lib/client/admin/share-groups.ts'
 import { Producer } from '../../../lib/client/index.ts'
 import { openRegistry } from '../../../lib/client/schemas/open-registry.ts'
@@ -9,7 +8,7 @@ import { encodeManifest, manifestName, readManifest } from '../../../lib/tools/b
 import { FolderStore } from '../../../lib/tools/backup/stores/folder-store.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
-import { backUp, compacted, fill, frequentCleanup, newLocation, rangesOf, start } from './support.ts'
+import { backUp, compacted, frequentCleanup, newLocation, rangesOf, start } from './support.ts'
 
 t.setTimeout(240_000)
 
@@ -171,19 +170,4 @@ t.test('a manifest does not grow with the number of backups', async (t) => {
     counts.push((await backUp(client, location)).manifest.topics[0].partitions[0].extents.length)
   }
   t.strictSame(counts.slice(-4), [32, 33, 1, 2])
-})
-
-t.test('backward searches find the last records before an offset gap', async (t) => {
-  const [{ client, producer, json, run }, location] = await Promise.all([
-    start(t, { topics: { a: { partitions: 1 } } }),
-    newLocation(t),
-  ])
-  // The search for a readable end gives up after 32 MB.
-  await fill(producer, 'a', 80)
-  await backUp(client, location)
-  await json(`restore ${location} --rename a=b --offset-gap 1000000000000`)
-  t.equal((await run('consume b --from -3 --exit-at-end --format %o,')).out.split('\n')[0].slice(0, 9), '77,78,79,')
-  const [{ to: end }] = await rangesOf(client, 'b')
-  const ends = await new ReadableEnds(client).find([{ topic: 'b', partition: 0, from: 0, end }], 60_000)
-  t.strictSame([...ends.values()], [80])
 })

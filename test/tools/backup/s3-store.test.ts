@@ -169,6 +169,9 @@ t.test('wrong settings are usage errors', async (t) => {
   const { url } = await serve(t, sendData)
   for (const [env, message] of [
     [{}, /Could not load credentials/],
+    [{ AWS_PROFILE: 'typo' }, /"typo", which does not exist/],
+    [{ AWS_ROLE_ARN: 'arn:aws:iam::1:role/a', AWS_WEB_IDENTITY_TOKEN_FILE: join(folder, 'missing') }, /ENOENT/],
+    [{ ...testKeys, AWS_REGION: 'eu west' }, /Region not accepted/],
     [{ AWS_ACCESS_KEY_ID: 'a' }, /must be set together/],
     [{ ...testKeys, AWS_ENDPOINT_URL: '127.0.0.1:9000' }, /must be a URL/],
     [{ ...testKeys, AWS_S3_ADDRESSING_STYLE: 'dns' }, /path, virtual or auto/],

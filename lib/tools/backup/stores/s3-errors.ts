@@ -1,4 +1,4 @@
-/** Converts the errors of the AWS SDK to failures. The exit code `unreachable` marks those that are worth a retry. */
+/** Converts the errors of the AWS SDK to failures. */
 import { messageOf } from '../../../common/errors.ts'
 import { exit, Failure, systemCode } from '../../common/failure.ts'
 
@@ -39,6 +39,15 @@ export function isTokenExpired(error: unknown): boolean {
   return expiryCodes.includes(responseOf(error)?.code ?? '')
 }
 
+/** Whether the same request may succeed later. `failure` is the result of `s3Failure` for `error`. */
+export function isTemporary(error: unknown, failure: Failure): boolean {
+  return failure.exitCode === exit.unreachable && !isUntrusted(error)
+}
+
+function isUntrusted(error: unknown): boolean {
+  return /CERT|UNABLE_TO_VERIFY/.test(systemCode(error) ?? '')
+}
+
 /** Describes why a request has failed. `action` is the beginning of the message. */
 export function s3Failure(action: string, error: unknown): Failure {
   if (error instanceof Failure) return error
@@ -58,16 +67,17 @@ export function s3Failure(action: string, error: unknown): Failure {
 }
 
 function failureWithoutResponse(action: string, error: unknown): Failure {
-  const code = systemCode(error)
-  const message = `${action}: ${(messageOf(error) || String(code)).replace(/\.$/, '')}.`
-  const { name } = error as Error
+  const message = `${action}: ${(messageOf(error) || String(systemCode(error))).replace(/\.$/, '')}.`
+  const { name, syscall } = error as NodeJS.ErrnoException
   if (/^(Credentials|Token)ProviderError$/.test(name))
     return new Failure(exit.usage, message, {
       advice: 'Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, select a profile with AWS_PROFILE, or attach a role.',
     })
-  if (/CERT|UNABLE_TO_VERIFY/.test(code ?? ''))
+  if (isUntrusted(error))
     return new Failure(exit.unreachable, message, {
       advice: 'To trust a private CA, set AWS_CA_BUNDLE or NODE_EXTRA_CA_CERTS to the file with its certificate.',
     })
-  return new Failure(name === 'EndpointError' ? exit.usage : exit.unreachable, message, { cause: error })
+  // The SDK reads token files and checks the region only when it sends a request.
+  const isMisconfigured = name === 'EndpointError' || syscall === 'open' || message.includes('Region not accepted')
+  return new Failure(isMisconfigured ? exit.usage : exit.unreachable, message, { cause: error })
 }

@@ -4,8 +4,7 @@ import { S3Client } from '@aws-sdk/client-s3'
 import { backoffMs } from '../../../common/backoff.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { duration } from '../../../common/quantities.ts'
-import { exit } from '../../common/failure.ts'
-import { isTokenExpired, responseOf, s3Failure } from './s3-errors.ts'
+import { isTemporary, isTokenExpired, responseOf, s3Failure } from './s3-errors.ts'
 import type { S3Settings } from './s3-settings.ts'
 import { S3Transport } from './s3-transport.ts'
 
@@ -61,12 +60,11 @@ export class S3Requests {
         const place = endpoint === undefined ? `in region ${region}` : `at ${new URL(endpoint).host}`
         const failure = s3Failure(`cannot ${action} ${place}`, error)
         const bucketRegion = responseOf(error)?.region ?? region
-        const isRedirected = bucketRegion !== region && failure.exitCode !== exit.unreachable
+        const isRedirected = bucketRegion !== region && !isTemporary(error, failure)
         // Credentials in the environment cannot change while the process runs.
         const needsToken = isTokenExpired(error) && this.#settings.client.credentials === undefined
         deadline ??= performance.now() + timeoutMs
-        if (!(failure.exitCode === exit.unreachable || isRedirected || needsToken) || performance.now() >= deadline)
-          throw failure
+        if (!(isTemporary(error, failure) || isRedirected || needsToken) || performance.now() >= deadline) throw failure
         if (isRedirected) this.#region = bucketRegion
         if ((isRedirected || needsToken) && client === this.#client) this.#client = this.#newClient()
         if (!isRedirected && !this.#isFailing)

@@ -22,8 +22,12 @@ const variable = (name: string): string | undefined => process.env[`AWS_${name}`
 export async function readS3Settings(): Promise<S3Settings> {
   // Users cannot act on a warning about the Node.js versions that future releases of a bundled package will need.
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true'
-  const profile = (await parseKnownFiles({}))[getProfileName({})] ?? {}
-  const setting = (name: string, key = name.toLowerCase()): string | undefined => variable(name) ?? profile[key]
+  const [profileName, keys] = [getProfileName({}), keysInEnvironment()]
+  const profile = (await parseKnownFiles({}))[profileName]
+  // The SDK would silently continue with the role of the machine.
+  if (profile === undefined && profileName !== 'default' && keys.credentials === undefined)
+    throw usageFailure(`AWS_PROFILE names the profile "${profileName}", which does not exist.`)
+  const setting = (name: string, key = name.toLowerCase()): string | undefined => variable(name) ?? profile?.[key]
   const endpoint = await configuredEndpoint()
   const style = setting('S3_ADDRESSING_STYLE', 's3.addressing_style') ?? 'auto'
   if (!['auto', 'path', 'virtual'].includes(style))
@@ -38,7 +42,7 @@ export async function readS3Settings(): Promise<S3Settings> {
     hasSdkChecksums,
     client: {
       ...(endpoint === undefined ? {} : { endpoint }),
-      ...keysInEnvironment(),
+      ...keys,
       // Self-hosted stores support bucket names in the host name only after they are configured for it.
       forcePathStyle: style === 'auto' ? endpoint !== undefined : style === 'path',
       requestChecksumCalculation: hasSdkChecksums ? 'WHEN_SUPPORTED' : 'WHEN_REQUIRED',

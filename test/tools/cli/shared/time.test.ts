@@ -31,6 +31,8 @@ t.test('parses absolute and relative times', async (t) => {
     ['10m', noon - 600_000],
     ['1.5h', noon - 5_400_000],
     ['2h ago', noon - 7_200_000],
+    ['10 minutes ago', noon - 600_000],
+    ['1 day', noon - 86_400_000],
   ]
   for (const [text, ms] of times) t.equal(parseTime(text, noon), ms, text)
   for (const wrong of [
