@@ -48,7 +48,7 @@ t.test('the new cluster has the same settings, and its own administrator', async
   const asApp = `-b ${source.bootstrap} --command-config ${join(source.dir, 'security/app.properties')}`
   await runCommand(['produce', 'orders', '--dir', source.dir], { input: 'first order' })
   await run(`consume orders --group billing --from beginning -n 1 --dir ${source.dir}`)
-  await json(`acl remove app --dir ${source.dir}`)
+  for (const { dir } of [source, target]) await json(`acl remove app --dir ${dir}`)
   t.equal((await run(`backup ${location} ${asApp}`)).code, 4)
   await json(`acl allow app to alter cluster --dir ${source.dir}`)
   assertMatch(t, await json(`backup ${location} ${asApp}`), { topics: ['orders'], groups: ['billing'], records: 1 })
