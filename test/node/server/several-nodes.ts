@@ -275,6 +275,7 @@ export class NodeOfSeveral {
       logger: silentLogger,
       dataDir: '/data',
       diskSpace: async () => ({ totalBytes: 1, usableBytes: 1 }),
+      metadataEpochs: () => [],
     }
     this.#dispatcher = new Dispatcher(clientApis(services), { logger: this.#logger, turns: services.turns })
   }
