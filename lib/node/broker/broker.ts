@@ -205,7 +205,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   for (const check of checks) check.schedule()
   for (const coordinator of coordinators) coordinator.start()
   const expiry = new ProducerExpiry(replicas, agingClock, options)
-  const backups = new Backups({ replicas, groups, transactions, leadership: contact, logs, clock })
+  const backups = new Backups({ replicas, groups, transactions, leadership: contact, logs, clock, turns: deps.turns })
   const cleanupDeps = { partitions: replicas, backups, codecs, clock: agingClock, logger }
   const cleanup = options.cleanup && startCleanup(options.cleanup, cleanupDeps)
   return {

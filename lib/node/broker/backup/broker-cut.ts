@@ -14,6 +14,8 @@ import type { CommitPause } from '../transactions/commit-gate.ts'
 import { transactionsTopic } from '../transactions/transaction-coordinator.ts'
 import type { TransactionCoordinatorService } from '../transactions/transaction-coordinator-service.ts'
 import { type CutPosition, type CutRecords, PartitionCut } from './partition-cut.ts'
+import { mapSteps } from '../../../common/steps.ts'
+import type { Turns } from '../../../io/turns.ts'
 
 /** Dependencies of a cut. */
 export interface CutDeps {
@@ -22,6 +24,7 @@ export interface CutDeps {
   readonly transactions: Pick<TransactionCoordinatorService, 'serves' | 'list' | 'commits'>
   readonly leadership: Pick<LeadershipChecks, 'confirm'>
   readonly clock: Clock
+  readonly turns: Turns
 }
 
 const confirmationMs: Millis = 2000
@@ -91,11 +94,15 @@ export class BrokerCut {
 
   /** Checks that no partition has had another leader since it was cut. That leader could have committed records. */
   async confirmLeadership(): Promise<void> {
-    const confirmations = [...this.coordinated, ...this.unread.values()].map(async ({ partition, leaderEpoch }) => {
-      if ((await this.#deps.leadership.confirm(partition, leaderEpoch, confirmationMs)) !== 'NONE')
-        throw new ApiError('NOT_LEADER_OR_FOLLOWER', `the replicas of ${partition.name} did not confirm its leader`)
-    })
-    await Promise.all(confirmations)
+    const { leadership, turns } = this.#deps
+    const cuts = [...this.coordinated, ...this.unread.values()]
+    const asking = mapSteps(cuts, ({ partition, leaderEpoch }) =>
+      leadership.confirm(partition, leaderEpoch, confirmationMs),
+    )
+    const results = await Promise.all(await turns.complete('confirming a backup cut', asking))
+    const unconfirmed = cuts.find((_, index) => results[index] !== 'NONE')?.partition.name
+    if (unconfirmed !== undefined)
+      throw new ApiError('NOT_LEADER_OR_FOLLOWER', `the replicas of ${unconfirmed} did not confirm its leader`)
   }
 
   /** Reads from a partition. Retention and compaction resume there as soon as its last record has been read. */

@@ -17,7 +17,7 @@ import type { OffsetResult } from '../../broker/types.ts'
 import { listOffsets } from '../../../protocol/schemas/02-list-offsets.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { findPartition, findTopic } from './shared/topics.ts'
-import { respondInSlices } from './shared/partition-responses.ts'
+import { respondInSlices } from './shared/in-slices.ts'
 
 /** The first version that supports each special timestamp, indexed by the negated timestamp. */
 const sinceVersion: readonly number[] = [0, 1, 1, 7, 8, 9, 11]

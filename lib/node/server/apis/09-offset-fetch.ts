@@ -20,6 +20,7 @@ import { type ApiHandler, defineApi, type RequestContext, type Services } from '
 import { authorize } from '../security/authorization.ts'
 import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
 import { findTopic } from './shared/topics.ts'
+import { mapInSlices } from './shared/in-slices.ts'
 
 type Request = RequestOf<typeof offsetFetch>
 type Response = ResponseInput<typeof offsetFetch>
@@ -35,8 +36,8 @@ export function offsetFetchApi(services: Services): ApiHandler {
   return defineApi({
     schema: offsetFetch,
     async handle(request, context) {
-      const groups = await Promise.all(
-        toGroupRequests(request, context).map((group) => fetchOffsets(services, group, request.requireStable, context)),
+      const groups = await mapInSlices(services.turns, offsetFetch, toGroupRequests(request, context), (group) =>
+        fetchOffsets(services, group, request.requireStable, context),
       )
       return buildResponse(groups, context)
     },

@@ -10,6 +10,7 @@ import type { PartitionCut } from '../../broker/backup/partition-cut.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
 import { callerOf } from './shared/groups.ts'
+import { mapInSlices } from './shared/in-slices.ts'
 
 type Response = ResponseOf<typeof backupCut>
 type GroupOffset = Response['offsets'][number]
@@ -45,7 +46,8 @@ export function backupCutApi(services: Services): ApiHandler {
 
 function described(cuts: readonly PartitionCut[]): Response['partitions'] {
   return cuts.map(({ partition: { topicPartition, sizeBytes }, startOffset, stableOffset, endOffset }) => ({
-    ...topicPartition,
+    topicId: topicPartition.topicId,
+    partition: topicPartition.partition,
     startOffset,
     stableOffset,
     endOffset,
@@ -54,14 +56,14 @@ function described(cuts: readonly PartitionCut[]): Response['partitions'] {
 }
 
 async function consumerOffsets(
-  { broker, random }: Services,
+  { broker, random, turns }: Services,
   cut: BrokerCut,
   context: RequestContext,
 ): Promise<readonly GroupOffset[]> {
   cut.requireCoordinators()
   const caller = { ...callerOf(context, random), mayDescribe: undefined }
   const groups = (await broker.groups.list()).groups.filter(({ type }) => type !== 'share')
-  const reads = groups.map(async ({ groupId }) => {
+  const offsetsOf = async (groupId: string): Promise<readonly GroupOffset[]> => {
     const all = { memberId: null, memberEpoch: -1, topics: undefined, requireStable: false }
     const request = { kind: 'offsetFetch', groupId, ...all } as const
     const { error, topics } = await broker.groups.handle('offsetFetch', request, caller, context.signal)
@@ -69,8 +71,9 @@ async function consumerOffsets(
     return topics.flatMap(({ topic, partitions }) =>
       partitions.map(({ partition, offset, metadata }) => ({ groupId, topic, partition, offset, metadata })),
     )
-  })
-  return (await Promise.all(reads)).flat().filter(({ offset }) => offset >= 0)
+  }
+  const reads = await mapInSlices(turns, backupCut, groups, ({ groupId }) => offsetsOf(groupId))
+  return reads.flat().filter(({ offset }) => offset >= 0)
 }
 
 async function shareOffsets({ broker, quorum }: Services, cut: BrokerCut): Promise<readonly GroupOffset[]> {

@@ -9,7 +9,7 @@ import { requireCluster } from '../security/authorization.ts'
 const maxResponseBytes = 1 << 20
 const maxPartitions = 1000
 
-export function backupReadApi({ broker }: Services): ApiHandler {
+export function backupReadApi({ broker, turns }: Services): ApiHandler {
   return defineApi({
     schema: backupRead,
     async handle(request, context) {
@@ -19,6 +19,7 @@ export function backupReadApi({ broker }: Services): ApiHandler {
       const held: (readonly Buffer[])[] = []
       let room = maxResponseBytes
       for (const position of request.partitions.slice(0, maxPartitions)) {
+        if (!turns.mayRun(backupRead.name)) await turns.next(backupRead.name)
         try {
           const { readBytes, isLast, ...records } = await cut.read(position, room)
           partitions.push({ errorCode: 0, ...records })

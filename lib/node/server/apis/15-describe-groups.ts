@@ -8,6 +8,7 @@ import { describeGroups } from '../../../protocol/schemas/15-describe-groups.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { authorizedOperations, operationsOmitted } from '../security/authorization.ts'
 import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
+import { mapInSlices } from './shared/in-slices.ts'
 
 type GroupResponse = ResponseInput<typeof describeGroups>['groups'][number]
 
@@ -17,10 +18,10 @@ export function describeGroupsApi(services: Services): ApiHandler {
   return defineApi({
     schema: describeGroups,
     async handle(request, context) {
-      const groups = request.groups.map((groupId) =>
+      const groups = await mapInSlices(services.turns, describeGroups, request.groups, (groupId) =>
         describe(services, groupId, request.includeAuthorizedOperations, context),
       )
-      return { groups: await Promise.all(groups) }
+      return { groups }
     },
     errorResponse: (request, error) => ({ groups: request.groups.map((groupId) => failure(groupId, error)) }),
   })

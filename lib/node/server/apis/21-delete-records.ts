@@ -7,14 +7,15 @@ import { isInternalTopic } from '../../../config/internal-topics.ts'
 import { deleteRecords } from '../../../protocol/schemas/21-delete-records.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { findPartition, findTopic } from './shared/topics.ts'
+import { respondInSlices } from './shared/in-slices.ts'
 
-export function deleteRecordsApi({ broker, quorum }: Services): ApiHandler {
+export function deleteRecordsApi({ broker, quorum, turns }: Services): ApiHandler {
   return defineApi({
     schema: deleteRecords,
     async handle(request, context) {
-      const topics = request.topics.map(async ({ name, partitions }) => {
+      const responses = await respondInSlices(turns, deleteRecords, request.topics, ({ name, partitions }) => {
         const topic = findTopic(quorum.image, { name, topicId: '' }, false, context, 'delete')
-        const responses = partitions.map(async ({ partitionIndex, offset }) => {
+        const respond = async ({ partitionIndex, offset }: (typeof partitions)[number]) => {
           const { error } = findPartition(topic, partitionIndex)
           if (topic.found === undefined || error !== 'NONE') return failure(partitionIndex, error)
           if (isInternalTopic(name)) return failure(partitionIndex, 'INVALID_TOPIC_EXCEPTION')
@@ -25,10 +26,10 @@ export function deleteRecordsApi({ broker, quorum }: Services): ApiHandler {
           )
           if (deleted.error !== 'NONE') return failure(partitionIndex, deleted.error)
           return { partitionIndex, lowWatermark: deleted.logStartOffset, errorCode: 0 }
-        })
-        return { name, partitions: await Promise.all(responses) }
+        }
+        return { partitions, respond }
       })
-      return { topics: await Promise.all(topics) }
+      return { topics: request.topics.map(({ name }, index) => ({ name, partitions: responses[index] ?? [] })) }
     },
     errorResponse(request, error) {
       return {

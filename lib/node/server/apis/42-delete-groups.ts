@@ -7,21 +7,26 @@ import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { deleteGroups } from '../../../protocol/schemas/42-delete-groups.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { catchApiError, authorizeGroup, callerOf } from './shared/groups.ts'
+import { mapInSlices } from './shared/in-slices.ts'
 
 export function deleteGroupsApi(services: Services): ApiHandler {
   return defineApi({
     schema: deleteGroups,
     async handle(request, context) {
-      const results = [...new Set(request.groupsNames)].map(async (groupId) =>
-        result(
-          groupId,
-          await catchApiError(
-            () => deleteGroup(services, groupId, context),
-            ({ error }) => error,
+      const results = await mapInSlices(
+        services.turns,
+        deleteGroups,
+        [...new Set(request.groupsNames)],
+        async (groupId) =>
+          result(
+            groupId,
+            await catchApiError(
+              () => deleteGroup(services, groupId, context),
+              ({ error }) => error,
+            ),
           ),
-        ),
       )
-      return { results: await Promise.all(results) }
+      return { results }
     },
     errorResponse: (request, error) => ({ results: request.groupsNames.map((groupId) => result(groupId, error)) }),
   })

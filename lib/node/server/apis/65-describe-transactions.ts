@@ -4,12 +4,16 @@ import { describeTransactions } from '../../../protocol/schemas/65-describe-tran
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { authorize } from '../security/authorization.ts'
 import { askCoordinator, mayUseTransaction } from './shared/transactions.ts'
+import { mapInSlices } from './shared/in-slices.ts'
 
 export function describeTransactionsApi(services: Services): ApiHandler {
   return defineApi({
     schema: describeTransactions,
     async handle({ transactionalIds }, context) {
-      return { transactionStates: await Promise.all(transactionalIds.map((id) => describe(id, context))) }
+      const describeOne = (id: string) => describe(id, context)
+      return {
+        transactionStates: await mapInSlices(services.turns, describeTransactions, transactionalIds, describeOne),
+      }
     },
     errorResponse: ({ transactionalIds }, error) => ({
       transactionStates: transactionalIds.map((id) => failure(id, error)),

@@ -15,6 +15,7 @@ import {
   requireGroupId,
   withNames,
 } from './shared/groups.ts'
+import { mapInSlices } from './shared/in-slices.ts'
 
 type GroupResponse = ResponseInput<typeof consumerGroupDescribe>['groups'][number]
 
@@ -22,10 +23,10 @@ export function consumerGroupDescribeApi(services: Services): ApiHandler {
   return defineApi({
     schema: consumerGroupDescribe,
     async handle(request, context) {
-      const groups = request.groupIds.map((groupId) =>
+      const groups = await mapInSlices(services.turns, consumerGroupDescribe, request.groupIds, (groupId) =>
         describe(services, groupId, request.includeAuthorizedOperations, context),
       )
-      return { groups: await Promise.all(groups) }
+      return { groups }
     },
     errorResponse: (request, error) => ({ groups: request.groupIds.map((groupId) => failure(groupId, error, null)) }),
   })

@@ -27,6 +27,17 @@ export async function respondInSlices<Topic, Partition, Response>(
   return Promise.all(started.map((responses) => Promise.all(responses)))
 }
 
+/** Like `respondInSlices`, for a flat list of items, such as groups. */
+export async function mapInSlices<Item, Response>(
+  turns: Turns,
+  api: { readonly name: string },
+  items: readonly Item[],
+  respond: (item: Item) => Response | Promise<Response>,
+): Promise<Response[]> {
+  const [responses = []] = await respondInSlices(turns, api, [items], (partitions) => ({ partitions, respond }))
+  return responses
+}
+
 /** Keeps a response that fails while later partitions are still starting from being an unhandled rejection. */
 function handled<T>(response: T): T {
   if (response instanceof Promise) response.catch(() => undefined)

@@ -1,0 +1,67 @@
+/** A storm of reconnecting clients while a broker is killed, next to a small producer. */
+import { once } from 'node:events'
+import { resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Worker } from 'node:worker_threads'
+import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
+import { produce } from '../../lib/protocol/schemas/00-produce.ts'
+import { Wire } from '../support/wire.ts'
+import { type LargeCluster, timeoutMs } from './large-cluster.ts'
+
+const clients = 1000
+const writeIntervalMs = 5
+/** The least size of a partition in a Metadata response. */
+const bytesPerPartition = 30
+
+/** What the clients saw. */
+export interface StormResult {
+  /** The time until the last client had its metadata. */
+  readonly slowestClientMs: number
+  /** The time from the kill until a later write was acknowledged. The killed broker was one of its followers. */
+  readonly failoverMs: number
+  /** The latencies of the writes that were sent after the failover, for two seconds or until the storm ended. */
+  readonly latenciesMs: readonly number[]
+}
+
+/** Kills `victim` as the storm begins. Returns once the other brokers have taken over all its partitions. */
+export async function storm(cluster: LargeCluster, victim: number, kill: () => Promise<unknown>): Promise<StormResult> {
+  const minBytes = bytesPerPartition * cluster.topics.flatMap(({ partitions }) => partitions).length
+  const workerData = { ports: [...cluster.ports.values()], clients, minBytes }
+  const worker = new Worker(resolve('dist-test/overload/storm-clients.fixture.js'), { workerData })
+  const { partitionIndex: index, leaderId } = cluster.topics
+    .find(({ name }) => name === 'small-0')
+    .partitions.find((partition) => partition.leaderId !== victim)
+  const wire = await Wire.open(cluster.ports.get(leaderId))
+  const write = async () => {
+    const sentAt = performance.now()
+    const records = buildBatch([{ value: Buffer.alloc(100), timestamp: Date.now() }])
+    const topicData = [{ name: 'small-0', partitionData: [{ index, records }] }]
+    const { responses } = await wire.request(produce, 11, { acks: -1, timeoutMs, topicData })
+    const { errorCode } = responses[0].partitionResponses[0]
+    return { sentAt, ackedAt: errorCode === 0 ? performance.now() : Infinity }
+  }
+  try {
+    await once(worker, 'message')
+    await write()
+    cluster.ports.delete(victim)
+    const killedAt = performance.now()
+    const killed = kill()
+    worker.postMessage('start')
+    let durations: number[] | undefined
+    void once(worker, 'message').then(([message]) => (durations = message))
+    await killed
+    let recoveredAt = Infinity
+    while (recoveredAt === Infinity) recoveredAt = (await write()).ackedAt
+    const writes = []
+    while (durations === undefined || performance.now() < recoveredAt + 2000) {
+      writes.push(write())
+      await sleep(writeIntervalMs)
+    }
+    const latenciesMs = (await Promise.all(writes)).map(({ sentAt, ackedAt }) => ackedAt - sentAt)
+    await cluster.settled()
+    return { slowestClientMs: Math.max(...durations), failoverMs: recoveredAt - killedAt, latenciesMs }
+  } finally {
+    wire.close()
+    await worker.terminate()
+  }
+}
