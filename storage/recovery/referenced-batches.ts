@@ -6,12 +6,12 @@
 import { storedCrc } from '../../lib/common/record-batch.ts'
 import type { StoredEntry } from '../journal/entry.ts'
 import type { Journal } from '../journal/journal.ts'
-import { checkBatch } from '../log/batch-check.ts'
+import { checkBatch } from '../journal/batch-check.ts'
 import type { LogState } from '../log/log-state.ts'
-import { emptyFile, type FileIdentity, type SegmentFile } from '../segments/catalogue.ts'
-import { DirectFiles } from '../segments/direct-files.ts'
-import { decodeReference, type Reference } from '../segments/reference.ts'
-import type { SegmentFolder } from '../segments/segment-folder.ts'
+import { emptyFile, type FileIdentity, type SegmentFile } from '../segment-files/segment-file.ts'
+import { DirectFiles } from '../segment-files/direct-files.ts'
+import { decodeReference, type Reference } from '../segment-files/reference.ts'
+import type { SegmentFolder } from '../segment-files/segment-folder.ts'
 import type { SegmentInventory } from './segment-inventory.ts'
 
 /** A batch that is ready to be appended. It is at the end of `file`. */

@@ -11,11 +11,11 @@ import { recordOf, restoreLog } from '../../../storage/log/log-record.ts'
 import { unknownEnd } from '../../../storage/log/log-state.ts'
 import { recover } from '../../../storage/recovery/recovery.ts'
 import { SegmentInventory } from '../../../storage/recovery/segment-inventory.ts'
-import { SegmentFolder } from '../../../storage/segments/segment-folder.ts'
+import { SegmentFolder } from '../../../storage/segment-files/segment-folder.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { range } from '../call-trace.ts'
-import { Layouts } from '../segments/layouts.ts'
+import { Layouts } from '../drain/layouts.ts'
 import { keepingLogger } from '../stores.ts'
 
 /** Recovers the first log of `world`. The entry of a `j` takes one position, and `files` are the journal's ranges. */
