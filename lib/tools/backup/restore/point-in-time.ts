@@ -9,10 +9,10 @@ import { schemasTopic } from '../../../common/topic-names.ts'
 import { forEachLimited } from '../../../io/concurrency.ts'
 import { eachRecord } from '../../../protocol/records/batch-reader.ts'
 import { loadCodecs } from '../../../protocol/records/codecs.ts'
+import { batchBelow } from '../../../protocol/records/truncate.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { allExtents, type Extent, type SavedPartition } from '../manifest.ts'
 import { topicSettings } from '../topic-settings.ts'
-import { batchBelow } from '../../../protocol/records/truncate.ts'
 import { concurrentPartitions, inspector, isOmitted, partitionsOf, type RestoredPartition } from './batches.ts'
 import type { RestoreSource } from './job.ts'
 
@@ -50,17 +50,13 @@ export async function limitTo(source: RestoreSource, time: Timestamp): Promise<P
   const search = new Search(source, time)
   // The registry must not forget schemas, because their ids may be in use outside the restored topics.
   const all = partitionsOf(source.topics.filter(({ originalName }) => originalName !== schemasTopic))
-  const ends = new Map<SavedPartition | undefined, Offset>()
-  const originalOf = ({ topic, partition }: RestoredPartition): SavedPartition | undefined =>
-    topic.partitions[partition]
-  await forEachLimited(
-    all,
-    concurrentPartitions,
-    async (saved) => void ends.set(originalOf(saved), await search.findEnd(saved)),
-  )
+  const ends = new Map<string, Offset>()
+  await forEachLimited(all, concurrentPartitions, async (saved) => {
+    ends.set(nameOf(saved), await search.findEnd(saved))
+  })
   const omittedEpochs = new Map(Array.from(search.producers, ([id, { epoch }]) => [id, epoch]))
   await forEachLimited(all, concurrentPartitions, async (saved) => {
-    const end = ends.get(originalOf(saved)) as Offset
+    const end = ends.get(nameOf(saved)) as Offset
     await search.requireUncompacted(saved, end)
     await search.countUnfinished(saved, end, omittedEpochs)
   })
@@ -68,10 +64,12 @@ export async function limitTo(source: RestoreSource, time: Timestamp): Promise<P
     if (omittedIn !== undefined && mayHaveCommitted && !hasOtherEpochs) throw search.unknownTransactions(omittedIn)
   const topics = source.topics.map((topic) => ({
     ...topic,
-    partitions: topic.partitions.map((saved) => endingAt(saved, ends.get(saved) ?? saved.endOffset)),
+    partitions: partitionsOf([topic]).map((saved) => endingAt(saved, ends.get(nameOf(saved)) ?? saved.endOffset)),
   }))
   return { topics, omittedEpochs, ...search.counts }
 }
+
+const nameOf = ({ topic, partition }: RestoredPartition): string => `${topic.originalName}/${partition}`
 
 function endingAt(saved: SavedPartition, endOffset: Offset): SavedPartition {
   const all = allExtents(saved)
@@ -81,6 +79,7 @@ function endingAt(saved: SavedPartition, endOffset: Offset): SavedPartition {
 
 const mayBeTransactional = ({ summary }: Extent): boolean => summary?.hasTransactions ?? true
 
+/** Reads the extents that their summaries do not settle, and collects the results across partitions. */
 class Search {
   readonly producers = new Map<ProducerId, LaterProducer>()
   readonly counts = { laterRecords: 0, outOfOrderRecords: 0, unfinishedRecords: 0 }
@@ -138,7 +137,7 @@ class Search {
     omittedEpochs: PointInTime['omittedEpochs'],
   ): Promise<void> {
     if (omittedEpochs.size === 0) return
-    const name = `${saved.topic.originalName}/${saved.partition}`
+    const name = nameOf(saved)
     /** The producers with omitted batches here, and the offset of the latest gap when the first one was read. */
     const gapAtFirst = new Map<LaterProducer, Offset>()
     let [latestGap, expected] = [-1, saved.startOffset]
@@ -189,7 +188,7 @@ class Search {
     }
     if (expected >= end) return
     throw this.#failure(
-      `${saved.topic.originalName}/${saved.partition}`,
+      nameOf(saved),
       `offsets are missing from ${expected} on, so compaction may have replaced values of that time with later ones`,
     )
   }
