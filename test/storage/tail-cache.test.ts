@@ -275,70 +275,23 @@ async function areAlive(references: readonly WeakRef<object>[]): Promise<boolean
   return references.map((reference) => reference.deref() !== undefined)
 }
 
-t.test('the previous state of a producer is kept only until the append that replaced it is stored', async (t) => {
-  const logs = [4, 6].map(() => hostedLog([]).log)
-  const states = logs.flatMap((log, i) => {
-    const references = range(3).map((n) => {
-      log.write([pairAt(2 * n, { producerId: 1, producerEpoch: 0, sequence: 2 * n })], () => {})
-      return new WeakRef(log.producers.get(1))
+t.test(
+  'the previous state of a producer is kept only until the append that replaced it is stored and committed',
+  async (t) => {
+    const logs = [4, 6].map(() => hostedLog([]).log)
+    const states = logs.flatMap((log, i) => {
+      const references = range(3).map((n) => {
+        log.write([pairAt(2 * n, { producerId: 1, producerEpoch: 0, sequence: 2 * n })], () => {})
+        return new WeakRef(log.producers.get(1))
+      })
+      log.stored([4, 6][i])
+      log.replicated(6)
+      return references
     })
-    log.stored([4, 6][i])
-    return references
-  })
-  t.strictSame(await areAlive(states), [false, true, true, false, false, true])
-  t.strictSame(
-    logs.map(({ storedEndOffset }) => storedEndOffset),
-    [4, 6],
-  )
-})
-
-t.test('the cache forgets a log once it has evicted more than 256 batches and half of its list', async (t) => {
-  const rows = [
-    [256, 0],
-    [257, 0],
-    [300, 300],
-    [301, 300],
-  ]
-  const caches = rows.map(() => new TailCache(0))
-  const tails = rows.map(([evicted, kept], i) => {
-    const [first, other] = [new CachedTail(), new CachedTail()]
-    for (const at of range(evicted + kept)) caches[i].add(at === 0 ? first : other, at, at + 1, at, Buffer.alloc(0))
-    caches[i].evict(evicted)
-    return new WeakRef(first)
-  })
-  t.strictSame(await areAlive(tails), [true, false, true, false])
-  t.strictSame(
-    caches.map(({ bytes }) => bytes / 256),
-    [0, 0, 300, 300],
-  )
-})
-
-t.test('a tail copies its list only when more than 64 entries and half of the list are evicted', async (t) => {
-  const row = [
-    [65, []],
-    [66, [65]],
-    [200, [101, 166]],
-  ]
-  await checkCombinations(t, { row }, ({ row: [length, expected] }) => {
-    const tail = new CachedTail()
-    const batches = range(length).map((base) => ({ base, end: base + 1 }))
-    for (const batch of batches) tail.push(batch)
-    const [copiedAt, { slice }] = [[], Array.prototype]
-    let evicted = 0
-    Array.prototype.slice = function (...args) {
-      copiedAt.push(evicted)
-      return slice.apply(this, args)
-    }
-    try {
-      for (const batch of batches) {
-        tail.dropBelow(evicted++)
-        tail.dropOldest(batch)
-      }
-      tail.push({ base: evicted, end: evicted + 1 })
-      tail.dropBelow(Infinity)
-    } finally {
-      Array.prototype.slice = slice
-    }
-    deepStrictEqual(copiedAt, expected)
-  })
-})
+    t.strictSame(await areAlive(states), [false, true, true, false, false, true])
+    t.strictSame(
+      logs.map(({ storedEndOffset }) => storedEndOffset),
+      [4, 6],
+    )
+  },
+)

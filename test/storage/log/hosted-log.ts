@@ -62,6 +62,7 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
       read: (all) => trace.call(`read ${all.map(({ base }) => base).join()}`, () => all.map(read)),
       readSync: read,
     },
+    throttle: { from: Infinity },
     stalls: { watch: (promise) => promise },
     scheduleReclaim: () => trace.note('reclaim'),
     sync: () => trace.call('sync', store),
@@ -72,7 +73,7 @@ export function hostedLog(stored: readonly Buffer[], format: 3 | 4 = 4) {
   }
   const state = new LogState(partition(1), 1, 0, host.pages)
   for (const batch of stored) state.append(batch, add(batch))
-  state.stored(state.endOffset)
+  state.recent.forgetTo(state.endOffset)
   index.save(state, format)
   const log = new StoredLog(host, state)
   return { log, state, host, trace, index, journal }
