@@ -17,8 +17,8 @@ import { Task } from './pass.ts'
 const defaultBudgetMs: Millis = 10
 /** The time for which one connection or job may continue before it must let others run. */
 const sliceMs: Millis = 2
-/** The time that one urgent job gets in each turn. */
-const urgentSliceMs: Millis = 5
+/** The time that one urgent job gets in each turn. It is deducted from the budget of the queues. */
+const urgentSliceMs: Millis = 8
 
 /** A measured slice. */
 export interface Slice {
@@ -53,6 +53,8 @@ export class Turns {
    * cost more than an occasional unnecessary wait.
    */
   #spentMs: Millis = 0
+  /** The part of the next budget that an unfinished urgent job needs. */
+  #urgentMs: Millis = 0
   /** The queues that are not empty, in the order in which they are served. */
   readonly #queues = new Map<string, Queue>()
   #turn = 0
@@ -137,11 +139,13 @@ export class Turns {
   /** Like `complete`, for a job that the cluster waits for. It is sliced too, but it never waits for client work. */
   hurry<T>(kind: string, steps: Steps<T>): T | Promise<T> {
     this.measure(kind)
-    const deadline = this.#clock.monotonic() + Math.min(urgentSliceMs, this.#budgetMs)
+    const sliceLimitMs = Math.min(urgentSliceMs, this.#budgetMs)
+    const deadline = this.#clock.monotonic() + sliceLimitMs
     do {
       const step = steps.next()
       if (step.done === true) return step.value
     } while (this.#clock.monotonic() < deadline)
+    this.#urgentMs = sliceLimitMs
     return new Promise((resolve) => setImmediate(resolve)).then(() => this.hurry(kind, steps))
   }
 
@@ -169,7 +173,8 @@ export class Turns {
     this.#isScheduled = true
     setImmediate(() => {
       this.#turn++
-      this.#spentMs = 0
+      this.#spentMs = this.#urgentMs
+      this.#urgentMs = 0
       this.#serve()
     })
   }

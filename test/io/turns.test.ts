@@ -118,7 +118,7 @@ t.test('an urgent job gets a part of every turn, however much client work is wai
   )
   t.ok((await loop.longestTurnUntil(5100)) <= 20)
   await done
-  t.ok(loop.ran.lastIndexOf('urgent') < 400, `100 ms of urgent work ended after ${loop.ran.lastIndexOf('urgent')} ms`)
+  t.ok(loop.ran.lastIndexOf('urgent') < 150, `100 ms of urgent work ended after ${loop.ran.lastIndexOf('urgent')} ms`)
 })
 
 t.test('serial jobs never overlap, urgent ones go first, and a failed job does not stop the others', async (t) => {

@@ -141,6 +141,8 @@ t.test(`no request or job blocks the event loop for more than ${limitMs} ms`, { 
     await removeFolder(folder)
   })
 
+  // A node loads its HTTP server on the first connection.
+  for (const port of httpPorts) await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
   // The first run of a build saves its compiled code after two seconds.
   await until('the code cache is saved', () => performance.now() - began > 4000)
   for (const { pid } of processes.nodes) readyAfterSeconds.set(pid, 0)

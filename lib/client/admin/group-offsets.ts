@@ -2,6 +2,8 @@
 import { errorName, type ErrorName } from '../../common/errors.ts'
 import { type LeaderEpoch, type Millis, type NodeId, type Offset, type TopicId, zeroUuid } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
+import { forEachStep, mapSteps } from '../../common/steps.ts'
+import { completeInSlices } from '../../io/shared-loop.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import { offsetCommit as offsetCommitApi } from '../../protocol/schemas/08-offset-commit.ts'
 import { offsetFetch as offsetFetchApi } from '../../protocol/schemas/09-offset-fetch.ts'
@@ -285,11 +287,15 @@ export async function partitionBounds(
         }
       }),
     )
-    return new Map(answers.flat().map((result) => [partitionKey(result), result.offset]))
+    const offsets = new Map<string, Offset>()
+    await completeInSlices(forEachStep(answers.flat(), (result) => offsets.set(partitionKey(result), result.offset)))
+    return offsets
   }
   const [starts, ends] = await Promise.all([listAll(earliestTimestamp), listAll(latestTimestamp)])
-  return partitions.map(({ topic, partition }) => {
-    const key = partitionKey({ topic, partition })
-    return { topic, partition, start: starts.get(key) ?? null, end: ends.get(key) ?? null }
-  })
+  return completeInSlices(
+    mapSteps(partitions, ({ topic, partition }) => {
+      const key = partitionKey({ topic, partition })
+      return { topic, partition, start: starts.get(key) ?? null, end: ends.get(key) ?? null }
+    }),
+  )
 }

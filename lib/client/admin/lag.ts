@@ -6,10 +6,12 @@
 import { assert } from '../../common/assert.ts'
 import type { Millis, Offset } from '../../common/ids.ts'
 import type { DeliveryActivity, UnacceptedCounts } from '../../common/share-groups.ts'
+import { forEachStep, mapSteps, type Steps } from '../../common/steps.ts'
+import { completeInSlices } from '../../io/shared-loop.ts'
 import type { Outcome } from './changes.ts'
 import type { Cluster } from '../cluster.ts'
 import { GroupCoordinator } from '../group-coordinator.ts'
-import { type CommittedOffset, committedOffsets, type PartitionBounds, partitionBounds } from './group-offsets.ts'
+import { committedOffsets, type PartitionBounds, partitionBounds } from './group-offsets.ts'
 import { type NamedPartition, partitionKey } from '../topic-partition.ts'
 import { describeGroup, eachGroup, type GroupDescription, type GroupMember } from './groups.ts'
 import { type GroupState, readManyGroups } from './many-groups.ts'
@@ -54,23 +56,22 @@ export async function groupLags(
   const states = await eachGroup(groupIds, async (groupId) => {
     const { group, committed } = many.get(groupId) ?? (await readGroup(cluster, groupId, timeoutMs))
     const shared = group.type === 'share' ? await describeShareOffsets(cluster, groupId, timeoutMs) : []
-    return { group, committed, shared, partitions: partitionsOf(group, [...committed, ...shared]) }
+    return { group, committed, shared }
   })
-  const all = new Map(
-    states.flatMap(({ result }) => result?.partitions ?? []).map((partition) => [partitionKey(partition), partition]),
-  )
-  const bounds = await partitionBounds(cluster, [...all.values()], Math.min(timeoutMs, maxBoundsMs))
-  const boundsByKey = new Map(bounds.map((partition) => [partitionKey(partition), partition]))
-  const unread = unreadRanges(
-    states.flatMap(({ result }) => result?.committed ?? []),
-    boundsByKey,
-  )
+  const groups = states.flatMap(({ result }) => result ?? [])
+  const all = await completeInSlices(partitionsOf(groups))
+  const bounds = await partitionBounds(cluster, all, Math.min(timeoutMs, maxBoundsMs))
+  const boundsByKey = await completeInSlices(byKey(bounds))
+  const unread = await completeInSlices(unreadRanges(groups, boundsByKey))
   const readable = await ends.find(unread, Math.min(timeoutMs, maxBoundsMs))
-  return states.map((state) =>
-    state.error === undefined
-      ? { name: state.name, result: lagOf(state.result, boundsByKey, readable) }
-      : { name: state.name, error: state.error },
-  )
+  const lags: Outcome<GroupLag>[] = []
+  for (const { name, error, result } of states)
+    lags.push(
+      error === undefined
+        ? { name, result: await completeInSlices(lagOf(result, boundsByKey, readable)) }
+        : { name, error },
+    )
+  return lags
 }
 
 /** Returns the lag of one group. Throws ResponseError and ClientError. */
@@ -99,34 +100,41 @@ export function totalLag(partitions: readonly { readonly lag: number | null }[])
 }
 
 /** Returns each partition's unconsumed range, starting at the offset of the group that is furthest behind. */
-function unreadRanges(
-  committed: readonly CommittedOffset[],
+function* unreadRanges(
+  groups: readonly GroupOffsets[],
   bounds: ReadonlyMap<string, PartitionBounds>,
-): readonly UnreadRange[] {
+): Steps<readonly UnreadRange[]> {
   const ranges = new Map<string, UnreadRange>()
-  for (const { topic, partition, offset } of committed) {
-    const key = partitionKey({ topic, partition })
-    const { start = null, end = null } = bounds.get(key) ?? {}
-    const from = Math.max(offset, start ?? 0)
-    if (end !== null && from < Math.min(end, ranges.get(key)?.from ?? Infinity))
-      ranges.set(key, { topic, partition, from, end })
-  }
+  for (const { committed } of groups)
+    yield* forEachStep(committed, ({ topic, partition, offset }) => {
+      const key = partitionKey({ topic, partition })
+      const { start = null, end = null } = bounds.get(key) ?? {}
+      const from = Math.max(offset, start ?? 0)
+      if (end !== null && from < Math.min(end, ranges.get(key)?.from ?? Infinity))
+        ranges.set(key, { topic, partition, from, end })
+    })
   return [...ranges.values()]
 }
 
-interface GroupPartitions {
-  readonly group: GroupDescription
-  readonly committed: readonly CommittedOffset[]
+interface GroupOffsets extends GroupState {
   readonly shared: readonly ShareOffsets[]
-  readonly partitions: readonly NamedPartition[]
 }
 
-function partitionsOf(group: GroupDescription, withOffsets: readonly NamedPartition[]): readonly NamedPartition[] {
-  const partitions = [...withOffsets, ...group.members.flatMap(assignedTo)].map(({ topic, partition }) => ({
-    topic,
-    partition,
-  }))
-  return [...new Map(partitions.map((partition) => [partitionKey(partition), partition])).values()].sort(byPartition)
+/** Returns the partitions that the groups read or have offsets for. */
+function* partitionsOf(groups: readonly GroupOffsets[]): Steps<NamedPartition[]> {
+  const partitions = new Map<string, NamedPartition>()
+  for (const { group, committed, shared } of groups)
+    for (const entries of [committed, shared, ...group.members.map(assignedTo)])
+      yield* forEachStep<NamedPartition>(entries, ({ topic, partition }) =>
+        partitions.set(partitionKey({ topic, partition }), { topic, partition }),
+      )
+  return [...partitions.values()]
+}
+
+function* byKey<T extends NamedPartition>(entries: readonly T[]): Steps<ReadonlyMap<string, T>> {
+  const map = new Map<string, T>()
+  yield* forEachStep(entries, (entry) => map.set(partitionKey(entry), entry))
+  return map
 }
 
 function byPartition(a: NamedPartition, b: NamedPartition): number {
@@ -137,28 +145,28 @@ function assignedTo({ assignment }: GroupMember): readonly NamedPartition[] {
   return assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
 }
 
-function lagOf(
-  { group, committed, shared, partitions }: GroupPartitions,
+function* lagOf(
+  state: GroupOffsets,
   bounds: ReadonlyMap<string, PartitionBounds>,
   readable: ReadonlyMap<string, Offset>,
-): GroupLag {
-  const readers = new Map(
-    group.members.flatMap((member) =>
-      assignedTo(member).map((partition) => [partitionKey(partition), member] as const),
-    ),
-  )
-  const offsets = new Map(committed.map((commit) => [partitionKey(commit), commit.offset]))
-  const shareOffsets = new Map(shared.map((entry) => [partitionKey(entry), entry]))
+): Steps<GroupLag> {
+  const { group } = state
+  const readers = new Map<string, GroupMember>()
+  for (const member of group.members)
+    yield* forEachStep(assignedTo(member), (partition) => readers.set(partitionKey(partition), member))
+  const offsets = yield* byKey(state.committed)
+  const shareOffsets = yield* byKey(state.shared)
+  const partitions = (yield* partitionsOf([state])).sort(byPartition)
   return {
     group,
-    partitions: partitions.map((partition) => {
+    partitions: yield* mapSteps(partitions, (partition): PartitionLag => {
       const key = partitionKey(partition)
       const { start = null, end = null } = bounds.get(key) ?? {}
       if (group.type === 'share') {
         const { startOffset = null, lag = null, unaccepted = null, activity = null } = shareOffsets.get(key) ?? {}
         return { ...partition, start, end, committed: startOffset, lag, member: readers.get(key), unaccepted, activity }
       }
-      const offset = offsets.get(key) ?? null
+      const offset = offsets.get(key)?.offset ?? null
       return {
         ...partition,
         start,

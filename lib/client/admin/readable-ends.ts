@@ -7,6 +7,8 @@ import { errorName } from '../../common/errors.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { baseOffset, lastOffset, lastOffsetDelta, nextOffset, recordCount } from '../../common/record-batch.ts'
+import { forEachStep, mapSteps } from '../../common/steps.ts'
+import { completeInSlices } from '../../io/shared-loop.ts'
 import type { Cluster } from '../cluster.ts'
 import { batchesOf, fetchOnce, type PartitionResponse } from '../consumer/fetch-once.ts'
 import { decodedBatch, type FetchedBatch } from '../consumer/fetched-batches.ts'
@@ -67,19 +69,28 @@ export class ReadableEnds {
   async find(ranges: readonly UnreadRange[], timeoutMs: Millis): Promise<ReadonlyMap<string, Offset>> {
     const now = this.#cluster.deps.clock.monotonic()
     for (const [key, { since }] of this.#cache) if (now - since > maxAgeMs) this.#cache.delete(key)
-    const searches = ranges.flatMap((range): Search[] => {
-      const key = partitionKey(range)
-      let cached = this.#cache.get(key)
-      if (cached?.end !== range.end)
-        this.#cache.set(key, (cached = { end: range.end, since: now, readable: range.end, isFound: false }))
-      if (isDone(cached, range)) return []
-      const windows = new BackwardWindows(range.from, cached.readable, 1)
-      return [{ ...range, scanned: cached, windows, start: windows.from, at: windows.from, found: undefined }]
-    })
+    const started = await completeInSlices(mapSteps(ranges, (range) => this.#startSearch(range, now)))
+    const searches = started.filter((search) => search !== undefined)
     if (searches.length > 0) await this.#search(searches, now + timeoutMs)
-    return new Map(
-      ranges.map((range) => [partitionKey(range), this.#cache.get(partitionKey(range))?.readable ?? range.end]),
+    const ends = new Map<string, Offset>()
+    await completeInSlices(
+      forEachStep(ranges, (range) => {
+        const key = partitionKey(range)
+        ends.set(key, this.#cache.get(key)?.readable ?? range.end)
+      }),
     )
+    return ends
+  }
+
+  /** Returns undefined if the cache already has the result. */
+  #startSearch(range: UnreadRange, now: Millis): Search | undefined {
+    const key = partitionKey(range)
+    let cached = this.#cache.get(key)
+    if (cached?.end !== range.end)
+      this.#cache.set(key, (cached = { end: range.end, since: now, readable: range.end, isFound: false }))
+    if (isDone(cached, range)) return undefined
+    const windows = new BackwardWindows(range.from, cached.readable, 1)
+    return { ...range, scanned: cached, windows, start: windows.from, at: windows.from, found: undefined }
   }
 
   async #search(searches: readonly Search[], deadline: Millis): Promise<void> {

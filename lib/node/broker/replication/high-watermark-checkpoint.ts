@@ -1,5 +1,5 @@
 /**
- * Periodically saves changed high watermarks in one write, so that consumers see the same records after a restart. An
+ * Periodically saves changed high watermarks, so that consumers see the same records after a restart. An
  * outdated high watermark is harmless.
  */
 import type { Millis, Offset, TopicPartition } from '../../../common/ids.ts'
@@ -19,11 +19,14 @@ export interface HighWatermarkCheckpointDeps {
   readonly logger: Logger
 }
 
+/** Limits the time that building one write takes on the event loop. */
+const partitionsPerWrite = 1000
+
 /** The high watermark checkpoint of a node. It writes only the partitions that have changed. */
 export class HighWatermarkCheckpoint {
   readonly #deps: HighWatermarkCheckpointDeps
   readonly #intervalMs: Millis
-  #changed = new Set<PartitionHighWatermark>()
+  readonly #changed = new Set<PartitionHighWatermark>()
   #timer: Timer | undefined
   #saving: Promise<void> = Promise.resolve()
   #closed = false
@@ -57,17 +60,19 @@ export class HighWatermarkCheckpoint {
   }
 
   async #save(): Promise<void> {
-    if (this.#changed.size === 0) return
-    const changed = this.#changed
-    this.#changed = new Set()
-    try {
-      await this.#deps.logs.saveHighWatermarks(
-        [...changed].map(({ topicPartition, highWatermark }) => ({ topicPartition, highWatermark })),
-      )
-    } catch (error) {
-      if (!(error instanceof StorageError)) throw error
-      this.#deps.logger.debug({ err: error }, 'could not save high watermarks')
-      for (const partition of changed) this.schedule(partition)
+    const changed = [...this.#changed]
+    for (let start = 0; start < changed.length; start += partitionsPerWrite) {
+      // A partition may have been removed during an earlier write.
+      const page = changed.slice(start, start + partitionsPerWrite).filter((entry) => this.#changed.delete(entry))
+      try {
+        await this.#deps.logs.saveHighWatermarks(
+          page.map(({ topicPartition, highWatermark }) => ({ topicPartition, highWatermark })),
+        )
+      } catch (error) {
+        if (!(error instanceof StorageError)) throw error
+        this.#deps.logger.debug({ err: error }, 'could not save high watermarks')
+        for (const partition of page) this.schedule(partition)
+      }
     }
   }
 }

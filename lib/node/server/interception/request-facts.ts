@@ -161,5 +161,6 @@ export function factsAfter(
 
 function hasError(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return false
+  if (Array.isArray(value)) return value.some(hasError)
   return Object.entries(value).some(([key, child]) => (/errorCode$/i.test(key) ? child !== 0 : hasError(child)))
 }

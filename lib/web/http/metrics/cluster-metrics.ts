@@ -8,6 +8,7 @@ import { listGroups } from '../../../client/admin/groups.ts'
 import type { PartitionDescription } from '../../../client/admin/partitions.ts'
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { NodeId } from '../../../common/ids.ts'
+import type { DeliveryActivity } from '../../../common/share-groups.ts'
 import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { Topology } from '../live/topology.ts'
 import type { MetricFamily, Sample } from '../../../common/metric-families.ts'
@@ -47,13 +48,13 @@ function topicFamilies(partitions: readonly Partition[], bounds: readonly Partit
     name: `kafka_topic_partition_${name}`,
     type: 'gauge',
     help,
-    samples: partitions.map((partition) => ({ labels: labelsOf(partition), value: valueOf(partition) })),
+    samples: lazily(partitions, (partition) => sampleOf(labelsOf(partition), valueOf(partition))),
   })
   const offsets = (name: string, help: string, offsetOf: (bound: PartitionBounds) => number | null): MetricFamily => ({
     name: `kafka_topic_partition_${name}`,
     type: 'gauge',
     help,
-    samples: bounds.flatMap((bound) => sampleOf(labelsOf(bound), offsetOf(bound))),
+    samples: lazily(bounds, (bound) => sampleOf(labelsOf(bound), offsetOf(bound))),
   })
   return [
     gauge('leader', 'Broker that leads the partition.', ({ leader }) => leader),
@@ -68,12 +69,12 @@ function topicFamilies(partitions: readonly Partition[], bounds: readonly Partit
 }
 
 function groupFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
-  const perPartition = (valueOf: (partition: GroupLag['partitions'][number]) => number | null): readonly Sample[] =>
-    lags.flatMap(({ group, partitions }) =>
-      partitions.flatMap((entry) => sampleOf({ consumergroup: group.groupId, ...labelsOf(entry) }, valueOf(entry))),
+  const perPartition = (valueOf: (partition: GroupLag['partitions'][number]) => number | null): Iterable<Sample> =>
+    lazily(lags, ({ group, partitions }) =>
+      lazily(partitions, (entry) => sampleOf({ consumergroup: group.groupId, ...labelsOf(entry) }, valueOf(entry))),
     )
-  const groups = (valueOf: (lag: GroupLag) => number | null): readonly Sample[] =>
-    lags.flatMap((lag) => sampleOf({ consumergroup: lag.group.groupId }, valueOf(lag)))
+  const groups = (valueOf: (lag: GroupLag) => number | null): Iterable<Sample> =>
+    lazily(lags, (lag) => sampleOf({ consumergroup: lag.group.groupId }, valueOf(lag)))
   const name = 'kafka_consumergroup'
   return [
     {
@@ -110,8 +111,8 @@ function unacceptedFamily(lags: readonly GroupLag[]): MetricFamily {
     name: 'samsa_share_group_unaccepted_records_total',
     type: 'counter',
     help: 'Number of records that a share group has passed without accepting them.',
-    samples: lags.flatMap(({ group, partitions }) =>
-      partitions.flatMap((entry) =>
+    samples: lazily(lags, ({ group, partitions }) =>
+      lazily(partitions, (entry) =>
         Object.entries(outcomes).flatMap(([name, outcome]) =>
           sampleOf(
             { consumergroup: group.groupId, ...labelsOf(entry), outcome },
@@ -124,28 +125,36 @@ function unacceptedFamily(lags: readonly GroupLag[]): MetricFamily {
 }
 
 function inFlightFamilies(lags: readonly GroupLag[]): readonly MetricFamily[] {
-  const reported = lags.flatMap(({ group, partitions }) =>
-    partitions.flatMap(({ activity, ...entry }) =>
-      activity ? [{ ...activity, labels: { consumergroup: group.groupId, ...labelsOf(entry) } }] : [],
-    ),
-  )
+  const perActivity = (
+    sampleFor: (activity: DeliveryActivity, labels: NonNullable<Sample['labels']>) => Sample,
+  ): Iterable<Sample> =>
+    lazily(lags, ({ group, partitions }) =>
+      lazily(partitions, (entry) =>
+        entry.activity ? [sampleFor(entry.activity, { consumergroup: group.groupId, ...labelsOf(entry) })] : [],
+      ),
+    )
   return [
     {
       name: 'samsa_share_group_in_progress_records',
       type: 'gauge',
       help: 'Number of records that the members of a share group hold.',
-      samples: reported.map(({ labels, inProgress }) => ({ labels, value: inProgress })),
+      samples: perActivity(({ inProgress }, labels) => ({ labels, value: inProgress })),
     },
     {
       name: 'samsa_share_group_blocked_dead_letters',
       type: 'gauge',
       help: 'Number of failed records that are kept because their dead letters cannot be written.',
-      samples: reported.map(({ labels, deadLetterProblem: problem, awaitingDeadLetter }) => ({
+      samples: perActivity(({ deadLetterProblem: problem, awaitingDeadLetter }, labels) => ({
         labels: { ...labels, cause: problem?.cause ?? 'none' },
         value: problem === null ? 0 : awaitingDeadLetter,
       })),
     },
   ]
+}
+
+/** Like `flatMap`, but creates each sample only when it is written, so that a scrape runs in slices. */
+function* lazily<T>(items: readonly T[], samplesOf: (item: T) => Iterable<Sample>): Iterable<Sample> {
+  for (const item of items) yield* samplesOf(item)
 }
 
 function labelsOf({ topic, partition }: NamedPartition) {

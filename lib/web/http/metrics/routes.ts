@@ -1,4 +1,5 @@
 /** `/metrics`: the Prometheus scrape endpoint. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Hono } from 'hono'
 import { failureOf } from '../failure.ts'
 import type { Kafka } from '../kafka.ts'
@@ -26,7 +27,11 @@ export function metricsRoutes({ node }: HttpOptions, kafka: Kafka, topology: Top
     )
     context.header('Content-Type', metricsType)
     return streamed(context, streams, async (write) => {
-      for (const text of metricsText([...own, up, ...(shared ?? [])])) await write(text)
+      for (const text of metricsText([...own, up, ...(shared ?? [])])) {
+        await write(text)
+        // A write to a fast client resolves without returning to the event loop.
+        await nextTurn()
+      }
     })
   })
   return routes

@@ -1,6 +1,8 @@
 /** Builds the responses for the partitions of a request in slices, because a request may list thousands of them. */
-import { mapSteps, type Steps } from '../../../../common/steps.ts'
 import type { Turns } from '../../../../io/turns.ts'
+
+/** An async response does most of its work after it has returned, where the clock cannot end the slice in time. */
+const maxPromisesPerSlice = 100
 
 /** The partitions of one topic in a request, and the function that responds for each of them. */
 export interface TopicWork<Partition, Response> {
@@ -15,15 +17,25 @@ export async function respondInSlices<Topic, Partition, Response>(
   topics: readonly Topic[],
   workOf: (topic: Topic) => TopicWork<Partition, Response>,
 ): Promise<Response[][]> {
-  function* start(): Steps<(Response | Promise<Response>)[][]> {
-    const started: (Response | Promise<Response>)[][] = []
-    for (const topic of topics) {
-      const { partitions, respond } = workOf(topic)
-      started.push(yield* mapSteps(partitions, (partition) => handled(respond(partition))))
+  const started: (Response | Promise<Response>)[][] = []
+  let promises = 0
+  for (const topic of topics) {
+    const { partitions, respond } = workOf(topic)
+    const responses: (Response | Promise<Response>)[] = []
+    started.push(responses)
+    for (const partition of partitions) {
+      if (promises === maxPromisesPerSlice || !turns.mayRun(api.name)) {
+        await turns.next(api.name)
+        promises = 0
+      }
+      const response = respond(partition)
+      responses.push(response)
+      if (!(response instanceof Promise)) continue
+      promises++
+      // A response that fails while later partitions are still starting must not be an unhandled rejection.
+      response.catch(() => undefined)
     }
-    return started
   }
-  const started = await turns.complete(api.name, start())
   return Promise.all(started.map((responses) => Promise.all(responses)))
 }
 
@@ -36,10 +48,4 @@ export async function mapInSlices<Item, Response>(
 ): Promise<Response[]> {
   const [responses = []] = await respondInSlices(turns, api, [items], (partitions) => ({ partitions, respond }))
   return responses
-}
-
-/** Keeps a response that fails while later partitions are still starting from being an unhandled rejection. */
-function handled<T>(response: T): T {
-  if (response instanceof Promise) response.catch(() => undefined)
-  return response
 }

@@ -6,6 +6,7 @@ import { hasShareGroups } from '../../../controller/features.ts'
 import type { RequestContext, Services } from '../../handler.ts'
 import { requireCluster } from '../../security/authorization.ts'
 import { messageOf } from './error-messages.ts'
+import { respondInSlices } from './in-slices.ts'
 
 /** Member ids are UUIDs, and Kafka rejects longer ones. */
 const maxMemberIdLength = 36
@@ -53,17 +54,16 @@ export async function handleStateApi(
 ) {
   requireCluster(context, 'clusterAction')
   requireShareGroups(services)
-  const results = topics.map(async ({ topicId, partitions }) => {
-    const responses = partitions.map(async ({ partition, ...fields }) => {
+  const api = { name: 'the state of share groups' }
+  const responses = await respondInSlices(services.turns, api, topics, ({ topicId, partitions }) => {
+    const respond = async ({ partition, ...fields }: StateApiPartition) => {
       const state = { ...noState, stateEpoch: -1, ...fields }
-      return stateResult(
-        partition,
-        await services.broker.share.handleState({ kind, key: { groupId, topicId, partition }, state }),
-      )
-    })
-    return { topicId, partitions: await Promise.all(responses) }
+      const key = { groupId, topicId, partition }
+      return stateResult(partition, await services.broker.share.handleState({ kind, key, state }))
+    }
+    return { partitions, respond }
   })
-  return { results: await Promise.all(results) }
+  return { results: topics.map(({ topicId }, index) => ({ topicId, partitions: responses[index] ?? [] })) }
 }
 
 /** Builds the response of a state API that reports one error for every partition. */
