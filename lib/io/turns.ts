@@ -46,7 +46,7 @@ const resolved = Promise.resolve()
 
 /** The scheduler of one node. Its queues are bounded, because a connection or a job queues one step at a time. */
 export class Turns {
-  readonly #clock: Clock
+  readonly clock: Clock
   readonly #budgetMs: Millis
   /**
    * The time used since the queues were last served. It may span many turns, because detecting each new turn would
@@ -69,28 +69,27 @@ export class Turns {
 
   /** `clock` is the real clock. At least one step runs in each turn, even with a budget of 0. */
   constructor(clock: Clock, budgetMs: Millis = defaultBudgetMs) {
-    this.#clock = clock
+    this.clock = clock
     this.#budgetMs = budgetMs
   }
 
   /** Whether another step may run now. If not, the caller continues with `defer` or `next`. */
-  mayRun(kind: string, remote?: string): boolean {
+  mayRun(kind: string, remote?: string, budgetMs = this.#budgetMs): boolean {
     if (this.#kind === undefined) {
-      if (this.#spentMs >= this.#budgetMs) return false
-      this.measure(kind, remote)
+      if (this.#spentMs >= budgetMs) return false
+      this.#kind = kind
+      this.#remote = remote
+      this.#began = this.clock.monotonic()
+      this.#endOfPass.scheduleLast()
       return true
     }
     this.#remote ??= remote
-    return this.#clock.monotonic() - this.#began < sliceMs
+    return this.clock.monotonic() - this.#began < sliceMs
   }
 
   /** Begins a slice for work that never waits, so that it uses up the budget, and is named if it takes long. */
   measure(kind: string, remote?: string): void {
-    if (this.#kind !== undefined) return
-    this.#kind = kind
-    this.#remote = remote
-    this.#began = this.#clock.monotonic()
-    this.#endOfPass.scheduleLast()
+    if (this.#kind === undefined) this.mayRun(kind, remote, Infinity)
   }
 
   /** Extends the current slice over the promise callbacks that are ready, such as the rest of an async handler. */
@@ -140,11 +139,11 @@ export class Turns {
   hurry<T>(kind: string, steps: Steps<T>): T | Promise<T> {
     this.measure(kind)
     const sliceLimitMs = Math.min(urgentSliceMs, this.#budgetMs)
-    const deadline = this.#clock.monotonic() + sliceLimitMs
+    const deadline = this.clock.monotonic() + sliceLimitMs
     do {
       const step = steps.next()
       if (step.done === true) return step.value
-    } while (this.#clock.monotonic() < deadline)
+    } while (this.clock.monotonic() < deadline)
     this.#urgentMs = sliceLimitMs
     return new Promise((resolve) => setImmediate(resolve)).then(() => this.hurry(kind, steps))
   }
@@ -159,7 +158,7 @@ export class Turns {
   /** Ends the current slice after its pass or its callbacks, and returns its duration. */
   #end(after: 'pass' | 'callbacks'): Millis {
     if (after === 'pass' && this.#outlastsPass) return 0
-    const durationMs = this.#clock.monotonic() - this.#began
+    const durationMs = this.clock.monotonic() - this.#began
     if (this.#kind !== undefined && durationMs > (this.#longest?.durationMs ?? sliceMs))
       this.#longest = { kind: this.#kind, remote: this.#remote, durationMs }
     this.#spentMs += durationMs
@@ -188,7 +187,7 @@ export class Turns {
       else queue.first = next
       this.#kind = kind
       this.#remote = undefined
-      this.#began = this.#clock.monotonic()
+      this.#began = this.clock.monotonic()
       this.#outlastsPass = true
       afterCallbacks(() => this.#served(kind, queue))
       return run()

@@ -86,12 +86,6 @@ export class Reader {
 
   /** Reads an unsigned 32-bit varint of at most 5 bytes. */
   uvarint(): number {
-    // Most varints are lengths and tag counts of one byte.
-    const first = this.bytes[this.position] ?? 0x80
-    if (first < 0x80) {
-      this.position++
-      return first
-    }
     let value = 0
     for (let shift = 0; shift < 28; shift += 7) {
       const byte = this.bytes[this.#take(1)] as number
@@ -108,7 +102,13 @@ export class Reader {
 
   /** Reads the length of a string, byte array or array. As in Kafka, any negative length means null. */
   length(flexible: boolean, short: boolean): number {
-    if (flexible) return this.uvarint() - 1
+    if (flexible) {
+      // Most lengths take one byte.
+      const first = this.bytes[this.position] ?? 0x80
+      if (first >= 0x80) return this.uvarint() - 1
+      this.position++
+      return first - 1
+    }
     const length = short ? this.int16() : this.int32()
     return length < 0 ? -1 : length
   }
@@ -157,6 +157,7 @@ export class Reader {
 
   /** Skips a section of tagged fields. */
   skipTags(): void {
+    if (this.bytes[this.position] === 0) return void this.position++
     for (let left = this.uvarint(); left > 0; left--) {
       this.uvarint()
       this.skip(this.uvarint())

@@ -149,7 +149,8 @@ export class Writer {
 
   /** Writes the length of a string, byte array or array. -1 means null. */
   length(length: number, flexible: boolean, short: boolean): void {
-    if (flexible) this.uvarint(length + 1)
+    if (flexible && length < 0x7f && this.#position < this.#buffer.length) this.#buffer[this.#position++] = length + 1
+    else if (flexible) this.uvarint(length + 1)
     else if (short) this.int16(length)
     else this.int32(length)
   }

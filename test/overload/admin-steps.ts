@@ -1,7 +1,8 @@
 /** The largest ordinary requests that describe or change the cluster. */
 import { zeroUuid } from '../../lib/common/ids.ts'
 import * as schemas from '../../lib/protocol/schemas/index.ts'
-import { type LargeCluster, range, timeoutMs, topicSizes } from './large-cluster.ts'
+import { until } from '../support/waiting.ts'
+import { type LargeCluster, patienceMs, range, timeoutMs, topicSizes } from './large-cluster.ts'
 
 type Steps = Record<string, (cluster: LargeCluster) => Promise<unknown>>
 
@@ -103,7 +104,12 @@ export const changingSteps: Steps = {
   async SchemaRegistry(cluster) {
     const fields = range(200).map((index) => ({ name: `field${index}`, type: 'string' }))
     const body = Buffer.from(JSON.stringify({ schema: JSON.stringify({ type: 'record', name: 'Wide', fields }) }))
-    await cluster.any(schemas.schemaRegistry, { method: 'POST', path: '/subjects/wide/versions', body })
+    const request = () => ({ method: 'POST', path: '/subjects/wide/versions', body })
+    const isRegistered = async () => {
+      const responses = await cluster.each(schemas.schemaRegistry, request, { expects: ['NOT_LEADER_OR_FOLLOWER'] })
+      return responses.some(({ errorCode }) => errorCode === 0)
+    }
+    await until("the registry's leader has the schema", isRegistered, patienceMs)
   },
 
   // The cost of the following requests does not depend on the size of the cluster.

@@ -30,8 +30,8 @@ export interface RecordsStructure {
 }
 
 /** Validates the records of a batch. `section` is the result of `recordsSection`. */
-export function checkStructure(batch: Buffer, section: Buffer): RecordsStructure {
-  return usualStructure(section, recordCount(batch)) ?? checkWithCursor(batch, section)
+export function checkStructure(batch: Buffer, section: Buffer, count = recordCount(batch)): RecordsStructure {
+  return usualStructure(section, count) ?? checkWithCursor(batch, section)
 }
 
 /**

@@ -105,7 +105,7 @@ function validateSection(
   section: Buffer,
   { config, now, partitionName }: BatchRules,
 ): ValidBatch | BatchRejection {
-  const structure = checkStructure(batch, section)
+  const structure = checkStructure(batch, section, header.recordCount)
   if (structure.fault !== 'none') {
     // Kafka does not catch the exception that an invalid length causes, so it responds with UNKNOWN_SERVER_ERROR.
     return rejectAtLog(structure.fault === 'length' ? 'UNKNOWN_SERVER_ERROR' : 'INVALID_RECORD')

@@ -6,7 +6,7 @@
  * v1: the lag (KIP-1226).
  */
 import type { ErrorName } from '../../../common/errors.ts'
-import { partitionKey, zeroUuid } from '../../../common/ids.ts'
+import { partitionKey, type TopicId, zeroUuid } from '../../../common/ids.ts'
 import type { DeliveryActivity } from '../../../common/share-groups.ts'
 import type { SharePartitionOffsets } from '../../broker/share/types.ts'
 import { noState } from '../../coordinator/share/state/share-state.ts'
@@ -15,6 +15,7 @@ import { describeShareGroupOffsets } from '../../../protocol/schemas/90-describe
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import { authorize } from '../security/authorization.ts'
 import { authorizeGroup, catchApiError, withNames } from './shared/groups.ts'
+import { respondInSlices } from './shared/in-slices.ts'
 import { errorFields, requireShareGroups } from './shared/share-groups.ts'
 import { findTopic } from './shared/topics.ts'
 
@@ -48,7 +49,7 @@ async function describeGroup(
   { groupId, topics, includeCounts }: RequestedGroup & { readonly includeCounts: boolean },
   context: RequestContext,
 ): Promise<GroupResponse> {
-  const { broker, quorum } = services
+  const { broker, quorum, turns } = services
   authorizeGroup(context, 'describe', groupId)
   const { statePartitions = [], addedPartitions = [] } =
     topics === null ? await broker.share.groups.partitionsOf(groupId) : {}
@@ -57,12 +58,13 @@ async function describeGroup(
       partitions.map((partition) => partitionKey({ topicId, partition })),
     ),
   )
-  const requested =
+  const requested: readonly { readonly topicName: string; readonly partitions: readonly number[] }[] =
     topics ??
     withNames(statePartitions, quorum.image).filter(({ topicName: name }) =>
       authorize(context, 'describe', { type: 'topic', name }),
     )
-  const described = requested.map(async ({ topicName, partitions }) => {
+  const topicIds: TopicId[] = []
+  const responses = await respondInSlices(turns, describeShareGroupOffsets, requested, ({ topicName, partitions }) => {
     const { found: topic, error: topicError } = findTopic(
       quorum.image,
       { name: topicName, topicId: zeroUuid },
@@ -78,8 +80,10 @@ async function describeGroup(
     }
     const mayRead =
       topic !== undefined && includeCounts && authorize(context, 'read', { type: 'topic', name: topicName })
-    const results = [...new Set(partitions)].map(async (partition) => {
-      const key = { topicId: topic?.topicId ?? zeroUuid, partition }
+    const topicId = topic?.topicId ?? zeroUuid
+    topicIds.push(topicId)
+    const respond = async (partition: number) => {
+      const key = { topicId, partition }
       const { error, state, lag, activity } =
         topic?.partitions[partition] === undefined
           ? missing
@@ -88,10 +92,15 @@ async function describeGroup(
         ? { activity: activity === undefined ? [] : [mayRead ? activity : withoutReasons(activity)] }
         : noCounts
       return { ...state, ...own, partitionIndex: partition, lag, ...errorFields(error) }
-    })
-    return { topicName, topicId: topic?.topicId ?? zeroUuid, partitions: await Promise.all(results) }
+    }
+    return { partitions: [...new Set(partitions)], respond }
   })
-  return { groupId, topics: await Promise.all(described), errorCode: 0 }
+  const described = requested.map(({ topicName }, index) => ({
+    topicName,
+    topicId: topicIds[index] ?? zeroUuid,
+    partitions: responses[index] ?? [],
+  }))
+  return { groupId, topics: described, errorCode: 0 }
 }
 
 /** The reason for a failure may quote the record, so only clients that may read the topic receive it. */

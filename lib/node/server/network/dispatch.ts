@@ -189,11 +189,16 @@ export class Dispatcher {
   }
 
   #encode(exchange: Exchange, response: ApiResponse<unknown>, encoded?: Reply): Reply {
-    if (exchange.startedAt !== undefined) exchange.handler.timing?.finished(exchange.startedAt)
+    const { handler, header } = exchange
+    if (exchange.startedAt !== undefined) handler.timing?.finished(exchange.startedAt)
     exchange.startedAt = undefined
     const { usage } = exchange.context
     usage?.resume()
-    const reply = encoded ?? encodeReply(exchange, response)
+    const reply =
+      response === 'none' || response === 'close'
+        ? response
+        : (encoded ??
+          encodeResponse(handler.schema, header.apiVersion, header.correlationId, response as ResponseInput<ApiSchema>))
     return usage === undefined ? reply : this.#throttled(exchange, usage, response, reply)
   }
 
@@ -206,8 +211,12 @@ export class Dispatcher {
     const pauseMs = usage.finish()
     if (pauseMs === 0) return reply
     exchange.connection.pause(pauseMs)
+    const { apiVersion, correlationId } = exchange.header
     return typeof response === 'object' && response !== null
-      ? encodeReply(exchange, { ...response, throttleTimeMs: pauseMs })
+      ? encodeResponse(schema, apiVersion, correlationId, {
+          ...response,
+          throttleTimeMs: pauseMs,
+        } as ResponseInput<ApiSchema>)
       : reply
   }
 
@@ -267,11 +276,6 @@ export class Dispatcher {
     )
     return 'close'
   }
-}
-
-function encodeReply({ handler, header }: Exchange, response: ApiResponse<unknown>): Reply {
-  if (response === 'none' || response === 'close') return response
-  return encodeResponse(handler.schema, header.apiVersion, header.correlationId, response as ResponseInput<ApiSchema>)
 }
 
 interface Exchange {
