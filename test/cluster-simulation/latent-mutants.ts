@@ -69,7 +69,7 @@ export const latentMutants: readonly Mutant[] = [
     about: 'a coordinator confirms its leadership with an answer from before the question',
     file: 'lib/node/broker/leadership/follower-polls.ts',
     edits: [
-      ['      waiting.clear()\n', ''],
+      ['        waiting.delete(key)\n', ''],
       [
         '      for (const [i, { resolve }]',
         '      waiting.forEach((question, key) => questions.includes(question) && waiting.delete(key))\n      for (const [i, { resolve }]',

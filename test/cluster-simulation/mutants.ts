@@ -128,7 +128,7 @@ const between: readonly Mutant[] = [
     name: 'snapshot-without-configs',
     about: 'snapshots of the metadata lack the configs of topics',
     file: 'lib/node/quorum/snapshot-codec.ts',
-    edits: [['of snapshotRecords(image))', 'of snapshotRecords({ ...image, configs: new Map() }))']],
+    edits: [['snapshotRecords(image),', 'snapshotRecords({ ...image, configs: new Map() }),']],
   },
   {
     name: 'used-file-deleted',
