@@ -3,6 +3,7 @@
  * node runs the client library.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Clock } from '../common/deps.ts'
 import type { Millis } from '../common/ids.ts'
 import type { Steps } from '../common/steps.ts'
 
@@ -13,14 +14,14 @@ const sliceMs: Millis = 4
 let deadline: Millis | undefined
 
 /** Runs all steps, and continues in a later turn whenever the slice is used up. */
-export async function completeInSlices<T>(steps: Steps<T>): Promise<T> {
+export async function completeInSlices<T>(clock: Clock, steps: Steps<T>): Promise<T> {
   for (;;) {
     if (deadline === undefined) {
-      deadline = performance.now() + sliceMs
+      deadline = clock.monotonic() + sliceMs
       setImmediate(() => (deadline = undefined))
     }
     const step = steps.next()
     if (step.done === true) return step.value
-    if (performance.now() > deadline) await nextTurn()
+    if (clock.monotonic() > deadline) await nextTurn()
   }
 }

@@ -1,9 +1,9 @@
 /**
  * Reports event loop delays of a node that loads this file with --import. Whenever the loop is blocked for more than 10
  * ms, it appends a line to LOOP_DELAY_FILE with the delay and the part of it that the thread spent computing, without
- * garbage collection. For the rest of the delay, the thread was blocked. Time spent waiting for a CPU is subtracted, so that a busy machine does
- * not fail a test. Only Linux reports that time. On other systems, nothing is subtracted and the whole delay counts as
- * computing.
+ * garbage collection. For the rest of the delay, the thread was blocked. Time spent waiting for a CPU is subtracted, so
+ * that a busy machine does not fail a test. Only Linux reports that time. On other systems, nothing is subtracted and
+ * the whole delay counts as computing.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { PerformanceObserver } from 'node:perf_hooks'

@@ -262,6 +262,7 @@ export async function partitionBounds(
   timeoutMs: Millis,
   isolation: Isolation = 'readUncommitted',
 ): Promise<readonly PartitionBounds[]> {
+  const { clock } = cluster.deps
   const byLeader = new Map<NodeId, NamedPartition[]>()
   const names = [...new Set(partitions.map(({ topic }) => topic))]
   const { topics } = names.length === 0 ? { topics: [] } : await cluster.retry(timeoutMs, () => cluster.metadata(names))
@@ -288,11 +289,15 @@ export async function partitionBounds(
       }),
     )
     const offsets = new Map<string, Offset>()
-    await completeInSlices(forEachStep(answers.flat(), (result) => offsets.set(partitionKey(result), result.offset)))
+    await completeInSlices(
+      clock,
+      forEachStep(answers.flat(), (result) => offsets.set(partitionKey(result), result.offset)),
+    )
     return offsets
   }
   const [starts, ends] = await Promise.all([listAll(earliestTimestamp), listAll(latestTimestamp)])
   return completeInSlices(
+    clock,
     mapSteps(partitions, ({ topic, partition }) => {
       const key = partitionKey({ topic, partition })
       return { topic, partition, start: starts.get(key) ?? null, end: ends.get(key) ?? null }

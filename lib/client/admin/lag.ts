@@ -52,6 +52,7 @@ export async function groupLags(
   timeoutMs: Millis,
   ends = new ReadableEnds(cluster),
 ): Promise<readonly Outcome<GroupLag>[]> {
+  const { clock } = cluster.deps
   const many = await readManyGroups(cluster, groupIds)
   const states = await eachGroup(groupIds, async (groupId) => {
     const { group, committed } = many.get(groupId) ?? (await readGroup(cluster, groupId, timeoutMs))
@@ -59,16 +60,16 @@ export async function groupLags(
     return { group, committed, shared }
   })
   const groups = states.flatMap(({ result }) => result ?? [])
-  const all = await completeInSlices(partitionsOf(groups))
+  const all = await completeInSlices(clock, partitionsOf(groups))
   const bounds = await partitionBounds(cluster, all, Math.min(timeoutMs, maxBoundsMs))
-  const boundsByKey = await completeInSlices(byKey(bounds))
-  const unread = await completeInSlices(unreadRanges(groups, boundsByKey))
+  const boundsByKey = await completeInSlices(clock, byKey(bounds))
+  const unread = await completeInSlices(clock, unreadRanges(groups, boundsByKey))
   const readable = await ends.find(unread, Math.min(timeoutMs, maxBoundsMs))
   const lags: Outcome<GroupLag>[] = []
   for (const { name, error, result } of states)
     lags.push(
       error === undefined
-        ? { name, result: await completeInSlices(lagOf(result, boundsByKey, readable)) }
+        ? { name, result: await completeInSlices(clock, lagOf(result, boundsByKey, readable)) }
         : { name, error },
     )
   return lags

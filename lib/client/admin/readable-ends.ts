@@ -67,13 +67,18 @@ export class ReadableEnds {
    * exceeds `timeoutMs`, the result is the best known upper bound. Does not throw.
    */
   async find(ranges: readonly UnreadRange[], timeoutMs: Millis): Promise<ReadonlyMap<string, Offset>> {
-    const now = this.#cluster.deps.clock.monotonic()
+    const { clock } = this.#cluster.deps
+    const now = clock.monotonic()
     for (const [key, { since }] of this.#cache) if (now - since > maxAgeMs) this.#cache.delete(key)
-    const started = await completeInSlices(mapSteps(ranges, (range) => this.#startSearch(range, now)))
+    const started = await completeInSlices(
+      clock,
+      mapSteps(ranges, (range) => this.#startSearch(range, now)),
+    )
     const searches = started.filter((search) => search !== undefined)
     if (searches.length > 0) await this.#search(searches, now + timeoutMs)
     const ends = new Map<string, Offset>()
     await completeInSlices(
+      clock,
       forEachStep(ranges, (range) => {
         const key = partitionKey(range)
         ends.set(key, this.#cache.get(key)?.readable ?? range.end)

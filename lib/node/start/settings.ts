@@ -1,7 +1,7 @@
 /** Derives the options of a node's components from its static configs and from the dynamic configs in the metadata. */
 import type { NodeId } from '../../common/ids.ts'
 import type { Random } from '../../common/deps.ts'
-import { brokerLayers, type ConfigTexts, effectiveBrokerConfig, topicConfig } from '../../config/effective.ts'
+import { brokerLayers, effectiveBrokerConfig, topicConfig } from '../../config/effective.ts'
 import { groupValue } from '../../config/group-overrides.ts'
 import type { ListenerAddress } from '../../config/listeners.ts'
 import { type ListedVoter, parseServers, parseVoters } from '../../config/quorum-addresses.ts'
@@ -70,22 +70,23 @@ export function quorumSettings(config: BrokerConfig): QuorumSettings {
 }
 
 /**
- * Returns a function that looks up the log config of a topic. Results are cached until the configs change, and most
- * topics share one object.
+ * Returns a function that looks up the log config of a topic. Results are cached until the configs change, and topics
+ * with equal configs share one object.
  */
 export function logSettings(
   nodeId: NodeId,
   config: BrokerConfig,
 ): (topicName: string, image: MetadataImage) => LogConfig {
-  const cache = new Map<ConfigTexts | undefined, LogConfig>()
+  const cache = new Map<string, LogConfig>()
   let madeFor: MetadataImage['configs'] | undefined
   return (topicName, { configs }) => {
     if (madeFor !== configs) cache.clear()
     madeFor = configs
     const own = configs.get(configKey('topic', topicName))
-    let settings = cache.get(own)
+    const key = own === undefined ? '' : JSON.stringify([...own])
+    let settings = cache.get(key)
     if (settings === undefined)
-      cache.set(own, (settings = logConfig(topicConfig(own, brokerLayers(configs, nodeId, config)), config)))
+      cache.set(key, (settings = logConfig(topicConfig(own, brokerLayers(configs, nodeId, config)), config)))
     return settings
   }
 }

@@ -19,7 +19,7 @@ export interface RetentionDeps {
 
 /** The maximum delay before the first check, as in Kafka. */
 const maxFirstCheckMs: Millis = 30_000
-/** Partitions checked in one turn of the event loop. */
+/** The number of partitions that are checked in one turn of the event loop. Their deletions share one write. */
 const partitionsPerTurn = 100
 
 /** When a segment without timestamps was first seen, and when it last grew. */
@@ -62,11 +62,10 @@ export class Retention {
   }
 
   async #checkAll(): Promise<void> {
-    let checked = 0
-    for (const partition of [...this.#deps.partitions.all()]) {
-      if (this.#closed) return
-      await this.#check(partition)
-      if (++checked % partitionsPerTurn === 0) await setImmediate()
+    const partitions = [...this.#deps.partitions.all()]
+    for (let start = 0; start < partitions.length && !this.#closed; start += partitionsPerTurn) {
+      await Promise.all(partitions.slice(start, start + partitionsPerTurn).map((partition) => this.#check(partition)))
+      if (start + partitionsPerTurn < partitions.length) await setImmediate()
     }
   }
 

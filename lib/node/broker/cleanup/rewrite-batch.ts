@@ -47,12 +47,6 @@ export interface CleaningRules {
 /** The number of records between two yields. */
 const recordsPerStep = 256
 
-/**
- * The attribute bit that marks the base timestamp as the delete horizon, from which tombstones or a marker may be
- * removed.
- */
-const horizonBit = 64
-
 /** The records to keep. */
 interface Retained {
   /** The start and end of each retained byte range in the records section. */
@@ -150,7 +144,9 @@ export function isExpired(batch: Buffer, rules: CleaningRules): boolean {
 
 /** Returns the time from which a batch's tombstones may be removed, or undefined if no compaction has set it yet. */
 export function deleteHorizon(batch: Buffer): Timestamp | undefined {
-  return (recordBatch.attributes(batch) & horizonBit) === 0 ? undefined : recordBatch.baseTimestamp(batch)
+  return (recordBatch.attributes(batch) & recordBatch.batchFlags.deleteHorizon) === 0
+    ? undefined
+    : recordBatch.baseTimestamp(batch)
 }
 
 /**
@@ -205,7 +201,7 @@ function* rebuild(
   section.copy(result, recordBatch.batchHeaderBytes)
   result.writeInt32BE(result.length - recordBatch.batchOverheadBytes, 8)
   if (horizon !== undefined) {
-    result.writeInt16BE(recordBatch.attributes(batch) | horizonBit, 21)
+    result.writeInt16BE(recordBatch.attributes(batch) | recordBatch.batchFlags.deleteHorizon, 21)
     result.writeBigInt64BE(BigInt(horizon), 27)
   }
   if (!recordBatch.isLogAppendTime(batch) && !recordBatch.isControl(batch))

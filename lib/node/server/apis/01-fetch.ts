@@ -44,22 +44,7 @@ interface Plan {
 
 export function fetchApi(services: Services): ApiHandler {
   const { broker, quorum, fetchSessions, clock, turns } = services
-  // The requests of an idle consumer change nothing in their session, so its plan can be reused.
-  const plans = new WeakMap<readonly RequestedPartition[], Plan>()
-
-  const planOf = (requested: readonly RequestedPartition[], context: RequestContext): Plan => {
-    const cachedPlan = plans.get(requested)
-    if (
-      cachedPlan?.image === quorum.image &&
-      cachedPlan.principal === context.principal &&
-      cachedPlan.host === context.host
-    )
-      return cachedPlan
-    const plan = planFetch(requested, quorum.image, context)
-    plans.set(requested, plan)
-    return plan
-  }
-
+  const planOf = cachedPlanner(services)
   return defineApi({
     schema: fetch,
     waits: true,
@@ -112,6 +97,25 @@ export function fetchApi(services: Services): ApiHandler {
     },
     errorResponse: errorResponse,
   })
+}
+
+/** The requests of an idle consumer change nothing in their session, so its plan can be reused. */
+function cachedPlanner({
+  quorum,
+}: Services): (requested: readonly RequestedPartition[], context: RequestContext) => Plan {
+  const plans = new WeakMap<readonly RequestedPartition[], Plan>()
+  return (requested, context) => {
+    const cachedPlan = plans.get(requested)
+    if (
+      cachedPlan?.image === quorum.image &&
+      cachedPlan.principal === context.principal &&
+      cachedPlan.host === context.host
+    )
+      return cachedPlan
+    const plan = planFetch(requested, quorum.image, context)
+    plans.set(requested, plan)
+    return plan
+  }
 }
 
 function errorResponse(request: Request, error: ErrorName): Response {

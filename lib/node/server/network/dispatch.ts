@@ -213,10 +213,7 @@ export class Dispatcher {
     exchange.connection.pause(pauseMs)
     const { apiVersion, correlationId } = exchange.header
     return typeof response === 'object' && response !== null
-      ? encodeResponse(schema, apiVersion, correlationId, {
-          ...response,
-          throttleTimeMs: pauseMs,
-        } as ResponseInput<ApiSchema>)
+      ? encodeResponse(schema, apiVersion, correlationId, { ...response, throttleTimeMs: pauseMs })
       : reply
   }
 

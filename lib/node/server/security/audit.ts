@@ -131,7 +131,8 @@ function requesterFields({ schema }: ApiHandler, { principal, remote, clientId }
 }
 
 /**
- * Collects the distinct errors in a response, including NONE. Closing the connection (acks=0) counts as every authorization
+ * Collects the distinct errors in a response, including NONE. Closing the connection (acks=0) counts as every
+ * authorization
  * error.
  */
 function errorsIn(response: unknown): readonly ErrorName[] {

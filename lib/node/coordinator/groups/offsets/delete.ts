@@ -75,10 +75,10 @@ function hasExpired(offset: CommittedOffset, base: ExpiryBase, retentionMs: Mill
 
 /** Deletes the offsets of deleted topics in all groups, over several operations if there are many. */
 export function deleteOffsetsOfTopics(op: Operation, topics: readonly string[]): void {
-  deleteFrom(op, topics, Array.from(op.offsets.groupIds()), 0)
+  deleteFrom(op, new Set(topics), Array.from(op.offsets.groupIds()), 0)
 }
 
-function deleteFrom(op: Operation, topics: readonly string[], groupIds: readonly string[], from: number): void {
+function deleteFrom(op: Operation, topics: ReadonlySet<string>, groupIds: readonly string[], from: number): void {
   const end = Math.min(groupIds.length, from + maxGroupsPerStep)
   const budget = new StepBudget()
   for (let index = from; index < end; index++) {
@@ -92,15 +92,18 @@ function deleteFrom(op: Operation, topics: readonly string[], groupIds: readonly
   if (end < groupIds.length) op.timers.start(op.now.monotonicMs, (later) => deleteFrom(later, topics, groupIds, end))
 }
 
-function deleteDeletedTopics(op: Operation, groupId: string, topics: readonly string[], limit: number): number {
+function deleteDeletedTopics(op: Operation, groupId: string, topics: ReadonlySet<string>, limit: number): number {
   // The name may now belong to a new topic, whose offsets must be kept.
   const isDeleted = (offset: CommittedOffset | undefined, topic: string): boolean =>
     offset !== undefined && (op.topics.topicId(topic) === undefined || !isOfTopic(offset, topic, op.topics))
-  const deleted = deleteWhere(op, groupId, op.offsets.of(groupId), topics, limit, isDeleted)
-  const { pending } = op.offsets
+  // Thousands of topics may be deleted at once, while most groups have only a few.
+  const candidates = (offsets: OfGroup<unknown>): Iterable<string> =>
+    offsets.size < topics.size ? [...offsets.keys()].filter((topic) => topics.has(topic)) : topics
+  const [committed, pending] = [op.offsets.of(groupId), op.offsets.pending.of(groupId)]
+  const deleted = deleteWhere(op, groupId, committed, candidates(committed), limit, isDeleted)
   const isAnyDeleted = (byProducer: PendingByProducer, topic: string): boolean =>
     Array.from(byProducer.values()).some((offset) => isDeleted(offset, topic))
-  return deleted + deleteWhere(op, groupId, pending.of(groupId), topics, limit - deleted, isAnyDeleted)
+  return deleted + deleteWhere(op, groupId, pending, candidates(pending), limit - deleted, isAnyDeleted)
 }
 
 /** Deletes at most `limit` offsets of a group whose values match, and returns how many. */
