@@ -4,6 +4,7 @@ import { consumerProtocol } from '../../lib/node/broker/groups/consumer-protocol
 import type { LocalGroupCoordinator } from '../../lib/node/broker/groups/group-coordinator.ts'
 import { ApiError } from '../../lib/common/errors.ts'
 import { zeroUuid } from '../../lib/common/ids.ts'
+import { Turns } from '../../lib/io/turns.ts'
 import type { CoordinatorRecord } from '../../lib/node/coordinator/groups/records.ts'
 import type { GroupResponse } from '../../lib/node/coordinator/groups/requests.ts'
 import { createShard } from '../../lib/node/coordinator/groups/shard.ts'
@@ -30,7 +31,7 @@ import type { FakeCluster } from './fake-cluster.ts'
 type UsedTopic = Pick<TopicImage, 'name' | 'topicId'> & { readonly partitions: readonly unknown[] }
 
 /** The subset of the services that the group APIs use. */
-interface UsedServices extends Pick<Services, 'random' | 'nodeId'> {
+interface UsedServices extends Pick<Services, 'random' | 'nodeId' | 'turns'> {
   readonly broker: { readonly groups: Pick<LocalGroupCoordinator, 'handle'> }
   readonly config: Pick<Services['config'], 'group.coordinator.rebalance.protocols'>
   readonly quorum: {
@@ -158,7 +159,14 @@ export class FakeGroups {
       },
     }
     const config = { 'group.coordinator.rebalance.protocols': this.settings.protocols }
-    const used: UsedServices = { broker: { groups }, config, random: fake.random, quorum: { image }, nodeId: broker }
+    const used: UsedServices = {
+      broker: { groups },
+      config,
+      random: fake.random,
+      quorum: { image },
+      turns: new Turns({ monotonic: () => 0 }),
+      nodeId: broker,
+    }
     return used as Services
   }
 

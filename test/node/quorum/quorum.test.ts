@@ -9,6 +9,7 @@ import {
   encodeRequest,
   requestKinds,
 } from '../../../lib/node/quorum/controller-codec.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 import { isAllowed } from '../../../lib/node/quorum/allowed-requests.ts'
 import { noMajority } from '../../../lib/node/quorum/no-majority.ts'
 import { ClusterQuorum } from '../../../lib/node/quorum/quorum.ts'
@@ -48,7 +49,10 @@ function quorumOf(status, respond = never) {
       return respond()
     },
   }
-  const quorum = new ClusterQuorum({ nodeId: 1, requestTimeoutMs: 1000 }, { replica, controller, peers, clock })
+  const quorum = new ClusterQuorum(
+    { nodeId: 1, requestTimeoutMs: 1000 },
+    { replica, controller, peers, clock, turns: new Turns(clock) },
+  )
   /** Sends a request, and returns the time of its failure and the error. */
   const failure = async (timeoutMs) => {
     const request = watch(refusal(quorum.request(change, timeoutMs)))

@@ -5,6 +5,7 @@ import { ApiError } from '../../../lib/common/errors.ts'
 import { generationSize } from '../../../lib/common/generations.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { decodeOutcome, encodeOutcome, encodeRequest, refused } from '../../../lib/node/quorum/controller-codec.ts'
+import { Turns } from '../../../lib/io/turns.ts'
 import { ClusterQuorum } from '../../../lib/node/quorum/quorum.ts'
 import { QuorumRequests } from '../../../lib/node/quorum/quorum-requests.ts'
 import { RepeatedRequests } from '../../../lib/node/quorum/repeated-requests.ts'
@@ -52,7 +53,10 @@ function nodeWith(initial, decide = async () => answered) {
   const controller = { request: decide, connected() {}, disconnected() {}, close() {} }
   const request = async () => ({ header: encodeOutcome(unregister.kind, await decide()) })
   const peers = { request, isConnected: () => false }
-  const quorum = new ClusterQuorum({ nodeId: 1, requestTimeoutMs: 5000 }, { replica, controller, peers, clock })
+  const quorum = new ClusterQuorum(
+    { nodeId: 1, requestTimeoutMs: 5000 },
+    { replica, controller, peers, clock, turns: new Turns(clock) },
+  )
   /** Returns the value or the error name of a promise, and the time at which it settled. */
   const timed = (promise) => {
     let result
