@@ -1,6 +1,6 @@
 /**
- * Kills a broker of a large cluster while 1,000 clients reconnect at once and ask for the metadata of all topics.
- * Each round kills the next broker, and starts it again. The first rounds warm the cluster up.
+ * Kills a broker of a large cluster while 1,000 clients reconnect together and ask for the metadata of all topics.
+ * Each round kills the next broker, and restarts it. The first rounds warm the cluster up.
  *
  *   storm.bench.js [--kafka [--kafka-libs FOLDER]] [--partitions 10000] [--warm-up 2] [--rounds 3]
  */

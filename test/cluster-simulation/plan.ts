@@ -170,7 +170,7 @@ function drawNodeLimits(choice: Seeded): NodeLimits {
       maxResponseBatches: choice.pick([1, 100]),
       offsetUpdateDelayMs,
     },
-    // Simulated time stands still during an event, so only a budget of 0 makes work wait for later turns.
+    // Simulated time does not advance during an event, so only a budget of 0 makes work wait for later turns.
     turnBudgetMs: choice.pick([0, 10]),
     peers: { pingAfterMs: 4000, closeAfterMs: 9000, minBackoffMs: 250 },
   }

@@ -1,4 +1,4 @@
-/** The largest ordinary requests that read or write partitions: those of a mirror, a backup or a monitoring tool. */
+/** The largest ordinary requests that read or write partitions, as mirrors, backups and monitoring tools do. */
 import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import { cutSteps } from '../../lib/protocol/schemas/10040-backup-cut.ts'
 import * as schemas from '../../lib/protocol/schemas/index.ts'
@@ -39,7 +39,7 @@ export const dataSteps: Record<string, (cluster: LargeCluster) => Promise<unknow
     // One batch wakes a thousand consumers.
     const [leader] = [...cluster.ports.keys()].filter((id) => cluster.parts(/^deep$/, id).length > 0)
     const request = fetchOf(cluster.parts(/^deep$/), 24_000, patienceMs)
-    await cluster.crowd(leader, range(1000), async (client, index) => {
+    await cluster.withClients(leader, range(1000), async (client, index) => {
       if (index === 999) await produceToAll(cluster, /^deep$/)
       return client.send(leader, schemas.fetch, request, { version: 16 })
     })
@@ -78,7 +78,7 @@ export const dataSteps: Record<string, (cluster: LargeCluster) => Promise<unknow
 
   async BackupCut(cluster) {
     const topicIds = cluster.topics.map(({ topicId }) => topicId)
-    // Like `samsa backup`, start again if the pause of commits has reached its time limit.
+    // Like `samsa backup`, retry if the pause of commits has reached its time limit.
     const isCut = async () => {
       for (const step of cutSteps.keys()) {
         const request = () => ({ step, pauseLimitMs: 30_000, topicIds })

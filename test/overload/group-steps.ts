@@ -37,7 +37,7 @@ const memberOf = ({ memberId, generationId }) => ({ groupId: 'classic', memberId
 
 async function asClassicMembers(cluster: LargeCluster, api, requestOf) {
   const id = await cluster.coordinatorOf('classic')
-  return cluster.crowd(id, joined, (client, member) => client.send(id, api, requestOf(member), { version: 3 }))
+  return cluster.withClients(id, joined, (client, member) => client.send(id, api, requestOf(member), { version: 3 }))
 }
 
 export const consumerSteps: Steps = {
@@ -59,7 +59,9 @@ export const consumerSteps: Steps = {
     const timeouts = { sessionTimeoutMs: patienceMs, rebalanceTimeoutMs: patienceMs }
     const protocol = { protocolType: 'consumer', protocols: [{ name: 'range', metadata }] }
     const request = { groupId: 'classic', memberId: '', ...timeouts, ...protocol }
-    joined = await cluster.crowd(id, members, (client) => client.send(id, schemas.joinGroup, request, { version: 3 }))
+    joined = await cluster.withClients(id, members, (client) =>
+      client.send(id, schemas.joinGroup, request, { version: 3 }),
+    )
   },
 
   SyncGroup(cluster) {
@@ -85,7 +87,7 @@ export const consumerSteps: Steps = {
       topicPartitions: [],
       ...subscription,
     })
-    await cluster.crowd(id, members, (client, member) =>
+    await cluster.withClients(id, members, (client, member) =>
       client.send(id, schemas.consumerGroupHeartbeat, join('modern', member, { subscribedTopicNames: ['large'] })),
     )
     const byPattern = join('pattern', 0, { subscribedTopicRegex: '(large|small-.*)' })
@@ -129,7 +131,7 @@ export const transactionSteps: Steps = {
     for (const [id, keys] of await cluster.coordinatorsOf(transactionalIds, 1)) {
       const init = (client, transactionalId) =>
         client.send(id, schemas.initProducerId, { transactionalId, transactionTimeoutMs: patienceMs }, { version: 4 })
-      const [{ producerId, producerEpoch }] = await cluster.crowd(id, keys, init)
+      const [{ producerId, producerEpoch }] = await cluster.withClients(id, keys, init)
       producer = { transactionalId: keys[0], producerId, producerEpoch }
     }
   },
@@ -219,7 +221,7 @@ export const shareSteps: Steps = {
   async ShareGroupHeartbeat(cluster) {
     const id = await cluster.coordinatorOf('share')
     const names = cluster.parts(someTopics).map(({ name }) => name)
-    await cluster.crowd(id, members, (client, member) =>
+    await cluster.withClients(id, members, (client, member) =>
       client.send(id, schemas.shareGroupHeartbeat, shareMember(member, 0, names)),
     )
   },
@@ -267,7 +269,7 @@ export const shareSteps: Steps = {
 
   async DeleteShareGroupOffsets(cluster) {
     const id = await cluster.coordinatorOf('share')
-    await cluster.crowd(id, members, (client, member) =>
+    await cluster.withClients(id, members, (client, member) =>
       client.send(id, schemas.shareGroupHeartbeat, shareMember(member, -1, null)),
     )
     const topics = cluster.parts(someTopics).map(({ name }) => ({ topicName: name }))

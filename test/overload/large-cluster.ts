@@ -177,14 +177,18 @@ export class LargeCluster {
     for (const [brokerId, ids] of await this.coordinatorsOf(groupIds)) {
       const commit = (groupId: string) => commitOf(groupId, [small[Number(groupId.slice(6)) % small.length]])
       await this.send(brokerId, schemas.offsetCommit, commit(ids[0]), { version: 8 })
-      await this.crowd(brokerId, ids, (client, id) =>
+      await this.withClients(brokerId, ids, (client, id) =>
         client.send(brokerId, schemas.offsetCommit, commit(id), { version: 8 }),
       )
     }
   }
 
-  /** Connects one client for each item, and then runs all clients at once. */
-  async crowd(brokerId: number, items: readonly unknown[], run: (client: LargeCluster, item) => Promise<unknown>) {
+  /** Connects one client for each item, and then runs all clients concurrently. */
+  async withClients(
+    brokerId: number,
+    items: readonly unknown[],
+    run: (client: LargeCluster, item) => Promise<unknown>,
+  ) {
     const clients = items.map(() => new LargeCluster(this.ports))
     try {
       const connect = (client) => client.send(brokerId, schemas.apiVersions, {}, { version: 0 })

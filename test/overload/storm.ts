@@ -13,7 +13,7 @@ const writeIntervalMs = 5
 /** The least size of a partition in a Metadata response. */
 const bytesPerPartition = 30
 
-/** What the clients saw. */
+/** The times that the clients measured. */
 export interface StormResult {
   /** The time until the last client had its metadata. */
   readonly slowestClientMs: number

@@ -106,7 +106,7 @@ t.test('a leader is active, and a commit is complete, only once the entries are 
   t.strictSame([replica.image.endOffset, replica.status().isActive, committed.result], [1101, true, undefined])
 })
 
-t.test('the core gets one tick per 20 ms, also if its timer fires late', async (t) => {
+t.test('the core gets one tick per 20 ms, even when its timer fires late', async (t) => {
   const timers = []
   let nowMs = 0
   const clock = { now: () => 0, monotonic: () => nowMs, after: (_, call) => timers.push(call) }

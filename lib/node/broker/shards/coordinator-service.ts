@@ -247,7 +247,7 @@ export class CoordinatorService<T extends ShardTypes> {
     this.#timer = { at: deadline, timer: clock.after(Math.max(0, deadline - clock.monotonic()), () => this.#tick(0)) }
   }
 
-  /** Runs the timers of the shards from index `first` on, in slices, because many sessions may expire at once. */
+  /** Runs the timers of the shards from index `first` on, in slices, because many sessions may expire together. */
   #tick(first: number, now = this.#deps.clock.monotonic()): void {
     const { turns } = this.#deps
     const kind = `timers of ${this.#options.topic}`

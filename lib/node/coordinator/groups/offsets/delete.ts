@@ -96,7 +96,7 @@ function deleteDeletedTopics(op: Operation, groupId: string, topics: ReadonlySet
   // The name may now belong to a new topic, whose offsets must be kept.
   const isDeleted = (offset: CommittedOffset | undefined, topic: string): boolean =>
     offset !== undefined && (op.topics.topicId(topic) === undefined || !isOfTopic(offset, topic, op.topics))
-  // Thousands of topics may be deleted at once, while most groups have only a few.
+  // Thousands of topics may be deleted together, while most groups have only a few.
   const candidates = (offsets: OfGroup<unknown>): Iterable<string> =>
     offsets.size < topics.size ? [...offsets.keys()].filter((topic) => topics.has(topic)) : topics
   const [committed, pending] = [op.offsets.of(groupId), op.offsets.pending.of(groupId)]

@@ -10,7 +10,7 @@ export interface TopicWork<Partition, Response> {
   readonly respond: (partition: Partition) => Response | Promise<Response>
 }
 
-/** Returns the responses for each topic, in the order of the request. All partitions may be in flight at once. */
+/** Returns the responses for each topic, in the order of the request. The partitions are handled concurrently. */
 export async function respondInSlices<Topic, Partition, Response>(
   turns: Turns,
   api: { readonly name: string },
