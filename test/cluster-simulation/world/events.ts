@@ -46,7 +46,7 @@ export class Events {
   /** Runs events until `isDone` returns true or no events remain. */
   run(isDone: () => boolean): Promise<void> {
     const crashed = (error: unknown): void => this.#onError(this.current, error)
-    process.on('unhandledRejection', crashed)
+    process.on('unhandledRejection', crashed).on('uncaughtException', crashed)
     return new Promise<void>((resolve) => {
       let hasEnded = false
       const turn = (): void => {
@@ -63,7 +63,7 @@ export class Events {
       }
       turns()
     }).finally(() => {
-      process.off('unhandledRejection', crashed)
+      process.off('unhandledRejection', crashed).off('uncaughtException', crashed)
       this.#current = undefined
     })
   }
