@@ -117,7 +117,10 @@ export class Turns {
     this.#schedule()
   }
 
-  /** Resolves in a new slice. Use it after a wait that many callers share, which would release all of them in one turn. */
+  /**
+   * Resolves in a new slice. Use it after a wait that many callers share, which would release all of them in one
+   * turn.
+   */
   next(kind: string): Promise<void> {
     return new Promise((resolve) => this.defer(kind, resolve))
   }

@@ -44,7 +44,7 @@ export const declareList = (backup: CliCommand) =>
 
 export const declareVerify = (backup: CliCommand) =>
   onLocation(backup, 'verify', 'read all backups, and name every missing or corrupt object')
-    .option('--backup <id|time>', 'verify only this backup, or the last one at this time', backupChoice)
+    .option('--backup <id>', 'verify only this backup; a time selects the last backup before it', backupChoice)
     .examples('samsa backup verify s3://backups/shop')
 
 export const declarePrune = (backup: CliCommand) =>

@@ -22,8 +22,8 @@ export const declareRestore = (program: CliCommand) =>
     .option('--rename <old=new>', 'rename a topic; "*=copy-*" renames all remaining topics; can be repeated', keyValue)
     .option('--map <file>', recordMapHelp)
     .option(
-      '--backup <id|time>',
-      'the backup to restore, or the last one at this time (default: the newest)',
+      '--backup <id>',
+      'the backup to restore; a time selects the last one before it (default: the newest)',
       backupChoice,
     )
     .option(
