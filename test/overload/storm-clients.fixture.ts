@@ -1,7 +1,6 @@
 /**
- * A thread in which many clients connect concurrently, and ask for the metadata of all topics. Like real clients,
- * they try
- * the next bootstrap address after a failure. The thread reports how long each client took.
+ * A thread in which many clients connect concurrently, and ask for the metadata of all topics. Like real clients, they
+ * try the next bootstrap address after a failure. The thread reports how long each client took.
  */
 import { once } from 'node:events'
 import { parentPort, workerData } from 'node:worker_threads'
