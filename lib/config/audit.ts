@@ -28,7 +28,7 @@ export function auditConfig(config: BrokerConfig): ConfigAudit {
     refused: [
       ...config[tolerated],
       ...(perIp === undefined ? [] : [perIp]),
-      ...cordonProblems(config),
+      ...dynamicOnlyProblems(config),
       ...interBrokerProblems(config),
       ...openPeerProblems(config),
       ...orderProblems(config, [
@@ -100,11 +100,17 @@ function openPeerProblems(config: BrokerConfig): string[] {
     )
 }
 
-/** Rejects a static `cordoned.log.dirs`, because the controller, which places replicas, sees only dynamic configs. */
-function cordonProblems(config: BrokerConfig): string[] {
-  const name = 'cordoned.log.dirs'
-  const reason = 'it can only be set dynamically, with "samsa config set broker ID"'
-  return config[name].length === 0 ? [] : [invalidValue(name, config[name].join(), reason)]
+/** Rejects static values of the configs that the controller reads only from the metadata. */
+function dynamicOnlyProblems(config: BrokerConfig): string[] {
+  const commands = [
+    ['cordoned.log.dirs', 'samsa config set broker ID'],
+    ['samsa.maintenance.nodes', 'samsa cluster maintenance enable ID'],
+  ] as const
+  return commands.flatMap(([name, command]) =>
+    config[name].length === 0
+      ? []
+      : invalidValue(name, config[name].join(), `it can only be set dynamically, with "${command}"`),
+  )
 }
 
 function interBrokerProblems(config: BrokerConfig): string[] {

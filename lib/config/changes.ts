@@ -2,6 +2,7 @@
  * Validates config changes in a running cluster, with Kafka's error messages: unknown names, invalid values, configs
  * that need a restart, and conflicts.
  */
+import { maintenanceConfig, maintenanceNodes } from '../common/maintenance.ts'
 import { brokerConfigs, isBrokerConfig, unlistedKey } from './broker-configs.ts'
 import { type ConfigDefinition, invalidValue, parseValue, splitList } from './define.ts'
 import type { ConfigTexts } from './effective.ts'
@@ -43,10 +44,18 @@ export function brokerConfigProblem(resourceName: string, texts: ConfigTexts, ke
     const definition: ConfigDefinition = brokerConfigs[name]
     if (resourceName === '' && definition.scope === 'per-broker')
       return `Cannot update these configs at default cluster level: [${name}]`
-    const { problem } = parseValue(definition, text)
+    const problem =
+      parseValue(definition, text).problem ??
+      (name === maintenanceConfig ? maintenanceProblem(resourceName, text) : undefined)
     if (problem !== undefined) return invalidValue(name, text, problem)
   }
   return perIpProblem(kept) === undefined ? perIpProblem(texts) : undefined
+}
+
+/** Two nodes in maintenance mode could both be told that they are safe to stop, so the mode also serves as a lock. */
+function maintenanceProblem(resourceName: string, text: string): string | undefined {
+  if (resourceName !== '') return 'it can only be set for the whole cluster'
+  return maintenanceNodes(text).length > 1 ? 'only one node can be in maintenance mode at a time' : undefined
 }
 
 /** Returns an error if the per-IP connection limit would lock out all clients. */

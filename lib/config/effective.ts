@@ -2,6 +2,7 @@
  * Resolves the effective value and source of each config, and builds the results of DescribeConfigs. The order of
  * precedence is Kafka's: topic, this broker (dynamic), all brokers (dynamic), the broker's config file, default.
  */
+import { deletionProtectionConfig } from '../common/deletion-protection.ts'
 import { type BrokerConfigName, brokerConfigs, isBrokerConfig } from './broker-configs.ts'
 import { type ConfigDefinition, type ConfigType, type ConfigValue, defaultValue, define, parseValue } from './define.ts'
 import { groupOverrides } from './group-overrides.ts'
@@ -140,13 +141,20 @@ function inUnit({ factor }: BrokerSynonym, text: string): string {
   return factor === 1 || Number(text) < 0 ? text : String(BigInt(text) * BigInt(factor))
 }
 
+/** Deletion protection is listed only where it is set, so that other topics have exactly the configs of Kafka. */
+const withDeletionProtection: ConfigTable = {
+  ...topicConfigs,
+  [deletionProtectionConfig]: { ...topicConfigs[deletionProtectionConfig], hidden: false },
+}
+
 /** Describes the configs of a topic, sorted by name. */
 export function effectiveTopicConfigs(
   overrides: ConfigTexts | undefined,
   layers: BrokerLayers,
   names: readonly string[] | null = null,
 ): DescribedConfig[] {
-  return selectConfigs(topicConfigs, names).map(([name, definition]) => {
+  const table = overrides?.has(deletionProtectionConfig) === true ? withDeletionProtection : topicConfigs
+  return selectConfigs(table, names).map(([name, definition]) => {
     const synonyms = fromBroker(name, layers)
     const text = overrides?.get(name)
     const first = synonyms[0]

@@ -112,13 +112,13 @@ export const replicationConfigs = {
     'Move leadership back to preferred replicas automatically.',
     { importance: 'high' },
   ),
-  'leader.imbalance.check.interval.seconds': define('long', '300', 'Interval at which leader balance is checked.', {
+  'leader.imbalance.check.interval.seconds': define('long', '30', 'Interval at which leader balance is checked.', {
     min: 1,
     importance: 'high',
   }),
   'leader.imbalance.per.broker.percentage': define(
     'int',
-    '10',
+    '0',
     "Percentage of a broker's preferred partitions that other brokers can lead before leadership is moved back.",
     { importance: 'high' },
   ),

@@ -92,6 +92,12 @@ export const samsaConfigs = {
     'Time in which a broker must reconnect to the active controller after its connections have closed. Otherwise, the broker is fenced.',
     { min: 0 },
   ),
+  'samsa.maintenance.nodes': define(
+    'list',
+    '',
+    'The id of the node that is in maintenance mode. `samsa cluster maintenance` sets it for the whole cluster. Only one node can be in maintenance mode at a time.',
+    { scope: 'cluster-wide', isMember: (member) => /^\d{1,10}$/.test(member) },
+  ),
   'samsa.http.listener': define(
     'string',
     null,
@@ -122,5 +128,6 @@ export const samsaConfigs = {
   ),
   'samsa.log.level': define('string', 'info', 'Minimum log level.', {
     oneOf: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],
+    scope: 'cluster-wide',
   }),
 } as const satisfies Readonly<Record<string, ConfigDefinition>>

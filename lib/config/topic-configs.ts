@@ -190,6 +190,12 @@ export const topicConfigs = {
     min: -1,
     importance: 'high',
   }),
+  'samsa.deletion.protection': define(
+    'boolean',
+    'false',
+    'Reject all requests that delete the topic or its records. Retention and compaction still apply.',
+    { hidden: true },
+  ),
   'samsa.raise.replicas': define(
     'boolean',
     'true',

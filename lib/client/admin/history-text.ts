@@ -174,7 +174,7 @@ function causeOf(
     case 'reassignmentCancelled':
       return 'the reassignment was cancelled'
     case 'configChanged':
-      return 'a config changed'
+      return because < 0 ? 'a config changed' : `${node} entered maintenance mode`
     default:
       return reason // a reason that a later release added
   }

@@ -2,6 +2,7 @@
 import type { LeaderEpoch, NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { PartitionRecord } from '../metadata/records.ts'
+import type { SuccessorsDraft } from '../metadata/successors.ts'
 import { type DecisionInputs, failure, itemError, type ItemResult } from './decision.ts'
 import { leaderRules } from './leader-rules.ts'
 import { initialIsr } from './leader-isr-updates.ts'
@@ -11,10 +12,16 @@ import type { ItemError } from './item-error.ts'
 import { firstLeaderCandidate, brokerStateOf, isCordoned } from './broker-state.ts'
 import { mapSteps, type Steps } from '../../common/steps.ts'
 
+/** The inputs of a decision that places partitions. */
+export interface PlacementInputs extends DecisionInputs {
+  /** The successors in the image, and in the partitions that this decision has placed so far. */
+  readonly successors: SuccessorsDraft
+}
+
 /** Places the replicas of `partitions` new partitions. */
 export function* placePartitions(
   image: MetadataImage,
-  { random }: DecisionInputs,
+  { random, successors }: PlacementInputs,
   partitions: number,
   replicationFactor: number,
 ): Steps<ItemResult<NodeId[][]>> {
@@ -28,7 +35,8 @@ export function* placePartitions(
   }
   if (candidates.every(({ fenced }) => fenced))
     return failure('INVALID_REPLICATION_FACTOR', `${unable}All brokers are currently fenced.`)
-  return { value: yield* placeReplicas(candidates, partitions, replicationFactor, random.below(candidates.length)) }
+  const start = random.below(candidates.length)
+  return { value: yield* placeReplicas(candidates, partitions, replicationFactor, start, successors) }
 }
 
 const wrong = (message: string): ItemError =>
@@ -107,7 +115,7 @@ export function partitionRecords(
       partition: first + i,
       replicas,
       isr,
-      leader: isr[0] ?? -1,
+      leader: isr.find((id) => !rules.isInMaintenance(id)) ?? isr[0] ?? -1,
       leaderEpoch,
       partitionEpoch: 0,
       elr: isFrozen ? replicas.filter((id) => !isr.includes(id)) : [],

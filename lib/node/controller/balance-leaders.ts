@@ -13,7 +13,7 @@ import type { ControllerResponses } from './requests.ts'
 import type { Steps } from '../../common/steps.ts'
 
 /** The maximum number of elections per round, as in Kafka. Each election forces clients to look up the new leader. */
-const maxElections = 1000
+export const maxElections = 1000
 
 /** Elects the preferred replicas of imbalanced brokers, provided that those replicas are active and in sync. */
 export function* balanceLeaders(
@@ -36,6 +36,7 @@ export function* balanceLeaders(
       )
         continue
       if (!partition.isr.includes(first) || rules.brokerState(first) !== 'active') continue
+      if (rules.isInMaintenance(first)) continue
       if (records.length === maxElections) return { records, atomic: false, response: {} }
       records.push(partitionChange(rules, topic, partition, { leader: first }, { reason: 'balancing', because: first }))
       yield

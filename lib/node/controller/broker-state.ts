@@ -1,5 +1,6 @@
 /** The broker states that determine whether a broker may lead partitions and be in their ISRs. */
 import type { NodeId } from '../../common/ids.ts'
+import { maintenanceConfig, maintenanceNodes } from '../../common/maintenance.ts'
 import { type BrokerImage, configKey, type MetadataImage } from '../metadata/image.ts'
 
 /** The state of a broker. */
@@ -32,6 +33,11 @@ export function isCordoned({ configs }: MetadataImage, brokerId: NodeId): boolea
       ?.get(cordonConfig)
       ?.trim() === '*'
   )
+}
+
+/** Returns the nodes that are in maintenance mode. */
+export function nodesInMaintenance({ configs }: MetadataImage): readonly NodeId[] {
+  return maintenanceNodes(configs.get(configKey('broker', ''))?.get(maintenanceConfig))
 }
 
 /** Whether a broker in this state may be elected leader. */

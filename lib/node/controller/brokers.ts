@@ -5,10 +5,11 @@
  */
 import { ApiError } from '../../common/errors.ts'
 import type { BrokerEpoch, NodeId } from '../../common/ids.ts'
+import { maintenanceConfig } from '../../common/maintenance.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage, MetadataImage } from '../metadata/image.ts'
 import type { FencingReason, MetadataRecord } from '../metadata/records.ts'
-import { cordonConfig, isCordoned } from './broker-state.ts'
+import { cordonConfig, isCordoned, nodesInMaintenance } from './broker-state.ts'
 import { type Decision, type DecisionInputs, maxAtomicRecords } from './decision.ts'
 import { leaderAndIsrUpdates, returnedReplicas } from './leader-isr-updates.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
@@ -107,6 +108,15 @@ export function* unregisterBroker(
       resourceType: 'broker',
       resourceName: String(brokerId),
       name: cordonConfig,
+      value: undefined,
+    })
+  // A node that is gone must not keep other nodes from entering maintenance mode.
+  if (nodesInMaintenance(image).includes(brokerId))
+    records.push({
+      type: 'config',
+      resourceType: 'broker',
+      resourceName: '',
+      name: maintenanceConfig,
       value: undefined,
     })
   return { ...group(records), response: {} }

@@ -1,8 +1,10 @@
 /**
  * The partition changes that result from config changes. If a lower min.insync.replicas makes the ISR large enough, the
  * high watermark advances again, so the replicas in the ELR may no longer have all acknowledged records, and the ELR
- * must be cleared. Enabling unclean.leader.election.enable may give a partition a leader.
+ * must be cleared. Enabling unclean.leader.election.enable may give a partition a leader. A broker that enters
+ * maintenance mode hands over its leaderships.
  */
+import { maintenanceConfig } from '../../common/maintenance.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { MetadataImage, TopicImage } from '../metadata/image.ts'
 import type { ConfigRecord, PartitionChangeRecord } from '../metadata/records.ts'
@@ -20,7 +22,11 @@ export interface ConfigEffects {
   readonly after: readonly PartitionChangeRecord[]
 }
 
-const concerned: ReadonlySet<string> = new Set(['min.insync.replicas', 'unclean.leader.election.enable'])
+const concerned: ReadonlySet<string> = new Set([
+  'min.insync.replicas',
+  'unclean.leader.election.enable',
+  maintenanceConfig,
+])
 
 /** Returns the partition changes that result from `configs`. */
 export function* partitionChangesForConfigs(
@@ -36,8 +42,11 @@ export function* partitionChangesForConfigs(
     for (const partition of topic.partitions) {
       // Without a leader nothing is acknowledged, so the ELR stays valid regardless of the config.
       const hasLeader = partition.leader !== -1
-      if (hasLeader && partition.elr.length === 0) continue
-      const change = partitionChange(rules, topic, partition, {}, { reason: 'configChanged' })
+      const mustHandOver = rules.isInMaintenance(partition.leader)
+      if (hasLeader && partition.elr.length === 0 && !mustHandOver) continue
+      // Earlier releases cannot read a new reason, so `because` distinguishes maintenance mode from other configs.
+      const cause = { reason: 'configChanged', ...(mustHandOver ? { because: partition.leader } : {}) } as const
+      const change = partitionChange(rules, topic, partition, {}, cause)
       if (hasChanges(change)) (hasLeader ? before : after).push(change)
       yield
     }

@@ -3,7 +3,8 @@ import type { NodeId } from '../../common/ids.ts'
 import { repeatedIn } from '../../common/lists.ts'
 import type { MetadataImage, TopicImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
-import { assignmentProblem, partitionRecords, placePartitions } from './assignments.ts'
+import { SuccessorsDraft } from '../metadata/successors.ts'
+import { assignmentProblem, partitionRecords, type PlacementInputs, placePartitions } from './assignments.ts'
 import { checkPartitionLimit, type Decision, type DecisionInputs, failure, type ItemResult } from './decision.ts'
 import { targetReplicas } from './reassignment.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
@@ -22,11 +23,12 @@ export function* createPartitions(
   const repeated = repeatedIn(topics.map(({ name }) => name))
   const records: MetadataRecord[] = []
   const results: ControllerResponses['createPartitions']['topics'][number][] = []
+  const placement = { ...inputs, successors: new SuccessorsDraft(image.successors) }
   for (const requested of topics) {
     const { name } = requested
     const added = repeated.has(name)
       ? failure('INVALID_REQUEST', 'Duplicate topic name.')
-      : yield* addedPartitions(image, requested, inputs)
+      : yield* addedPartitions(image, requested, placement)
     if (added.failed === undefined) records.push(...added.value)
     results.push({ name, failed: added.failed })
     yield
@@ -37,7 +39,7 @@ export function* createPartitions(
 function* addedPartitions(
   image: MetadataImage,
   requested: Request['topics'][number],
-  inputs: DecisionInputs,
+  inputs: PlacementInputs,
 ): Steps<ItemResult<readonly MetadataRecord[]>> {
   const topic = image.topicsByName.get(requested.name)
   if (topic === undefined)
@@ -51,7 +53,7 @@ function* addedAssignments(
   image: MetadataImage,
   topic: TopicImage,
   { name, count, assignments }: Request['topics'][number],
-  inputs: DecisionInputs,
+  inputs: PlacementInputs,
 ): Steps<ItemResult<readonly (readonly NodeId[])[]>> {
   const before = topic.partitions.length
   if (count === before) return failure('INVALID_PARTITIONS', `Topic already has ${before} partition(s).`)

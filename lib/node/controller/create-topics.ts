@@ -5,7 +5,8 @@ import { collidingTopic, topicNameProblem } from '../../common/topic-names.ts'
 import { topicConfigProblem } from '../../config/changes.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
-import { assignmentProblem, partitionRecords, placePartitions } from './assignments.ts'
+import { SuccessorsDraft } from '../metadata/successors.ts'
+import { assignmentProblem, partitionRecords, type PlacementInputs, placePartitions } from './assignments.ts'
 import {
   checkPartitionLimit,
   type Decision,
@@ -32,6 +33,7 @@ export function* createTopics(
   const parts: number[] = []
   const results: CreatedTopic[] = []
   const fresh: CreatedSoFar = { names: new Set(), ids: new Set() }
+  const placement = { ...inputs, successors: new SuccessorsDraft(image.successors) }
   for (const topic of topics) {
     yield
     const { name } = topic
@@ -44,7 +46,7 @@ export function* createTopics(
     const failed = isRepeated
       ? itemError('INVALID_REQUEST', 'Duplicate topic name.')
       : (validateNameAndId(image, topic, fresh) ?? validateConfigs(topic))
-    const assignments = failed === undefined ? yield* assignmentsOf(image, topic, inputs) : { failed }
+    const assignments = failed === undefined ? yield* assignmentsOf(image, topic, placement) : { failed }
     if (assignments.failed !== undefined) {
       results.push({ name, failed: assignments.failed })
       continue
@@ -116,7 +118,7 @@ function validateConfigs({ configs }: TopicToCreate): ItemError | undefined {
 function* assignmentsOf(
   image: MetadataImage,
   topic: TopicToCreate,
-  inputs: DecisionInputs,
+  inputs: PlacementInputs,
 ): Steps<ItemResult<readonly (readonly NodeId[])[]>> {
   const { partitions, replicationFactor, assignments } = topic
   if (assignments.length > 0) return yield* manualAssignments(image, topic)

@@ -62,6 +62,8 @@ function elect(
   if (election === 'preferred') {
     const [first = -1] = replicas
     if (leader === first) return notNeeded
+    if (rules.isInMaintenance(first))
+      return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader is in maintenance mode.')
     if (!isr.includes(first) || rules.brokerState(first) !== 'active')
       return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader was not available.')
     return {

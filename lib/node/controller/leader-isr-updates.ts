@@ -68,6 +68,7 @@ export function* unfinishedUpdates(image: MetadataImage, config: BrokerConfig): 
   // A failover waits for this scan, so it skips the partitions that are led and fully in sync on active brokers.
   const mayChange = ({ leader, replicas, isr, lastKnownElr }: PartitionImage): boolean =>
     leader === -1 ||
+    rules.isInMaintenance(leader) ||
     isr.length < replicas.length ||
     lastKnownElr.length > 0 ||
     isr.some((id) => rules.brokerState(id) !== 'active')
@@ -94,8 +95,8 @@ function* changes(
 }
 
 /**
- * Returns the ISR of a new partition. All replicas are empty, so it includes every replica that may lead. The first
- * member becomes the leader, and an empty ISR leaves the partition without a leader.
+ * Returns the ISR of a new partition. All replicas are empty, so it includes every replica that may lead. An empty ISR
+ * leaves the partition without a leader.
  */
 export function initialIsr({ brokerState: stateOf }: LeaderRules, replicas: readonly NodeId[]): readonly NodeId[] {
   const fit = replicas.filter((id) => stateOf(id) === 'active')

@@ -3,11 +3,13 @@ import type { NodeId } from '../../common/ids.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
 import { isElrEnabled } from './features.ts'
-import { type BrokerState, brokerStateOf } from './broker-state.ts'
+import { type BrokerState, brokerStateOf, nodesInMaintenance } from './broker-state.ts'
 
 /** The election inputs, taken from one metadata image. */
 export interface LeaderRules {
   readonly brokerState: (id: NodeId) => BrokerState
+  /** Whether a broker is in maintenance mode. It stays in sync, but leads only if no other replica can. */
+  readonly isInMaintenance: (id: NodeId) => boolean
   /**
    * Whether eligible leader replicas are enabled (KIP-966). If so, the ISR may become empty, because its last members
    * are tracked in the ELR. If not, the last member stays in the ISR even while it is offline.
@@ -33,8 +35,10 @@ export function leaderRules(image: MetadataImage, config: BrokerConfig, changed?
     return (topic) => image.configs.get(configKey('topic', topic))?.get(name) ?? defaultValue
   }
   const [minInSync, isUnclean] = [setting('min.insync.replicas'), setting('unclean.leader.election.enable')]
+  const inMaintenance = nodesInMaintenance(image)
   return {
     brokerState: (id) => (changed?.id === id ? changed.state : brokerStateOf(image.brokers.get(id))),
+    isInMaintenance: (id) => inMaintenance.includes(id),
     hasElr: isElrEnabled(image),
     minInSync: (topic) => Number(minInSync(topic)),
     isUnclean: (topic) => isUnclean(topic).toLowerCase() === 'true',

@@ -4,6 +4,7 @@
  *
  * - The leader is alive and in sync. Fenced brokers are not in the ISR, except for its last member if ELR is disabled.
  * - If any replica in the ISR or ELR may lead, the partition has a leader.
+ * - A broker in maintenance mode leads only if no other active broker is in sync.
  * - Replicas in the ELR have all acknowledged records (KIP-966). They left the ISR when it shrank below
  *   min.insync.replicas, and the high watermark has not advanced since. The ELR is therefore empty when the ISR is
  *   large enough.
@@ -138,7 +139,7 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
     case undefined:
       return { leader: -1, isr, elr: eligible(isr), lastKnownElr, election: undefined }
     case 'inSync':
-      return { ...elected, isr, elr: eligible(isr), lastKnownElr: noNodes }
+      return { ...avoidingMaintenance(rules, isr, elected), isr, elr: eligible(isr), lastKnownElr: noNodes }
     case 'eligible':
       return { ...elected, isr: [elected.leader], elr: eligible([elected.leader]), lastKnownElr: noNodes }
     // The new leader's log now defines what is acknowledged. Other replicas may have extra records, but will truncate
@@ -147,6 +148,16 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
     case 'unclean':
       return { ...elected, isr: [elected.leader], elr: noNodes, lastKnownElr: noNodes }
   }
+}
+
+/** Replaces a leader that is in maintenance mode with another in-sync replica, if there is one. */
+function avoidingMaintenance<Elected extends { readonly leader: NodeId }>(
+  { brokerState: stateOf, isInMaintenance }: LeaderRules,
+  isr: readonly NodeId[],
+  elected: Elected,
+): Elected {
+  if (!isInMaintenance(elected.leader)) return elected
+  return { ...elected, leader: isr.find((id) => stateOf(id) === 'active' && !isInMaintenance(id)) ?? elected.leader }
 }
 
 /** Returns the effective min.insync.replicas. As on the leader, replicas that are being added are not counted. */

@@ -1,11 +1,16 @@
 /**
  * Places the replicas of new partitions. Leaders are spread evenly over the brokers, and the replicas of each partition
- * are spread over racks. Fenced brokers are chosen last and never lead.
+ * are spread over racks. Fenced brokers are chosen last and never lead. The successors of each leader are spread over
+ * the whole cluster, not only within a topic, so that many brokers share the load of a failed one.
  */
 import { assert } from '../../common/assert.ts'
 import type { NodeId } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { mapSteps, type Steps } from '../../common/steps.ts'
+import type { SuccessorsDraft } from '../metadata/successors.ts'
+
+/** A broker succeeds a leader in at most this multiple of its fair share of that leader's partitions, rounded up. */
+const maxSuccessorShare = 1.5
 
 /** A broker to place replicas on. */
 export interface Candidate {
@@ -26,13 +31,15 @@ interface Load {
 /**
  * Returns the replicas of `partitions` new partitions, each with the leader first. There must be at least
  * `replicationFactor` candidates, and at least one must be unfenced. `start` is a random offset into the round-robin
- * order, so that single-partition topics do not all land on the same broker.
+ * order, so that single-partition topics do not all land on the same broker. The new partitions are added to
+ * `successors`.
  */
 export function* placeReplicas(
   candidates: readonly Candidate[],
   partitions: number,
   replicationFactor: number,
   start: number,
+  successors: SuccessorsDraft,
 ): Steps<NodeId[][]> {
   assert(
     replicationFactor >= 1 && replicationFactor <= candidates.length,
@@ -43,22 +50,58 @@ export function* placeReplicas(
     'at least one broker must be able to lead',
   )
   const loads = emptyLoads(candidates)
-  return yield* mapSteps(Array(partitions).keys(), (partition) => {
-    const chosen: Load[] = []
-    // The followers shift by one position in every round, so that a failed broker's leaderships move to several other
-    // brokers.
-    const round = Math.floor(partition / loads.length)
-    for (let i = 0; i < replicationFactor; i++) {
-      const from = start + partition + (i === 0 ? 0 : i + round)
-      const next = best(loads, (load) =>
-        i === 0 ? leaderRank(load, from, loads.length) : followerRank(load, chosen, from, loads.length),
-      )
-      next.replicas++
-      if (i === 0) next.leaders++
-      chosen.push(next)
-    }
-    return chosen.map(({ candidate }) => candidate.brokerId)
+  // All leaders are counted first, so that the followers can even out the replicas of the topic.
+  const leaders = yield* mapSteps(Array(partitions).keys(), (partition) => {
+    const leader = best(loads, (load) => leaderRank(load, start + partition, loads.length))
+    leader.leaders++
+    leader.replicas++
+    return leader
   })
+  return yield* mapSteps(leaders.entries(), ([partition, leader]) => {
+    // The followers shift by one position in every round, so that the partitions do not all have the same replicas.
+    const from = start + partition + Math.floor(partition / loads.length)
+    const counts = successors.of(leader.candidate.brokerId)
+    const followers = placeFollowers(loads, leader, replicationFactor - 1, counts, from)
+    const replicas = [leader, ...followers].map(({ candidate }) => candidate.brokerId)
+    successors.add(replicas)
+    return replicas
+  })
+}
+
+/** Chooses the followers of a partition, the successor first. `counts` has the existing successors of the leader. */
+function placeFollowers(
+  loads: readonly Load[],
+  leader: Load,
+  followers: number,
+  counts: ReadonlyMap<NodeId, number>,
+  from: number,
+): Load[] {
+  if (followers === 0) return []
+  const successions = ({ candidate }: Load): number => counts.get(candidate.brokerId) ?? 0
+  const eligible = loads.filter((load) => load !== leader && !load.candidate.fenced && rackMates(load, [leader]) === 0)
+  const total = eligible.reduce((sum, load) => sum + successions(load), 1)
+  const limit = Math.ceil((maxSuccessorShare * total) / eligible.length)
+  const chosen = [leader]
+  for (let i = 1; i <= followers; i++) {
+    const next = best(loads, (load) =>
+      chosen.includes(load)
+        ? undefined
+        : [
+            rackMates(load, chosen),
+            Number(load.candidate.fenced),
+            // One follower with room for another succession is enough. Otherwise, the balance of the topic comes first.
+            Number(i === 1 && successions(load) >= limit),
+            load.replicas,
+            successions(load),
+            distance(load.turn, from + i, loads.length),
+          ],
+    )
+    next.replicas++
+    chosen.push(next)
+  }
+  const placed = chosen.slice(1)
+  const successor = best(placed, (load) => [Number(load.candidate.fenced), successions(load)])
+  return [successor, ...placed.filter((load) => load !== successor)]
 }
 
 /**
@@ -122,16 +165,16 @@ type Rank = readonly number[] | undefined
 
 const distance = (turn: number, from: number, count: number): number => (((turn - from) % count) + count) % count
 
-function leaderRank({ candidate, turn, leaders, replicas }: Load, from: number, count: number): Rank {
-  return candidate.fenced ? undefined : [leaders, replicas, distance(turn, from, count)]
+function leaderRank({ candidate, turn, leaders }: Load, from: number, count: number): Rank {
+  return candidate.fenced ? undefined : [leaders, distance(turn, from, count)]
 }
 
 function followerRank(load: Load, chosen: readonly Load[], from: number, count: number): Rank {
-  if (chosen.includes(load)) return undefined
-  const { candidate, turn, replicas } = load
-  const sameRack =
-    candidate.rack === undefined ? 0 : chosen.filter((other) => other.candidate.rack === candidate.rack).length
-  return [sameRack, candidate.fenced ? 1 : 0, replicas, distance(turn, from, count)]
+  return chosen.includes(load) ? undefined : [rackMates(load, chosen), load.replicas, distance(load.turn, from, count)]
+}
+
+function rackMates({ candidate: { rack } }: Load, chosen: readonly Load[]): number {
+  return rack === undefined ? 0 : chosen.filter((other) => other.candidate.rack === rack).length
 }
 
 function best(loads: readonly Load[], rankOf: (load: Load) => Rank): Load {

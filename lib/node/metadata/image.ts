@@ -5,6 +5,7 @@
 import type { BrokerEpoch, Epoch, NodeId, Offset, ProducerId, TopicId } from '../../common/ids.ts'
 import type { ConfigResourceType, MetadataVoter, PartitionRecord, RegisterBrokerRecord } from './records.ts'
 import { emptySecurity, type SecurityImage } from './security-image.ts'
+import type { SuccessorCounts } from './successors.ts'
 
 /**
  * A registered broker. If its disk is full or it is shutting down, it leads only if no other replica can, and joins no
@@ -38,6 +39,8 @@ export interface MetadataImage {
   readonly brokers: ReadonlyMap<NodeId, BrokerImage>
   readonly topicsById: ReadonlyMap<TopicId, TopicImage>
   readonly topicsByName: ReadonlyMap<string, TopicImage>
+  /** An index that is derived from the replica lists of all partitions. */
+  readonly successors: SuccessorCounts
   /** The configs of each resource, keyed by `configKey`. Resources without configs are absent. */
   readonly configs: ReadonlyMap<string, ReadonlyMap<string, string>>
   readonly nextProducerId: ProducerId
@@ -59,6 +62,7 @@ export const emptyImage: MetadataImage = {
   brokers: new Map(),
   topicsById: new Map(),
   topicsByName: new Map(),
+  successors: new Map(),
   configs: new Map(),
   nextProducerId: 0,
   features: new Map(),

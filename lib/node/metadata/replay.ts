@@ -17,6 +17,7 @@ import {
 import { MapDraft } from './layered-map.ts'
 import type { ConfigRecord, MetadataRecord, PartitionChangeRecord, PartitionRecord } from './records.ts'
 import { SecurityDraft } from './security-image.ts'
+import { SuccessorsDraft } from './successors.ts'
 import { complete, forEachStep, type Steps } from '../../common/steps.ts'
 
 /** The new image, and what has changed in it. */
@@ -78,6 +79,7 @@ class Draft {
   readonly #brokers: MapDraft<NodeId, BrokerImage>
   readonly #topicsById: MapDraft<TopicId, TopicImage>
   readonly #topicsByName: MapDraft<string, TopicImage>
+  readonly #successors: SuccessorsDraft
   readonly #configs: MapDraft<string, ReadonlyMap<string, string>>
   #features: Map<string, number> | undefined
   #nextProducerId: ProducerId
@@ -99,6 +101,7 @@ class Draft {
     this.#brokers = new MapDraft(base.brokers)
     this.#topicsById = new MapDraft(base.topicsById)
     this.#topicsByName = new MapDraft(base.topicsByName)
+    this.#successors = new SuccessorsDraft(base.successors)
     this.#configs = new MapDraft(base.configs)
     this.#nextProducerId = base.nextProducerId
     this.#voters = base.voters
@@ -179,6 +182,7 @@ class Draft {
       brokers: this.#brokers.finish(),
       topicsById: this.#topicsById.finish(),
       topicsByName: this.#topicsByName.finish(),
+      successors: this.#successors.finish(),
       configs: this.#configs.finish(),
       nextProducerId: this.#nextProducerId,
       features: this.#features ?? base.features,
@@ -231,6 +235,7 @@ class Draft {
     this.#topicsByName.delete(topic.name)
     this.#partitions.delete(topicId)
     this.#deletedTopics.push({ ...topic, partitions })
+    for (const { replicas } of partitions) this.#successors.remove(replicas)
     const key = configKey('topic', topic.name)
     this.#resources.delete(key)
     if (this.#configs.has(key)) {
@@ -254,6 +259,7 @@ class Draft {
       `partition ${partition.partition} of topic ${topicId} is out of order`,
     )
     partitions.push(partition)
+    this.#successors.add(partition.replicas)
   }
 
   #changePartition(record: PartitionChangeRecord): void {
@@ -261,6 +267,9 @@ class Draft {
     const before = partitions[record.partition]
     assert(before !== undefined, `topic ${record.topicId} has no partition ${record.partition}`)
     partitions[record.partition] = applyPartitionChange(before, record)
+    if (record.replicas === undefined) return
+    this.#successors.remove(before.replicas)
+    this.#successors.add(record.replicas)
   }
 
   #setConfig({ resourceType, resourceName, name, value }: ConfigRecord): void {

@@ -11,6 +11,7 @@ import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
 import type { Clock, Logger, Random, Timer } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { activationRecords } from '../controller/activation.ts'
+import { maxElections } from '../controller/balance-leaders.ts'
 import type {
   ControllerRequest,
   ControllerResponse,
@@ -50,6 +51,9 @@ export interface ControllerDeps {
   readonly random: Random
   readonly logger: Logger
 }
+
+/** The pause after a round of leader balancing that has reached its limit of elections. */
+const balancingPauseMs: Millis = 1000
 
 const notActive = { kind: 'notActive' } as const
 const unknown = { kind: 'unknown' } as const
@@ -164,6 +168,8 @@ export class ActiveController {
     const until = request.kind === 'brokerHeartbeat' ? 'committed' : 'replayed'
     if (!(await this.#committed(outcome.endOffset, epoch, until))) return records.length > 0 ? unknown : notActive
     this.#logBrokers(records)
+    if (request.kind === 'balanceLeaders' && records.length === maxElections && this.#state !== undefined)
+      this.#scheduleBalancing(balancingPauseMs)
     return outcome
   }
 
@@ -345,11 +351,10 @@ export class ActiveController {
   }
 
   /** Elects preferred replicas at regular intervals, as Kafka does. */
-  #scheduleBalancing(): void {
-    const { config } = this.#options
-    if (!config['auto.leader.rebalance.enable']) return
+  #scheduleBalancing(delayMs = this.#options.config['leader.imbalance.check.interval.seconds'] * 1000): void {
+    if (!this.#options.config['auto.leader.rebalance.enable']) return
     this.#balancingTimer?.cancel()
-    this.#balancingTimer = this.#deps.clock.after(config['leader.imbalance.check.interval.seconds'] * 1000, () => {
+    this.#balancingTimer = this.#deps.clock.after(delayMs, () => {
       this.#decide({ kind: 'balanceLeaders' }).catch((error: unknown) => this.#logFailure(error))
       if (this.#state !== undefined) this.#scheduleBalancing()
     })

@@ -199,7 +199,7 @@ t.test('a leader that is shutting down or has a full disk hands over to the firs
 })
 
 t.test('automatic balancing elects preferred replicas for imbalanced brokers, up to a per-round limit', (t) => {
-  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }])
+  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'leader.imbalance.per.broker.percentage': '10' })
   const assignments = (preferred: readonly number[], count: number) =>
     Array.from({ length: count }, (_, partition) => ({ partition, replicas: preferred }))
   cluster.create([

@@ -1,8 +1,9 @@
 /** Replica placement properties and performance on random clusters. */
 import t from 'tap'
 import { type Candidate, placeReplicas } from '../../../lib/node/controller/placement.ts'
+import { SuccessorsDraft } from '../../../lib/node/metadata/successors.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
-import { chooseSeed, seeded } from '../../support/seed.ts'
+import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { Cluster } from './cluster.ts'
 import { complete } from '../../../lib/common/steps.ts'
 
@@ -10,6 +11,9 @@ const spread = (counts: Iterable<number>): number => {
   const list = [...counts]
   return Math.max(...list) - Math.min(...list)
 }
+
+const place = (candidates: readonly Candidate[], partitions: number, replicationFactor: number, start: number) =>
+  complete(placeReplicas(candidates, partitions, replicationFactor, start, new SuccessorsDraft(new Map())))
 
 function count(ids: readonly number[], among: readonly number[]): Map<number, number> {
   const counts = new Map(among.map((id) => [id, 0]))
@@ -30,7 +34,7 @@ t.test('replicas are distinct and spread over racks, leaders are alive and balan
     }))
     const replicationFactor = 1 + random.below(brokers)
     const partitions = 1 + random.below(60)
-    const placed = complete(placeReplicas(candidates, partitions, replicationFactor, random.below(1000)))
+    const placed = place(candidates, partitions, replicationFactor, random.below(1000))
     const live = candidates.filter(({ fenced }) => !fenced).map(({ brokerId }) => brokerId)
     const rackOf = new Map(candidates.map(({ brokerId, rack }) => [brokerId, rack ?? `own-${brokerId}`]))
     const possible = Math.min(replicationFactor, new Set(rackOf.values()).size)
@@ -59,19 +63,61 @@ t.test('replicas are distinct and spread over racks, leaders are alive and balan
   t.end()
 })
 
-t.test('the partitions of a failed broker are taken over by several brokers', (t) => {
-  const candidates = Array.from({ length: 6 }, (_, i) => ({ brokerId: i, rack: undefined, fenced: false }))
-  const placed = complete(placeReplicas(candidates, 60, 3, 0))
-  for (let gone = 0; gone < 6; gone++) {
-    const successors = new Set(placed.filter(([leader]) => leader === gone).map((replicas) => replicas[1]))
-    t.ok(successors.size >= 2, `leaders of ${gone} go to ${[...successors].join()}`)
+t.test("no survivor takes over more than 1.5 times its fair share of a failed broker's leaderships", (t) => {
+  const random = seeded(chooseSeed())
+  for (let round = 0; round < rounds(8); round++) {
+    const racks = random.pick([0, 0, 2, 3, 3, 5])
+    const brokers = Array.from({ length: 4 + random.below(27) }, (_, id) => ({
+      id,
+      ...(racks === 0 ? {} : { rack: `r${id < racks ? id : random.below(racks)}` }),
+    }))
+    const cluster = new Cluster(brokers)
+    cluster.inputs.random.below = random.below
+    const [maxPartitions, replicationFactor] = [random.pick([1, 3, 6, 40]), random.pick([2, 3, 3, 4])]
+    const leaders = () =>
+      [...cluster.image.topicsById.values()].flatMap(({ partitions }) => partitions.map((p) => p.leader))
+    const ids = brokers.map(({ id }) => id)
+    for (let n = 0; Math.min(...count(leaders(), ids).values()) < 50; ) {
+      const topics = Array.from({ length: 1 + random.below(60) }, () => ({
+        ...{ name: `t${n++}`, partitions: 1 + random.below(maxPartitions), replicationFactor },
+        ...{ assignments: [], configs: [] },
+      }))
+      cluster.replayUnchecked(cluster.decide({ kind: 'createTopics', topics, validateOnly: false }).records)
+    }
+    for (const failed of brokers) {
+      const { brokerEpoch } = cluster.image.brokers.get(failed.id)
+      const { records } = cluster.decide({ kind: 'fenceBroker', brokerId: failed.id, brokerEpoch, reason: 'asked' })
+      const heirs = records.flatMap((record) => (record.type === 'partitionChange' ? (record.leader ?? []) : []))
+      const survivors = brokers.filter(({ id, rack }) => id !== failed.id && (racks === 0 || rack !== failed.rack))
+      const most = Math.max(...count(heirs, ids).values())
+      if (heirs.length < 50 || most > Math.ceil((1.5 * heirs.length) / survivors.length))
+        t.fail(`round ${round}: one of ${survivors.length} survivors gets ${most} of ${heirs.length} leaderships`)
+    }
   }
+  t.end()
+})
+
+t.test('the image counts the successors of the partitions that exist', (t) => {
+  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }])
+  const create = (name: string, ...lists: number[][]) =>
+    cluster.create([{ name, assignments: lists.map((replicas, partition) => ({ partition, replicas })) }])
+  const counts = () => Object.fromEntries([...cluster.image.successors].map(([id, of]) => [id, Object.fromEntries(of)]))
+  create('a', [1, 2], [1, 2], [2, 3])
+  create('b', [1, 3, 2])
+  create('alone', [3])
+  const before = cluster.image
+  t.strictSame(counts(), { 1: { 2: 2, 3: 1 }, 2: { 3: 1 } })
+  const partitions = [{ topic: 'b', partition: 0, replicas: [3, 1, 2] }]
+  cluster.do({ kind: 'alterPartitionReassignments', partitions, allowReplicationFactorChange: false })
+  cluster.do({ kind: 'deleteTopics', topicIds: [cluster.image.topicsByName.get('a').topicId] })
+  t.strictSame(counts(), { 3: { 1: 1 } })
+  t.equal(before.successors.get(1).get(2), 2, 'the earlier image is unchanged')
   t.end()
 })
 
 t.test('topics with one partition are spread over the brokers', (t) => {
   const candidates = Array.from({ length: 5 }, (_, i) => ({ brokerId: i, rack: undefined, fenced: false }))
-  const leaders = Array.from({ length: 5 }, (_, start) => complete(placeReplicas(candidates, 1, 2, start))[0]?.[0])
+  const leaders = Array.from({ length: 5 }, (_, start) => place(candidates, 1, 2, start)[0]?.[0])
   t.strictSame([...leaders].sort(), [0, 1, 2, 3, 4])
   t.end()
 })

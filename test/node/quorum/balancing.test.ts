@@ -1,7 +1,7 @@
 /** Tests the timers of the active controller: automatic leader balancing, and the expiry of broker sessions. */
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
-import type { BrokerConfigName } from '../../../lib/config/broker-configs.ts'
+import { type BrokerConfigName, brokerConfigs } from '../../../lib/config/broker-configs.ts'
 import type { PartitionImage } from '../../../lib/node/metadata/image.ts'
 import { SessionMonitor } from '../../../lib/node/quorum/session-monitor.ts'
 import { SimulatedClock } from './simulated-time.ts'
@@ -65,6 +65,13 @@ t.test('automatic leader balancing elects the preferred replica within the check
   t.equal(partition().partitionEpoch, partitionEpoch, 'no more changes are written')
   await unbalance()
   await world.clock.until('a later check elects the preferred one again', () => partition().leader === a, 10_500)
+})
+
+t.test('with the default configs, leadership returns to the preferred replica within a minute', async (t) => {
+  const { default: interval } = brokerConfigs['leader.imbalance.check.interval.seconds']
+  const { world, a, partition } = await unbalancedPartition({ 'leader.imbalance.check.interval.seconds': interval })
+  await world.clock.pass(60_000)
+  t.equal(partition().leader, a)
 })
 
 t.test('a new active controller balances leaders too', async (t) => {

@@ -14,6 +14,7 @@ import { configKey, type MetadataImage } from '../../metadata/image.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
 import { entityFields } from './shared/client-quotas.ts'
+import { maintenanceConfig } from '../../../common/maintenance.ts'
 import { layersOf } from './shared/configs.ts'
 
 export function backupMetadataApi(services: Services): ApiHandler {
@@ -64,7 +65,10 @@ function topicsOf({ topicsById, configs }: MetadataImage): readonly ExportedTopi
 function settingsOf({ configs, security }: MetadataImage): ExportedSettings {
   const groupPrefix = configKey('group', '')
   return {
-    clusterConfigs: Object.fromEntries(configs.get(configKey('broker', '')) ?? []),
+    // Maintenance mode is a temporary state of one node, which a restored cluster must not inherit.
+    clusterConfigs: Object.fromEntries(
+      [...(configs.get(configKey('broker', '')) ?? [])].filter(([name]) => name !== maintenanceConfig),
+    ),
     groupConfigs: [...configs]
       .filter(([key]) => key.startsWith(groupPrefix))
       .map(([key, values]) => ({ groupId: key.slice(groupPrefix.length), configs: Object.fromEntries(values) })),

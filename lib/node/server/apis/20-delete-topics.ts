@@ -2,7 +2,7 @@
  * DeleteTopics (20), versions 1–6.
  *
  * A topic that is listed twice is not deleted. As in Kafka, the delete permission on the cluster, which only ALL
- * grants, applies to every topic.
+ * grants, applies to every topic. A topic with deletion protection gets POLICY_VIOLATION.
  *
  * v3: the error is TOPIC_DELETION_DISABLED instead of INVALID_REQUEST if `delete.topic.enable` is false.
  * v6: topics can be identified by id.

@@ -1,10 +1,12 @@
 /**
  * DeleteRecords (21), versions 0–2: advances the log start offset of partitions; offset -1 means the high watermark.
- * Waits for the in-sync replicas, up to the timeout. Internal topics get INVALID_TOPIC_EXCEPTION.
+ * Waits for the in-sync replicas, up to the timeout. Internal topics get INVALID_TOPIC_EXCEPTION, and topics with
+ * deletion protection get POLICY_VIOLATION. The response has no field for an error message.
  */
 import { errorCode, type ErrorName } from '../../../common/errors.ts'
 import { isInternalTopic } from '../../../config/internal-topics.ts'
 import { deleteRecords } from '../../../protocol/schemas/21-delete-records.ts'
+import { isDeletionProtected } from '../../controller/delete-topics.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { findPartition, findTopic } from './shared/topics.ts'
 import { respondInSlices } from './shared/in-slices.ts'
@@ -19,6 +21,7 @@ export function deleteRecordsApi({ broker, quorum, turns }: Services): ApiHandle
           const { error } = findPartition(topic, partitionIndex)
           if (topic.found === undefined || error !== 'NONE') return failure(partitionIndex, error)
           if (isInternalTopic(name)) return failure(partitionIndex, 'INVALID_TOPIC_EXCEPTION')
+          if (isDeletionProtected(quorum.image, name)) return failure(partitionIndex, 'POLICY_VIOLATION')
           const deleted = await broker.deleteRecords(
             { topicId: topic.found.topicId, partition: partitionIndex },
             offset,

@@ -33,6 +33,8 @@ const describingApis: ReadonlySet<string> = new Set([
   'DescribeTopicPartitions',
   'DescribePartitionHistory',
   'BackupMetadata',
+  // This request must see a deletion protection that was just set or lifted through another broker.
+  'DeleteRecords',
 ])
 
 interface BarrierDeps {
