@@ -4,7 +4,7 @@ import { describeLogDirs as describeLogDirsApi } from '../../protocol/schemas/35
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
 import { checkCode, isTransient } from '../errors.ts'
-import { groupByTopic, type NamedPartition } from '../topic-partition.ts'
+import { groupByTopic, type NamedPartition, partitionKey } from '../topic-partition.ts'
 
 /** Returns whether a broker's disk is full. Brokers older than Kafka 3.3 do not report this, so the result is false. */
 export async function isDiskFull(connection: Connection): Promise<boolean> {
@@ -98,4 +98,43 @@ export async function sizesOnBroker(
     if (!isTransient(error)) throw error
     return []
   }
+}
+
+/** The disk of a broker. Several log directories are added up. */
+export interface BrokerDisk {
+  readonly freeBytes: number
+  /** The size of each replica on the disk, by partition key. */
+  readonly replicaBytes: ReadonlyMap<string, number>
+}
+
+/** Describes the disks of the live brokers. It omits brokers that do not respond or do not report their free space. */
+export async function describeDisks(cluster: Cluster, timeoutMs: Millis): Promise<ReadonlyMap<NodeId, BrokerDisk>> {
+  const { brokers } = await cluster.retry(timeoutMs, () => cluster.metadata([]))
+  const disks = await Promise.all(
+    brokers.map(async ({ id }) => {
+      try {
+        const disk = await cluster.retry(Math.min(timeoutMs, maxSizesMs), async () => diskOf(await cluster.broker(id)))
+        return disk === undefined ? [] : [[id, disk] as const]
+      } catch (error) {
+        if (!isTransient(error)) throw error
+        return []
+      }
+    }),
+  )
+  return new Map(disks.flat())
+}
+
+async function diskOf(connection: Connection): Promise<BrokerDisk | undefined> {
+  const { errorCode, results } = await connection.request(describeLogDirsApi, { topics: null })
+  checkCode(errorCode, connection.address, null, { operation: 'describe' })
+  const online = results.filter((result) => result.errorCode === 0)
+  if (online.length === 0 || online.some(({ usableBytes }) => usableBytes < 0)) return undefined
+  const sizes = online.flatMap(({ topics }) =>
+    topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map(
+        ({ partitionIndex: partition, partitionSize }) => [partitionKey({ topic, partition }), partitionSize] as const,
+      ),
+    ),
+  )
+  return { freeBytes: online.reduce((sum, { usableBytes }) => sum + usableBytes, 0), replicaBytes: new Map(sizes) }
 }

@@ -7,6 +7,9 @@ import { deleteTopics as deleteTopicsApi } from '../../protocol/schemas/20-delet
 import { createPartitions as createPartitionsApi } from '../../protocol/schemas/37-create-partitions.ts'
 import { describeCluster as describeClusterApi } from '../../protocol/schemas/60-describe-cluster.ts'
 import { retryChange, throwIfUndecided, type Outcome, outcome, responseTimeout, confirmRepeated } from './changes.ts'
+import { deletionProtectionConfig, deletionProtectionMessage, isProtectedBy } from '../../common/deletion-protection.ts'
+import { errorName } from '../../common/errors.ts'
+import { describeTopicsConfigs } from './configs.ts'
 import type { BrokerInfo, Cluster, TopicInfo } from '../cluster.ts'
 import { checkCode, ClientError } from '../errors.ts'
 
@@ -211,7 +214,22 @@ export async function deleteRecords(
     if (result === undefined)
       throw new ClientError('corrupt', `Broker ${connection.address} did not return the result of the deletion.`)
     if (result.errorCode !== 0) cluster.markStale(topic)
-    checkCode(result.errorCode, connection.address, null, { topic, operation: 'delete' })
+    // The response has no error message, and a compacted topic gets the same error code as a protected one.
+    const isProtected =
+      errorName(result.errorCode) === 'POLICY_VIOLATION' &&
+      (await protectedTopics(cluster, [topic], timeoutMs)).has(topic)
+    const message = isProtected ? deletionProtectionMessage(topic) : null
+    checkCode(result.errorCode, connection.address, message, { topic, operation: 'delete' })
     return result.lowWatermark
   })
+}
+
+/** Returns the topics that have deletion protection. It omits topics whose configs the user may not describe. */
+export async function protectedTopics(
+  cluster: Cluster,
+  names: readonly string[],
+  timeoutMs: Millis,
+): Promise<ReadonlySet<string>> {
+  const configs = await describeTopicsConfigs(cluster, names, [deletionProtectionConfig], timeoutMs)
+  return new Set(names.filter((name) => isProtectedBy(configs.get(name)?.[0]?.value)))
 }

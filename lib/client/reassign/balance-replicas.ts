@@ -1,10 +1,10 @@
 /**
- * Balances replicas over brokers. The goals, in order of priority, are: the replicas of a partition are in different
- * racks; every broker has an equal share of each topic; the brokers store equal numbers of bytes; and they have equal
- * numbers of replicas. Each step improves one goal and worsens no goal with a higher priority, so balancing terminates,
- * and balancing its result again changes nothing.
+ * Balances replicas over brokers. The goals, in order of priority, are: the replicas fit on the disks; the replicas of
+ * a partition are in different racks; every broker has an equal share of each topic; the brokers store equal numbers of
+ * bytes; and they have equal numbers of replicas. Each step improves one goal and worsens no goal with a higher
+ * priority, so balancing terminates, and balancing its result again changes nothing.
  */
-import { compareRanks, type Draft, type Load, type Placement } from './placement.ts'
+import { compareRanks, type Draft, excess, type Load, type Placement } from './placement.ts'
 
 /** Two brokers are balanced by size if they differ by at most this fraction, or by at most `negligibleSize` units. */
 const sizeTolerance = 0.1
@@ -19,6 +19,7 @@ export function balanceReplicas(placement: Placement, drafts: readonly Draft[]):
   const topics = [...new Set(drafts.map(({ topic }) => topic))]
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false
+    for (const load of placement.loads) if (relieveDisk(placement, load)) hasChanged = true
     for (const draft of drafts) if (spreadOverRacks(placement, draft)) hasChanged = true
     for (const topic of topics) while (evenOutTopic(placement, topic)) hasChanged = true
     while (somePair(placement, ({ size }) => size, evenOutSizes)) hasChanged = true
@@ -39,12 +40,32 @@ function somePair(
   return descending.some((from) => ascending.some((to) => measure(from) > measure(to) && improve(placement, from, to)))
 }
 
+const hasRoom = (load: Load, addedSize: number): boolean => excess(load, addedSize) === 0
+
+/** Moves the largest replicas off a disk that is too full, but never into fewer racks. */
+function relieveDisk(placement: Placement, from: Load): boolean {
+  if (hasRoom(from, 0)) return false
+  const sizeBefore = from.size
+  for (const draft of [...from.hosted.all].sort((a, b) => b.size - a.size)) {
+    if (draft.size === 0 || hasRoom(from, 0)) break
+    if (draft.replicas.length === placement.loads.length) continue
+    const to = placement.bestNewBroker(draft, from.id)
+    if (hasRoom(to, draft.size) && keepsRacks(placement, draft, from, to)) placement.move(draft, from.id, to.id)
+  }
+  return from.size !== sizeBefore
+}
+
+function keepsRacks(placement: Placement, draft: Draft, from: Load, to: Load): boolean {
+  return placement.rackMates(draft, to.id, from.id) <= placement.rackMates(draft, from.id)
+}
+
 function spreadOverRacks(placement: Placement, draft: Draft): boolean {
   const { replicas } = draft
   for (const id of replicas.slice(1).reverse()) {
     if (placement.rackMates(draft, id) === 0 || replicas.length === placement.loads.length) continue
     const candidate = placement.bestNewBroker(draft, id)
-    if (placement.rackMates(draft, candidate.id, id) === 0) placement.move(draft, id, candidate.id)
+    if (placement.rackMates(draft, candidate.id, id) === 0 && hasRoom(candidate, draft.size))
+      placement.move(draft, id, candidate.id)
   }
   return draft.replicas !== replicas
 }
@@ -52,9 +73,7 @@ function spreadOverRacks(placement: Placement, draft: Draft): boolean {
 /** Returns the partitions whose replica can move between the brokers without ending up in fewer racks. */
 function movable(placement: Placement, from: Load, to: Load, topic?: string): Draft[] {
   return [...from.hosted.of(topic)].filter(
-    (draft) =>
-      !draft.replicas.includes(to.id) &&
-      placement.rackMates(draft, to.id, from.id) <= placement.rackMates(draft, from.id),
+    (draft) => !draft.replicas.includes(to.id) && keepsRacks(placement, draft, from, to),
   )
 }
 
@@ -92,9 +111,10 @@ function evenOutTopic(placement: Placement, topic: string): boolean {
     (_, from, to) => {
       if (surplus(topic, from, to) < 2) return false
       const drafts = movable(placement, from, to, topic)
+        .filter(({ size }) => hasRoom(to, size))
         .sort((a, b) => compareRanks(moveCost(a, from), moveCost(b, from)))
         .slice(0, stepSize(placement, from, to, topic))
-      for (const draft of drafts) placement.move(draft, from.id, to.id)
+      for (const draft of drafts) if (hasRoom(to, draft.size)) placement.move(draft, from.id, to.id)
       return drafts.length > 0
     },
   )
@@ -131,12 +151,13 @@ function bestExchange(
   const gap = from.size - to.size
   const mayLeaveTopic = surplus(draft.topic, from, to) > 0
   // If the replica is at most half of the size difference, move it without taking another replica in exchange.
-  if (mayLeaveTopic && 2 * draft.size <= gap) return { returned: undefined }
+  if (mayLeaveTopic && 2 * draft.size <= gap && hasRoom(to, draft.size)) return { returned: undefined }
   let best: { readonly returned: Draft | undefined; readonly gain: number } | undefined
   for (const returned of mayLeaveTopic ? [undefined, ...returnable] : to.hosted.of(draft.topic)) {
     const returnedSize = returned?.size ?? 0
     const gain = gap - Math.abs(gap - 2 * (draft.size - returnedSize))
     if (gain <= (best?.gain ?? 0) || gain < minGainPerCopy * (draft.size + returnedSize)) continue
+    if (!hasRoom(to, draft.size - returnedSize)) continue
     const isAllowed =
       returned === undefined ||
       (returnable.has(returned) && (returned.topic === draft.topic || surplus(returned.topic, to, from) > 0))
@@ -149,7 +170,7 @@ function evenOutCounts(placement: Placement, from: Load, to: Load): boolean {
   const wanted = stepSize(placement, from, to)
   if (wanted === 0) return false
   const isAllowed = ({ topic, size }: Draft): boolean =>
-    surplus(topic, from, to) > 0 && (size === 0 || size <= from.size - to.size)
+    surplus(topic, from, to) > 0 && (size === 0 || size <= from.size - to.size) && hasRoom(to, size)
   const candidates = movable(placement, from, to)
     .filter(isAllowed)
     .sort((a, b) => a.size - b.size || compareRanks(moveCost(a, from), moveCost(b, from)))

@@ -6,6 +6,8 @@ export interface PlanBroker {
   readonly rack: string | null
   /** True if the broker keeps its replicas, but gets no new ones. Balancing does not support such brokers. */
   readonly isClosed?: boolean
+  /** The total size of the planned replicas that fit on the broker's disk. By default, there is no limit. */
+  readonly roomBytes?: number
 }
 
 /** A partition whose replicas are being planned. Only `Placement.assign` may change `replicas`. */
@@ -49,6 +51,11 @@ export interface Load extends PlanBroker {
   /** The partitions whose preferred leader this broker is. */
   readonly led: DraftSet
   size: number
+}
+
+/** Returns the amount by which a broker would exceed the room on its disk with `addedSize` more, or 0 if it fits. */
+export function excess({ size, roomBytes = Infinity }: Load, addedSize: number): number {
+  return Math.max(0, size + addedSize - roomBytes / sizeUnitBytes)
 }
 
 /** The load of every broker, which is kept up to date while replicas are assigned. */
@@ -102,13 +109,14 @@ export class Placement {
   /** Selects the best broker for an additional replica, or for the replacement of `replaced`. */
   bestNewBroker(draft: Draft, replaced: number | undefined): Load {
     const candidates = this.loads.filter(({ id, isClosed }) => isClosed !== true && !draft.replicas.includes(id))
-    return lowest(candidates, ({ id, hosted, size }) => [
-      this.rackMates(draft, id, replaced),
-      draft.before.includes(id) ? 0 : 1,
-      hosted.of(draft.topic).size,
-      draft.size === 0 ? 0 : size,
-      hosted.all.size,
-      id,
+    return lowest(candidates, (load) => [
+      this.rackMates(draft, load.id, replaced),
+      excess(load, draft.size),
+      draft.before.includes(load.id) ? 0 : 1,
+      load.hosted.of(draft.topic).size,
+      draft.size === 0 ? 0 : load.size,
+      load.hosted.all.size,
+      load.id,
     ])
   }
 

@@ -4,6 +4,7 @@
  */
 import { balanceLeaders } from './balance-leaders.ts'
 import { balanceReplicas } from './balance-replicas.ts'
+import { balanceSuccessors } from './balance-successors.ts'
 import { type Draft, lowest, Placement, type PlanBroker, sizeUnitBytes } from './placement.ts'
 
 /** The replicas of a partition, the preferred leader first. */
@@ -24,13 +25,18 @@ export interface PlanGoal {
   readonly brokers: readonly PlanBroker[]
   /** The new replication factor, or undefined to keep each partition's current one. */
   readonly replicationFactor: number | undefined
-  /** Whether to also balance replicas, bytes and preferred leaders, and spread each partition across racks. */
+  /** Whether to also balance replicas, bytes, leaders and their successors, and spread each partition across racks. */
   readonly isBalanced: boolean
 }
 
 /** A partition whose replica list changes, including changes to the order only. */
 export interface Move extends Assignment {
   readonly before: readonly number[]
+}
+
+/** Returns the brokers that must copy the partition of a move. */
+export function addedBrokers({ before, replicas }: Move): readonly number[] {
+  return replicas.filter((id) => !before.includes(id))
 }
 
 /** Returns the partitions whose replicas must change, in input order. */
@@ -50,6 +56,7 @@ export function planMoves(partitions: readonly Assignment[], goal: PlanGoal): re
   if (goal.isBalanced) {
     balanceReplicas(placement, drafts)
     balanceLeaders(placement, drafts)
+    balanceSuccessors(placement)
   }
   return planned.flatMap(({ assignment, draft: { before, replicas } }) =>
     before.join() === replicas.join() ? [] : { ...assignment, before, replicas },

@@ -1,9 +1,11 @@
 /** Builds a reassignment plan from command-line flags, and validates the flags against the cluster. */
 import { describeCluster } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { cordonedBrokers } from '../../client/admin/log-dirs.ts'
+import { cordonedBrokers, describeDisks } from '../../client/admin/log-dirs.ts'
 import { existingTopics } from '../common/existing-topics.ts'
+import { type Pace, type Shortage, shortageText } from '../../client/reassign/admission.ts'
 import { currentAssignments, withSizes } from '../../client/reassign/assignments.ts'
+import { withRoom } from '../../client/reassign/disk-space.ts'
 import { exit, Failure, usageFailure } from '../common/failure.ts'
 import { partitionKey } from '../../client/topic-partition.ts'
 import { plural } from '../../common/quantities.ts'
@@ -47,7 +49,7 @@ export async function requestedMoves(cluster: Cluster, flags: PlanFlags, timeout
     })
   }
   const moves = planMoves(await withSizes(cluster, partitions, timeoutMs), {
-    brokers,
+    brokers: withRoom(brokers, await describeDisks(cluster, timeoutMs), partitions),
     replicationFactor,
     isBalanced: drain.length === 0 && replicationFactor === undefined,
   })
@@ -88,8 +90,17 @@ export async function decommissionMoves(
       { advice: usable.length === 0 ? 'Start more nodes.' : `Start more nodes, or first run "${lower}".` },
     )
   }
-  const goal = { brokers, replicationFactor: undefined, isBalanced: false }
+  const disks = await describeDisks(cluster, timeoutMs)
+  const goal = { brokers: withRoom(brokers, disks, partitions), replicationFactor: undefined, isBalanced: false }
   return planMoves(await withSizes(cluster, partitions, timeoutMs), goal)
+}
+
+/** Creates the failure for a plan that does not fit on the disks. */
+export function shortageFailure(shortages: readonly Shortage[], pace: Pace): Failure {
+  const batches = pace === 'allAtOnce' ? '\nThis command starts all moves at once, so a smaller plan may fit.' : ''
+  return new Failure(exit.failed, `the plan does not fit. ${shortageText(shortages)}`, {
+    advice: `Add nodes or disk space, or delete records.${batches}`,
+  })
 }
 
 function describeBrokers(brokers: readonly PlanBroker[]): string {

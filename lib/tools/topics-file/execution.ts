@@ -6,7 +6,8 @@ import { groupByTopic, partitionKey } from '../../client/topic-partition.ts'
 import { untilWritable } from '../common/writable-topics.ts'
 import { failureOf, type Failure } from '../common/failure.ts'
 import { requestMoves } from '../../client/admin/reassignments.ts'
-import { requestedMoves } from '../reassign/requested-plan.ts'
+import { checkPlan } from '../../client/reassign/plan-check.ts'
+import { requestedMoves, shortageFailure } from '../reassign/requested-plan.ts'
 import type { Step } from './plan.ts'
 
 /** A step that failed. */
@@ -108,6 +109,11 @@ class Execution {
     for (const replicationFactor of new Set(steps.map(({ to }) => to))) {
       const topics = steps.filter(({ to }) => to === replicationFactor).map(({ topic }) => topic)
       const moves = await requestedMoves(this.#cluster, { topics, replicationFactor }, this.#timeoutMs)
+      const { shortages } = await checkPlan(this.#cluster, moves, 'allAtOnce', this.#timeoutMs)
+      if (shortages.length > 0) {
+        for (const topic of topics) this.#fail(topic, shortageFailure(shortages, 'allAtOnce'))
+        continue
+      }
       const rejections = await requestMoves(this.#cluster, moves, this.#timeoutMs)
       for (const [topic, group] of groupByTopic(moves)) {
         const rejection = group.map((move) => rejections.get(partitionKey(move))).find((error) => error !== undefined)

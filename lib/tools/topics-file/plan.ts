@@ -1,6 +1,7 @@
 /** Compares the declared topics with the topics in a cluster, and plans the changes. Performs no I/O. */
 import type { ConfigEntry } from '../../client/admin/configs.ts'
 import type { SchemaJson } from '../../client/schemas/registry-client.ts'
+import { deletionProtectionConfig, isProtectedBy } from '../../common/deletion-protection.ts'
 import { splitList } from '../../config/define.ts'
 import { isSameValue } from './config-values.ts'
 import type { TopicSpec } from './parse.ts'
@@ -82,7 +83,7 @@ export function planTopics(
   const movedKeys: string[] = []
   for (const topic of declared) {
     const state = existing.get(topic.name)
-    const rejection = topic.isAbsent ? undefined : rejectionOf(topic, state, options.brokers)
+    const rejection = topic.isAbsent ? deletionRejection(state) : rejectionOf(topic, state, options.brokers)
     if (rejection !== undefined) rejections.push({ topic: topic.name, ...rejection })
     else if (state === undefined) steps.push(...(topic.isAbsent ? [] : [creationOf(topic)]))
     else if (topic.isAbsent) steps.push({ kind: 'delete', topic: topic.name })
@@ -93,6 +94,14 @@ export function planTopics(
     }
   }
   return { steps, rejections, movedKeys }
+}
+
+function deletionRejection(state: TopicState | undefined): Omit<Rejection, 'topic'> | undefined {
+  if (!isProtectedBy(state?.configs.find(({ name }) => name === deletionProtectionConfig)?.value)) return undefined
+  return {
+    message: 'is protected from deletion.',
+    advice: `To lift the protection, first apply a file that sets its config "${deletionProtectionConfig}: false".`,
+  }
 }
 
 function rejectionOf(
@@ -141,7 +150,10 @@ function configSteps({ name: topic, configs }: TopicSpec, state: TopicState, pru
     const from = now.get(name) ?? null
     return from !== null && isSameValue(from, to) ? [] : [{ kind: 'config', topic, name, from, to }]
   })
-  const surplus = prune ? ownConfigs(state).filter(({ name }) => !Object.hasOwn(configs, name)) : []
+  // A line that is missing by mistake must not lift the deletion protection.
+  const isSurplus = ({ name }: ConfigEntry): boolean =>
+    !Object.hasOwn(configs, name) && name !== deletionProtectionConfig
+  const surplus = prune ? ownConfigs(state).filter(isSurplus) : []
   return [
     ...changed,
     ...surplus.map(({ name, value }): Step => ({ kind: 'config', topic, name, from: value, to: null })),

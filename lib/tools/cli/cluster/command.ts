@@ -1,10 +1,18 @@
 /** Registers `samsa cluster` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
-import { declareDecommission, declareRebalance, declareSafeToStop } from './flags.ts'
+import {
+  declareDecommission,
+  declareDisableMaintenance,
+  declareEnableMaintenance,
+  declareRebalance,
+  declareSafeToStop,
+} from './flags.ts'
 
 export function addCluster(program: CliCommand): void {
-  const cluster = program.command('cluster').description('describe and rebalance a cluster, and remove nodes')
+  const cluster = program
+    .command('cluster')
+    .description('describe and rebalance a cluster, and maintain and remove nodes')
   const load = () => import('./cluster.ts')
   cluster
     .command('describe')
@@ -13,6 +21,11 @@ export function addCluster(program: CliCommand): void {
     .examples('samsa cluster describe --bootstrap 127.0.0.1:9092')
     .handler(async () => (await load()).clusterDescribe)
   declareSafeToStop(cluster).handler(async () => (await import('./safe-to-stop.ts')).clusterSafeToStop)
+  const maintenance = cluster
+    .command('maintenance')
+    .description('prepare a node for a restart, and return it to service')
+  declareEnableMaintenance(maintenance).handler(async () => (await import('./maintenance.ts')).enableMaintenance)
+  declareDisableMaintenance(maintenance).handler(async () => (await import('./maintenance.ts')).disableMaintenance)
   declareRebalance(cluster).handler(async () => (await import('./rebalance.ts')).clusterRebalance)
   declareDecommission(cluster).handler(async () => (await import('./decommission.ts')).clusterDecommission)
   cluster

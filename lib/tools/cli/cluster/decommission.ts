@@ -16,6 +16,7 @@ import type { Move } from '../../../client/reassign/planner.ts'
 import { decommissionMoves } from '../../reassign/requested-plan.ts'
 import { storeVote } from '../quorum/quorum.ts'
 import type { ReassignmentView } from '../../../client/admin/reassignment-progress.ts'
+import { admitPlan } from '../reassign/admit-plan.ts'
 import { describeLiveQuorum } from '../shared/cluster-health.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say } from '../shared/output.ts'
@@ -23,6 +24,7 @@ import { waitLimitMs } from '../shared/parsers.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { moveData, movesText } from './data-movement.ts'
 import type { DecommissionFlags } from './flags.ts'
+import { partitionsOn } from './hosted-partitions.ts'
 
 const pollMs = 500
 
@@ -32,10 +34,12 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
   return withCluster(flags, async (cluster, timeoutMs) => {
     const { voters, brokers } = await checkedRoles(cluster, ids, timeoutMs)
     const moves = await drainingMoves(cluster, ids, timeoutMs)
+    const isAccepted = await admitPlan(cluster, moves, 'inBatches', flags, timeoutMs)
+    const drainFlags = isAccepted ? { ...flags, yes: true as const } : flags
     if (flags.dryRun === true) return preview(moves, voters, brokers, flags)
     const report = flags.json === true ? say : print
     for (const id of await runningAfterWait(cluster, brokers, 0, timeoutMs)) await cordon(cluster, id, timeoutMs)
-    await drain(cluster, ids, flags.throttle, timeoutMs)
+    await drain(cluster, ids, drainFlags, timeoutMs)
     if (brokers.length > 0) report(`No replica is left on ${nodeNames(brokers)}.`)
     for (const id of voters) {
       const voter = (await describeQuorum(cluster, timeoutMs)).voters.find((candidate) => candidate.id === id)
@@ -46,7 +50,7 @@ export async function clusterDecommission(nodes: readonly number[], flags: Decom
     const running = await runningAfterWait(cluster, brokers, waitLimitMs(flags.wait), timeoutMs)
     const unregistered = brokers.filter((id) => !running.includes(id))
     // A broker that could not be cordoned may have received replicas in the meantime.
-    await drain(cluster, ids, flags.throttle, timeoutMs)
+    await drain(cluster, ids, drainFlags, timeoutMs)
     for (const id of unregistered) {
       await unregisterBroker(cluster, id, timeoutMs)
       report(`Unregistered broker ${id}.`)
@@ -112,13 +116,6 @@ async function cordon(cluster: Cluster, id: number, timeoutMs: number): Promise<
   }
 }
 
-async function partitionsOn(cluster: Cluster, ids: readonly number[], timeoutMs: number) {
-  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
-  return topics.flatMap(({ name: topic, partitions }) =>
-    partitions.flatMap((info) => (info.replicas.some((id) => ids.includes(id)) ? { ...info, topic } : [])),
-  )
-}
-
 /** Returns the moves that are not in progress yet. A partition without a leader has no replica to copy from. */
 async function drainingMoves(cluster: Cluster, ids: readonly number[], timeoutMs: number): Promise<readonly Move[]> {
   const partitions = await partitionsOn(cluster, ids, timeoutMs)
@@ -131,7 +128,7 @@ async function drainingMoves(cluster: Cluster, ids: readonly number[], timeoutMs
 async function drain(
   cluster: Cluster,
   ids: readonly number[],
-  throttle: number | undefined,
+  flags: DecommissionFlags,
   timeoutMs: number,
 ): Promise<void> {
   const isAwaited = ({ leader, replicas }: ReassignmentView): boolean =>
@@ -146,7 +143,10 @@ async function drain(
         advice: `All other replicas have been moved. "samsa explain ${name}" shows which node must come back.\nIf it cannot, delete the topic. Then run this command again.`,
       })
     }
-    await moveData(cluster, { moves: await drainingMoves(cluster, ids, timeoutMs), throttle, isAwaited }, timeoutMs)
+    const moves = await drainingMoves(cluster, ids, timeoutMs)
+    await admitPlan(cluster, moves, 'inBatches', flags, timeoutMs)
+    const { throttle, concurrentMoves } = flags
+    await moveData(cluster, { moves, throttle, concurrentMoves, isAwaited }, timeoutMs)
     await cluster.delay(pollMs)
   }
 }

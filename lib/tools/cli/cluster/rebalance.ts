@@ -1,11 +1,13 @@
 /** `samsa cluster rebalance` */
 import { electLeaders } from '../../../client/admin/brokers.ts'
-import { cordonedBrokers } from '../../../client/admin/log-dirs.ts'
+import { cordonedBrokers, describeDisks } from '../../../client/admin/log-dirs.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { targetBytes } from '../../../client/reassign/disk-space.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { exit, Failure } from '../../common/failure.ts'
 import { requestedMoves } from '../../reassign/requested-plan.ts'
+import { admitPlan } from '../reassign/admit-plan.ts'
 import { planJson } from '../reassign/plan-file.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
@@ -23,16 +25,19 @@ export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
         `Broker ${id} is cordoned and gets no replicas. To uncordon it, run "samsa config unset broker ${id} cordoned.log.dirs".`,
       )
     const moves = await requestedMoves(cluster, { resumes: true }, timeoutMs)
+    await admitPlan(cluster, moves, 'inBatches', flags, timeoutMs)
     const { partitions } = planJson(moves)
     if (flags.dryRun === true) {
       const would = moves.length === 0 ? [] : [`reassign ${movesText(moves)}.`]
       return showPreview({ json: { partitions }, would, notChecked: [permission] }, flags)
     }
-    await moveData(cluster, { moves, throttle: flags.throttle, isAwaited: () => true }, timeoutMs)
+    const { throttle, concurrentMoves } = flags
+    await moveData(cluster, { moves, throttle, concurrentMoves, isAwaited: () => true }, timeoutMs)
     // A preferred replica that is not in sync is elected later, by the controller's periodic leader balancing.
     await electLeaders(cluster, 'preferred', null, timeoutMs)
     await awaitMetadata(cluster, timeoutMs)
     const brokers = await brokerLoads(cluster, timeoutMs)
+    await reportSmallDisks(cluster, brokers, timeoutMs)
     if (flags.json === true) return printJson({ partitions, brokers })
     print(moves.length === 0 ? 'No further replica needs to move.' : 'The rebalance is complete.')
     print(
@@ -48,6 +53,18 @@ export async function clusterRebalance(flags: RebalanceFlags): Promise<void> {
       ),
     )
   })
+}
+
+/** Names the brokers that have no room for an equal share of the data. */
+async function reportSmallDisks(
+  cluster: Cluster,
+  brokers: readonly { readonly sizeBytes: number }[],
+  timeoutMs: number,
+): Promise<void> {
+  const share = brokers.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) / brokers.length
+  for (const [id, disk] of await describeDisks(cluster, timeoutMs))
+    if (targetBytes(disk) < share)
+      say(`Node ${id} has room for ${bytes(targetBytes(disk))}, which is less than an equal share of ${bytes(share)}.`)
 }
 
 /** Throws Failure if a broker with replicas is down. */

@@ -36,7 +36,8 @@ export async function clusterSafeToStop(id: number, flags: SafeToStopFlags): Pro
   })
 }
 
-async function currentVerdict(cluster: Cluster, id: number, timeoutMs: number): Promise<StopVerdict> {
+/** Returns the consequences of stopping a node now. Throws Failure if the node does not exist. */
+export async function currentVerdict(cluster: Cluster, id: number, timeoutMs: number): Promise<StopVerdict> {
   const health = await quorumHealth(cluster, 'new', timeoutMs)
   if (health.kind === 'unknown') throw health.error
   if (health.kind === 'noLeader') return { reasons: [noControllerText(health.reason)], warnings: [] }

@@ -4,10 +4,11 @@ import { partitionKey } from '../../../client/topic-partition.ts'
 import type { ResponseError } from '../../../client/errors.ts'
 import { plural } from '../../../common/quantities.ts'
 import { exit, Failure, protocolError } from '../../common/failure.ts'
-import { Progress } from '../shared/output.ts'
+import { Progress, say } from '../shared/output.ts'
 import type { Move } from '../../../client/reassign/planner.ts'
 import { viewReassignments } from '../../../client/admin/reassignment-progress.ts'
-import { overallProgress } from './progress.ts'
+import { findObstacles, obstacleText } from './obstacles.ts'
+import { CatchUpWatch, overallProgress, stalledText } from './progress.ts'
 
 /** The state of a move. `elsewhere` means that the reassignment ended with replicas other than the requested ones. */
 export type MoveState = 'done' | 'underWay' | 'elsewhere'
@@ -38,7 +39,9 @@ export async function waitForMoves(
   const keys = new Set(moves.map(partitionKey))
   const progress = new Progress()
   const startedAt = performance.now()
+  const catchUp = new CatchUpWatch()
   let doubtfulSince: number | undefined
+  let shownObstacle: string | undefined
   for (;;) {
     const views = (await viewReassignments(cluster, timeoutMs)).filter((view) => keys.has(partitionKey(view)))
     const { states, isDoubtful } = await statesOf(cluster, moves, new Set(views.map(partitionKey)), timeoutMs)
@@ -49,6 +52,14 @@ export async function waitForMoves(
       progress.clear()
       return states
     }
+    const obstacle =
+      obstacleText(await findObstacles(cluster, views, timeoutMs)) ??
+      (catchUp.isStalled(views, now) ? stalledText : undefined)
+    if (obstacle !== undefined && obstacle !== shownObstacle) {
+      progress.clear()
+      say(`${overallProgress(views)}; ${obstacle}.`)
+    }
+    shownObstacle = obstacle
     progress.show(() => overallProgress(views))
     await cluster.delay(pollMs)
   }

@@ -6,6 +6,9 @@ import { integers, names, positiveNumber } from '../shared/parsers.ts'
 const planFile =
   'plan in the format of "samsa reassign plan --json" or kafka-reassign-partitions; "-" is standard input'
 
+/** The help for `--yes` of all commands that move replicas. */
+export const fewerRacksHelp = 'do not ask for confirmation if partitions end up in fewer racks'
+
 /** Declares a command with the options that generate a plan. */
 const declarePlanning = (reassign: CliCommand, name: string) =>
   reassign
@@ -41,6 +44,7 @@ export const declareReassignExecute = (reassign: CliCommand) =>
       byteCount,
     )
     .option('--wait [seconds]', 'wait for the reassignment to complete, optionally with a timeout', positiveNumber)
+    .option('-y, --yes', fewerRacksHelp)
     .dryRunOption()
     .clientOptions()
     .examples(

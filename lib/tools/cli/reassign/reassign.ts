@@ -15,6 +15,8 @@ import { print, printJson, say, table } from '../shared/output.ts'
 import { parsePlan, planJson } from './plan-file.ts'
 import type { Assignment, Move } from '../../../client/reassign/planner.ts'
 import { type ReassignmentView, viewReassignments } from '../../../client/admin/reassignment-progress.ts'
+import { admitPlan } from './admit-plan.ts'
+import { findObstacles, obstacleText } from './obstacles.ts'
 import { replicaProgress } from './progress.ts'
 import { expectedRejections } from './expected-rejections.ts'
 import { formatPartitionKey, keysIn, rejectionFailure, type MoveStates, waitForMoves } from './execution.ts'
@@ -69,6 +71,7 @@ export async function reassignExecute(file: string | undefined, flags: ReassignE
       else say('No replica needs to move.')
       return exit.ok
     }
+    await admitPlan(cluster, moves, 'allAtOnce', flags, timeoutMs)
     if (flags.dryRun === true) {
       const refused = await expectedRejections(cluster, moves, timeoutMs)
       previewMoves(
@@ -175,10 +178,12 @@ export async function reassignStatus(flags: ReassignStatusFlags): Promise<void> 
     const removes = views.length === 0 && flags.keepThrottle !== true
     const removed = removes ? await removeThrottle(cluster, timeoutMs) : null
     const rate = removes ? null : await throttleRate(cluster, timeoutMs)
-    if (flags.json === true) printJson({ reassignments: views, throttle: rate, throttleRemoved: removed })
+    const obstacle = obstacleText(await findObstacles(cluster, views, timeoutMs)) ?? null
+    if (flags.json === true) printJson({ reassignments: views, throttle: rate, throttleRemoved: removed, obstacle })
     else {
       if (views.length === 0) print('No partition is being reassigned.')
       else print(table(['TOPIC', 'PARTITION', 'LEADER', 'ADDING', 'REMOVING', 'PROGRESS'], views.map(statusRow)))
+      if (obstacle !== null) say(`Not all reassignments can finish: ${obstacle}.`)
       if (rate !== null) say(`Throttled to ${bytes(rate)}/s per broker.`)
       if (removed !== null) say(`Removed the throttle of ${bytes(removed)}/s.`)
     }

@@ -115,7 +115,7 @@ export type DirFlags = FlagsOf<typeof dirOptions> & ComputedFlags
 export const changing: ReadonlySet<string> = new Set([
   ...['create', 'alter', 'delete', 'empty', 'apply', 'set', 'unset', 'reset', 'delete-offsets', 'produce', 'restore'],
   ...['add', 'remove', 'allow', 'deny', 'password', 'execute', 'cancel', 'elect', 'unregister', 'abort'],
-  ...['up', 'down', 'mirror', 'rebalance', 'decommission', 'register', 'takeover'],
+  ...['up', 'down', 'mirror', 'rebalance', 'decommission', 'register', 'takeover', 'enable', 'disable'],
 ])
 
 /** Implements `CliCommand`. Subcommands created with `command` are also instances of this class. */

@@ -1,9 +1,10 @@
 /** `samsa topic delete` and `samsa topic empty`, which accept topic names and patterns. */
-import { createInterface } from 'node:readline/promises'
 import type { Outcome } from '../../../client/admin/changes.ts'
-import { deleteTopics, emptyTopic } from '../../../client/admin/topics.ts'
+import { deleteTopics, emptyTopic, protectedTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { ResponseError } from '../../../client/errors.ts'
+import { deletionProtectionMessage } from '../../../common/deletion-protection.ts'
+import { confirm } from '../shared/confirm.ts'
 import { permission, showPreview } from '../shared/dry-run.ts'
 import type { RemovalFlags } from './flags.ts'
 import { exit, Failure, failureOf } from '../../common/failure.ts'
@@ -41,7 +42,8 @@ async function selectTopics(
       })
     return matches
   })
-  if (flags.dryRun !== true && flags.yes !== true && matched.length > 0) await confirm(verb, matched)
+  if (flags.dryRun !== true && flags.yes !== true && matched.length > 0)
+    await confirm(`${verb} ${plural(matched.length, 'topic')}: ${matched.join(', ')}`, `Add --yes to ${verb} them.`)
   return [...new Set([...words.filter((word) => !isPattern(word)), ...matched])].sort()
 }
 
@@ -51,16 +53,6 @@ function regexOf(pattern: string): RegExp {
     .replaceAll('*', '.*')
     .replaceAll('?', '.')
   return new RegExp(`^${source}$`)
-}
-
-async function confirm(verb: string, topics: readonly string[]): Promise<void> {
-  const what = `${plural(topics.length, 'topic')}: ${topics.join(', ')}`
-  if (!process.stdin.isTTY)
-    throw new Failure(exit.usage, `this would ${verb} ${what}.`, { advice: `Add --yes to ${verb} them.` })
-  const terminal = createInterface({ input: process.stdin, output: process.stderr })
-  const answer = await terminal.question(`This will ${verb} ${what}.\nContinue? [y/N] `)
-  terminal.close()
-  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure(exit.failed, 'nothing was changed.')
 }
 
 /** Deletes topics and their records. */
@@ -103,7 +95,7 @@ export async function topicEmpty(words: readonly string[], flags: RemovalFlags):
   })
 }
 
-/** Checks which topics exist, and returns the same outcome type as a deletion. */
+/** Checks which topics exist and are not protected, and returns the same outcome type as a deletion. */
 async function lookUp(
   cluster: Cluster,
   names: readonly string[],
@@ -111,13 +103,17 @@ async function lookUp(
 ): Promise<readonly Outcome<null>[]> {
   if (names.length === 0) return []
   const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
-  return topics.map(({ name, error }) =>
-    error === 'NONE' ? { name, result: null } : { name, error: new ResponseError(error, answeredBy) },
-  )
+  const kept = await protectedTopics(cluster, names, timeoutMs)
+  return topics.map(({ name, error }) => {
+    if (error !== 'NONE') return { name, error: new ResponseError(error, answeredBy) }
+    if (!kept.has(name)) return { name, result: null }
+    return { name, error: new ResponseError('POLICY_VIOLATION', answeredBy, deletionProtectionMessage(name)) }
+  })
 }
 
 function removalFailure({ name, error }: Outcome<null>): Failure {
   if (error?.error !== 'POLICY_VIOLATION') return failureOf(error, name)
+  if (error.detail !== null) return new Failure(exit.denied, error.detail, { cause: error })
   return new Failure(exit.denied, `topic "${name}" is compacted, and its records cannot be deleted.`, {
     advice: `"samsa config set topic ${name} cleanup.policy=compact,delete" allows it.`,
     cause: error,

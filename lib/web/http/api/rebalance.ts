@@ -1,9 +1,12 @@
 /** `/api/rebalance`: plans a rebalance as `samsa cluster rebalance` does, and starts a previewed plan. */
 import { Hono } from 'hono'
 import * as v from 'valibot'
-import { cordonedBrokers } from '../../../client/admin/log-dirs.ts'
+import { cordonedBrokers, describeDisks } from '../../../client/admin/log-dirs.ts'
 import { requestMoves } from '../../../client/admin/reassignments.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { rackLossText, shortageText } from '../../../client/reassign/admission.ts'
+import { withRoom } from '../../../client/reassign/disk-space.ts'
+import { checkPlan } from '../../../client/reassign/plan-check.ts'
 import { currentAssignments, downReplicaHosts, withSizes } from '../../../client/reassign/assignments.ts'
 import type { Assignment, Move } from '../../../client/reassign/planner.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
@@ -44,6 +47,7 @@ export function rebalanceRoutes(kafka: Kafka): Hono {
         'INVALID_REPLICA_ASSIGNMENT',
         'Replicas have moved since this plan was made. Preview it again.',
       )
+    await admit(kafka.cluster, moves)
     const rejections = await requestMoves(kafka.cluster, moves, timeoutMs)
     const [first] = rejections.values()
     if (first === undefined) return context.body(null, 204)
@@ -55,6 +59,18 @@ export function rebalanceRoutes(kafka: Kafka): Hono {
     )
   })
   return routes
+}
+
+/** Throws HttpFailure unless it is safe to start all moves at once. */
+async function admit(cluster: Cluster, moves: readonly Move[]): Promise<void> {
+  const { shortages, rackLosses } = await checkPlan(cluster, moves, 'allAtOnce', timeoutMs)
+  const problem =
+    shortages.length > 0
+      ? `${shortageText(shortages)} Run "samsa cluster rebalance", which moves a few partitions at a time.`
+      : rackLosses.length > 0
+        ? `This would ${rackLossText(rackLosses)}. To confirm that, run "samsa cluster rebalance --yes".`
+        : undefined
+  if (problem !== undefined) throw new HttpFailure(409, 'INVALID_REPLICA_ASSIGNMENT', problem)
 }
 
 /** Returns the assignments as they will be after the reassignments in progress. Throws HttpFailure. */
@@ -82,9 +98,10 @@ async function plan(cluster: Cluster): Promise<RebalancePlan> {
       'INVALID_REPLICATION_FACTOR',
       `${tooWide.topic}/${tooWide.partition} has ${tooWide.replicas.length} replicas, but only ${targets.length} nodes accept replicas.`,
     )
+  const disks = await describeDisks(cluster, timeoutMs)
   const moves = await sandbox.run('plan', {
     partitions,
-    goal: { brokers: targets, replicationFactor: undefined, isBalanced: true },
+    goal: { brokers: withRoom(targets, disks, partitions), replicationFactor: undefined, isBalanced: true },
   })
   const moved = new Map(moves.map((move) => [partitionKey(move), move]))
   const planned = partitions.map((entry) => moved.get(partitionKey(entry)) ?? entry)

@@ -110,7 +110,7 @@ async function deleteAllRecords({ cluster }: Kafka, topic: string): Promise<void
   try {
     await emptyTopic(cluster, topic, timeoutMs)
   } catch (error) {
-    if (!(error instanceof ResponseError) || error.error !== 'POLICY_VIOLATION') throw error
+    if (!(error instanceof ResponseError) || error.error !== 'POLICY_VIOLATION' || error.detail !== null) throw error
     const advice = 'set its cleanup.policy to "compact,delete" first.'
     throw new HttpFailure(
       409,

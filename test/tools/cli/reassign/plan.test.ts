@@ -220,6 +220,63 @@ t.test('a broker that is down keeps its replicas and gets no new ones while anot
   t.strictSame(shown(planMoves(topic([1, 3], [1, 2], [2, 4]), { brokers: remaining, ...keep })), ['0: 1,3 > 1,2'])
 })
 
+t.test('balancing spreads the successors of each leader without copying data', async (t) => {
+  const partitions = Array.from({ length: 120 }, (_, n) => {
+    const replicas = [0, 1, 2, 3].map((index) => 1 + ((n + index) % 4))
+    return { topic: `t${Math.floor(n / 4)}`, partition: n % 4, replicas }
+  })
+  const goal = { brokers: brokers(1, 2, 3, 4), ...balanced }
+  const after = planned(partitions, goal)
+  const pairs = after.map(({ replicas }) => replicas.slice(0, 2).join())
+  t.strictSame(
+    [...new Set(pairs)].map((pair) => pairs.filter((other) => other === pair).length),
+    Array(12).fill(10),
+  )
+  t.strictSame(
+    after.map(({ replicas }) => replicas[0]),
+    partitions.map(({ replicas }) => replicas[0]),
+  )
+  t.strictSame(planMoves(after, goal), [])
+})
+
+t.test('balancing never fills a disk beyond its room, and a second plan moves nothing', async (t) => {
+  const random = seeded(chooseSeed())
+  let limited = 0
+  for (let round = 0; round < 100; round++) {
+    const sizes = () => Array.from({ length: 1 + random.below(15) }, () => random.below(100) << 20)
+    const partitions = ['a', 'b', 'c'].flatMap((name) => onThreeBrokers(name, sizes()))
+    const all = Array.from({ length: 4 + random.below(3) }, (_, index) => ({
+      id: index + 1,
+      rack: round % 2 === 0 ? null : `rack-${index % 3}`,
+      ...(index < 3 ? {} : { roomBytes: random.below(800) << 20 }),
+    }))
+    const goal = { brokers: all, ...balanced }
+    const after = planned(partitions, goal)
+    for (const { id, roomBytes = Infinity } of all) {
+      const used = after.reduce((sum, { replicas, sizeBytes }) => sum + (replicas.includes(id) ? sizeBytes : 0), 0)
+      if (used > roomBytes) t.fail(`round ${round}: broker ${id} gets ${used} bytes, but has room for ${roomBytes}`)
+      if (used > 0.9 * roomBytes) limited++
+    }
+    if (planMoves(after, goal).length > 0) t.fail(`round ${round}: a second plan moves replicas`)
+  }
+  t.ok(limited > 50, `${limited} disks were nearly filled`)
+})
+
+t.test('balancing moves replicas off a disk that is too full, and draining avoids such a disk', async (t) => {
+  const partitions = [1, 1, 2, 2].map((id, partition) => ({
+    topic: 'a',
+    partition,
+    replicas: [id],
+    sizeBytes: 1 << 30,
+  }))
+  const small = { id: 1, rack: null, roomBytes: 1 << 30 }
+  t.strictSame(shown(planMoves(partitions, { brokers: [small, ...brokers(2)], ...balanced })), ['0: 1 > 2'])
+  t.strictSame(
+    shown(planMoves(partitions.slice(2), { brokers: [{ ...small, roomBytes: 0 }, ...brokers(3)], ...keep })),
+    ['2: 2 > 3', '3: 2 > 3'],
+  )
+})
+
 t.test('plan files use the format of kafka-reassign-partitions', async (t) => {
   const plan = topic([1, 2], [2, 3])
   t.strictSame(parsePlan(JSON.stringify(planJson(plan)), 'file'), plan)
