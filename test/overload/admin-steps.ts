@@ -56,6 +56,8 @@ export const describingSteps: Steps = {
   DescribePartitionHistory: toAll(schemas.describePartitionHistory, { topic: 'large' }),
   DescribeStalledReplicas: toAll(schemas.describeStalledReplicas, { topic: 'large' }),
   BackupMetadata: toAll(schemas.backupMetadata),
+  DescribeNode: toAll(schemas.describeNode, { nodeId: 1 }),
+  DescribeTrends: toAll(schemas.describeTrends),
   DescribeCluster: toAll(schemas.describeCluster, { includeClusterAuthorizedOperations: true }),
   DescribeQuorum: toAll(schemas.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],

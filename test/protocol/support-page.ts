@@ -109,6 +109,8 @@ const purposes: Readonly<Record<number, string>> = {
   10042: 'Returns the topics, configs, users, ACLs and quotas for a backup.',
   10043: 'Appends batches at their original offsets to a topic that is being restored.',
   10044: 'Restores the SCRAM credential of a user.',
+  10050: 'Returns the versions, configs, metrics, elections and log of a node (`samsa debug bundle`).',
+  10051: 'Returns the growth of the replicas, and for how long brokers have been fenced (`samsa status`).',
 }
 
 function ownRow(api: ApiSchema): string {

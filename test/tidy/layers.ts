@@ -329,6 +329,7 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   protobufjs: ['lib/node/rpc'],
   commander: ['lib/tools/cli'],
   '@commander-js/extra-typings': ['lib/tools/cli'],
+  fflate: ['lib/tools/cli/debug', 'bin/build'],
   pino: ['lib/node/start'],
   'pino-pretty': ['lib/node/start'],
   yaml: ['lib/config', 'lib/tools/topics-file'],

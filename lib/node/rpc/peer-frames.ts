@@ -36,6 +36,7 @@ const serviceNumbers: Readonly<Record<PeerService, number>> = {
   share: 5,
   leadership: 6,
   repair: 7,
+  diagnostics: 9,
 }
 const servicesByNumber = new Map(
   (Object.keys(serviceNumbers) as PeerService[]).map((service) => [serviceNumbers[service], service]),

@@ -4,6 +4,7 @@ import type { ErrorName } from '../../common/errors.ts'
 import type { Fault } from '../../common/faults.ts'
 import type { Millis, NodeId, Uuid } from '../../common/ids.ts'
 import type { Clock, Logger, Random } from '../../common/deps.ts'
+import type { LogLevels } from '../../common/log-levels.ts'
 import type { Later } from '../../io/later.ts'
 import type { Turns } from '../../io/turns.ts'
 import type { Broker } from '../broker/types.ts'
@@ -16,6 +17,7 @@ import type { Client, KnownActivity } from './monitoring/group-activity-types.ts
 import type { RequestUsage } from './throttling/throttling.ts'
 import type { ThrottledClients } from './throttling/throttled-clients.ts'
 import type { ClusterEvents } from './monitoring/cluster-events.ts'
+import type { Trends } from './monitoring/trends.ts'
 import type { TrafficHistory } from './monitoring/traffic-history.ts'
 import type { LineageEpoch, StoreLayout } from '../../../storage/types.ts'
 
@@ -74,6 +76,11 @@ export interface Services {
   readonly turns: Turns
   readonly random: Random
   readonly logger: Logger
+  /** Undefined if the levels of the logger cannot be changed. */
+  readonly logLevels?: LogLevels | undefined
+  readonly trends: Pick<Trends, 'diskGrowth' | 'absences'>
+  /** Returns the `NodeReport` of any node as JSON. Throws ApiError. */
+  nodeReport(nodeId: NodeId): Promise<Uint8Array>
   /** Path of the data directory, as DescribeLogDirs shows it. */
   readonly dataDir: string
   diskSpace(): Promise<DiskSpace>

@@ -7,6 +7,7 @@ import type { NodeQuorum } from '../quorum/quorum.ts'
 import type { Identity, Store } from '../../../storage/types.ts'
 import type { ClientListeners } from './listeners/client-listeners.ts'
 import type { DirectoryCheck } from './disk/directory-check.ts'
+import type { NodeReports } from './diagnostics/node-reports.ts'
 import type { NodeFaults } from './faults.ts'
 import type { LocalNodeView } from './local-node.ts'
 import type { NodePeers } from './listeners/peer-listener.ts'
@@ -57,5 +58,6 @@ export interface NodeStorage {
 export interface BrokerContext extends NodeContext, NodeStorage {
   readonly quorum: NodeQuorum
   readonly peerRouter: PeerRouter
+  readonly reports: NodeReports
   readonly listeners: ClientListeners
 }

@@ -28,6 +28,8 @@ import {
   reportStoredConfigs,
 } from './config-warnings.ts'
 import type { BrokerContext, NodeContext, NodeStorage } from './context.ts'
+import { followLogLevel } from './diagnostics/dynamic-log-level.ts'
+import { NodeReports } from './diagnostics/node-reports.ts'
 import { beginRun } from './disk/directory-check.ts'
 import { contactVoters } from './disk/voter-contact.ts'
 import { NodeFaults, skewedClock } from './faults.ts'
@@ -35,6 +37,7 @@ import { originOf } from './membership/cluster-bootstrap.ts'
 import { respondToKafkaClient } from './listeners/controller-clients.ts'
 import { bindHttp } from './listeners/http-listener.ts'
 import { establishIdentity, isFormatted } from './membership/identity.ts'
+import { handOverDuringMaintenance } from './membership/maintenance-handover.ts'
 import { callVotersWhileLeaderless } from './membership/voter-calls.ts'
 import { peerTransport, tlsListeners } from './security/listener-security.ts'
 import { LocalNodeView } from './local-node.ts'
@@ -256,7 +259,7 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
 async function joinQuorum(
   context: NodeContext,
   { store, identity, directoryCheck }: NodeStorage,
-): Promise<Pick<BrokerContext, 'quorum' | 'peerRouter'>> {
+): Promise<Pick<BrokerContext, 'quorum' | 'peerRouter' | 'reports'>> {
   const { config, settings, peers, clock, random, logger, fail, shutdown, incarnationId } = context
   const { nodeId, isController, bootstrap } = settings
   const { clusterId, directoryId } = identity
@@ -287,7 +290,8 @@ async function joinQuorum(
   )
   const quorum = await shutdown.opening(opening, (opened) => opened.close())
   context.view.add({ replica: { clusterId, listener: peerListenerName(config), quorum } })
-  const peerRouter = new PeerRouter(quorum.handlers)
+  const reports = new NodeReports(context, quorum)
+  const peerRouter = new PeerRouter(quorum.handlers, () => reports.of(nodeId))
   directoryCheck.watch(quorum)
   context.view.add({ directoryCheck })
   const local = { nodeId, directoryId, incarnationId, clusterId, release: 'samsa', historyCheck: directoryCheck }
@@ -300,7 +304,9 @@ async function joinQuorum(
   await Promise.race([awaitQuorum(quorum, bootstrap, clock, logger, () => directoryCheck.advice), rejected])
   directoryCheck.joined()
   shutdown.pushHandover(() => quorum.resign(resignMs))
-  return { quorum, peerRouter }
+  if (isController) shutdown.push(handOverDuringMaintenance(nodeId, { quorum, clock, logger }))
+  followLogLevel(context, quorum)
+  return { quorum, peerRouter, reports }
 }
 
 function runningNode(context: NodeContext, { identity: { clusterId } }: NodeStorage, quorum: Quorum): RunningNode {

@@ -7,6 +7,7 @@ import type { ReplicationLimits } from '../broker/replication/replication-limits
 import type { Quorum } from '../quorum/types.ts'
 import type { PeerLimits } from '../rpc/deps.ts'
 import type { ApiHandler, FaultControl } from '../server/handler.ts'
+import type { LogControl } from './process/logger.ts'
 import type { MemoryDisk } from '../../../storage/memory-disk.ts'
 import type { InitialVoter, Store } from '../../../storage/types.ts'
 import type { StoreOptions } from '../../../storage/open.ts'
@@ -25,7 +26,8 @@ export interface NodeLimits {
 /** Options of a node. None of them is process-wide, so one process may run several nodes. */
 export interface NodeOptions {
   readonly config: BrokerConfig
-  readonly logger: Logger
+  /** A logger without `control` has a fixed level, and adds no lines to a debug bundle. */
+  readonly logger: Logger & { readonly control?: LogControl }
   /** 'disk' is the config's `log.dirs`. Tests use memory, or a store of their own, which the node closes. */
   readonly storage?: 'disk' | 'memory' | MemoryDisk | Store
   /**

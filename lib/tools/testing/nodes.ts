@@ -17,7 +17,8 @@ import {
 import { PortSearch } from '../local-cluster/port-search.ts'
 import { type BrokerConfig, explicit, resolveConfig } from '../../config/resolve.ts'
 import { separateStore } from '../../node/start/disk/copied-data.ts'
-import { createLogger, type LogLevel, silentLogger } from '../../node/start/process/logger.ts'
+import type { LogLevel } from '../../common/log-levels.ts'
+import { createLogger, silentLogger } from '../../node/start/process/logger.ts'
 import { systemClock, systemRandom } from '../../common/system-deps.ts'
 import { delay } from '../../io/delay.ts'
 import { replayed } from '../../node/start/membership/quorum-wait.ts'
@@ -277,7 +278,7 @@ function asText([key, value]: readonly [string, string]): string {
 /** Returns a node's logger, which is silent unless the test sets a log level. */
 async function loggerOf(config: BrokerConfig): Promise<Logger> {
   if (!config[explicit].has('samsa.log.level')) return silentLogger
-  const level = config['samsa.log.level'] === 'trace' ? 'debug' : (config['samsa.log.level'] as LogLevel)
+  const level = config['samsa.log.level'] as LogLevel
   const logger = await createLogger({ level, pretty: false, destination: process.stderr })
   return logger.child({ node: config['node.id'] })
 }

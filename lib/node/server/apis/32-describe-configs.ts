@@ -1,7 +1,7 @@
 /**
  * DescribeConfigs (32), versions 1–4.
  *
- * Describes the configs of topics, groups, this broker and its logger. An empty broker name selects the dynamic
+ * Describes the configs of topics, groups, this broker and its loggers. An empty broker name selects the dynamic
  * defaults of all brokers. Other brokers must be queried directly. A null or empty key list selects all keys.
  *
  * v3: the response includes types and documentation.
@@ -14,6 +14,7 @@ import {
   type DescribedConfig,
 } from '../../../config/effective.ts'
 import { topicNameProblem } from '../../../common/topic-names.ts'
+import { loggerNames } from '../../../common/log-levels.ts'
 import { errorCode } from '../../../common/errors.ts'
 import type { ItemError } from '../../controller/item-error.ts'
 import { configKey } from '../../metadata/image.ts'
@@ -125,7 +126,6 @@ function describeGroup(
   )
 }
 
-/** Describes the only logger, whose level comes from the node's config. */
 function describeLoggers(services: Services, resource: Resource, context: RequestContext): ResourceResponse {
   if (!authorize(context, 'describeConfigs', clusterResource)) return denied(resource, 'CLUSTER_AUTHORIZATION_FAILED')
   const problem =
@@ -133,18 +133,18 @@ function describeLoggers(services: Services, resource: Resource, context: Reques
       ? { error: 'INVALID_REQUEST' as const, message: 'Broker id must not be empty' }
       : brokerIdProblem(resource.resourceName, services, 'Broker id')
   if (problem !== undefined) return failure(resource, problem)
-  const root: ConfigResponse = {
-    name: 'root',
-    value: services.config['samsa.log.level'].toUpperCase(),
+  const loggers = loggerNames.map((name): ConfigResponse => ({
+    name,
+    value: (services.logLevels?.of(name) ?? services.config['samsa.log.level']).toUpperCase(),
     readOnly: false,
     configSource: loggerSource,
     isSensitive: false,
     synonyms: [],
     configType: 0,
     documentation: null,
-  }
+  }))
   const keys = keysOf(resource)
-  return { ...withoutError(resource), configs: keys === null || keys.includes('root') ? [root] : [] }
+  return { ...withoutError(resource), configs: loggers.filter(({ name }) => keys?.includes(name) ?? true) }
 }
 
 function keysOf({ configurationKeys }: Resource): readonly string[] | null {

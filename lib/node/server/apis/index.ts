@@ -90,6 +90,8 @@ import { backupReadApi } from './10041-backup-read.ts'
 import { backupMetadataApi } from './10042-backup-metadata.ts'
 import { restoreRecordsApi } from './10043-restore-records.ts'
 import { restoreCredentialApi } from './10044-restore-credential.ts'
+import { describeNodeApi } from './10050-describe-node.ts'
+import { describeTrendsApi } from './10051-describe-trends.ts'
 
 type HandlerName = `${ApiName}Api`
 type CreateHandler = (services: Services) => ApiHandler
@@ -185,6 +187,8 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   backupMetadataApi,
   restoreRecordsApi,
   restoreCredentialApi,
+  describeNodeApi,
+  describeTrendsApi,
 }
 
 /** A handler for each API in schemas/index.ts. */

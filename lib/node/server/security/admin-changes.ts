@@ -35,6 +35,7 @@ import { removeQuarantine } from '../../../protocol/schemas/10018-remove-quarant
 import { schemaRegistry } from '../../../protocol/schemas/10020-schema-registry.ts'
 import { backupMetadata } from '../../../protocol/schemas/10042-backup-metadata.ts'
 import { restoreCredential } from '../../../protocol/schemas/10044-restore-credential.ts'
+import { describeNode } from '../../../protocol/schemas/10050-describe-node.ts'
 import { electionTypes } from '../apis/43-elect-leaders.ts'
 import { resourceTypeCode } from '../apis/shared/config-resources.ts'
 
@@ -122,6 +123,8 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   // This request changes nothing, but it exports the credentials.
   auditEntry(backupMetadata, () => ['export']),
   auditEntry(restoreCredential, ({ user }) => [`set ${user}`]),
+  // This request changes nothing, but it exports the log.
+  auditEntry(describeNode, ({ nodeId }) => [`node ${nodeId}`]),
 ])
 
 function auditEntry<A extends ApiSchema>(

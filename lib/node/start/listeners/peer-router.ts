@@ -24,13 +24,16 @@ export type CoordinatorHandlers = Readonly<
 export class PeerRouter implements PeerHandlers {
   streamFrame: PeerHandlers['streamFrame']
   readonly #quorum: PeerHandlers
+  readonly #ownReport: () => Promise<Uint8Array>
   readonly #listeners: ConnectionListener[] = []
   readonly #connected = new Set<NodeId>()
   #replicas: ReplicaHandlers | undefined
   #coordinators: CoordinatorHandlers | undefined
 
-  constructor(quorum: PeerHandlers) {
+  /** `ownReport` returns this node's part of a debug bundle. */
+  constructor(quorum: PeerHandlers, ownReport: () => Promise<Uint8Array>) {
     this.#quorum = quorum
+    this.#ownReport = ownReport
   }
 
   /** Sets the handlers for follower fetches. While they are undefined, fetches are rejected. */
@@ -69,6 +72,8 @@ export class PeerRouter implements PeerHandlers {
       case 'leadership':
       case 'repair':
         return this.#coordinators?.[service](payload) ?? Promise.reject(new Error('no broker is running on this node'))
+      case 'diagnostics':
+        return this.#ownReport().then((report) => ({ header: new Uint8Array(), attachments: [report] }))
       default:
         return unreachable(service)
     }

@@ -2,10 +2,9 @@
 import type { Writable } from 'node:stream'
 import { LogLimit } from '../../../common/log-limit.ts'
 import type { Logger } from '../../../common/deps.ts'
+import { isLoggerName, type LoggerName, type LogLevel, LogLevels } from '../../../common/log-levels.ts'
 import type { LogDestination } from './log-file.ts'
-
-/** The log levels, from the most verbose to silent. */
-export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent'
+import { RecentLog } from './recent-log.ts'
 
 /** Options of a logger. The default destination is stdout. */
 export type LoggerOptions = { readonly level: LogLevel } & (
@@ -13,18 +12,34 @@ export type LoggerOptions = { readonly level: LogLevel } & (
   | { readonly pretty: true; readonly destination?: Writable }
 )
 
+/** The state that a logger shares with its children. */
+export interface LogControl {
+  readonly levels: LogLevels
+  readonly recent: RecentLog
+}
+
+/** A logger whose level can be changed, and whose newest lines can be read. */
+export interface ControlledLogger extends Logger {
+  readonly control: LogControl
+}
+
 /** Creates a logger. pino is loaded on the first call, because most commands log nothing. */
-export async function createLogger(given: LoggerOptions): Promise<Logger> {
-  const { level } = given
-  if (level === 'silent') return silentLogger
+export async function createLogger(given: LoggerOptions): Promise<ControlledLogger> {
   const { default: pino } = await import('pino')
-  const options = { level, base: {}, timestamp: pino.stdTimeFunctions.isoTime }
-  const limit = new LogLimit(maxLinesPerMessage)
-  if (!given.pretty) return rateLimited(pino(options, given.destination ?? process.stdout), limit)
+  const destination = given.pretty ? await prettyDestination(given.destination) : (given.destination ?? process.stdout)
+  const control = { levels: new LogLevels(given.level), recent: new RecentLog() }
+  const write = (line: string): void => {
+    control.recent.add(line)
+    destination.write(line)
+  }
+  // The wrapper filters by level, so that a change also applies to the existing child loggers.
+  const logger = pino({ level: 'debug', base: {}, timestamp: pino.stdTimeFunctions.isoTime }, { write })
+  return filtered(logger, 'root', control, new LogLimit(maxLinesPerMessage))
+}
+
+async function prettyDestination(destination: Writable = process.stdout): Promise<LogDestination> {
   const { default: prettyStream } = await import('pino-pretty')
-  const destination = given.destination ?? process.stdout
-  const stream = prettyStream({ destination, colorize: true, ignore: 'hostname,pid', translateTime: 'SYS:HH:MM:ss.l' })
-  return rateLimited(pino(options, stream), limit)
+  return prettyStream({ destination, colorize: true, ignore: 'hostname,pid', translateTime: 'SYS:HH:MM:ss.l' })
 }
 
 /**
@@ -33,20 +48,33 @@ export async function createLogger(given: LoggerOptions): Promise<Logger> {
  */
 const maxLinesPerMessage = 100
 
-function rateLimited(logger: Logger, limit: LogLimit): Logger {
+function filtered(logger: Logger, name: LoggerName, control: LogControl, limit: LogLimit): ControlledLogger {
+  const unlimited =
+    (level: 'debug' | 'fatal') =>
+    (fields: object, message: string): void => {
+      if (control.levels.isEnabled(name, level)) logger[level](fields, message)
+    }
   const limited =
     (level: 'info' | 'warn' | 'error') =>
     (fields: object, message: string): void => {
+      if (!control.levels.isEnabled(name, level)) return
       const admitted = limit.admit(fields, message, performance.now())
       if (admitted !== undefined) logger[level](admitted, message)
     }
   return {
-    debug: (fields, message) => logger.debug(fields, message),
+    control,
+    debug: unlimited('debug'),
     info: limited('info'),
     warn: limited('warn'),
     error: limited('error'),
-    fatal: (fields, message) => logger.fatal(fields, message),
-    child: (fields) => rateLimited(logger.child(fields), limit),
+    fatal: unlimited('fatal'),
+    child: (fields) =>
+      filtered(
+        logger.child(fields),
+        'name' in fields && isLoggerName(fields.name) ? fields.name : name,
+        control,
+        limit,
+      ),
   }
 }
 

@@ -22,6 +22,7 @@ import { parseInitialVoters } from '../../local-cluster/node-config.ts'
 import { markReady } from '../../local-cluster/ready-mark.ts'
 import { hasProcessTable } from '../../../platform/process-table.ts'
 import { onServiceTermination } from '../../../platform/signals.ts'
+import type { LogLevel } from '../../../common/log-levels.ts'
 import { openControlChannel } from '../../local-cluster/control-channel.ts'
 
 interface StartFlags extends NodeStartFlags {
@@ -52,8 +53,7 @@ export async function nodeStart(flags: StartFlags): Promise<void> {
     const { entries, encoding } = await readConfigFile(flags.config)
     environment = await environmentOf(flags, entries)
     const config = resolveConfig(...configSources(flags, environment?.entries ?? entries))
-    const given = config['samsa.log.level']
-    const level = given === 'trace' ? 'debug' : (given as 'info')
+    const level = config['samsa.log.level'] as LogLevel
     const destination = flags.background === true ? backgroundLog(config['node.id']) : process.stdout
     const logger = await createLogger(
       process.stdout.isTTY ? { level, pretty: true } : { level, pretty: false, destination },

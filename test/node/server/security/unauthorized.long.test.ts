@@ -111,6 +111,8 @@ const expected: Readonly<Record<ApiName, readonly string[]>> = {
   backupMetadata: [cluster],
   restoreRecords: [cluster],
   restoreCredential: [cluster],
+  describeNode: [cluster],
+  describeTrends: [cluster],
   describeStalledReplicas: [topic],
   describeTraffic: [cluster],
   schemaRegistry: [topic],
@@ -162,6 +164,8 @@ const more: readonly Sample[] = [
   sample(schemas.backupCut, () => ({ step: 0 })),
   sample(schemas.backupRead, () => ({ partitions: [] })),
   sample(schemas.backupMetadata, () => ({})),
+  sample(schemas.describeNode, () => ({ nodeId: 1 })),
+  sample(schemas.describeTrends, () => ({})),
   sample(schemas.restoreRecords, ({ name }) => ({
     topic: name,
     partition: 0,

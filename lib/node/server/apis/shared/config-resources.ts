@@ -68,9 +68,11 @@ function resourceProblem(
     if (authorize(context, 'alterConfigs', { type: 'topic', name: resourceName })) return undefined
     return { error: 'TOPIC_AUTHORIZATION_FAILED', message: messageOf('TOPIC_AUTHORIZATION_FAILED') }
   }
-  if (resourceType === resourceTypeCode.broker) {
+  if (resourceType === resourceTypeCode.broker || resourceType === resourceTypeCode.brokerLogger) {
     if (!authorize(context, 'alterConfigs', clusterResource))
       return { error: 'CLUSTER_AUTHORIZATION_FAILED', message: messageOf('CLUSTER_AUTHORIZATION_FAILED') }
+    if (resourceType === resourceTypeCode.brokerLogger && resourceName === '')
+      return { error: 'INVALID_REQUEST', message: 'Node id must be an integer, but it is: ' }
     return brokerIdProblem(resourceName, services, 'Node id')
   }
   if (resourceType === resourceTypeCode.group) {

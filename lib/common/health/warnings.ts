@@ -1,0 +1,95 @@
+/**
+ * The warnings of the health model: conditions that cause no outage yet, each with the command that fixes it. Unlike
+ * problems, they do not make a cluster unhealthy.
+ */
+import { enumeration } from '../enumeration.ts'
+import type { Millis, NodeId } from '../ids.ts'
+import { bytes, count, duration, plural } from '../quantities.ts'
+import { rackWarnings } from './rack-warnings.ts'
+import type { DiskTrend, Warning, WarningFacts } from './warning.ts'
+
+/** A node that is down for this long is unlikely to be merely restarting. */
+const longAbsenceMs: Millis = 15 * 60_000
+const dayMs: Millis = 24 * 3_600_000
+/** The shortest observation from which growth is extrapolated, so that a single burst causes no warning. */
+const minObservedMs: Millis = 5 * 60_000
+/** A broker leads too many partitions if it has this multiple of the average, and at least this many more. */
+const leaderImbalance = { factor: 1.5, surplus: 10 } as const
+const maxNamedTopics = 3
+
+/** Returns the warnings, the most urgent first. */
+export function healthWarnings(facts: WarningFacts): readonly Warning[] {
+  return [
+    ...facts.disks.flatMap(diskWarning),
+    ...absenceWarnings(facts),
+    ...rackWarnings(facts),
+    ...leaderWarning(facts),
+    ...facts.inMaintenance.map(maintenanceWarning),
+  ]
+}
+
+function diskWarning({ nodeId, freeBytes, observedMs, growthBytes, topics }: DiskTrend): readonly Warning[] {
+  // A disk that is full already is a problem, and -1 means that the free space is unknown.
+  if (freeBytes <= 0 || observedMs < minObservedMs || growthBytes <= 0) return []
+  const leftMs = (freeBytes / growthBytes) * observedMs
+  if (leftMs > dayMs) return []
+  const hourly = (growth: number): string => bytes((growth / observedMs) * 3_600_000)
+  const causes = topics.slice(0, maxNamedTopics).map((topic) => `"${topic.name}" (${hourly(topic.growthBytes)})`)
+  const summary = `The disk of node ${nodeId} will be full in about ${duration(leftMs)}`
+  const cause = causes.length === 0 ? '' : `, mostly from ${enumeration(causes)}`
+  return [
+    {
+      kind: 'diskFilling',
+      nodes: [nodeId],
+      summary,
+      message: `${summary}: ${bytes(freeBytes)} is free, and its replicas grow by ${hourly(growthBytes)} an hour${cause}. Add disk space or nodes, or limit the retention.`,
+      command: `samsa config set topic ${topics[0]?.name ?? 'NAME'} retention.bytes=SIZE`,
+    },
+  ]
+}
+
+function absenceWarnings({ absences, partitions }: WarningFacts): readonly Warning[] {
+  const longest = new Map<NodeId, Millis>()
+  for (const { nodeId, absentMs } of absences) longest.set(nodeId, Math.max(absentMs, longest.get(nodeId) ?? 0))
+  return [...longest]
+    .filter(([, absentMs]) => absentMs >= longAbsenceMs)
+    .sort(([a], [b]) => a - b)
+    .map(([id, absentMs]) => {
+      const hosted = partitions.filter(({ replicas }) => replicas.includes(id)).length
+      const summary = `Node ${id} has been down for at least ${duration(absentMs)}`
+      const cost = hosted === 0 ? '' : `, and ${plural(hosted, 'partition lacks', 'partitions lack')} its replica`
+      const message = `${summary}${cost}. Start it, or remove it if it will not return.`
+      return { kind: 'longAbsence', nodes: [id], summary, message, command: `samsa cluster decommission ${id}` }
+    })
+}
+
+function leaderWarning({ brokers, partitions, inMaintenance }: WarningFacts): readonly Warning[] {
+  // An imbalance is expected, and cannot be repaired, while a broker is unable to lead.
+  if (inMaintenance.length > 0 || brokers.some(({ fenced }) => fenced)) return []
+  const ids = brokers.flatMap(({ id, isCordoned }) => (isCordoned ? [] : id))
+  const average = partitions.length / ids.length
+  const overloaded = (leaders: readonly (NodeId | undefined)[]) => {
+    const counts = ids.map((id) => ({ id, led: leaders.filter((leader) => leader === id).length }))
+    return counts
+      .filter(({ led }) => led >= leaderImbalance.factor * average && led >= average + leaderImbalance.surplus)
+      .sort((a, b) => b.led - a.led)[0]
+  }
+  const busiest = overloaded(partitions.map(({ leader }) => leader))
+  if (busiest === undefined) return []
+  const isPreferredEven = overloaded(partitions.map(({ replicas }) => replicas[0])) === undefined
+  return [
+    {
+      kind: 'leaderImbalance',
+      nodes: [busiest.id],
+      summary: 'Leaders are out of balance',
+      message: `Node ${busiest.id} leads ${plural(busiest.led, 'partition')}, although an equal share is ${count(average)}.`,
+      command: isPreferredEven ? 'samsa leader elect' : 'samsa cluster rebalance',
+    },
+  ]
+}
+
+function maintenanceWarning(id: NodeId): Warning {
+  const summary = `Node ${id} is in maintenance mode`
+  const message = `${summary}, so the other nodes lead its partitions.`
+  return { kind: 'maintenance', nodes: [id], summary, message, command: `samsa cluster maintenance disable ${id}` }
+}

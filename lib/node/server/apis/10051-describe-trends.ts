@@ -1,0 +1,32 @@
+/**
+ * DescribeTrends (10051), version 0, a Samsa extension. Returns the growth of this broker's replicas, and for how long
+ * other brokers have been fenced.
+ */
+import { errorCode } from '../../../common/errors.ts'
+import { describeTrends } from '../../../protocol/schemas/10051-describe-trends.ts'
+import { type ApiHandler, defineApi, type Services } from '../handler.ts'
+import { authorize, requireCluster } from '../security/authorization.ts'
+
+export function describeTrendsApi(services: Services): ApiHandler {
+  return defineApi({
+    schema: describeTrends,
+    async handle(_, context) {
+      requireCluster(context, 'describe')
+      const { usableBytes } = await services.diskSpace()
+      const growth = services.trends.diskGrowth()
+      return {
+        errorCode: 0,
+        freeBytes: usableBytes,
+        ...growth,
+        topics: growth.topics.filter(({ name }) => authorize(context, 'describe', { type: 'topic', name })),
+        absences: services.trends.absences(),
+      }
+    },
+    errorResponse: (_, error, errorMessage) => ({
+      errorCode: errorCode(error),
+      errorMessage,
+      topics: [],
+      absences: [],
+    }),
+  })
+}

@@ -1,0 +1,129 @@
+/** `samsa debug bundle`. A part that cannot be collected is listed as missing, because the cluster is often unwell. */
+import { open, rm } from 'node:fs/promises'
+import { zipSync } from 'fflate'
+import { describeTopicsConfigs } from '../../../client/admin/configs.ts'
+import { fetchNodeReport } from '../../../client/admin/node-reports.ts'
+import { describeQuorum } from '../../../client/admin/quorum.ts'
+import { viewReassignments } from '../../../client/admin/reassignment-progress.ts'
+import { describeCluster } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { ClientError, ResponseError } from '../../../client/errors.ts'
+import { nodeNames } from '../../../common/enumeration.ts'
+import type { NodeReport } from '../../../common/node-report.ts'
+import { bytes } from '../../../common/quantities.ts'
+import { version } from '../../../common/version.ts'
+import { exit, Failure, failureOf, systemCode, writeFailure } from '../../common/failure.ts'
+import { electionMs } from '../shared/cluster-health.ts'
+import { print, printJson, Progress, say } from '../shared/output.ts'
+import { withCluster } from '../shared/with-cluster.ts'
+import { viewRemoteCluster } from '../status/remote-status.ts'
+import type { BundleFlags } from './flags.ts'
+
+/** The files of a bundle, and the parts that could not be collected. */
+class Bundle {
+  readonly files: Record<string, Uint8Array> = {}
+  readonly missing: { readonly part: string; readonly reason: string }[] = []
+  /** The nodes that have sent their report. */
+  readonly nodes: number[] = []
+  readonly progress = new Progress()
+
+  add(name: string, content: string | object): void {
+    this.files[name] = Buffer.from(typeof content === 'string' ? content : `${JSON.stringify(content, null, 2)}\n`)
+  }
+
+  /** Returns the result of `collect`, or records why there is none. Throws Failure if permission is denied. */
+  async attempt<T>(part: string, collect: () => Promise<T>): Promise<T | undefined> {
+    this.progress.show(() => `Collecting ${part}`)
+    try {
+      return await collect()
+    } catch (error) {
+      if (!(error instanceof ClientError || error instanceof ResponseError)) throw error
+      const failure = failureOf(error)
+      if (failure.exitCode === exit.denied) throw failure
+      this.missing.push({ part, reason: failure.message })
+      return undefined
+    }
+  }
+}
+
+/** Writes the bundle, and says which parts are missing. */
+export async function debugBundle(flags: BundleFlags): Promise<void> {
+  const createdAt = new Date().toISOString()
+  const path = flags.output ?? `samsa-bundle-${createdAt.replaceAll(/[-:]|\.\d+/g, '')}.zip`
+  const bundle = new Bundle()
+  await withCluster(flags, async (cluster, timeoutMs) => {
+    await collectNodes(bundle, cluster, timeoutMs)
+    await collectCluster(bundle, cluster, Math.min(timeoutMs, electionMs))
+  }).finally(() => bundle.progress.clear())
+  const [nodes, missing] = [bundle.nodes.toSorted((a, b) => a - b), bundle.missing]
+  bundle.add('bundle.json', { createdAt, commandVersion: version, nodes, missing })
+  const archive = zipSync(bundle.files)
+  await writeNewFile(path, archive)
+  for (const { part, reason } of missing) say(`The bundle lacks ${part}: ${reason}`)
+  if (flags.json === true) printJson({ file: path, sizeBytes: archive.length, nodes, missing })
+  else print(`Wrote ${path} (${bytes(archive.length)}) with ${nodes.length === 0 ? 'no node' : nodeNames(nodes)}.`)
+}
+
+async function collectCluster(bundle: Bundle, cluster: Cluster, timeoutMs: number): Promise<void> {
+  const parts: Readonly<Record<string, () => Promise<object>>> = {
+    'status.json': () => viewRemoteCluster(cluster, timeoutMs),
+    'quorum.json': () => describeQuorum(cluster, timeoutMs),
+    'topics.json': () => describeTopics(cluster, timeoutMs),
+    'reassignments.json': () => viewReassignments(cluster, timeoutMs),
+  }
+  for (const [name, collect] of Object.entries(parts)) {
+    const content = await bundle.attempt(name, collect)
+    if (content !== undefined) bundle.add(name, content)
+  }
+}
+
+async function describeTopics(cluster: Cluster, timeoutMs: number): Promise<object> {
+  const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))
+  const names = topics.map(({ name }) => name)
+  const configs = await describeTopicsConfigs(cluster, names, null, timeoutMs)
+  return topics.map((topic) => {
+    const own = configs.get(topic.name)?.filter(({ source }) => source === 'topic') ?? []
+    return { ...topic, configs: Object.fromEntries(own.map(({ name, value }) => [name, value])) }
+  })
+}
+
+/** Asks each live broker for its report, and then asks one of them for the reports of the remaining nodes. */
+async function collectNodes(bundle: Bundle, cluster: Cluster, timeoutMs: number): Promise<void> {
+  const { brokers } = await describeCluster(cluster, timeoutMs)
+  const voters = new Set<number>()
+  const collect = async (id: number, via: number): Promise<void> => {
+    const report = await bundle.attempt(`node ${id}`, () => fetchNodeReport(cluster, id, via, timeoutMs))
+    if (report === undefined) return
+    addReport(bundle, id, report)
+    for (const voter of report.node.quorum.voters) voters.add(voter.id)
+  }
+  const live = brokers.flatMap(({ id, fenced }) => (fenced ? [] : id))
+  await Promise.all(live.map((id) => collect(id, id)))
+  const [via] = bundle.nodes
+  if (via === undefined) return
+  const others = new Set([...brokers.map(({ id }) => id), ...voters].filter((id) => !live.includes(id)))
+  await Promise.all([...others].map((id) => collect(id, via)))
+}
+
+function addReport(bundle: Bundle, id: number, { node, configs, elections, metrics, log }: NodeReport): void {
+  bundle.nodes.push(id)
+  bundle.add(`node-${id}/node.json`, node)
+  bundle.add(`node-${id}/configs.json`, configs)
+  bundle.add(`node-${id}/elections.json`, elections)
+  bundle.add(`node-${id}/metrics.txt`, metrics)
+  bundle.add(`node-${id}/log.jsonl`, log)
+}
+
+/** Creates a file that only its owner can read. Throws Failure, and leaves no partial file. */
+async function writeNewFile(path: string, content: Uint8Array): Promise<void> {
+  const file = await open(path, 'wx', 0o600).catch((error: unknown) => {
+    if (systemCode(error) !== 'EEXIST') throw writeFailure(path, error)
+    throw new Failure(exit.conflict, `file "${path}" already exists.`, { advice: 'Choose another name with --output.' })
+  })
+  try {
+    await file.writeFile(content).finally(() => file.close())
+  } catch (error) {
+    await rm(path, { force: true })
+    throw writeFailure(path, error)
+  }
+}
