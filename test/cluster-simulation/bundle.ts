@@ -59,13 +59,18 @@ const simulatedMachine: Plugin = {
 
 /** Bundles and loads the simulator with these edits applied. Throws unless each text to replace occurs exactly once. */
 export async function loadSimulator(name = 'plain', edits: readonly Edit[] = []): Promise<Simulate> {
+  return (await loadSimulated<{ readonly simulate: Simulate }>('run.ts', name, [...edits, ...usualEdits])).simulate
+}
+
+/** Bundles and loads a module of this folder with only these edits applied. */
+export async function loadSimulated<Module>(entry: string, name: string, edits: readonly Edit[]): Promise<Module> {
   // The bundle must be inside the project directory, so that its imports of packages resolve.
   mkdirSync('dist-test', { recursive: true })
   const outdir = mkdtempSync(resolve('dist-test/simulated-'))
   try {
     const outfile = join(outdir, 'run.mjs')
-    await bundleMutant(name, [...edits, ...usualEdits], {
-      entryPoints: [`${folder}/run.ts`],
+    await bundleMutant(name, edits, {
+      entryPoints: [`${folder}/${entry}`],
       outfile,
       inject: [`${folder}/modules/globals.ts`],
       // The simulated machines run Linux, whichever system runs the test.
@@ -74,8 +79,7 @@ export async function loadSimulator(name = 'plain', edits: readonly Edit[] = [])
       plugins: [simulatedMachine],
       sourcemap: true,
     })
-    const { simulate } = (await import(pathToFileURL(outfile).href)) as { readonly simulate: Simulate }
-    return simulate
+    return (await import(pathToFileURL(outfile).href)) as Module
   } finally {
     // A coverage report needs the bundle and its source map after the process has exited.
     if (process.env['NODE_V8_COVERAGE'] === undefined) rmSync(outdir, { recursive: true, force: true })

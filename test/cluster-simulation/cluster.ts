@@ -59,6 +59,8 @@ export class SimulatedCluster {
   /** Nodes that start before this time run the earlier release. */
   upgradeAt: Millis = -Infinity
   limits: NodeLimits = {}
+  /** Returns the configs that only one node has. */
+  ownConfigs: (id: NodeId) => Readonly<Record<string, string>> = () => ({})
   /** Called after each start of a process. */
   onStart: ((node: SimulatedNode) => void) | undefined
   readonly #world: World
@@ -240,6 +242,7 @@ export class SimulatedCluster {
       'group.initial.rebalance.delay.ms': '0',
       'samsa.disk.reserve.bytes': '0',
       ...this.#settings,
+      ...this.ownConfigs(id),
     })
   }
 

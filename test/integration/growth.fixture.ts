@@ -1,0 +1,140 @@
+/**
+ * Takes a cluster under load from three nodes to six, restarts each node in maintenance mode, and shrinks the cluster
+ * again. It prints its observations as JSON. It needs a mount namespace of its own for the disks of the new nodes.
+ */
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, statfsSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
+import { openCluster } from '../../lib/client/api/open-cluster.ts'
+import { Admin, Producer } from '../../lib/client/index.ts'
+import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { ClusterNode, ClusterProcesses } from '../support/cluster-processes.ts'
+import { runCommand } from '../support/commands.ts'
+import { recordsOf } from '../tools/backup/support.ts'
+
+const [, , folder = ''] = process.argv
+const partitions = 30
+/** The disks of the new nodes in MB. An equal share of the data, which is 45 MB, does not fit on the first one. */
+const diskMb = new Map([
+  [4, 30],
+  [5, 120],
+  [6, 400],
+])
+
+const nodes: ClusterNode[] = []
+for (let id = 1; id <= 6; id++) {
+  const ports = { port: await freePort(), peerPort: await freePort() }
+  nodes.push(new ClusterNode(id, id <= 3 ? 'broker,controller' : 'broker', ports, folder, {}))
+}
+const cluster = new ClusterProcesses(folder, nodes, () => ({
+  'min.insync.replicas': '2',
+  'samsa.disk.reserve.bytes': '1000000',
+  // A write that waits for one of these timeouts fails the test, but a busy machine fences nothing.
+  'broker.session.timeout.ms': '60000',
+  'controller.quorum.fetch.timeout.ms': '10000',
+}))
+for (const [id, size] of diskMb) {
+  mkdirSync(cluster.node(id).dataDir)
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${size}m`, 'none', cluster.node(id).dataDir])
+}
+await cluster.configure()
+await Promise.all(nodes.slice(0, 3).map((node) => node.start()))
+
+const bootstrapServers = nodes
+  .slice(0, 3)
+  .map(({ port }) => `127.0.0.1:${port}`)
+  .join()
+const [admin, producer] = [new Admin({ bootstrapServers }), new Producer({ bootstrapServers })]
+let phase = 'start'
+
+async function samsa(line: string) {
+  const { code, stdout, stderr } = await runCommand([...line.split(' '), '--json', '-b', bootstrapServers])
+  if (code !== 0) throw new Error(`samsa ${line} exited with ${code}: ${stdout}${stderr}`)
+  return JSON.parse(stdout)
+}
+
+async function leaderCounts(): Promise<number[]> {
+  const { brokers } = await samsa('cluster describe')
+  return brokers.map(({ leaders }: { leaders: number }) => leaders)
+}
+
+for (const name of ['stored', 'live']) await admin.createTopic(name, { partitions, replicationFactor: 3 })
+const value = randomBytes(100_000)
+for (let n = 0; n < 30; n++)
+  await producer.send(
+    'stored',
+    Array.from({ length: partitions }, (_, partition) => ({ partition, value })),
+  )
+
+const acknowledged: string[] = []
+const longestWaitMs: Record<string, number> = {}
+const leastFreeBytes: Record<number, number> = {}
+let isRunning = true
+
+/** Writes to every partition at a fixed rate, without waiting for earlier writes. */
+async function load(): Promise<void> {
+  const write = async (n: number): Promise<void> => {
+    const [sentIn, sentAt] = [phase, performance.now()]
+    await producer.send('live', { partition: n % partitions, value: String(n) })
+    longestWaitMs[sentIn] = Math.max(longestWaitMs[sentIn] ?? 0, Math.round(performance.now() - sentAt))
+    acknowledged.push(String(n))
+  }
+  const writes: Promise<void>[] = []
+  while (isRunning) {
+    for (let i = 0; i < 10; i++) writes.push(write(writes.length))
+    for (const id of diskMb.keys()) {
+      const { bavail, bsize } = statfsSync(cluster.node(id).dataDir)
+      leastFreeBytes[id] = Math.min(leastFreeBytes[id] ?? Infinity, bavail * bsize)
+    }
+    await delay(100)
+  }
+  await Promise.all(writes)
+}
+
+const loading = load()
+for (const id of diskMb.keys()) await cluster.node(id).start()
+phase = 'rebalance'
+const { brokers: grown } = await samsa('cluster rebalance --concurrent-moves 2')
+
+phase = 'restarts'
+/** The nodes that led a partition or the quorum after their restart in maintenance mode. */
+const leading: number[] = []
+for (const node of nodes) {
+  await samsa(`cluster maintenance enable ${node.id}`)
+  await node.stop()
+  await node.start()
+  const { brokers, controllerId } = await samsa('cluster describe')
+  if (controllerId === node.id || brokers[node.id - 1].leaders > 0) leading.push(node.id)
+  await samsa(`cluster maintenance disable ${node.id}`)
+}
+const leadersOfSix = await leaderCounts()
+
+phase = 'decommission'
+await samsa('cluster decommission 4 5 6')
+for (const id of diskMb.keys()) await cluster.node(id).stop()
+await samsa('cluster decommission 4 5 6 --wait 60')
+await samsa('cluster rebalance')
+const leadersOfThree = await leaderCounts()
+isRunning = false
+await loading
+
+const client = openCluster({ bootstrapServers })
+const read = (await recordsOf(client, 'live')).map((record) => record.value)
+const stored = (await recordsOf(client, 'stored')).filter((record) => record.value === value.toString()).length
+const isIntact = read.sort().join() === acknowledged.sort().join() && stored === 30 * partitions
+const sizes = grown.map(({ sizeBytes }: { sizeBytes: number }) => sizeBytes)
+console.log(
+  JSON.stringify({
+    isIntact,
+    writes: read.length,
+    sizes,
+    leastFreeBytes,
+    leading,
+    leadersOfSix,
+    leadersOfThree,
+    longestWaitMs,
+  }),
+)
+await Promise.all(nodes.map((node) => node.kill()))
+process.exit(0)
