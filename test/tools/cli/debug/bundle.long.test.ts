@@ -49,7 +49,7 @@ t.test('a bundle has every node that responds, and no secrets or records', async
     dir,
   ])
   t.equal(up.code, 0, up.stderr)
-  await ok('user add bob', 'PLANTED-password\n')
+  await ok('user create bob', 'PLANTED-password\n')
   await ok('config set cluster plugin.api.token=PLANTED-dynamic')
   await ok('topic create orders --partitions 2 -r 2')
   await ok('produce orders --key-separator :', 'PLANTED-key:PLANTED-value\n')
