@@ -14,6 +14,8 @@ export interface Unattached {
   electionTicks: Ticks
   /** Remaining time until another replica is asked for the leader. */
   findLeaderTicks: Ticks
+  /** The leader of this epoch, if it has stopped responding to this observer. */
+  lostLeader?: Voter
 }
 
 /** A snapshot that is being downloaded. */

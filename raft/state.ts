@@ -180,13 +180,13 @@ export function adoptEpoch(state: State, from: ReplicaKey, epoch: Epoch, leader:
   if (other === undefined) return
   const role = state.role
   switch (role.kind) {
+    case 'unattached':
     case 'prospective':
       // Ignore other voters that still report the lost leader, because they may not have noticed yet that it is gone.
       // Only a message from that leader itself proves that it is alive.
       if (role.lostLeader?.id === other.id && from.id !== other.id) return
       becomeFollower(state, epoch, other)
       return
-    case 'unattached':
     case 'candidate':
       becomeFollower(state, epoch, other)
       return

@@ -223,6 +223,8 @@ export interface LogStore {
   readonly state: StoreState
   /** Whether a read, a write, or a call of `flush` has been in progress for several seconds. */
   readonly isStalled: boolean
+  /** Sets the listener for the writes that wait for the disk in the thread pool. */
+  onPendingWrite(listener: (write: Promise<void>) => void): void
   /** The size of the appends of all logs that are not stored yet. */
   readonly unstoredBytes: number
   /**

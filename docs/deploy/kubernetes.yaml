@@ -102,15 +102,6 @@ spec:
               value: '3'
             - name: KAFKA_MIN_INSYNC_REPLICAS
               value: '2'
-            # These are Kafka's timeouts, which tolerate the pauses of a shared machine.
-            - name: KAFKA_BROKER_SESSION_TIMEOUT_MS
-              value: '9000'
-            - name: KAFKA_BROKER_HEARTBEAT_INTERVAL_MS
-              value: '2000'
-            - name: KAFKA_CONTROLLER_QUORUM_FETCH_TIMEOUT_MS
-              value: '2000'
-            - name: KAFKA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS
-              value: '1000'
           ports:
             - name: kafka
               containerPort: 9092

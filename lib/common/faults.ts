@@ -24,9 +24,18 @@ export type Fault =
   | { readonly kind: 'diskFull' }
   /** Delays each write and sync of the store. */
   | { readonly kind: 'diskSlow'; readonly delayMs: Millis }
+  /** Blocks the event loop for `delayMs` after each `cpuSliceMs`. */
+  | { readonly kind: 'cpuSlow'; readonly delayMs: Millis }
   /** Shifts the wall clock; measured durations remain correct. */
   | { readonly kind: 'skew'; readonly skewMs: Millis }
 
+/** A fault of links, without the peers and the direction. */
+export type LinkFault =
+  | { readonly kind: 'cut' }
+  | { readonly kind: 'slow'; readonly delayMs: Millis; readonly lossRate: number }
+
+/** The time for which a node with a slow CPU runs between two pauses. */
+export const cpuSliceMs: Millis = 100
 /** Maximum delay of a frame or a write. */
 export const maxFaultDelayMs: Millis = 60_000
 /** Maximum shift of the wall clock: one day. */
@@ -45,6 +54,7 @@ export function faultProblem(fault: Fault): string | undefined {
       if (!(fault.lossRate >= 0 && fault.lossRate <= 1)) return 'the loss must be between 0 and 1'
       return peersProblem(fault.peers) ?? delayProblem(fault.delayMs)
     case 'diskSlow':
+    case 'cpuSlow':
       return delayProblem(fault.delayMs)
     case 'skew':
       return Math.abs(fault.skewMs) <= maxSkewMs ? undefined : `the clock can be shifted by at most ${maxSkewMs} ms`

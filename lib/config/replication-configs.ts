@@ -6,7 +6,7 @@ export const replicationConfigs = {
   'replica.lag.time.max.ms': define(
     'long',
     '30000',
-    'A follower that has not caught up for this long is removed from the ISR.',
+    'A follower that has not caught up for this long is removed from the ISR. A slow follower can be removed sooner: see `samsa.slow.broker.handling.enable`.',
     { importance: 'high' },
   ),
   'replica.fetch.max.bytes': define(
@@ -18,7 +18,7 @@ export const replicationConfigs = {
   'replica.fetch.response.max.bytes': define(
     'int',
     '10485760',
-    'Maximum bytes in one response to a follower, up to 2 MiB: larger responses would delay other messages between nodes. A single larger batch is still sent.',
+    'Maximum bytes in one response to a follower, up to twice `replica.fetch.max.bytes` or 2 MiB, whichever is larger, and at most 64 MiB. A single larger batch is still sent.',
     { min: 0 },
   ),
   'replica.fetch.wait.max.ms': define(

@@ -92,6 +92,12 @@ export const samsaConfigs = {
     'Time in which a broker must reconnect to the active controller after its connections have closed. Otherwise, the broker is fenced.',
     { min: 0 },
   ),
+  'samsa.slow.broker.handling.enable': define(
+    'boolean',
+    null,
+    'Whether leaders remove slow followers from the ISR early, and hand over if they are slow or cut off themselves. With `false`, writes wait for a slow broker as in Kafka, and `samsa status` still names it. The default is `true`, unless `replica.lag.time.max.ms` is above 30000. Set the same value on all brokers.',
+    { importance: 'high' },
+  ),
   'samsa.http.listener': define(
     'string',
     null,

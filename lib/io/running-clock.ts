@@ -10,12 +10,14 @@ import type { Clock, Timer } from '../common/deps.ts'
 /** A gap between two readings of the real clock counts for at most this long. */
 const maxStepMs: Millis = 100
 /** The interval at which an idle process reads the real clock, so that its idle time is not mistaken for a gap. */
-const tickMs: Millis = 50
+const tickMs: Millis = 80
 /** A timer that is this late may have become due while its messages were waiting in the sockets. */
 const lateMs: Millis = 20
 
 /** The running time of one node. Its timers fire only after the sockets have been read. */
 export class RunningClock implements Clock {
+  /** Called with the length of each gap that was not counted in full. It must not throw. */
+  onPause: ((pauseMs: Millis) => void) | undefined
   readonly #real: Clock
   #readAt: Millis
   /** The total real time that was not counted. */
@@ -34,8 +36,12 @@ export class RunningClock implements Clock {
 
   monotonic(): Millis {
     const real = this.#real.monotonic()
-    if (real - this.#readAt > maxStepMs) this.#skippedMs += real - this.#readAt - maxStepMs
+    const gapMs = real - this.#readAt
     this.#readAt = real
+    if (gapMs > maxStepMs) {
+      this.#skippedMs += gapMs - maxStepMs
+      this.onPause?.(gapMs)
+    }
     return real - this.#skippedMs
   }
 

@@ -26,6 +26,7 @@ export function faultFields(fault: Fault): FaultFields {
     case 'diskFull':
       return { ...unused, kind }
     case 'diskSlow':
+    case 'cpuSlow':
       return { ...unused, kind, delayMs: fault.delayMs }
     case 'skew':
       return { ...unused, kind, skewMs: fault.skewMs }
@@ -50,6 +51,7 @@ function ofKind({ kind, peers, direction, delayMs, lossRate, skewMs }: FaultFiel
     case 'diskFull':
       return { kind }
     case 'diskSlow':
+    case 'cpuSlow':
       return { kind, delayMs }
     case 'skew':
       return { kind, skewMs }

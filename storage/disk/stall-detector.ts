@@ -9,6 +9,8 @@ const stallMs: Millis = 5000
 
 /** Watches the disk operations of one store. With the running clock, a pause of the process is not a stall. */
 export class StallDetector {
+  /** Called with each write to the journal that does not complete synchronously. */
+  onPendingWrite: ((write: Promise<void>) => void) | undefined
   readonly #clock: Clock
   readonly #logger: Logger
   #stalledOperations = 0

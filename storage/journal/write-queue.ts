@@ -246,6 +246,7 @@ export class WriteQueue {
   }
 
   #awaitWrite(writing: Promise<void>, group: Group): void {
+    this.#stalls.onPendingWrite?.(writing)
     void this.#stalls.watch(writing).then(
       () => {
         this.#written(group)

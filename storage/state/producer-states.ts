@@ -36,6 +36,8 @@ export interface ProducerState {
 export type SequenceVerdict =
   | { readonly kind: 'next' }
   | { readonly kind: 'duplicate'; readonly batch: ProducerBatch }
+  /** The log has the batch below `endOffset`, but it is too old for its offset to be known. */
+  | { readonly kind: 'oldDuplicate'; readonly endOffset: Offset }
   | { readonly kind: 'outOfOrder'; readonly expected: number; readonly got: number }
   | { readonly kind: 'staleEpoch'; readonly current: number; readonly got: number }
   /** The batch is not transactional, but the producer has an open transaction. */
@@ -97,6 +99,11 @@ export class ProducerStates {
   #states: Map<ProducerId, ProducerState> | undefined
   /** The first offset of each open transaction, keyed by producer id. The map is created on demand. */
   #open: Map<ProducerId, Offset> | undefined
+  /**
+   * For each producer with more batches than are remembered, the sequence number from which this process has seen all
+   * of them. The log may lack earlier ones, because an unknown producer may start with any sequence number.
+   */
+  #completeFrom: Map<ProducerId, number> | undefined
   /** Whether the first entry of `#open` is known to be the oldest transaction. */
   #isOpenSorted = true
   /** The producers that the next snapshot must save or remove, or undefined if it must save all of them. */
@@ -130,11 +137,13 @@ export class ProducerStates {
   /** Restores a saved or previous state; undefined removes the producer. */
   restore(producerId: ProducerId, state: ProducerState | undefined): void {
     if (state?.currentTransactionFirstOffset !== undefined) this.#isOpenSorted = false
+    this.#completeFrom?.delete(producerId)
     this.#set(producerId, this.get(producerId), state)
   }
 
   #set(producerId: ProducerId, before: ProducerState | undefined, state: ProducerState | undefined): void {
     this.changed?.add(producerId)
+    if (state === undefined) this.#completeFrom?.delete(producerId)
     if (state === undefined) this.#states?.delete(producerId)
     else (this.#states ??= new Map<ProducerId, ProducerState>()).set(producerId, state)
     const firstOffset = state?.currentTransactionFirstOffset
@@ -146,6 +155,7 @@ export class ProducerStates {
   clear(): void {
     this.#states = undefined
     this.#open = undefined
+    this.#completeFrom = undefined
     this.changed = undefined
   }
 
@@ -154,8 +164,26 @@ export class ProducerStates {
     const state = this.#states?.get(header.producerId)
     if (state === undefined) return next
     const verdict = checkSequence(state, header)
+    if (verdict.kind === 'outOfOrder') return this.#oldDuplicate(state, header) ?? verdict
     const isOutside = state.currentTransactionFirstOffset !== undefined && (header.attributes & transactional) === 0
     return verdict === next && isOutside ? { kind: 'transactionOpen' } : verdict
+  }
+
+  /**
+   * Recognizes the retry of a batch that is no longer remembered. A client limits its batches in flight per connection,
+   * so it can send five newer ones to a new leader while the old leader still owes it a response (KAFKA-9199).
+   */
+  #oldDuplicate(
+    { producerId, producerEpoch, batches }: ProducerState,
+    header: recordBatch.BatchHeader,
+  ): SequenceVerdict | undefined {
+    const [oldest] = batches
+    if (oldest === undefined || header.producerEpoch !== producerEpoch) return undefined
+    // A sequence number that is far behind may also be ahead, because the numbers wrap around.
+    const from = Math.max(this.#completeFrom?.get(producerId) ?? Infinity, oldest.firstSequence - 2 ** 30)
+    const { baseSequence: first, lastSequence: last } = header
+    const isStored = from <= first && first <= last && last < oldest.firstSequence
+    return isStored ? { kind: 'oldDuplicate', endOffset: oldest.firstOffset } : undefined
   }
 
   /**
@@ -179,7 +207,21 @@ export class ProducerStates {
     const before = this.#states?.get(id)
     const after = advance(before, batch, header)
     this.#set(id, before, after)
+    if (before?.batches.length === rememberedBatches && after.batches !== before.batches) {
+      const completeFrom = (this.#completeFrom ??= new Map<ProducerId, number>())
+      const isContiguous =
+        before.producerEpoch === after.producerEpoch &&
+        (before.batches[rememberedBatches - 1] as ProducerBatch).lastSequence + 1 === header.baseSequence
+      if (!isContiguous) completeFrom.delete(id)
+      else if (!completeFrom.has(id)) this.#beginCompleteRun(id, after.batches, before.batches[0] as ProducerBatch)
+    }
     return after.currentTransactionFirstOffset === undefined ? before?.currentTransactionFirstOffset : undefined
+  }
+
+  #beginCompleteRun(id: ProducerId, remembered: readonly ProducerBatch[], forgotten: ProducerBatch): void {
+    const run = [forgotten, ...remembered]
+    if (remembered.every(({ firstSequence }, at) => firstSequence === (run[at] as ProducerBatch).lastSequence + 1))
+      this.#completeFrom?.set(id, forgotten.firstSequence)
   }
 
   /** Removes the producers that have not written since `timestamp` and have no open transaction. */

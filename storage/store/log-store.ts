@@ -166,6 +166,10 @@ export class NodeLogStore implements LogStore, LogHost {
     return this.stalls.isStalled
   }
 
+  onPendingWrite(listener: (write: Promise<void>) => void): void {
+    this.stalls.onPendingWrite = listener
+  }
+
   get unstoredBytes(): number {
     return this.queue.unstoredBytes
   }

@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Plugin } from 'esbuild'
 import { bundleMutant, type Edit } from '../support/mutation.ts'
-import { usualEdits } from './edits.ts'
+import { longTimeouts, usualEdits } from './edits.ts'
 import type { Simulate } from './run.ts'
 
 const folder = 'test/cluster-simulation'
@@ -58,13 +58,17 @@ const simulatedMachine: Plugin = {
 }
 
 /** Bundles and loads the simulator with these edits applied. Throws unless each text to replace occurs exactly once. */
-export async function loadSimulator(name = 'plain', edits: readonly Edit[] = []): Promise<Simulate> {
+export async function loadSimulator(
+  name = 'plain',
+  edits: readonly Edit[] = [],
+  pace: 'long timeouts' | 'default timeouts' = 'long timeouts',
+): Promise<Simulate> {
   // The bundle must be inside the project directory, so that its imports of packages resolve.
   mkdirSync('dist-test', { recursive: true })
   const outdir = mkdtempSync(resolve('dist-test/simulated-'))
   try {
     const outfile = join(outdir, 'run.mjs')
-    await bundleMutant(name, [...edits, ...usualEdits], {
+    await bundleMutant(name, [...edits, ...usualEdits, ...(pace === 'long timeouts' ? longTimeouts : [])], {
       entryPoints: [`${folder}/run.ts`],
       outfile,
       inject: [`${folder}/modules/globals.ts`],

@@ -59,6 +59,8 @@ export class SimulatedCluster {
   /** Nodes that start before this time run the earlier release. */
   upgradeAt: Millis = -Infinity
   limits: NodeLimits = {}
+  /** The rack of each node, or none. */
+  racks: readonly string[] = []
   /** Called after each start of a process. */
   onStart: ((node: SimulatedNode) => void) | undefined
   readonly #world: World
@@ -239,6 +241,7 @@ export class SimulatedCluster {
       'log.dir': dataDir,
       'group.initial.rebalance.delay.ms': '0',
       'samsa.disk.reserve.bytes': '0',
+      ...(this.racks.length > 0 ? { 'broker.rack': this.racks[id - 1] as string } : {}),
       ...this.#settings,
     })
   }

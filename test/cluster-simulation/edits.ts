@@ -86,9 +86,15 @@ const sizes: readonly Change[] = [
 /** The edits that are applied to the current sources in every simulation. */
 export const usualEdits: readonly Edit[] = [
   ...[...sizes, ...ofPublicClients].map(([file, find, replace]) => ({ file, find, replace })),
-  ...ofNodes.map(([file, find, replace]) => ({ file: join('lib/node', file), find, replace })),
   ...ofClients.map(([file, find, replace]) => ({ file: join('lib/tools/chaos', file), find, replace })),
 ]
+
+/** The edits for the long timeouts of most simulations. */
+export const longTimeouts: readonly Edit[] = ofNodes.map(([file, find, replace]) => ({
+  file: join('lib/node', file),
+  find,
+  replace,
+}))
 
 /** Returns edits that make nodes start on the release whose sources are in `folder`. Throws if they are missing. */
 export function earlierRelease(folder: string): readonly Edit[] {

@@ -29,6 +29,8 @@ import {
   restorePlan,
   securityConfigs,
 } from './plan.ts'
+import { drawCase, type PartialCase, type PartialMode, partialPlan } from './partial-faults/cases.ts'
+import { playPartialFault } from './partial-faults/scenario.ts'
 import { mayLosePower, type PlannedFault } from './planned-fault.ts'
 import { current, earlier } from './releases.ts'
 import { playRestores } from './restores/scenario.ts'
@@ -80,6 +82,8 @@ export interface SimulationOptions {
   readonly wrongDisk?: WrongDiskCase
   /** Runs the restore scenario instead of the seed's workload and faults. */
   readonly restores?: boolean
+  /** Runs a case of the partial faults instead. It needs a simulator with the default timeouts. */
+  readonly partial?: PartialMode | undefined
   /** Whether to count events by cause, which slows down the run. */
   readonly wantsCauses?: boolean
 }
@@ -136,7 +140,8 @@ function setHooks(plan: Plan, bug: string | undefined): void {
 export const simulate: Simulate = async (seed, options = {}) => {
   const { print, only, luck = 0, bug, wantsCauses } = options
   const choice = seeded(seed)
-  const plan = planOf(choice, options)
+  const partial = options.partial && drawCase(options.partial, choice)
+  const plan = partial ? partialPlan(planOf(choice, options), partial) : planOf(choice, options)
   setHooks(plan, bug)
   await Promise.all([current.loadCodecs(), earlier?.loadCodecs()])
   let failure: string | undefined
@@ -164,16 +169,19 @@ export const simulate: Simulate = async (seed, options = {}) => {
   const scene = createScene(world, plan, trace, fail)
   watchInvariants(scene, plan, fail)
   const { cluster } = scene
+  cluster.racks = partial?.racks ?? []
   if (plan.interruptsStarts) interruptStarts(scene, durationMs)
   cluster.startAll()
   schedule(faults, scene)
   const mustEnd = (): boolean =>
-    failure !== undefined || world.events.now > durationMs + 10 * recoveryMs || world.events.count > mostEvents
+    failure !== undefined ||
+    world.events.now > durationMs + 10 * recoveryMs ||
+    world.events.count > (partial ? 5 : 1) * mostEvents
   await world.events.run(() => mustEnd() || cluster.nodes.every(({ running }) => running !== undefined))
   const deps = jobDeps(scene, plan, choice, fail)
   let isOver = false
   world.start('client', scene.clients, () => {
-    play(seed, options, plan, scene, deps).then(
+    play(seed, partial ?? options.wrongDisk, plan, scene, deps).then(
       () => (isOver = true),
       (error: unknown) => fail(`the run: ${(error as Error).stack}`),
     )
@@ -201,9 +209,16 @@ function planOf(choice: Seeded, { wrongDisk, restores }: SimulationOptions): Pla
   return drawn.jobs.includes('permissions') ? { ...drawn, configs: { ...drawn.configs, ...securityConfigs } } : drawn
 }
 
-function play(seed: number, { wrongDisk }: SimulationOptions, plan: Plan, scene: Scene, deps: JobDeps): Promise<void> {
+function play(
+  seed: number,
+  special: PartialCase | WrongDiskCase | undefined,
+  plan: Plan,
+  scene: Scene,
+  deps: JobDeps,
+): Promise<void> {
   if (plan.restores) return playRestores(scene, deps)
-  return wrongDisk === undefined ? runClients(seed, plan, scene, deps) : playWrongDisk(wrongDisk, scene, deps)
+  if (special === undefined) return runClients(seed, plan, scene, deps)
+  return 'mode' in special ? playPartialFault(special, scene, deps) : playWrongDisk(special, scene, deps)
 }
 
 /** Clients bootstrap from different brokers, so that they do not all depend on the first one. */

@@ -10,6 +10,7 @@ export interface Shape {
 export const shapes = {
   'three nodes': { roles: ['both', 'both', 'both'], replicas: 3 },
   'one node': { roles: ['both'], replicas: 1 },
+  'four nodes': { roles: ['both', 'both', 'both', 'both'], replicas: 3 },
   'five nodes': { roles: ['both', 'both', 'both', 'both', 'both'], replicas: 3 },
   'dedicated controllers': {
     roles: ['broker', 'broker', 'broker', 'controller', 'controller', 'controller'],

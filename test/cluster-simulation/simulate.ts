@@ -15,6 +15,9 @@ With --upgrade, nodes start on the release whose sources are in the folder.
 
 With --restores, the seeds restore nodes from backups of independent times, instead of injecting faults.
 
+With --partial faults, each seed injects one lasting fault, with the default timeouts. With --partial noise, it injects
+only disturbances to which the cluster must not react.
+
 With --wrong-disk TEXT, runs the cases in wrong-disks/cases.ts whose names contain TEXT, instead of seeds.
 
 With --seed:
@@ -38,6 +41,7 @@ const { values } = parseArgs({
     upgrade: { type: 'string' },
     'wrong-disk': { type: 'string' },
     restores: { type: 'boolean', default: false },
+    partial: { type: 'string' },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
@@ -47,19 +51,23 @@ if (values.help) {
   console.log(usage)
   process.exit()
 }
-const { bug, upgrade, restores } = values
+const { bug, upgrade, restores, partial } = values
+if (partial !== undefined && partial !== 'faults' && partial !== 'noise')
+  throw new Error('--partial is faults or noise')
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
   throw new Error(`no planted bug is called ${bug}; there are ${mutants.map(({ name }) => name).join(', ')}`)
 
-const simulate = await loadSimulator(bug, [
-  ...(bug === undefined ? [] : switchable(mutants)),
-  ...(upgrade === undefined ? [] : earlierRelease(upgrade)),
-])
+const simulate = await loadSimulator(
+  bug,
+  [...(bug === undefined ? [] : switchable(mutants)), ...(upgrade === undefined ? [] : earlierRelease(upgrade))],
+  partial === undefined ? 'long timeouts' : 'default timeouts',
+)
 const given =
   (restores ? ' --restores' : '') +
+  (partial === undefined ? '' : ` --partial ${partial}`) +
   (bug === undefined ? '' : ` --bug ${bug}`) +
   (upgrade === undefined ? '' : ` --upgrade ${upgrade}`)
-const common: SimulationOptions = bug === undefined ? { restores } : { restores, bug }
+const common: SimulationOptions = bug === undefined ? { restores, partial } : { restores, partial, bug }
 /** Number of delay variations that --shrink tries before it keeps a fault. */
 const mostLuck = 3
 /** A long run prints a progress line after this many seeds. */

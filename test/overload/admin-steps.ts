@@ -63,6 +63,7 @@ export const describingSteps: Steps = {
   DescribeThrottledClients: toAll(schemas.describeThrottledClients),
   DescribeQuarantine: toAll(schemas.describeQuarantine),
   DescribeStore: toAll(schemas.describeStore),
+  DescribeHealth: toAll(schemas.describeHealth),
   DescribeTraffic: toAll(schemas.describeTraffic),
   DescribeForks: toAll(schemas.describeForks),
   ApiVersions: toAll(schemas.apiVersions, { clientSoftwareName: 'test', clientSoftwareVersion: '1' }),

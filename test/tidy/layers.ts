@@ -144,6 +144,8 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/client',
     'lib/common/acls.ts',
     'lib/common/config-value.ts',
+    'lib/common/health/problem.ts',
+    'lib/common/health/problems.ts',
     'lib/common/quantities.ts',
     'lib/common/quarantine-text.ts',
     'lib/common/topic-names.ts',

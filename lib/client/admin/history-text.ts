@@ -151,6 +151,10 @@ function causeOf(
       return `${node} has a longer log than the leader${before.leader === null ? '' : `, node ${before.leader}`}, which had just restarted`
     case 'logsCompared':
       return 'no replica was known to hold all acknowledged records, so the controller compared the logs of the live replicas'
+    case 'leaderSlow':
+      return `${node} was slow as the leader, and handed over. Its latest records with acks=1 may be lost`
+    case 'leaderCutOff':
+      return `${node} was cut off from its followers, and handed over. Its latest records with acks=1 may be lost`
     case 'brokerUnregistered':
       return `${node} was unregistered`
     case 'brokerShuttingDown':

@@ -26,6 +26,7 @@ import {
   type GroupCoordinatorOptions,
 } from './groups/group-coordinator-service.ts'
 import { createMatchTopics } from './groups/match-topics.ts'
+import type { HealthMonitor } from './health/health-monitor.ts'
 import { respondToPoll } from './leadership/follower-polls.ts'
 import { type BrokerSession, LeadershipChecks } from './leadership/leadership-checks.ts'
 import { LocalReplicas } from './local-replicas.ts'
@@ -72,6 +73,8 @@ export interface BrokerOptions {
   readonly fetchMaxBytes: number
   /** `replica.lag.time.max.ms` */
   readonly replicaLagMs: Millis
+  /** `samsa.slow.broker.handling.enable`. The default is false. */
+  readonly avoidsSlowBrokers?: boolean
   /** `replica.high.watermark.checkpoint.interval.ms` */
   readonly highWatermarkSaveMs: Millis
   /**
@@ -125,6 +128,8 @@ export interface BrokerDeps {
   readonly askFollowers?: AskNode | undefined
   /** Sends the queries that follow `samsa quorum recover`; undefined for a single broker. */
   readonly askForRepair?: AskNode | undefined
+  /** The verdicts about this broker and its peers; undefined for a single broker. */
+  readonly health?: HealthMonitor | undefined
   /** The session with the controller. By default, it never expires. */
   readonly session?: BrokerSession | undefined
   /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
@@ -218,7 +223,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     inspection: inspectLogs(replicas, logs, shared.stalls),
     backups,
     leadership: contact,
-    respondToPoll: (payload) => respondToPoll(payload, (topicPartition) => replicas.get(topicPartition)?.replica?.role),
+    respondToPoll: (poll) => respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, deps.health),
     stopCoordinating,
     handlePeerRequest: (payload) => transactions.handlePeerRequest(payload),
     close: async () => {
@@ -315,7 +320,8 @@ function replicaDeps(
     isrChanges: new IsrChanges(nodeId, brokerEpoch, { quorum, clock, logger }),
     replicator,
     stalls: new StalledReplicas({ clock, logger, replicator }),
-    replication: { lagMs, isrRetryMs },
+    health: deps.health,
+    replication: { lagMs, isrRetryMs, standingOf: options.avoidsSlowBrokers ? deps.health?.standingOf : undefined },
     resignations: new Resignations(recoveryDeps(options, deps)),
     resolveConflict: new LogConflicts(recoveryDeps(options, deps)).resolve,
   }

@@ -109,6 +109,8 @@ export class Partition implements ReplicaOwner {
     if ((!isLeader && !this.#isChosen(choice)) || this.#state === 'opening') return 'NOT_LEADER_OR_FOLLOWER'
     if (this.#state === 'offline') return 'KAFKA_STORAGE_ERROR'
     if (need === 'now') return 'NONE'
+    // A follower outside the ISR may never receive another record, so its consumers must return to the leader.
+    if (!isLeader && this.#image?.isr.includes(this.#deps.nodeId) !== true) return 'NOT_LEADER_OR_FOLLOWER'
     const { controllerContact } = this.#deps
     if (controllerContact.isLost && controllerContact.mayBeReplaced(this)) return 'NOT_LEADER_OR_FOLLOWER'
     return need === 'acksAll' && isLeader && isUnderMinIsr(replica.state, replica.state.role)
@@ -346,6 +348,7 @@ export class Partition implements ReplicaOwner {
     }
     if (before.leaderEpoch !== image.leaderEpoch) this.#endWaits()
     else if (this.#replica?.role.kind === 'leader') logIsr(this.#deps.logger, this.name, this.#replica, before, image)
+    else if (!image.isr.includes(this.#deps.nodeId)) this.#readers.changed()
   }
 
   configure(config: LogConfig): void {
@@ -359,9 +362,10 @@ export class Partition implements ReplicaOwner {
 
   #replicationOptions(): ReplicationOptions {
     const { minInSyncReplicas, flushMessages, compacted: isCompacted, restoreId } = this.config
-    const { lagMs, isrRetryMs } = this.#deps.replication
+    const { lagMs, isrRetryMs, standingOf } = this.#deps.replication
+    const isRestoring = restoreId !== undefined
     // With a spread, V8 gives each partition's options their own hidden class, and discards the compiled write path.
-    return { lagMs, isrRetryMs, minInSyncReplicas, flushMessages, isCompacted, isRestoring: restoreId !== undefined }
+    return { lagMs, isrRetryMs, minInSyncReplicas, flushMessages, isCompacted, isRestoring, standingOf }
   }
 
   // Produce

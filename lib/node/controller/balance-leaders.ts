@@ -6,6 +6,7 @@
 import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { PartitionChangeRecord } from '../metadata/records.ts'
+import { hasComplaint } from './broker-verdicts.ts'
 import type { Decision, DecisionInputs } from './decision.ts'
 import { leaderRules } from './leader-rules.ts'
 import { partitionChange } from './partition-change.ts'
@@ -18,7 +19,7 @@ const maxElections = 1000
 /** Elects the preferred replicas of imbalanced brokers, provided that those replicas are active and in sync. */
 export function* balanceLeaders(
   image: MetadataImage,
-  { config }: DecisionInputs,
+  { config, verdictsOf }: DecisionInputs,
 ): Steps<Decision<ControllerResponses['balanceLeaders']>> {
   const records: PartitionChangeRecord[] = []
   const allowed = config['leader.imbalance.per.broker.percentage'] / 100
@@ -36,6 +37,7 @@ export function* balanceLeaders(
       )
         continue
       if (!partition.isr.includes(first) || rules.brokerState(first) !== 'active') continue
+      if (hasComplaint(verdictsOf?.(first), partition.isr)) continue
       if (records.length === maxElections) return { records, atomic: false, response: {} }
       records.push(partitionChange(rules, topic, partition, { leader: first }, { reason: 'balancing', because: first }))
       yield

@@ -135,7 +135,7 @@ export function* brokerHeartbeat(
     shouldShutDown: boolean,
   ): Decision<ControllerResponses['brokerHeartbeat']> => ({
     ...group(records),
-    response: { isFenced, isCaughtUp, shouldShutDown },
+    response: { isFenced, isCaughtUp, shouldShutDown, handoverEndOffset: undefined },
   })
   if (wantShutDown) {
     if (broker.fenced) return respond([], true, true)

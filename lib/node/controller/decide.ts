@@ -17,6 +17,7 @@ import { electLeaders } from './elect-leaders.ts'
 import { updateFeatures } from './features.ts'
 import { allocateProducerIds } from './allocate-producer-ids.ts'
 import { raiseReplicas } from './raise-replicas.ts'
+import { replaceSlowLeader } from './replace-slow-leader.ts'
 import type { ControllerResponse, ControllerResponses, DecidedRequest } from './requests.ts'
 import { resignReplicas } from './resign-replicas.ts'
 import { ApiError } from '../../common/errors.ts'
@@ -56,6 +57,8 @@ function* decideKind(
       return yield* brokerHeartbeat(image, request, inputs)
     case 'fenceBroker':
       return yield* fenceBroker(image, request, inputs)
+    case 'replaceSlowLeader':
+      return yield* replaceSlowLeader(image, request, inputs)
     case 'alterPartition':
       return alterPartition(image, request, inputs)
     case 'electLeaders':

@@ -5,6 +5,7 @@ import type { Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
+import type { VerdictsOf } from './broker-verdicts.ts'
 import type { ItemError } from './item-error.ts'
 import type { ReportsOf } from './log-reports.ts'
 import type { SessionState } from './broker-sessions.ts'
@@ -19,6 +20,8 @@ export interface DecisionInputs {
   readonly session: (broker: BrokerImage) => SessionState
   /** The log reports that replicas have sent. */
   readonly reportsOf: ReportsOf
+  /** The verdicts that brokers have sent. By default, there are none. */
+  readonly verdictsOf?: VerdictsOf
   /** The wall-clock time. The default is 0. */
   readonly now?: Timestamp
 }

@@ -4,9 +4,9 @@
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { rankLiveReplicas } from './best-replica.ts'
+import { hasComplaint } from './broker-verdicts.ts'
 import { type Decision, type DecisionInputs, failure, type ItemResult } from './decision.ts'
 import { leaderRules, type LeaderRules } from './leader-rules.ts'
-import type { ReportsOf } from './log-reports.ts'
 import { partitionChange } from './partition-change.ts'
 import type { ControllerResponses, DecidedRequest, ElectionType, PartitionElection } from './requests.ts'
 import type { Steps } from '../../common/steps.ts'
@@ -20,15 +20,15 @@ type Request = Extract<DecidedRequest, { kind: 'electLeaders' }>
 export function* electLeaders(
   image: MetadataImage,
   { election, partitions }: Request,
-  { config, reportsOf }: DecisionInputs,
+  inputs: DecisionInputs,
 ): Steps<Decision<ControllerResponses['electLeaders']>> {
-  const rules = leaderRules(image, config)
+  const rules = leaderRules(image, inputs.config)
   const records: MetadataRecord[] = []
   const elected = new Set<string>()
   const results: PartitionElection[] = []
   for (const { topic, partition } of partitions ?? everyPartition(image)) {
     const name = `${topic}-${partition}`
-    const change = elected.has(name) ? notNeeded : elect(image, rules, { topic, partition }, election, reportsOf)
+    const change = elected.has(name) ? notNeeded : elect(image, rules, { topic, partition }, election, inputs)
     if (change.failed === undefined) {
       elected.add(name)
       records.push(change.value)
@@ -52,7 +52,7 @@ function elect(
   rules: LeaderRules,
   { topic: name, partition: index }: { readonly topic: string; readonly partition: number },
   election: ElectionType,
-  reportsOf: ReportsOf,
+  { reportsOf, verdictsOf }: DecisionInputs,
 ): ItemResult<MetadataRecord> {
   const topic = image.topicsByName.get(name)
   if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `No such topic as ${name}`)
@@ -64,6 +64,8 @@ function elect(
     if (leader === first) return notNeeded
     if (!isr.includes(first) || rules.brokerState(first) !== 'active')
       return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader was not available.')
+    if (hasComplaint(verdictsOf?.(first), isr))
+      return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader is slow, or has a slow link to a replica.')
     return {
       value: partitionChange(
         rules,

@@ -36,7 +36,7 @@ export interface PartitionTarget {
   readonly leader?: NodeId
   /** Replicas that are known to be missing committed records. */
   readonly incomplete?: readonly NodeId[]
-  /** A replica that replaces the current leader because its log contains all of the leader's records, and more. */
+  /** A replica outside the ISR that replaces the current leader. It must have all committed records. */
   readonly successor?: NodeId
   /** The replica to elect if no complete replica is available. Any records that it is missing are lost. */
   readonly best?: { readonly id: NodeId; readonly election: 'lastKnown' | 'unclean' } | undefined

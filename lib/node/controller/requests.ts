@@ -39,6 +39,7 @@ import {
   wordOf,
 } from '../../common/message.ts'
 import { type ConfigResourceType, endpoint, type FencingReason, voter } from '../metadata/records.ts'
+import { verdicts } from './broker-verdicts.ts'
 import { failed, type ItemError } from './item-error.ts'
 import { recoveryApis } from './recovery-requests.ts'
 import { securityApis } from './security-requests.ts'
@@ -243,6 +244,8 @@ const decidedApis = {
        * have other members.
        */
       isDiskFull: [6, bool],
+      /** Undefined unless the broker works around slow brokers. */
+      verdicts: [20, optional(verdicts)],
     },
     {
       isFenced: [1, bool],
@@ -250,8 +253,12 @@ const decidedApis = {
       isCaughtUp: [2, bool],
       /** True if the broker has handed over its partitions and may stop. */
       shouldShutDown: [3, bool],
+      /** Until the broker has replayed the metadata up to this offset, it may consider itself the leader in error. */
+      handoverEndOffset: [20, optional(offset)],
     },
   ),
+  /** Moves leadership away from a broker that is slow or cut off. Sent by the active controller itself. */
+  replaceSlowLeader: call(80, { brokerId: [1, nodeId] }, {}),
   /**
    * Fences a broker whose session has expired. Sent by the active controller itself. Does nothing if the broker has a
    * new epoch.

@@ -105,6 +105,10 @@ const changeReasons = {
   longerLog: 22,
   /** No replica was known to be complete, so the controller compared their logs. */
   logsCompared: 23,
+  /** The leader reported that its own disk or event loop was slow. */
+  leaderSlow: 40,
+  /** The leader reported that too many of its followers were slow or unreachable. */
+  leaderCutOff: 41,
 } as const
 
 /** The reason for a partition change. It is only shown to operators. */

@@ -24,6 +24,7 @@ import type { MetadataRecord } from '../metadata/records.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 import { ChangeQuotas } from '../quotas/change-quotas.ts'
 import { SessionMonitor } from './session-monitor.ts'
+import { SlowLeaders } from './slow-leaders.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
 import { NodeVersions } from './node-versions.ts'
@@ -68,6 +69,7 @@ export class ActiveController {
   readonly #quorumRequests: QuorumRequests
   readonly #versions: NodeVersions
   readonly #comparisons: LogComparisons
+  readonly #slowLeaders: SlowLeaders
   readonly #decisions: SerialJobs
   /** The requests about the registration of a broker that are waiting, or are being decided. */
   readonly #undecided = new Set<{ readonly brokerId: NodeId }>()
@@ -103,7 +105,11 @@ export class ActiveController {
       clock,
       config,
       image: () => this.#state?.image,
-      compare: () => void this.#decide({ kind: 'compareLogs' }).catch((error: unknown) => this.#logFailure(error)),
+      compare: () => void this.#decideOwn({ kind: 'compareLogs' }),
+    })
+    this.#slowLeaders = new SlowLeaders(config['broker.session.timeout.ms'], {
+      clock,
+      replace: (brokerId) => this.#decideOwn({ kind: 'replaceSlowLeader', brokerId }),
     })
     this.#unsubscribe = replica.onStatus(() => this.#statusChanged())
     this.#statusChanged()
@@ -212,13 +218,15 @@ export class ActiveController {
       random: this.#deps.random,
       session: (broker) => this.#sessions.state(broker),
       reportsOf: this.#comparisons.reportsOf,
+      verdictsOf: this.#slowLeaders.verdictsOf(state.image),
       now: this.#deps.clock.now(),
     })
   }
 
   /** Appends the entries of a decision. Throws ApiError. */
   #append(state: UncommittedState, request: DecidedRequest, prepared: PreparedDecision<DecidedRequest>): Decided {
-    const { response, records, entries, image } = prepared
+    const { records, entries, image } = prepared
+    let { response } = prepared
     const { epoch } = state
     if (entries.length > 0) {
       this.#versions.require(records, state.image)
@@ -226,8 +234,14 @@ export class ActiveController {
       if (proposed.kind === 'notLeader') return { outcome: notActive, records: [], epoch }
       state.advance(image, proposed.baseOffset)
       this.#comparisons.schedule()
+      if (request.kind === 'replaceSlowLeader') this.#slowLeaders.handedOver(request.brokerId, state.endOffset)
     }
     this.#touchSession(request, response)
+    if (request.kind === 'brokerHeartbeat') {
+      this.#slowLeaders.received(request, image)
+      const handoverEndOffset = this.#slowLeaders.handoverEndOf(request.brokerId) ?? 0
+      if (handoverEndOffset > request.metadataEndOffset) response = { ...response, handoverEndOffset }
+    }
     return { outcome: { kind: 'answered', response, endOffset: state.endOffset }, records, epoch }
   }
 
@@ -341,6 +355,7 @@ export class ActiveController {
     this.#state = undefined
     this.#sessions.end()
     this.#comparisons.end()
+    this.#slowLeaders.end()
     this.#balancingTimer?.cancel()
   }
 
@@ -358,11 +373,12 @@ export class ActiveController {
   async #fence({ brokerId, brokerEpoch, reason: cause }: ExpiredSession): Promise<void> {
     if (this.#state?.image.brokers.get(brokerId)?.fenced !== false) return
     const reason = cause === 'silent' ? 'sessionTimeout' : 'connectionLost'
-    try {
-      await this.#decide({ kind: 'fenceBroker', brokerId, brokerEpoch, reason })
-    } catch (error) {
-      this.#logFailure(error)
-    }
+    await this.#decideOwn({ kind: 'fenceBroker', brokerId, brokerEpoch, reason })
+  }
+
+  /** Decides a request that the controller itself has made. */
+  async #decideOwn(request: DecidedRequest): Promise<void> {
+    await this.#decide(request).catch((error: unknown) => this.#logFailure(error))
   }
 
   #logFailure(error: unknown): void {

@@ -15,6 +15,7 @@ export function isAllowed({ nodeId }: PeerIdentity, request: ControllerRequest):
     case 'reportFork':
       return request.brokerId === nodeId
     case 'fenceBroker':
+    case 'replaceSlowLeader':
     case 'balanceLeaders':
     case 'compareLogs':
       return false

@@ -29,6 +29,7 @@ const ownKinds: ReadonlySet<ControllerRequest['kind']> = new Set([
   'registerBroker',
   'brokerHeartbeat',
   'fenceBroker',
+  'replaceSlowLeader',
   'alterPartition',
   'reportLogs',
   'compareLogs',

@@ -21,6 +21,8 @@ export class FetchSessionHandler<Key> {
   /** The positions that the leader knows. */
   readonly #reported = new Map<Key, FetchPosition>()
   readonly #changed = new Set<Key>()
+  /** The changed partitions that have just received records, for which producers are probably waiting. */
+  readonly #busy = new Set<Key>()
   readonly #inFlight = new Set<number>()
 
   /** A request lists at most `maxPartitions` partitions. Further changes wait for the next requests. */
@@ -47,6 +49,7 @@ export class FetchSessionHandler<Key> {
     // The entry stays, so that the leader is notified if the partition leaves the session.
     this.#reported.set(key, { ...reported, fetchOffset: -1 })
     this.#changed.add(key)
+    this.#busy.add(key)
   }
 
   /** Returns the next request, or undefined if there is nothing to send now. */
@@ -56,7 +59,7 @@ export class FetchSessionHandler<Key> {
     if (this.#changed.size === 0 && (inFlight > 0 || this.#positions.size === 0)) return undefined
     const changed: { key: Key; position: FetchPosition }[] = []
     const forgotten: Key[] = []
-    for (const key of takeFirst(this.#changed, this.#maxPartitions)) {
+    for (const key of this.#takeChanged()) {
       const position = this.#positions.get(key)
       if (position === undefined) {
         this.#reported.delete(key)
@@ -76,6 +79,19 @@ export class FetchSessionHandler<Key> {
       changed,
       forgotten: sequence === 0 ? [] : forgotten,
     }
+  }
+
+  /**
+   * Takes the partitions for one request. A failover changes thousands of idle partitions, so up to half of the request
+   * goes to busy ones first.
+   */
+  #takeChanged(): readonly Key[] {
+    if (this.#changed.size <= this.#maxPartitions) this.#busy.clear()
+    if (this.#busy.size === 0) return takeFirst(this.#changed, this.#maxPartitions)
+    const busy = takeFirst(this.#busy, this.#maxPartitions >> 1).filter((key) => this.#changed.delete(key))
+    const others = takeFirst(this.#changed, this.#maxPartitions - busy.length)
+    for (const key of others) this.#busy.delete(key)
+    return [...busy, ...others]
   }
 
   /**
@@ -108,7 +124,9 @@ export class FetchSessionHandler<Key> {
       // The leader sends nothing more for this partition until a request lists it, even if the replica ignores the
       // result.
       this.#reported.delete(key)
-      if (this.#positions.has(key)) this.#changed.add(key)
+      if (!this.#positions.has(key)) continue
+      this.#changed.add(key)
+      if (result.kind === 'records') this.#busy.add(key)
     }
     return response.partitions
   }

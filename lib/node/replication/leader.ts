@@ -12,6 +12,7 @@ import {
   type FollowerProgress,
 } from './follower-progress.ts'
 import { maximalIsr, proposalOf, refused, type IsrMember, type IsrProposal } from './isr.ts'
+import { isKeptOut, joiningLagOf, removableEarly } from './slow-followers.ts'
 import { heldEndOffset, raiseHighWatermark, type Assignment, type Effect, type Leader, type State } from './state.ts'
 
 /**
@@ -281,10 +282,12 @@ function maybeChangeIsr(state: State, role: Leader, now: Millis, effects: Effect
   const { lagMs } = state.options
   const added: IsrMember[] = []
   const removed: NodeId[] = []
+  const slow = removableEarly(state, role, now)
   for (const progress of role.followers.values()) {
     if (!isr.includes(progress.id)) {
       if (canJoinIsr(state, role, progress)) added.push({ id: progress.id, brokerEpoch: progress.brokerEpoch })
-    } else if (!isCaughtUp(progress, state.log.storedEndOffset, now, lagMs)) removed.push(progress.id)
+    } else if (slow.includes(progress.id) || !isCaughtUp(progress, state.log.storedEndOffset, now, lagMs))
+      removed.push(progress.id)
   }
   // Only one change is pending at a time. A shrink comes first, because lagging members delay acknowledgements.
   if (removed.length > 0) role.isr = { kind: 'pendingShrink', isr, partitionEpoch, removed }
@@ -303,7 +306,8 @@ function canJoinIsr(state: State, role: Leader, progress: FollowerProgress): boo
     isEligible(state, progress) &&
     Math.max(progress.logStartOffset, 0) >= state.log.logStartOffset &&
     progress.heldEndOffset >= state.highWatermark &&
-    progress.heldEndOffset >= epochStart(state, role)
+    progress.heldEndOffset >= epochStart(state, role) &&
+    !isKeptOut(state, role, progress.id)
   )
 }
 
@@ -337,14 +341,20 @@ function maybeAdvanceHighWatermark(state: State, role: Leader, now: Millis, effe
   const isr = maximalIsr(role.isr)
   let offset: Offset = heldEndOffset(state)
   for (const progress of role.followers.values()) {
-    const counts =
-      isr.includes(progress.id) ||
-      (isEligible(state, progress) && isCaughtUp(progress, state.log.storedEndOffset, now, state.options.lagMs))
+    const counts = isr.includes(progress.id) || isJoining(state, role, progress, now)
     if (counts) offset = Math.min(offset, progress.heldEndOffset)
   }
   for (const id of isr) if (id !== state.self && !role.followers.has(id)) return
   assert(offset <= state.log.storedEndOffset, 'only records that the leader has stored may be committed')
   raiseHighWatermark(state, offset, effects)
+}
+
+function isJoining(state: State, role: Leader, progress: FollowerProgress, now: Millis): boolean {
+  return (
+    isEligible(state, progress) &&
+    isCaughtUp(progress, state.log.storedEndOffset, now, joiningLagOf(state)) &&
+    !isKeptOut(state, role, progress.id)
+  )
 }
 
 /** Whether the ISR is smaller than `min.insync.replicas`. */

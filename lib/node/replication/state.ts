@@ -1,4 +1,5 @@
 /** The state of one replica, as data. */
+import type { Standing } from '../../common/health/reports.ts'
 import type { BrokerEpoch, LeaderEpoch, Millis, NodeId, Offset, PartitionEpoch } from '../../common/ids.ts'
 import { FlushedEnd } from './flushed-end.ts'
 import type { FollowerProgress } from './follower-progress.ts'
@@ -22,6 +23,8 @@ export interface ReplicationOptions {
   readonly isRestoring?: boolean
   /** The backoff before retrying an ISR change that was rejected or got no response. */
   readonly isrRetryMs: Millis
+  /** Returns this broker's verdict about itself or a peer. Without it, a leader waits for slow followers. */
+  readonly standingOf?: ((id: NodeId) => Standing) | undefined
 }
 
 /** A partition in the metadata. */
@@ -40,7 +43,14 @@ export interface Assignment {
 export interface ClusterView {
   /** Broker epoch of this process; -1 before it is registered. */
   readonly ownBrokerEpoch: BrokerEpoch
-  readonly brokers: ReadonlyMap<NodeId, { readonly brokerEpoch: BrokerEpoch; readonly fenced: boolean }>
+  readonly brokers: ReadonlyMap<NodeId, BrokerView>
+}
+
+/** A broker in the metadata. */
+export interface BrokerView {
+  readonly brokerEpoch: BrokerEpoch
+  readonly fenced: boolean
+  readonly rack?: string | undefined
 }
 
 /** The role of a replica whose partition has no leader, whose process is not registered yet, or that `isAhead`. */

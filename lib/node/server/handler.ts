@@ -1,4 +1,5 @@
 /** The interface of API handlers: schema, handler and error response. Each file under apis/ defines one. */
+import type { BrokerHealth } from '../../common/health/reports.ts'
 import type { Authorizer } from '../authorizer/authorizer.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { Fault } from '../../common/faults.ts'
@@ -89,6 +90,8 @@ export interface Services {
    * Returns recently fenced brokers that seem to be unresponsive. Clients should keep them in their metadata for now.
    */
   hungBrokers?(): ReadonlySet<NodeId>
+  /** Returns this broker's verdicts about itself and its peers. */
+  readonly health?: (() => BrokerHealth | undefined) | undefined
   /** Undefined unless `chaos.enabled` is true. */
   readonly faults?: FaultControl | undefined
   /** Undefined unless `chaos.enabled` is true. */

@@ -1,6 +1,7 @@
 /** The state that each phase of a node's startup passes to the next. */
 import type { Uuid } from '../../common/ids.ts'
 import type { Clock, Random } from '../../common/deps.ts'
+import type { RunningClock } from '../../io/running-clock.ts'
 import type { Turns } from '../../io/turns.ts'
 import type { Endpoint } from '../metadata/records.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
@@ -20,7 +21,7 @@ export interface NodeContext extends NodeOptions {
   readonly settings: QuorumSettings
   readonly clock: Clock
   /** The clock for everything that detects failures of other nodes, of clients or of the disk. */
-  readonly runningClock: Clock
+  readonly runningClock: RunningClock
   readonly turns: Turns
   readonly random: Random
   /** Identifies this run of the node. */

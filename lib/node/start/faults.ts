@@ -1,7 +1,7 @@
 /**
  * The faults injected into this node, which stay active until they are healed or the process exits. They drop or delay
- * frames to and from other nodes, fail or delay disk writes, and skew the wall clock. They exist only if chaos.enabled
- * is true.
+ * frames to and from other nodes, fail or delay disk writes, pause the event loop, and skew the wall clock. They
+ * exist only if chaos.enabled is true.
  */
 import { unreachable } from '../../common/assert.ts'
 import type { Fault, FaultDirection, FaultPeers } from '../../common/faults.ts'
@@ -10,6 +10,8 @@ import type { Clock, Random } from '../../common/deps.ts'
 import type { FaultDecision, PeerFaults } from '../rpc/deps.ts'
 import type { FaultControl } from '../server/handler.ts'
 import type { DiskFault, DiskFaults } from '../../../storage/types.ts'
+import { systemClock } from '../../common/system-deps.ts'
+import { CpuFault } from './process/cpu-fault.ts'
 
 /** Faults of one direction of a link. */
 interface DirectionFaults {
@@ -39,9 +41,13 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   #disk: DiskFault = 'pass'
   /** The skew that is added to the wall clock. */
   skewMs: Millis = 0
+  /** Called when faults are healed. */
+  onHeal: (() => void) | undefined
+  readonly #cpu: CpuFault
 
-  constructor(random: Random) {
+  constructor(random: Random, clock: Clock = systemClock) {
     this.#random = random
+    this.#cpu = new CpuFault(clock)
   }
 
   get faults(): readonly Fault[] {
@@ -62,6 +68,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
     if (peers === 'all') this.#inForce.clear()
     else for (const [key, fault] of [...this.#inForce]) this.#healLinks(key, fault, peers)
     this.#update()
+    this.onHeal?.()
   }
 
   outgoing(to: NodeId | undefined): FaultDecision {
@@ -108,6 +115,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
       : slow === undefined
         ? 'pass'
         : { delayMs: slow.delayMs }
+    this.#cpu.set(all.find((fault) => fault.kind === 'cpuSlow')?.delayMs ?? 0)
     this.skewMs = all.find((fault) => fault.kind === 'skew')?.skewMs ?? 0
   }
 }
@@ -135,6 +143,7 @@ function keyOf(fault: Fault): string {
       return `${fault.kind} ${fault.direction} ${fault.peers === 'all' ? 'all' : [...fault.peers].sort((a, b) => a - b).join()}`
     case 'diskFull':
     case 'diskSlow':
+    case 'cpuSlow':
     case 'skew':
       return fault.kind
     default:

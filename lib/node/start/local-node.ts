@@ -1,5 +1,6 @@
 /** The view of this node that its HTTP listener serves. Each startup phase adds the components that it has started. */
 import type { NodeBroker } from '../broker/broker.ts'
+import type { HealthMonitor } from '../broker/health/health-monitor.ts'
 import { ClientError } from '../../client/errors.ts'
 import { type Address, formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
@@ -16,6 +17,7 @@ import type { Store } from '../../../storage/types.ts'
 import type { LocalReplica } from './listeners/controller-clients.ts'
 import type { CertificateExpiry } from './security/certificate-expiry.ts'
 import type { BrokerRegistration } from './membership/broker-registration.ts'
+import { healthMetrics } from './metrics/health-metrics.ts'
 import { NodeMetrics } from './metrics/node-metrics.ts'
 import type { NodeOptions } from './types.ts'
 
@@ -31,6 +33,7 @@ export interface NodeParts {
   readonly fork?: string
   readonly registration?: BrokerRegistration
   readonly broker?: NodeBroker
+  readonly health?: HealthMonitor
   /** The endpoints at which this node serves clients. */
   readonly endpoints?: readonly Endpoint[]
   /** Whether the node is currently serving clients. */
@@ -140,9 +143,10 @@ export class LocalNodeView implements LocalNode {
   }
 
   async metrics(): Promise<readonly MetricFamily[]> {
-    const { quorum, broker, store, certificates } = this.#parts
+    const { quorum, broker, store, certificates, health } = this.#parts
     return [
       ...(await this.counters.families(quorum, broker, store?.layout())),
+      ...(health ? healthMetrics(health.report) : []),
       ...(certificates ? [certificates.metric()] : []),
     ]
   }

@@ -109,8 +109,9 @@ async function runPhases(context: NodeContext): Promise<RunningNode> {
 async function bindPorts(options: NodeOptions, shutdown: ShutdownStack, ports: ShutdownStack): Promise<NodeContext> {
   const { config, logger, random = systemRandom } = options
   const settings = quorumSettings(config)
-  const faults = config['chaos.enabled'] ? new NodeFaults(random) : undefined
   const { clock: ownClock = systemClock } = options
+  const faults = config['chaos.enabled'] ? new NodeFaults(random, ownClock) : undefined
+  ports.push(() => faults?.heal('all'))
   const clock = faults === undefined ? ownClock : skewedClock(ownClock, faults)
   const { runningClock, turns } = watchEventLoop(options, clock, ports)
   const listeners = settings.isBroker ? await bindListeners(config, { clock, random, logger, turns }) : undefined

@@ -1,4 +1,5 @@
 /** Dependencies of a chaos run: control over nodes, client connections, and a file for the history. */
+import type { LinkFault } from '../../common/faults.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Phase } from '../../common/request-steps.ts'
@@ -33,6 +34,10 @@ export interface ChaosActions {
   /** Cuts all links between nodes of different groups. */
   split(groups: readonly (readonly NodeId[])[]): Promise<void>
   slow(node: NodeId, slowness: Slowness): Promise<void>
+  /** Injects a fault into one link. `direction` is relative to `node`. */
+  link?(node: NodeId, peer: NodeId, fault: LinkFault, direction: CutDirection): Promise<void>
+  /** Makes the node pause for `pauseMs` again and again. */
+  cpuSlow?(node: NodeId, pauseMs: Millis): Promise<void>
   diskFull(node: NodeId): Promise<void>
   /** Delays each disk write of the node. */
   diskSlow(node: NodeId, delayMs: Millis): Promise<void>

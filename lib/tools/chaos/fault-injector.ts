@@ -242,7 +242,7 @@ export class FaultInjector {
       shape.target,
       isOfProcess ? all : this.#cluster.brokers.filter((each) => !this.#down.has(each)),
     )
-    return { ...(await this.#hit(node, { ...shape, kind })), as }
+    return { ...(await this.#hit(node, { ...shape, kind })), as: kind === 'link' ? '' : as }
   }
 
   async #hit(
@@ -267,6 +267,14 @@ export class FaultInjector {
         return actions.split([[node], all.filter((each) => each !== node)]).then(() => heal)
       case 'slow':
         return actions.slow(node, { delayMs: shape.delayMs ?? 0, loss: shape.loss ?? 0 }).then(() => heal)
+      case 'link': {
+        const peer = all.filter((each) => each !== node)[shape.peerPlace ?? 0] ?? node
+        const { delayMs = 0, loss: lossRate = 0, direction = 'both' } = shape
+        const fault = delayMs + lossRate === 0 ? { kind: 'cut' as const } : { kind: 'slow' as const, delayMs, lossRate }
+        return supported(actions.link?.(node, peer, fault, direction)).then(() => ({ ...heal, nodes: [node, peer] }))
+      }
+      case 'cpu-slow':
+        return supported(actions.cpuSlow?.(node, shape.delayMs ?? 0)).then(() => heal)
       case 'disk-full':
         return actions.diskFull(node).then(() => heal)
       case 'disk-slow':
@@ -327,6 +335,8 @@ export class FaultInjector {
     const heal = async (): Promise<void> => {
       await Promise.all(nodes.map((node) => (how === 'paused' ? actions.resume(node) : actions.start(node))))
       for (const node of nodes) this.#down.delete(node)
+      // Healing ends the probation of a node that was paused. Without chaos.enabled, the probation just runs out.
+      if (how === 'paused') await actions.heal().catch(() => undefined)
     }
     return { nodes, heal }
   }
@@ -396,4 +406,8 @@ export class FaultInjector {
   async #until(condition: () => boolean): Promise<void> {
     while (!this.#signal.aborted && !condition()) await delay(this.#clock, 20)
   }
+}
+
+function supported(action: Promise<void> | undefined): Promise<void> {
+  return action ?? Promise.reject(new Error('this cluster does not support the fault'))
 }

@@ -1,6 +1,6 @@
 /** Parses the arguments of faults: delays, loss rates, clock skews, errors and the sides of a split. */
 import { type ErrorName, errorTable } from '../../common/errors.ts'
-import { maxFaultDelayMs, maxSkewMs } from '../../common/faults.ts'
+import { cpuSliceMs, maxFaultDelayMs, maxSkewMs } from '../../common/faults.ts'
 import { shortDurationMs } from '../../common/time-text.ts'
 import { usageFailure } from '../common/failure.ts'
 
@@ -19,10 +19,28 @@ export function parseDelay(text: string): number {
 
 /** Parses `5%`, or a number from 0 to 1. Throws Failure. */
 export function parseLoss(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(%?)$/.exec(text.trim())
-  const loss = match === null ? NaN : Number(match[1]) / (match[2] === '%' ? 100 : 1)
+  const loss = parseShare(text)
   if (loss >= 0 && loss <= 1) return loss
   throw usageFailure(`"${text}" is not a valid loss rate.`, 'Use a percentage such as 5%, or a number from 0 to 1.')
+}
+
+/** Parses the share of the time in which a node runs, and returns the length of its pauses. Throws Failure. */
+export function parseCpuShare(text: string): number {
+  const share = parseShare(text)
+  if (share >= 0.01 && share < 1) return Math.round(cpuSliceMs / share - cpuSliceMs)
+  throw usageFailure(`"${text}" is not a valid share of the time.`, 'Use a percentage from 1% to 99%.')
+}
+
+/** Parses a positive time with a unit, such as `3s`, as the value of `flag`. Throws Failure. */
+export function parseTimeLimit(flag: string, text: string): number {
+  const ms = /\d\s*$/.test(text) ? undefined : parseMs(text)
+  if (ms !== undefined && ms > 0) return ms
+  throw usageFailure(`"${text}" is not a valid time for ${flag}.`, 'Use a time with a unit, such as 500ms, 3s or 1m.')
+}
+
+function parseShare(text: string): number {
+  const match = /^(\d+(?:\.\d+)?)(%?)$/.exec(text.trim())
+  return match === null ? NaN : Number(match[1]) / (match[2] === '%' ? 100 : 1)
 }
 
 /** Parses `+30s`, `-500ms`, `0`. Throws Failure. */

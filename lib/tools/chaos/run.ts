@@ -45,6 +45,10 @@ export interface RunOptions {
   readonly brokers: readonly WatchedBroker[]
   /** Timeout for the cluster to become healthy before the first fault, and again after the last one. */
   readonly recoveryMs: Millis
+  /** The duration of every fault. By default, it is random. */
+  readonly holdMs?: Millis | undefined
+  /** A longer time without an acknowledgement in a partition is an anomaly. */
+  readonly maxOutageMs?: Millis | undefined
   /** Whether the cluster runs another broker implementation, such as Kafka. */
   readonly isPeer?: boolean
   /** How intensively the cluster is polled and read. The default depends on the workload. */
@@ -59,8 +63,9 @@ export function scheduleOf({
   kinds,
   nodes,
   partitions,
+  holdMs,
 }: RunOptions): readonly PlannedFault[] {
-  return drawSchedule({ seed, durationMs, pauseMs, kinds, nodes: nodes.length, partitions })
+  return drawSchedule({ seed, durationMs, pauseMs, kinds, nodes: nodes.length, partitions, holdMs })
 }
 
 /** Returns all topics that the run creates. */
@@ -217,7 +222,7 @@ export class ChaosRun {
   }
 
   async #createTopic(): Promise<void> {
-    const { topic, partitions, seed, durationMs, kinds, nodes } = this.#options
+    const { topic, partitions, seed, durationMs, kinds, nodes, maxOutageMs } = this.#options
     const minInsyncReplicas = Math.max(1, this.#options.replicas - 1)
     this.#recorder.add({
       e: 'begun',
@@ -233,6 +238,7 @@ export class ChaosRun {
       wallClock: this.#deps.client.clock.now(),
       workload: this.#options.workload,
       ...(this.#options.isPeer === true ? { isPeer: true } : {}),
+      ...(maxOutageMs === undefined ? {} : { maxOutageMs }),
     })
     const configs = {
       'min.insync.replicas': String(minInsyncReplicas),

@@ -31,15 +31,6 @@ export function hasDiskFullFault(faults: readonly Fault[] | null | undefined): b
   return faults?.some(({ kind }) => kind === 'diskFull') === true
 }
 
-/** Describes the nodes with full disks and what to do, if there are any. Nodes in `down` need a restart. */
-export function describeFullDisks(ids: readonly number[], down: readonly number[]): string | undefined {
-  if (ids.length === 0) return undefined
-  const next = down.some((id) => ids.includes(id))
-    ? 'Free some space before you restart it'
-    : `Free some space, and ${ids.length === 1 ? 'the node' : 'the nodes'} will resume`
-  return `The disk of ${nodeNames(ids)} is full. ${next}.`
-}
-
 /** Returns the note to print after a deletion while a disk is full, because the user may be trying to free space. */
 export function describeSpaceAfterDeletion(ids: readonly number[]): string | undefined {
   return ids.length === 0

@@ -37,6 +37,8 @@ interface LinkFault {
   readonly from: Machine
   readonly to: Machine
   readonly delayMs: Millis
+  /** Returns the delay of one packet, instead of a random one around `delayMs`. */
+  readonly extraMs?: () => Millis
 }
 
 /** Maximum TCP retransmission timeout. */
@@ -73,7 +75,8 @@ export class Network {
   /** Returns a random latency from one machine to another. */
   delay(from: Machine, to: Machine): Millis {
     const usual = (0.05 + this.#random.below(1000) / 1000) * this.delayMs * (this.#random.below(100) === 0 ? 10 : 1)
-    const more = this.#faultsOf(from, to).find(({ delayMs }) => delayMs < Infinity)?.delayMs ?? 0
+    const { delayMs: more = 0, extraMs } = this.#faultsOf(from, to).find(({ delayMs }) => delayMs < Infinity) ?? {}
+    if (extraMs !== undefined) return usual + extraMs()
     return more === 0 ? usual : usual + this.#random.below(2 * more)
   }
 
@@ -90,6 +93,13 @@ export class Network {
   /** Adds about `delayMs` of latency to a link. Returns a function that ends this fault. */
   slow(from: Machine, to: Machine, delayMs: Millis): () => void {
     const fault = { from, to, delayMs }
+    this.#faults = [...this.#faults, fault]
+    return () => this.#heal(fault)
+  }
+
+  /** Delays each packet of a link by `extraMs()`. Returns a function that ends this fault. */
+  degrade(from: Machine, to: Machine, extraMs: () => Millis): () => void {
+    const fault = { from, to, delayMs: 0, extraMs }
     this.#faults = [...this.#faults, fault]
     return () => this.#heal(fault)
   }

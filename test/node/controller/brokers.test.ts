@@ -103,7 +103,12 @@ t.test('a broker that restarts before its session expires leads no partitions un
   cluster.sessions.set(1, 'disconnected')
   cluster.do(registration(1, 'again'))
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['-1 /1,2 elr 1 last 1', '2 2/1,2'])
-  t.strictSame(cluster.heartbeat(1), { isFenced: false, isCaughtUp: true, shouldShutDown: false })
+  t.strictSame(cluster.heartbeat(1), {
+    isFenced: false,
+    isCaughtUp: true,
+    shouldShutDown: false,
+    handoverEndOffset: undefined,
+  })
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['1 1/1,2', '2 2/1,2'])
   t.end()
 })
@@ -123,21 +128,27 @@ t.test('a heartbeat unfences a broker that has replayed its own registration', (
   t.strictSame(cluster.decide(beat), {
     records: [],
     atomic: true,
-    response: { isFenced: true, isCaughtUp: false, shouldShutDown: false },
+    response: { isFenced: true, isCaughtUp: false, shouldShutDown: false, handoverEndOffset: undefined },
   })
   const caughtUp = { ...beat, metadataEndOffset: brokerEpoch + 1 }
   t.strictSame(cluster.decide({ ...caughtUp, wantFence: true }), {
     records: [],
     atomic: true,
-    response: { isFenced: true, isCaughtUp: true, shouldShutDown: false },
+    response: { isFenced: true, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined },
   })
-  t.strictSame(cluster.do(caughtUp), { isFenced: false, isCaughtUp: true, shouldShutDown: false })
+  t.strictSame(cluster.do(caughtUp), {
+    isFenced: false,
+    isCaughtUp: true,
+    shouldShutDown: false,
+    handoverEndOffset: undefined,
+  })
   t.equal(cluster.image.brokers.get(1)?.fenced, false)
   t.strictSame(cluster.decide(caughtUp).records, [], 'the next one writes nothing')
   t.strictSame(cluster.do({ ...caughtUp, wantFence: true }), {
     isFenced: true,
     isCaughtUp: true,
     shouldShutDown: false,
+    handoverEndOffset: undefined,
   })
   t.equal(cluster.image.brokers.get(1)?.fenced, true)
   t.equal(
@@ -201,7 +212,7 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   cluster.setIsr('alone', [1])
   t.strictSame(
     cluster.heartbeat(1, { wantShutDown: true }),
-    { isFenced: true, isCaughtUp: true, shouldShutDown: true },
+    { isFenced: true, isCaughtUp: true, shouldShutDown: true, handoverEndOffset: undefined },
     'a single replica keeps its leader',
   )
   t.equal(cluster.partition('alone'), '-1 /1,2 elr 1 last 1')
@@ -212,6 +223,7 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
     isFenced: false,
     isCaughtUp: true,
     shouldShutDown: false,
+    handoverEndOffset: undefined,
   })
   t.strictSame(
     [cluster.partition('alone'), cluster.partition('both')],
@@ -221,17 +233,27 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: true })
   cluster.create([{ name: 'meanwhile', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   t.equal(cluster.partition('meanwhile'), '2 2/1,2', 'it does not lead new partitions')
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { isFenced: true, isCaughtUp: true, shouldShutDown: true })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
+    isFenced: true,
+    isCaughtUp: true,
+    shouldShutDown: true,
+    handoverEndOffset: undefined,
+  })
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['-1 /1,2 elr 1 last 1', '2 2/1,2'])
   const before = cluster.image
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { isFenced: true, isCaughtUp: true, shouldShutDown: true })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
+    isFenced: true,
+    isCaughtUp: true,
+    shouldShutDown: true,
+    handoverEndOffset: undefined,
+  })
   t.equal(cluster.image, before)
   cluster.heartbeat(1)
   assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: false })
   cluster.setIsr('both', [1, 2], 1)
   t.strictSame(
     cluster.heartbeat(1, { wantShutDown: true, wantFence: true }),
-    { isFenced: true, isCaughtUp: true, shouldShutDown: true },
+    { isFenced: true, isCaughtUp: true, shouldShutDown: true, handoverEndOffset: undefined },
     'immediately, whatever it leads',
   )
   t.equal(cluster.partition('both'), '2 2/1,2')

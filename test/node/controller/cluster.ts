@@ -51,6 +51,8 @@ export const noChange: Omit<PartitionChangeRecord, 'topicId' | 'partition'> = {
 
 /** A cluster of brokers and its controller. */
 export class Cluster {
+  /** The verdicts that each broker has sent. */
+  readonly verdicts = new Map()
   image: MetadataImage = emptyImage
   readonly inputs: DecisionInputs
   /** Broker sessions; connected by default. */
@@ -70,6 +72,7 @@ export class Cluster {
       config: configOf(settings),
       random: new CountingRandom(),
       session: ({ brokerId }) => this.sessions.get(brokerId) ?? 'connected',
+      verdictsOf: (id) => this.verdicts.get(id),
       reportsOf: (image, topicPartition) => this.#reports.of(image, topicPartition, this.nowMs),
     }
     for (const { id, rack, fenced = false } of brokers) {

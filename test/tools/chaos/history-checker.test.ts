@@ -246,6 +246,16 @@ t.test('reports no anomaly for a correct history', (t) => {
   t.end()
 })
 
+t.test('a pause in acknowledgements is an anomaly only above the limit of the run', async (t) => {
+  const [begun, ...events] = goodWorld(1).events
+  const [half] = events.slice(events.length / 2).filter(({ e }) => e === 'acked')
+  const paused = events.map((event) => (event.t >= half.t ? { ...event, t: event.t + 60_000 } : event))
+  const kindsWith = (maxOutageMs) => [
+    ...new Set(check([{ ...begun, maxOutageMs }, ...paused]).anomalies.map(({ kind }) => kind)),
+  ]
+  t.strictSame([kindsWith(undefined), kindsWith(120_000), kindsWith(59_000)], [[], [], ['outage']])
+})
+
 for (const [title, { finds, spoil }] of Object.entries(plants)) {
   t.test(title, (t) => {
     const shown = new Set<string>()

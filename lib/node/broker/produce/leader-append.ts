@@ -44,6 +44,9 @@ export function appendAsLeader(replica: ReplicaDriver, batch: Buffer): Appended 
       const stored = replica.writes.storedUpTo(endOffset)
       return { error: 'NONE', baseOffset, endOffset, logStartOffset, leaderEpoch, duplicateTimestamp, stored }
     }
+    case 'oldDuplicate':
+      // Clients treat this error as a success, so it must wait until the batch is committed. They retry the other one.
+      return notAppended(state.highWatermark >= check.endOffset ? 'DUPLICATE_SEQUENCE_NUMBER' : 'REQUEST_TIMED_OUT')
     case 'outOfOrder':
       return notAppended('OUT_OF_ORDER_SEQUENCE_NUMBER')
     case 'staleEpoch':

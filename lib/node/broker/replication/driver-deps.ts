@@ -3,6 +3,7 @@ import type { EpochId } from '../../../common/epoch-ids.ts'
 import type { NodeId, Offset, TopicPartition } from '../../../common/ids.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { LogStore } from '../../../../storage/types.ts'
+import type { HealthMonitor } from '../health/health-monitor.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { ResolveConflict } from '../recovery/truncation-guard.ts'
 import type { FlushScheduler } from './flush-scheduler.ts'
@@ -46,6 +47,7 @@ export interface ReplicaDeps {
   readonly flushes: FlushScheduler
   readonly ticks: ReplicaTicks
   readonly stalls: StalledReplicas
+  readonly health?: Pick<HealthMonitor, 'awaits' | 'awaitsDisk'> | undefined
   readonly replicator: Replicator
   readonly isrChanges: Pick<IsrChanges, 'request'>
   readonly resolveConflict: ResolveConflict

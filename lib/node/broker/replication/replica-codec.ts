@@ -41,11 +41,17 @@ export interface SessionLimits {
   readonly maxPartitionBytes: number
 }
 
+/** The size of a response with the default configs. It is small, because pushed records wait behind it. */
+export const defaultResponseBytes = 2 << 20
+const maxResponseBytes = 64 << 20
+
 /**
- * The maximum size of a response, unless a single batch is larger. It is small because other messages between the two
- * nodes, especially Raft messages, queue behind a response.
+ * Returns the maximum size of a response, unless a single batch is larger. It grows with `replica.fetch.max.bytes`,
+ * which operators raise for links with a long round trip.
  */
-export const maxResponseBytes = 2 << 20
+export function responseBytesOf({ maxBytes, maxPartitionBytes }: SessionLimits): number {
+  return Math.max(1, Math.min(maxBytes, Math.max(defaultResponseBytes, 2 * maxPartitionBytes), maxResponseBytes))
+}
 
 /** A session's key for a partition. */
 export interface OfPartition {

@@ -79,6 +79,7 @@ import { describeGroupActivityApi } from './10005-describe-group-activity.ts'
 import { describeThrottledClientsApi } from './10006-describe-throttled-clients.ts'
 import { describeQuarantineApi } from './10007-describe-quarantine.ts'
 import { describeStalledReplicasApi } from './10008-describe-stalled-replicas.ts'
+import { describeHealthApi } from './10011-describe-health.ts'
 import { describeStoreApi } from './10009-describe-store.ts'
 import { describeTrafficApi } from './10010-describe-traffic.ts'
 import { describeForksApi } from './10017-describe-forks.ts'
@@ -175,6 +176,7 @@ const handlers: Readonly<Record<HandlerName, CreateHandler>> = {
   describeQuarantineApi,
   describeStalledReplicasApi,
   describeStoreApi,
+  describeHealthApi,
   describeTrafficApi,
   describeForksApi,
   removeQuarantineApi,

@@ -6,6 +6,7 @@ import { delay } from '../../../io/delay.ts'
 import { ApiError, isRetriable } from '../../../common/errors.ts'
 import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import type { Verdicts } from '../../controller/broker-verdicts.ts'
 import type { ControllerResponses } from '../../controller/requests.ts'
 import type { Endpoint } from '../../metadata/records.ts'
 import { noMajority } from '../../quorum/no-majority.ts'
@@ -35,6 +36,7 @@ export interface RegistrationDeps {
   }
   /** Whether a write to the partition logs or to the metadata log is stalled. */
   readonly isDiskStalled: () => boolean
+  readonly verdicts?: () => Verdicts | undefined
   readonly directoryCheck: Pick<DirectoryCheck, 'isOutdated' | 'registered' | 'isOwnRun'>
   readonly clock: Clock
   readonly logger: Logger
@@ -65,6 +67,10 @@ export class BrokerRegistration {
   #heartbeatTimer: Timer | undefined
   /** The disk state in the last heartbeat that got a response. */
   #reportedFull = false
+  #reportedSlow = false
+  /** Whether the next heartbeat must not wait for its interval. */
+  #hasNews = false
+  #controller: NodeId | undefined
   #stopping = false
   #listener: ContactListener | undefined
   #isContactLost = false
@@ -87,7 +93,8 @@ export class BrokerRegistration {
   /**
    * Sets the listener for losing and regaining contact with the active controller. Contact is lost when a session
    * timeout has passed since the last successful heartbeat was sent, because other leaders may have been elected by
-   * then. It is also lost while the disk is full or stalled, because the metadata log cannot be written.
+   * then. It is also lost while the disk is full or stalled, because the metadata log cannot be written, and until
+   * this broker has replayed a handover of its leaderships.
    */
   onControllerContact(listener: ContactListener): void {
     this.#listener = listener
@@ -173,11 +180,22 @@ export class BrokerRegistration {
     }
     if (this.#stopping) throw stoppedEarly()
     this.#scheduleHeartbeat()
-    this.#deps.store.logs.onFull(() => {
-      if (this.#heartbeatTimer === undefined || this.#stopping) return
-      this.#heartbeatTimer.cancel()
-      this.#sendHeartbeat()
-    })
+    this.#deps.store.logs.onFull(() => this.heartbeatSoon())
+  }
+
+  /** Sends a heartbeat now, or shortly after the one that is in flight. */
+  heartbeatSoon(): void {
+    this.#hasNews = true
+    if (this.#heartbeatTimer === undefined || this.#stopping) return
+    this.#heartbeatTimer.cancel()
+    this.#sendHeartbeat()
+  }
+
+  /** Reports the active controller. A new controller waits only half a session for the first heartbeat. */
+  controllerSeen(controller: NodeId | undefined): void {
+    if (controller === undefined || controller === this.#controller) return
+    this.#controller = controller
+    queueMicrotask(() => this.heartbeatSoon())
   }
 
   stop(): void {
@@ -208,7 +226,7 @@ export class BrokerRegistration {
 
   #scheduleHeartbeat(): void {
     if (this.#stopping) return
-    const delayMs = this.#reportedFull === this.#isDiskFull ? this.#options.heartbeatMs : retryMs
+    const delayMs = this.#reportedFull === this.#isDiskFull && !this.#hasNews ? this.#options.heartbeatMs : retryMs
     this.#heartbeatTimer = this.#deps.clock.after(delayMs, () => this.#sendHeartbeat())
   }
 
@@ -250,6 +268,8 @@ export class BrokerRegistration {
     const brokerId = this.#options.nodeId
     const isDiskFull = this.#isDiskFull
     const sentAt = clock.monotonic()
+    const verdicts = this.#deps.verdicts?.()
+    this.#hasNews = false
     try {
       const response = await quorum.request(
         {
@@ -260,11 +280,16 @@ export class BrokerRegistration {
           wantFence: intent === 'fence and shut down',
           wantShutDown: intent !== 'stay',
           isDiskFull,
+          verdicts,
         },
         timeoutMs,
       )
       this.#reportedFull = isDiskFull
-      if (!response.isFenced) this.#renewSession(sentAt, isDiskFull)
+      const isReplaced = quorum.image.endOffset < (response.handoverEndOffset ?? 0)
+      // The next heartbeat tells a slow broker of a handover, or restores its contact after it has replayed one.
+      this.#hasNews ||= isReplaced || (verdicts?.own === 'slow' && !this.#reportedSlow)
+      this.#reportedSlow = verdicts?.own === 'slow'
+      if (!response.isFenced) this.#renewSession(sentAt, isDiskFull || isReplaced)
       if (this.#lastError !== undefined)
         logger.info({ brokerId, isFenced: response.isFenced }, 'heartbeats are succeeding again')
       this.#lastError = undefined
@@ -282,7 +307,7 @@ export class BrokerRegistration {
     }
   }
 
-  #renewSession(sentAt: Millis, isDiskFull: boolean): void {
+  #renewSession(sentAt: Millis, isMetadataStale: boolean): void {
     const { clock } = this.#deps
     const { sessionTimeoutMs, heartbeatMs } = this.#options
     const leftMs = sessionTimeoutMs - (clock.monotonic() - sentAt)
@@ -291,7 +316,7 @@ export class BrokerRegistration {
     this.#sessionTimer?.cancel()
     this.#overdueTimer?.cancel()
     this.#sessionEndMs = sentAt + sessionTimeoutMs
-    this.#setContactLost(isDiskFull)
+    this.#setContactLost(isMetadataStale)
     this.#overdueTimer = clock.after(Math.max(0, leftMs - sessionTimeoutMs / 2), () =>
       this.#listener?.heartbeatOverdue(),
     )

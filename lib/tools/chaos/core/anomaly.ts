@@ -18,6 +18,7 @@ export const anomalyKinds = {
   aborted: 'read, but its transaction was not committed',
   sequence: 'the brokers lost the sequence number of a producer',
   stalled: 'a partition that made no progress although its replicas were healthy',
+  outage: 'a partition that acknowledged no write for longer than --max-outage',
 } as const
 
 /** A kind of anomaly. */

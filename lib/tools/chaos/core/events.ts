@@ -23,6 +23,8 @@ export interface BegunEvent {
   readonly workload?: WorkloadKind
   /** Set if the brokers are not Samsa, in which case the anomalies in `samsaOnlyAnomalies` are ignored. */
   readonly isPeer?: boolean
+  /** A longer time without an acknowledgement in a partition is an anomaly. */
+  readonly maxOutageMs?: Millis
 }
 
 /** The workloads of a run: only plain records, or additionally transactional processors or mixed tenants. */
@@ -292,6 +294,7 @@ const shapes: Readonly<Record<ChaosEvent['e'], Shape>> = {
     wallClock: isNumber,
     workload: (value) => value === undefined || workloadKinds.some((kind) => kind === value),
     isPeer: (value) => value === undefined || isTruth(value),
+    maxOutageMs: (value) => value === undefined || isNumber(value),
   },
   sent: records,
   acked: { ...records, offset: integerFrom(-1) },

@@ -75,6 +75,7 @@ export class HistoryChecker {
 
   /** Checks an event. `line` is its line number in the history, counted from 1. */
   add(event: ChaosEvent, line: number): void {
+    if (event.e === 'acked') this.#checkOutage(event.partition, event.t, line)
     this.#downtime.add(event)
     if (event.e !== 'begun') this.#lastMs = Math.max(this.#lastMs, event.t)
     switch (event.e) {
@@ -167,6 +168,21 @@ export class HistoryChecker {
       ended,
       lastMs: this.#lastMs,
     }
+  }
+
+  #checkOutage(partition: number, now: Millis, line: number): void {
+    const since = this.#downtime.lastAckOf(partition) ?? now
+    if (now - since <= (this.#begun?.maxOutageMs ?? Infinity)) return
+    const text = `no write was acknowledged for ${Math.round(now - since)} ms, from ${(since / 1000).toFixed(1)} s into the run`
+    this.#findings.add({
+      kind: 'outage',
+      partition,
+      producer: -1,
+      place: Math.round(since),
+      offset: -1,
+      text,
+      lines: [line],
+    })
   }
 
   #partition(partition: number): PartitionChecker {

@@ -9,7 +9,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import { SeededRandom } from './seeded-random.ts'
 
-/** The node faults that a run injects by default. */
+/** The node faults that every kind of cluster supports, including one that runs inside a test process. */
 export const faultKinds = [
   'kill',
   'pause',
@@ -24,6 +24,9 @@ export const faultKinds = [
   'kill-all',
 ] as const
 
+/** The faults that `samsa chaos run` injects by default. They include one bad link, and a node that runs slowly. */
+export const defaultRunKinds = [...faultKinds, 'link', 'cpu-slow'] as const
+
 /** Faults that destroy a node's data. A run injects them only on request. */
 export const diskLossKinds = ['wipe', 'rollback'] as const
 
@@ -31,13 +34,13 @@ export const diskLossKinds = ['wipe', 'rollback'] as const
 export type DiskLossKind = (typeof diskLossKinds)[number]
 
 /** All faults that `samsa chaos run` supports. */
-export const runFaultKinds = [...faultKinds, ...diskLossKinds] as const
+export const runFaultKinds = [...defaultRunKinds, ...diskLossKinds] as const
 
 /** Faults of the user's application: SIGKILL, SIGTERM as in a deployment, and SIGSTOP. */
 export const applicationFaultKinds = ['app-kill', 'app-stop', 'app-pause'] as const
 
 /** A node fault. */
-export type NodeFaultKind = (typeof faultKinds)[number]
+export type NodeFaultKind = (typeof defaultRunKinds)[number]
 
 /** A fault that targets an application process. */
 export type ApplicationFaultKind = (typeof applicationFaultKinds)[number]
@@ -62,7 +65,7 @@ export function isOfApplication(kind: FaultKind): kind is ApplicationFaultKind {
 export const runDefaults = { pauseBetween: 1.5, rate: 2000, partitions: 6 } as const
 
 /** Network faults, which need several nodes. */
-const networkKinds: readonly string[] = ['isolate', 'one-way', 'split', 'slow']
+const networkKinds: readonly string[] = ['isolate', 'one-way', 'split', 'slow', 'link']
 
 /** Fault kinds that do not take a node down, and can therefore accompany another fault. */
 const mild: readonly FaultKind[] = ['slow', 'disk-slow', 'skew']
@@ -93,6 +96,8 @@ export interface FaultShape {
   /** Fraction of frames, 0 to 1. */
   readonly loss?: number
   readonly skewMs?: Millis
+  /** The other end of a link, as an index into the other nodes. Without a delay or loss, the link is cut. */
+  readonly peerPlace?: number
   /** All nodes are killed before the disk is lost, and a node that has all the data restarts last. */
   readonly isDuringOutage?: boolean
 }
@@ -117,9 +122,14 @@ export interface SchedulePlan {
   readonly kinds: readonly FaultKind[]
   readonly nodes: number
   readonly partitions: number
+  /** The duration of every fault. By default, it is random. */
+  readonly holdMs?: Millis | undefined
 }
 
-/** Minimum and maximum duration of each fault. The range of `pause` spans the default session timeout of 3 s. */
+/**
+ * Minimum and maximum duration of each fault. The range of `pause` spans the default session timeout. Partial faults
+ * outlast the time that a cluster needs to work around them.
+ */
 const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
   kill: [200, 3000],
   pause: [500, 6000],
@@ -132,6 +142,8 @@ const holds: Readonly<Record<FaultKind, readonly [Millis, Millis]>> = {
   'disk-slow': [1500, 4000],
   skew: [1500, 4000],
   'kill-all': [0, 800],
+  link: [4000, 7000],
+  'cpu-slow': [4000, 7000],
   wipe: [200, 2000],
   rollback: [200, 2000],
   'app-kill': [100, 2000],
@@ -168,7 +180,7 @@ export function drawSchedule(plan: SchedulePlan): readonly PlannedFault[] {
   while (kinds.length > 0) {
     if (bag.length === 0) bag = nextKinds(kinds, faults.length === 0, random)
     const kind = bag.shift() as FaultKind
-    const [minMs, maxMs] = holds[kind]
+    const [minMs, maxMs] = plan.holdMs === undefined ? holds[kind] : [plan.holdMs, plan.holdMs]
     const drawnMs = random.between(minMs, maxMs)
     // Even a short run should have a fault, so the first one is shortened if necessary.
     const holdMs =
@@ -210,6 +222,13 @@ function drawFault(kind: FaultKind, plan: SchedulePlan, random: SeededRandom): F
         delayMs: random.between(20, 400),
         loss: random.chance(0.5) ? random.between(1, 10) / 100 : 0,
       }
+    case 'link': {
+      const link = { kind, target, peerPlace: random.below(plan.nodes - 1) }
+      const forms = [{}, { direction: 'out' }, { delayMs: random.between(300, 1500) }, { loss: 0.3 }] as const
+      return { ...link, ...random.pick(forms) }
+    }
+    case 'cpu-slow':
+      return { kind, target, delayMs: random.between(400, 900) }
     case 'disk-slow':
       return { kind, target, delayMs: random.between(20, 300) }
     case 'skew':
@@ -225,7 +244,9 @@ function drawTarget(plan: SchedulePlan, random: SeededRandom): FaultTarget {
 }
 
 /** Formats the parameters of a fault as ` (...)`, or returns '' if it has none. */
-export function describeNumbers({ direction, delayMs, loss, skewMs, isDuringOutage }: FaultShape): string {
+export function describeNumbers({ kind, direction, delayMs, loss, skewMs, isDuringOutage }: FaultShape): string {
+  if (kind === 'cpu-slow') return ` (pauses of ${delayMs} ms)`
+  if (kind === 'link' && (delayMs ?? loss) === undefined) return direction === undefined ? ' (cut)' : ' (cut one way)'
   const parts = [
     ...(direction === undefined ? [] : [direction === 'in' ? 'receives nothing' : 'sends nothing']),
     ...(delayMs === undefined ? [] : [`+${delayMs} ms`]),

@@ -9,6 +9,8 @@ import {
   declareStart,
   declareFault,
   declareSlow,
+  declareCpuSlow,
+  declareLink,
   declareDiskLoss,
   declareTrigger,
   declareChaosRun,
@@ -67,7 +69,9 @@ const declareIsolate = (chaos: CliCommand) =>
 function addNodeFaults(chaos: CliCommand): void {
   const load = async () => (await loadFaults()).chaosFault
   declareIsolate(chaos).handler(load, 'isolate')
+  declareLink(chaos).handler(async () => (await loadFaults()).chaosLink)
   declareSlow(chaos).handler(load, 'slow')
+  declareCpuSlow(chaos).handler(load, 'cpu-slow')
   declareFault(
     chaos,
     'disk-full',

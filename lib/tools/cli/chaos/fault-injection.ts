@@ -5,7 +5,7 @@
 import { injectFaults, type FaultCommand } from '../../../client/admin/faults.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { unreachable } from '../../../common/assert.ts'
-import type { Fault, FaultDirection } from '../../../common/faults.ts'
+import { cpuSliceMs, type Fault, type FaultDirection, type LinkFault } from '../../../common/faults.ts'
 import { exit, Failure, protocolError } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, type NodeState, requireNode, requireState } from '../../local-cluster/cluster-state.ts'
@@ -23,10 +23,7 @@ export interface FaultOutcome extends NodeOutcome {
   readonly faults: readonly Fault[] | null
 }
 
-/** A fault that affects a node's network links. */
-export type LinkFault =
-  | { readonly kind: 'cut' }
-  | { readonly kind: 'slow'; readonly delayMs: number; readonly lossRate: number }
+const opposites = { both: 'both', in: 'out', out: 'in' } as const
 
 /** A node-local fault. */
 export type OwnFault = Exclude<Fault, { readonly peers: unknown }>
@@ -56,7 +53,7 @@ export async function faultLinks(
       { advice: `Pause the whole node instead: "samsa chaos pause ${node.id}${dirFlag(state.dir)}".` },
     )
   }
-  const opposite = ({ both: 'both', in: 'out', out: 'in' } as const)[direction]
+  const opposite = opposites[direction]
   const others = (await runningBrokers(state)).filter(({ id }) => id !== node.id)
   await Promise.all(
     others.map((other) =>
@@ -64,6 +61,26 @@ export async function faultLinks(
     ),
   )
   return { ...changed(node, outcome), faults: null }
+}
+
+/** Injects a fault into the link between two nodes. `direction` is relative to the first node. Throws Failure. */
+export async function faultLink(
+  state: ClusterState,
+  [node, peer]: readonly [NodeState, NodeState],
+  fault: LinkFault,
+  direction: FaultDirection,
+  timeoutMs: number,
+): Promise<FaultOutcome> {
+  if (node.port === null && peer.port === null)
+    throw new Failure(
+      exit.conflict,
+      `${nodeNames([node.id, peer.id])} are dedicated controllers, and faults between them cannot be injected.`,
+    )
+  if (node.port === null) return faultLink(state, [peer, node], fault, opposites[direction], timeoutMs)
+  const injected = { ...fault, peers: [peer.id], direction }
+  const verb = fault.kind === 'slow' ? 'has ' : direction === 'both' ? 'is ' : ''
+  const faults = await request(state, node, { faults: [injected] }, timeoutMs)
+  return { ...changed(node, `${verb}${describeFault(injected)}`), faults }
 }
 
 /** Injects a node-local fault. Throws Failure. */
@@ -148,8 +165,9 @@ async function healNode(state: ClusterState, node: NodeState, timeoutMs: number)
   if (nodeProcess.paused)
     return { ...unchanged(node, 'is paused, and keeps its faults until it is resumed and healed'), faults: null }
   const before = await request(state, node, {}, timeoutMs)
-  if (before.length === 0) return { ...unchanged(node, 'had no faults'), faults: before }
-  return { ...changed(node, 'is healed'), faults: await request(state, node, { heal: 'all' }, timeoutMs) }
+  // Heal a node without faults too, because that ends its verdicts about the nodes that had them.
+  const faults = await request(state, node, { heal: 'all' }, timeoutMs)
+  return { ...(before.length === 0 ? unchanged(node, 'had no faults') : changed(node, 'is healed')), faults }
 }
 
 async function healLinks(
@@ -161,7 +179,7 @@ async function healLinks(
   const nodeProcess = node.port === null ? undefined : await findProcess({ dir: state.dir, ...node })
   if (nodeProcess === undefined || nodeProcess.paused) return undefined
   const before = await request(state, node, {}, timeoutMs)
-  const after = before.length === 0 ? before : await request(state, node, { heal: peers }, timeoutMs)
+  const after = await request(state, node, { heal: peers }, timeoutMs)
   return JSON.stringify(before) === JSON.stringify(after)
     ? undefined
     : { ...changed(node, `is reconnected to ${nodeNames(peers)}`), faults: after }
@@ -213,6 +231,8 @@ export function describeFault(fault: Fault): string {
       return 'disk full'
     case 'diskSlow':
       return `disk slow by ${duration(fault.delayMs)} per write`
+    case 'cpuSlow':
+      return cpuText(fault.delayMs)
     case 'skew':
       return `clock ${skewText(fault.skewMs)}`
     default:
@@ -237,6 +257,8 @@ function ownOutcome(fault: OwnFault): string {
       return 'has a full disk'
     case 'diskSlow':
       return `has a slow disk (+${duration(fault.delayMs)} per write)`
+    case 'cpuSlow':
+      return cpuText(fault.delayMs)
     case 'skew':
       return fault.skewMs === 0 ? 'has the correct time again' : `has a clock that is ${skewText(fault.skewMs)}`
     default:
@@ -251,6 +273,10 @@ function slowness({ delayMs, lossRate }: { readonly delayMs: number; readonly lo
       ...(lossRate > 0 ? [`${Number((lossRate * 100).toPrecision(3))}% lost`] : []),
     ].join(', ') || 'no delay'
   )
+}
+
+function cpuText(pauseMs: number): string {
+  return `runs for only ${duration(cpuSliceMs)} of every ${duration(cpuSliceMs + pauseMs)}`
 }
 
 function skewText(skewMs: number): string {
@@ -311,6 +337,10 @@ export function chaosActions(dir: string, timeoutMs: number) {
       void (await splitNodes(await requireState(dir), groups, timeoutMs)),
     slow: (id: number, { delayMs, loss }: { readonly delayMs: number; readonly loss: number }): Promise<void> =>
       on(id, (state, node) => faultLinks(state, node, { kind: 'slow', delayMs, lossRate: loss }, 'both', timeoutMs)),
+    link: (id: number, peer: number, fault: LinkFault, direction: FaultDirection): Promise<void> =>
+      on(id, (state, node) => faultLink(state, [node, requireNode(state, peer)], fault, direction, timeoutMs)),
+    cpuSlow: (id: number, delayMs: number): Promise<void> =>
+      on(id, (state, node) => faultNode(state, node, { kind: 'cpuSlow', delayMs }, timeoutMs)),
     diskFull: (id: number): Promise<void> =>
       on(id, (state, node) => faultNode(state, node, { kind: 'diskFull' }, timeoutMs)),
     diskSlow: (id: number, delayMs: number): Promise<void> =>

@@ -1,5 +1,5 @@
 /** Parses `--faults`. */
-import { type FaultKind, faultKinds, possibleKinds } from '../../chaos/core/schedule.ts'
+import { type FaultKind, defaultRunKinds, possibleKinds } from '../../chaos/core/schedule.ts'
 import { usageFailure } from '../../common/failure.ts'
 
 /** Parses a comma-separated list of faults. Throws Failure for one that is not in `known`. */
@@ -15,10 +15,10 @@ export function faultsOf<Kind extends string>(words: string, known: readonly Kin
 export function nodeFaults(
   words: string | undefined,
   nodes: number,
-  known: readonly FaultKind[] = faultKinds,
+  known: readonly FaultKind[] = defaultRunKinds,
 ): readonly FaultKind[] {
-  const kinds = possibleKinds(words === undefined ? faultKinds : faultsOf(words, known), nodes)
+  const kinds = possibleKinds(words === undefined ? defaultRunKinds : faultsOf(words, known), nodes)
   if (kinds.length > 0) return kinds
-  const possible = possibleKinds(faultKinds, 1).join(', ')
+  const possible = possibleKinds(defaultRunKinds, 1).join(', ')
   throw usageFailure('these faults need more than one node.', `A single node supports these faults: ${possible}.`)
 }

@@ -1,11 +1,18 @@
-/** `samsa chaos isolate|split|slow|disk-full|disk-slow|skew|heal` */
+/** `samsa chaos isolate|split|link|slow|cpu-slow|disk-full|disk-slow|skew|heal` */
 import type { FaultDirection } from '../../../common/faults.ts'
-import { defaultDiskDelayMs, parseDelay, parseLoss, parseSides, parseSkew } from '../../chaos/fault-values.ts'
+import {
+  defaultDiskDelayMs,
+  parseCpuShare,
+  parseDelay,
+  parseLoss,
+  parseSides,
+  parseSkew,
+} from '../../chaos/fault-values.ts'
 import { usageFailure } from '../../common/failure.ts'
 import { requireNode, requireState } from '../../local-cluster/cluster-state.ts'
 import { targetNodes } from '../../local-cluster/node-targets.ts'
-import { faultLinks, faultNode, type FaultOutcome, healNodes, splitNodes } from './fault-injection.ts'
-import type { FaultAction, FaultFlags } from './flags.ts'
+import { faultLink, faultLinks, faultNode, type FaultOutcome, healNodes, splitNodes } from './fault-injection.ts'
+import { defaultCpuShare, type FaultAction, type FaultFlags, type LinkFlags } from './flags.ts'
 import { printOutcomes } from './node-actions.ts'
 
 /** Injects a fault into nodes. */
@@ -16,6 +23,7 @@ export async function chaosFault(action: FaultAction, words: readonly string[], 
     throw usageFailure('--delay or --loss is required.', 'For example: --delay 200ms, --loss 5%, or both.')
   const delayMs = flags.delay === undefined ? undefined : parseDelay(flags.delay)
   const lossRate = flags.loss === undefined ? 0 : parseLoss(flags.loss)
+  const pauseMs = parseCpuShare(flags.share ?? defaultCpuShare)
   const state = await requireState(flags.dir)
   const timeoutMs = flags.timeout * 1000
   const nodes = await targetNodes(words, state, timeoutMs, 'runningBroker')
@@ -27,6 +35,8 @@ export async function chaosFault(action: FaultAction, words: readonly string[], 
           return faultLinks(state, node, { kind: 'cut' }, direction, timeoutMs)
         case 'slow':
           return faultLinks(state, node, { kind: 'slow', delayMs: delayMs ?? 0, lossRate }, direction, timeoutMs)
+        case 'cpu-slow':
+          return faultNode(state, node, { kind: 'cpuSlow', delayMs: pauseMs }, timeoutMs)
         case 'disk-full':
           return faultNode(state, node, { kind: 'diskFull' }, timeoutMs)
         case 'disk-slow':
@@ -36,6 +46,25 @@ export async function chaosFault(action: FaultAction, words: readonly string[], 
     startedAt,
     flags,
   )
+}
+
+/** Cuts, delays or degrades the link between two nodes. */
+export async function chaosLink(from: string, to: string, flags: LinkFlags): Promise<void> {
+  const startedAt = performance.now()
+  const delayMs = flags.delay === undefined ? 0 : parseDelay(flags.delay)
+  const lossRate = flags.loss === undefined ? 0 : parseLoss(flags.loss)
+  const fault =
+    (flags.delay ?? flags.loss) === undefined ? { kind: 'cut' as const } : { kind: 'slow' as const, delayMs, lossRate }
+  const state = await requireState(flags.dir)
+  const timeoutMs = flags.timeout * 1000
+  const ends = [...(await targetNodes([from], state, timeoutMs)), ...(await targetNodes([to], state, timeoutMs))]
+  const [first, second] = ends
+  if (first === undefined || second === undefined || ends.length > 2 || first.id === second.id)
+    throw usageFailure(
+      `a link has two different nodes, but "${from}" and "${to}" select ${ends.map(({ id }) => id).join(', ')}.`,
+    )
+  const outcome = await faultLink(state, [first, second], fault, flags.oneWay === true ? 'out' : 'both', timeoutMs)
+  printOutcomes('link', [outcome], startedAt, flags)
 }
 
 /** Prints the outcomes of nodes that succeeded, then throws the first failure. */

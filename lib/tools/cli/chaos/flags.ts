@@ -3,14 +3,14 @@ import { steps } from '../../../common/request-steps.ts'
 import { commonActions, defaultKinds, testedKinds } from '../../chaos/core/application/crash-points.ts'
 import { expectations } from '../../chaos/core/application/events.ts'
 import { workloadKinds } from '../../chaos/core/events.ts'
-import { type DiskLossKind, diskLossKinds, faultKinds, runDefaults } from '../../chaos/core/schedule.ts'
+import { type DiskLossKind, defaultRunKinds, diskLossKinds, runDefaults } from '../../chaos/core/schedule.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { keyValue, names, positiveNumber, variableNames } from '../shared/parsers.ts'
 
 /** The name of a subcommand that injects a fault into nodes. */
-export type FaultAction = 'isolate' | 'slow' | 'disk-full' | 'disk-slow'
+export type FaultAction = 'isolate' | 'slow' | 'cpu-slow' | 'disk-full' | 'disk-slow'
 
 /** The name of a subcommand that acts on node processes. */
 export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
@@ -61,14 +61,40 @@ export const declareFault = (chaos: CliCommand, action: FaultAction, summary: st
     .argument('<nodes...>', targets)
     .examples(...examples)
 
+const slowNote =
+  'The cluster works around a slow node or link within seconds. To make it wait as Kafka does, start it with --set samsa.slow.broker.handling.enable=false.'
+
 export const declareSlow = (chaos: CliCommand) =>
   declareFault(chaos, 'slow', 'delay or drop messages between nodes', 'samsa chaos slow 2 --delay 200ms --loss 5%')
     .option('--delay <time>', 'delay of each message, in each direction: 200ms, 1s')
     .option('--loss <share>', 'percentage of messages to drop, in each direction: 5%')
     .option('--in', 'affect only incoming messages')
     .option('--out', 'affect only outgoing messages')
+    .note(slowNote)
 
-export type FaultFlags = FlagsOf<typeof declareSlow>
+/** The share of the time for which `cpu-slow` lets a node run if `--share` is not given. */
+export const defaultCpuShare = '15%'
+
+export const declareCpuSlow = (chaos: CliCommand) =>
+  declareFault(chaos, 'cpu-slow', 'let nodes run for only a share of the time', 'samsa chaos cpu-slow 2 --share 15%')
+    .option('--share <share>', `percentage of the time in which the node runs (default: ${defaultCpuShare})`)
+    .note(slowNote)
+
+export type FaultFlags = FlagsOf<typeof declareSlow> & Partial<FlagsOf<typeof declareCpuSlow>>
+
+export const declareLink = (chaos: CliCommand) =>
+  declareAct(chaos, 'link')
+    .summary('cut, delay or degrade the link between two nodes')
+    .description(`cut the link between two nodes, or delay or drop its messages, ${untilHealed}`)
+    .argument('<from>', 'a node id, "controller" or "leader:TOPIC/PARTITION"')
+    .argument('<to>', 'the node at the other end')
+    .option('--delay <time>', 'delay each message, in each direction, instead of cutting the link: 200ms, 1s')
+    .option('--loss <share>', 'drop this percentage of the messages, instead of cutting the link: 30%')
+    .option('--one-way', 'affect only the messages from the first node to the second')
+    .examples('samsa chaos link 2 3', 'samsa chaos link 2 3 --loss 30%', 'samsa chaos link controller 2 --one-way')
+    .note(slowNote)
+
+export type LinkFlags = FlagsOf<typeof declareLink>
 
 export const declareDiskLoss = (
   chaos: CliCommand,
@@ -123,9 +149,11 @@ export const declareChaosRun = (chaos: CliCommand) =>
     )
     .option(
       '--faults <kinds>',
-      `comma-separated faults to inject: ${faultKinds.join(', ')}; injected only if listed: ${diskLossKinds.join(', ')}`,
+      `comma-separated faults to inject: ${defaultRunKinds.join(', ')}; injected only if listed: ${diskLossKinds.join(', ')}`,
     )
     .option('--pause-between <seconds>', 'mean time between faults', positiveNumber, runDefaults.pauseBetween)
+    .option('--hold <time>', 'how long each fault lasts: 20s (default: a few seconds, and longer for partial faults)')
+    .option('--max-outage <time>', 'report an anomaly if a partition acknowledges no write for longer than this: 3s')
     .addOption(
       new Option(
         '--workload <kind>',
@@ -157,6 +185,7 @@ export const declareChaosRun = (chaos: CliCommand) =>
       'samsa chaos run',
       'samsa chaos run --seconds 300 --seed 7',
       'samsa chaos run --faults kill,pause,split',
+      'samsa chaos run --faults link,cpu-slow --hold 15s --max-outage 3s',
       'samsa chaos run --workload transactions',
       'samsa chaos run --workload mixed --seconds 120',
     )

@@ -5,6 +5,7 @@ import { type FaultEvent, type HealedEvent, parseEvent } from '../../chaos/core/
 import { HistoryChecker, type Verdict } from '../../chaos/core/history-checker.ts'
 import { isDiskLoss, runDefaults, runFaultKinds } from '../../chaos/core/schedule.ts'
 import type { ChaosDeps } from '../../chaos/deps.ts'
+import { parseTimeLimit } from '../../chaos/fault-values.ts'
 import { ChaosRun, UnhealthyClusterError, type RunOptions, scheduleOf, topicsOf } from '../../chaos/run.ts'
 import { systemRandom } from '../../../common/system-deps.ts'
 import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
@@ -44,7 +45,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
   if (scheduleOf(options).length === 0)
     throw usageFailure(
       `a run of ${flags.seconds} s is too short to inject a fault.`,
-      'Increase --seconds, or reduce --pause-between.',
+      `Increase --seconds, or reduce ${flags.hold === undefined ? '' : '--hold or '}--pause-between.`,
     )
   // `heal` fails if fault injection is disabled, so calling it here reports that problem before the run starts.
   if (options.kinds.some((kind) => !['kill', 'kill-all', 'pause', 'stop'].includes(kind))) await actions.heal()
@@ -155,6 +156,8 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
     nodes: state.nodes.map(({ id }) => id),
     brokers,
     recoveryMs: flags.recovery * 1000,
+    holdMs: flags.hold === undefined ? undefined : parseTimeLimit('--hold', flags.hold),
+    maxOutageMs: flags.maxOutage === undefined ? undefined : parseTimeLimit('--max-outage', flags.maxOutage),
   }
 }
 
@@ -239,5 +242,7 @@ function repeatLine(options: RunOptions, flags: ChaosRunFlags): string {
   const partitions = options.partitions === runDefaults.partitions ? '' : ` --partitions ${options.partitions}`
   const rate = options.rate === runDefaults.rate ? '' : ` --rate ${options.rate}`
   const factor = flags.replicationFactor === undefined ? '' : ` --replication-factor ${flags.replicationFactor}`
-  return `samsa chaos run${workload} --seed ${options.seed} --seconds ${options.durationMs / 1000}${faults}${pause}${partitions}${rate}${factor}${dirFlag(flags.dir)}`
+  const hold = options.holdMs === undefined ? '' : ` --hold ${options.holdMs}ms`
+  const outage = options.maxOutageMs === undefined ? '' : ` --max-outage ${options.maxOutageMs}ms`
+  return `samsa chaos run${workload} --seed ${options.seed} --seconds ${options.durationMs / 1000}${faults}${pause}${partitions}${rate}${factor}${hold}${outage}${dirFlag(flags.dir)}`
 }

@@ -8,6 +8,7 @@ import {
   type TopicHistory,
 } from '../../../client/admin/history.ts'
 import { describeEvents } from '../../../client/admin/history-text.ts'
+import { describeSlowness } from '../../../client/admin/health.ts'
 import { listQuarantine } from '../../../client/admin/quarantine.ts'
 import { describeQuorum } from '../../../client/admin/quorum.ts'
 import { listStalledReplicas } from '../../../client/admin/stalled-replicas.ts'
@@ -67,11 +68,14 @@ async function explainTopic({ topic, partition }: TopicOrPartition, flags: Expla
     const stalledReplicas = (await listStalledReplicas(cluster, topic, leaders)).filter(
       (stall) => stall.partition === (partition ?? stall.partition),
     )
+    const replicas = new Set(history.partitions.flatMap((current) => current.state.replicas ?? []))
+    const problems = (await describeSlowness(cluster)).filter(({ nodes }) => nodes.every((id) => replicas.has(id)))
     const context = { topic, stalledReplicas, startCommand, formatTime: clockTime }
     if (flags.json === true)
-      printJson({ ...toJson(topic, history, context), isCurrent, transactions, quarantine, stalledReplicas })
+      printJson({ ...toJson(topic, history, context), isCurrent, transactions, quarantine, stalledReplicas, problems })
     else {
       show(topic, history, since, context, isCurrent)
+      for (const { message } of problems) print(styled(message, 'yellow'))
       for (const line of transactions.flatMap(describeLongTransaction)) print(line)
       for (const line of quarantineWarnings(quarantine)) print(styled(line, 'yellow'))
     }

@@ -43,8 +43,3 @@ export async function quorumHealth(
       : { kind: 'noLeader', reason: failureOf(error).message.replace(/\.$/, '') }
   }
 }
-
-/** Formats the warning for a cluster without an active controller. */
-export function noControllerText(reason: string): string {
-  return `There is no active controller: ${reason}.`
-}

@@ -3,6 +3,10 @@ import { describeCluster } from '../../../client/admin/topics.ts'
 import { listQuarantine, type QuarantineEntry } from '../../../client/admin/quarantine.ts'
 import type { Cluster, TopicInfo } from '../../../client/cluster.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
+import { collectHealth, reportTimeoutMs } from '../../../client/admin/health.ts'
+import type { Problem } from '../../../common/health/problem.ts'
+import { healthProblems } from '../../../common/health/problems.ts'
+import type { BrokerHealth } from '../../../common/health/reports.ts'
 import type { Fault } from '../../../common/faults.ts'
 import { type ClusterState, type NodeEntry, toNodeEntry, type NodeState } from '../../local-cluster/cluster-state.ts'
 import { type DurabilityLevel, durabilityLevel } from '../../local-cluster/durability.ts'
@@ -71,6 +75,11 @@ export interface ClusterView {
   readonly forks: readonly ForkEntry[]
   /** The storage format and migration progress of each broker that has responded. */
   readonly stores: readonly StoreEntry[]
+  /** The messages of all problems, as for `--bootstrap`, and the problems themselves. */
+  readonly problems: readonly string[]
+  readonly findings: readonly Problem[]
+  /** The verdicts of each broker that has responded. */
+  readonly verdicts: readonly BrokerHealth[]
   readonly nodes: readonly NodeView[]
 }
 
@@ -87,15 +96,22 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     .filter(({ node, condition }) => condition === 'running' && node.port !== null)
     .map(({ node }) => node)
   const faults = await activeFaults({ ...state, nodes: responsive }, timeoutMs)
-  const [results, disks, ignoringAcls, quarantine, stores, forks] = await Promise.all([
+  const [results, disks, ignoringAcls, quarantine, stores, forks, verdicts] = await Promise.all([
     queryCluster(upToDateFirst(responsive, faults), timeoutMs),
     queryFullDisks(state.nodes, Math.min(timeoutMs, 2000)),
     nodesIgnoringAcls(responsive, timeoutMs),
     responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, listQuarantine).catch(() => []),
     responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, describeStores).catch(() => []),
     responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, listForks).catch(() => []),
+    responsive.length === 0 ? [] : queryNodes(responsive, timeoutMs, (cluster) => verdictsOf(cluster, responsive)),
   ])
   const { quorum } = results
+  const findings = healthProblems({
+    noController: quorum === undefined ? 'a majority of the voters is not responding' : undefined,
+    fenced: results.brokers?.filter(({ fenced }) => fenced).map(({ id }) => id) ?? [],
+    fullDisks: [...disks].filter(([, isFull]) => isFull).map(([id]) => id),
+    ...{ forks, stores, partitions: results.summary, reports: verdicts },
+  })
   return {
     bootstrap: state.bootstrap,
     dir: state.dir,
@@ -108,6 +124,9 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     quarantine,
     forks,
     stores,
+    problems: findings.map(({ message }) => message),
+    findings,
+    verdicts,
     nodes: probes.map(({ node, process, condition }) => ({
       ...toNodeEntry(node),
       state: condition,
@@ -119,6 +138,12 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
       certificateDays: state.secure === true ? certificateDays(state.dir, node.id) : null,
     })),
   }
+}
+
+/** Queries each node at its own address, because the metadata may not list it. */
+function verdictsOf(cluster: Cluster, nodes: readonly NodeState[]): Promise<readonly BrokerHealth[]> {
+  const brokers = nodes.flatMap(({ id, host, port }) => (port === null ? [] : { id, host, port, fenced: true }))
+  return collectHealth(cluster, brokers, reportTimeoutMs)
 }
 
 async function conditionOf(node: NodeState, running: ProcessInfo | undefined, timeoutMs: number): Promise<Condition> {

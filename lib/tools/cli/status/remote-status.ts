@@ -8,15 +8,17 @@ import { formatAddress } from '../../../common/address.ts'
 import { plural } from '../../../common/quantities.ts'
 import { quarantineWarnings } from '../../../common/quarantine-text.ts'
 import { exit } from '../../common/failure.ts'
-import { describeFullDisks } from '../../local-cluster/full-disks.ts'
-import { noControllerText, type QuorumHealth, quorumHealth } from '../shared/cluster-health.ts'
+import { collectHealth, reportTimeoutMs } from '../../../client/admin/health.ts'
+import { healthProblems } from '../../../common/health/problems.ts'
+import type { BrokerHealth } from '../../../common/health/reports.ts'
+import { type QuorumHealth, quorumHealth } from '../shared/cluster-health.ts'
 import { print, printJson, styled, table } from '../shared/output.ts'
 import { type PartitionSummary, summarizePartitions } from '../shared/partition-summary.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import { metadataLag, quorumReplicas, type QuorumSummary, summaryOf } from './cluster-view.ts'
 import type { StatusFlags } from './flags.ts'
 import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
-import { storeNotes, storeProblems } from './store-notes.ts'
+import { storeNotes } from './store-notes.ts'
 import { type ForkEntry, listForks } from '../../../client/admin/forks.ts'
 
 /** A node. null means unknown or not applicable. */
@@ -47,6 +49,8 @@ interface RemoteView {
   readonly forks: readonly ForkEntry[]
   /** The storage format and migration progress of each broker that has responded. */
   readonly stores: readonly StoreEntry[]
+  /** The verdicts of each broker that has responded. */
+  readonly verdicts: readonly BrokerHealth[]
   readonly nodes: readonly RemoteNode[]
 }
 
@@ -94,14 +98,15 @@ export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Pr
   const partitions = isCurrent ? await summarizePartitions(cluster, topics, timeoutMs) : null
   const forks = isCurrent ? await listForks(cluster).catch(() => []) : []
   const stores = await describeStores(cluster).catch(() => [])
-  const problems = [
-    ...(health.kind === 'noLeader' ? [noControllerText(health.reason)] : []),
-    ...forks.map(({ message }) => message),
-    ...nodes.filter(({ id }) => !forks.some(({ nodeId }) => nodeId === id)).flatMap(nodeProblems),
-    ...(isCurrent ? await fullDisks(cluster) : []).flatMap((id) => describeFullDisks([id], []) ?? []),
-    ...storeProblems(stores),
-    ...(partitions === null ? [] : partitionProblems(partitions)),
-  ]
+  const reports = await collectHealth(cluster, brokers, reportTimeoutMs)
+  const idsOf = (wanted: RemoteNode['state']) => nodes.filter(({ state }) => state === wanted).map(({ id }) => id)
+  const problems = healthProblems({
+    noController: health.kind === 'noLeader' ? health.reason : undefined,
+    fenced: idsOf('fenced'),
+    unresponsive: idsOf('unresponsive'),
+    fullDisks: isCurrent ? await fullDisks(cluster) : [],
+    ...{ forks, stores, partitions, reports },
+  }).map(({ message }) => message)
   return {
     bootstrap: cluster.options.bootstrap.map(formatAddress).join(','),
     clusterId,
@@ -112,6 +117,7 @@ export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Pr
     quarantine: await listQuarantine(cluster).catch(() => []),
     forks,
     stores,
+    verdicts: reports,
     nodes,
   }
 }
@@ -120,22 +126,6 @@ function stateOf(id: number, isFenced: boolean, health: QuorumHealth): RemoteNod
   if (health.kind === 'noLeader') return 'unknown'
   if (isFenced) return 'fenced'
   return health.kind === 'active' && !health.liveNodes.has(id) ? 'unresponsive' : 'running'
-}
-
-function nodeProblems({ id, state }: RemoteNode): readonly string[] {
-  if (state === 'fenced') return [`Broker ${id} is fenced: it is down, or cannot reach the active controller.`]
-  return state === 'unresponsive' ? [`Node ${id} is down, or has not caught up with the metadata log.`] : []
-}
-
-function partitionProblems({ offline, underMinIsr, underReplicated }: PartitionSummary): readonly string[] {
-  const counts = [
-    [offline, 'offline'],
-    [underMinIsr, 'below "min.insync.replicas"'],
-    [underReplicated, 'under-replicated'],
-  ] as const
-  return counts.flatMap(([count, state]) =>
-    count === 0 ? [] : `${plural(count, 'partition is', 'partitions are')} ${state}.`,
-  )
 }
 
 function show(view: RemoteView): void {

@@ -8,7 +8,9 @@ import { exit } from '../../common/failure.ts'
 import { type ClusterView, type Condition, type NodeView, viewCluster } from './cluster-view.ts'
 import type { DurabilityLevel } from '../../local-cluster/durability.ts'
 import { describeFault } from '../chaos/fault-injection.ts'
-import { describeFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
+import { isSlowness } from '../../../common/health/problem.ts'
+import { describeFullDisks } from '../../../common/health/problems.ts'
+import { hasDiskFullFault } from '../../local-cluster/full-disks.ts'
 import { describeLackingTopic } from '../../local-cluster/internal-topics.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bytes, duration, plural } from '../../../common/quantities.ts'
@@ -19,7 +21,7 @@ import { remoteStatus } from './remote-status.ts'
 import { describeDownNode } from '../../local-cluster/readiness.ts'
 import { storeNotes } from './store-notes.ts'
 
-/** Shows every node. The exit code is 3 unless all are running and the quorum has a leader. */
+/** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node or a link is slow. */
 export async function status(flags: StatusFlags): Promise<number> {
   const environment = process.env['SAMSA_BOOTSTRAP'] ?? ''
   // For backward compatibility, a local cluster takes precedence over SAMSA_BOOTSTRAP in this command.
@@ -31,7 +33,8 @@ export async function status(flags: StatusFlags): Promise<number> {
   const view = await viewCluster(state, flags.timeout * 1000)
   if (flags.json === true) printJson(view)
   else show(view, flags)
-  return view.quorum !== null && view.nodes.every((node) => node.state === 'running') ? exit.ok : exit.unreachable
+  if (view.quorum === null || view.nodes.some((node) => node.state !== 'running')) return exit.unreachable
+  return view.findings.some(isSlowness) ? exit.failed : exit.ok
 }
 
 function show(view: ClusterView, { wide }: StatusFlags): void {
@@ -46,7 +49,10 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
     print(`Data: ${[...counts, ...problemsOf(partitions)].join(', ')}`)
   }
   if (durability !== null) print(`Durability: ${durabilityLine(durability)}`)
-  for (const { message } of view.forks) print(styled(message, 'red'))
+  // The other problems have their own places in this layout.
+  for (const problem of view.findings)
+    if (isSlowness(problem) || problem.kind === 'fork' || problem.kind === 'missingFiles')
+      print(styled(problem.message, 'red'))
   for (const warning of warningsOf(view)) print(warning)
   print('')
   print(fittingTable(spareColumns, columns, nodes.map(row), wide === true ? Infinity : terminalWidth()))

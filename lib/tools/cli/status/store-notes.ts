@@ -1,6 +1,6 @@
-/** The lines of `samsa status` about the stores: an upgrade that is not finalized, a migration and missing files. */
+/** The lines of `samsa status` about the stores: an upgrade that is not finalized and a migration. */
 import type { StoreEntry } from '../../../client/admin/stores.ts'
-import { bytes, plural } from '../../../common/quantities.ts'
+import { bytes } from '../../../common/quantities.ts'
 
 /** Returns the upgrade and migration notes, if there are any. `flags` is appended to the suggested command. */
 export function storeNotes(stores: readonly StoreEntry[], flags: string): readonly string[] {
@@ -20,13 +20,4 @@ export function storeNotes(stores: readonly StoreEntry[], flags: string): readon
         : [`Node ${broker} could not empty its journal, and will retry: ${drainProblem}.`]),
     ]
   })
-}
-
-/** Returns the problems that make a cluster unhealthy. */
-export function storeProblems(stores: readonly StoreEntry[]): readonly string[] {
-  return stores.flatMap(({ broker, missingFiles, firstMissingFile }) =>
-    missingFiles === 0
-      ? []
-      : `Node ${broker} has ${plural(missingFiles, 'segment file that is', 'segment files that are')} missing or too short, such as segments/${firstMissingFile ?? ''}. Put the files back and restart the node, before you delete any records.`,
-  )
 }

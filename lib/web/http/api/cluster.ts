@@ -1,6 +1,8 @@
 /** `/api/cluster`: the cluster's nodes and its controller quorum. */
 import { Hono } from 'hono'
 import { describeFaults } from '../../../client/admin/faults.ts'
+import { collectHealth } from '../../../client/admin/health.ts'
+import type { BrokerHealth } from '../../../common/health/reports.ts'
 import { listQuarantine } from '../../../client/admin/quarantine.ts'
 import { describeQuorum, type QuorumDescription, type QuorumReplica } from '../../../client/admin/quorum.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
@@ -12,7 +14,7 @@ import { type Kafka, timeoutMs } from '../kafka.ts'
 import type { ChaosNews, HttpOptions } from '../types.ts'
 import { listForks } from '../../../client/admin/forks.ts'
 
-/** The timeout for querying a node's injected faults. */
+/** The timeout for querying a node's injected faults and its verdicts. */
 const faultsMs = 300
 
 /** The timeout for describing the quorum, so that an election does not delay the rest of the response. */
@@ -38,6 +40,8 @@ export interface ClusterView {
   readonly at: number
   readonly clusterId: string | null
   readonly nodes: readonly NodeView[]
+  /** The verdicts of the brokers that have responded. They are missing in recordings of earlier releases. */
+  readonly verdicts?: readonly BrokerHealth[]
   /** The status of `samsa chaos run`, or null if there has been no recent run. */
   readonly chaosRun?: ChaosNews | null
   /** Whether the quorum is null because no active controller responded. */
@@ -62,6 +66,8 @@ export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<
       .catch((error: unknown) => void (isQuorumUnavailable = isTransient(error))),
   ])
   const pages = node?.pages()
+  // `samsa http` may serve Apache Kafka, which would close a connection at each poll.
+  const verdicts = node === undefined ? [] : collectHealth(cluster, brokers, faultsMs)
   const faults =
     node?.chaos === undefined
       ? []
@@ -78,6 +84,7 @@ export async function clusterView({ node }: HttpOptions, kafka: Kafka): Promise<
       page: pages?.get(id) ?? null,
       faults: faults[index] ?? [],
     })),
+    verdicts: await verdicts,
     chaosRun: (await node?.chaosNews()) ?? null,
     isQuorumUnavailable,
     quorum:

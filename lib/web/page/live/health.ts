@@ -1,5 +1,6 @@
 /** Rates the health of the cluster from a snapshot. */
-import { plural } from '../../../common/quantities.ts'
+import { isOutage, type Problem } from '../../../common/health/problem.ts'
+import { healthProblems } from '../../../common/health/problems.ts'
 import { faultText } from './moments.ts'
 import type { Picture } from './picture.ts'
 
@@ -16,21 +17,28 @@ export interface ClusterHealth {
 /** The health while no node is responding. */
 export const unknownHealth: ClusterHealth = { tone: 'plain', label: 'Unknown', problems: [] }
 
+/** Applies the health model to a snapshot. */
+export function problemsIn({ at, cluster, health, quorumLostAt }: Picture): readonly Problem[] {
+  return healthProblems({
+    noController: quorumLostAt !== undefined && at - quorumLostAt >= electionMs ? 'none is responding' : undefined,
+    fenced: cluster?.nodes.filter(({ fenced }) => fenced).map(({ id }) => id) ?? [],
+    partitions: health && { underMinIsr: 0, ...health },
+    reports: cluster?.verdicts ?? [],
+  })
+}
+
 /** Rates the cluster. An outage means that some partitions or the metadata cannot be written. */
-export function healthOf({ at, cluster, health, quorumLostAt }: Picture): ClusterHealth {
+export function healthOf(picture: Picture): ClusterHealth {
+  const { cluster, health } = picture
   if (cluster === undefined || health === undefined) return unknownHealth
-  const down = cluster.nodes.filter(({ fenced }) => fenced).map(({ id }) => id)
-  const outages = [
-    quorumLostAt !== undefined && at - quorumLostAt >= electionMs && 'No active controller is responding',
-    health.offline > 0 && plural(health.offline, 'partition has no leader', 'partitions have no leader'),
-  ].filter((problem) => problem !== false)
+  const found = problemsIn(picture)
+  const outages = found.filter(isOutage)
   const problems = [
-    ...outages,
-    down.length > 0 && (down.length === 1 ? `Node ${down.join()} is down` : `Nodes ${down.join(', ')} are down`),
-    health.underReplicated > 0 &&
-      plural(health.underReplicated, 'partition is under-replicated', 'partitions are under-replicated'),
-    ...cluster.nodes.map(({ id, faults }) => faults.length > 0 && `Node ${id} has a fault: ${faultText(faults)}`),
-  ].filter((problem) => problem !== false)
+    ...[...outages, ...found.filter((problem) => !isOutage(problem))].map(({ summary }) => summary),
+    ...cluster.nodes.flatMap(({ id, faults }) =>
+      faults.length > 0 ? `Node ${id} has a fault: ${faultText(faults)}` : [],
+    ),
+  ]
   if (outages.length > 0) return { tone: 'bad', label: 'Outage', problems }
   return problems.length > 0
     ? { tone: 'warn', label: 'Degraded', problems }

@@ -27,6 +27,7 @@ const faultNames: Readonly<Record<NodeView['faults'][number]['kind'], string>> =
   slow: 'slow network',
   diskFull: 'disk full',
   diskSlow: 'slow disk',
+  cpuSlow: 'slow CPU',
   skew: 'clock skew',
 }
 

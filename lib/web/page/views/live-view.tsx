@@ -5,6 +5,7 @@ import type { TopicStats } from '../../http/live/topic-usage.ts'
 import { Empty, View } from '../parts/layout.tsx'
 import { NodeCard } from '../parts/node-card.tsx'
 import { QuorumStrip } from '../parts/quorum-strip.tsx'
+import { Slowness } from '../parts/slowness.tsx'
 import { Strip } from '../parts/strip.tsx'
 import { byName, plural } from '../parts/text.ts'
 import { Timeline } from '../parts/timeline.tsx'
@@ -43,6 +44,7 @@ export function LiveView({ chosen }: { readonly chosen: string | undefined }) {
           <NodeCard node={node} picture={picture} shown={partitions} key={node.id} />
         ))}
       </div>
+      <Slowness picture={picture} />
       {picture.cluster?.chaosRun && (
         <p class="banner" data-tone={picture.cluster.chaosRun.tone} role="status">
           {picture.cluster.chaosRun.text}

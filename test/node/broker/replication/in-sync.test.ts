@@ -238,6 +238,17 @@ t.test(
   },
 )
 
+t.test('a follower that leaves the ISR sends its waiting consumers back to the leader', async (t) => {
+  const { topic, quorum, fetch } = await heldBroker()
+  const following = { replicas: [2, 1, 3], leader: 2, isr: [2, 1, 3] }
+  const a = await topic('a', 1, {}, following)
+  const wait = () => fetch(a, 0, { fromFollower: true, maxWaitMs: 1_000_000 })
+  const waiting = wait()
+  t.equal(await Promise.race([waiting, turns(5).then(() => 'waits')]), 'waits')
+  quorum.put(topicImage('a', 1, { ...following, isr: [2, 3], partitionEpoch: 8 }))
+  t.strictSame([(await waiting).error, (await wait()).error], ['NOT_LEADER_OR_FOLLOWER', 'NOT_LEADER_OR_FOLLOWER'])
+})
+
 t.test('committed records can be read without contact with the controller', async (t) => {
   const { broker, topic, produce, fetch, clock } = await heldBroker()
   const a = await topic('a', 1, {}, { replicas: [1, 2], isr: [1, 2], partitionEpoch: 7 })

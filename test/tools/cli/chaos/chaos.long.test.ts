@@ -82,6 +82,37 @@ async function clusterOf(t: Test, up: string) {
   }
 }
 
+t.test('the cluster works around a cut link and a slow CPU, and "status" names them', async (t) => {
+  const { folder, run, must, status, inSync, refused } = await clusterOf(t, '')
+  const controller = (await status()).quorum?.leaderId
+  const [b, c] = [1, 2, 3].filter((id) => id !== controller)
+  await must('topic create t --partitions 3 --replication-factor 3')
+  await refused(`chaos link ${b} ${b}`, 2, /a link has two different nodes/)
+  await refused(`chaos cpu-slow ${b} --share 100%`, 2, /"100%" is not a valid share/)
+  await refused('chaos run --max-outage 3', 2, /Use a time with a unit/)
+  const untilNamed = (text: RegExp) =>
+    until(`status prints ${text}`, async () => {
+      const { code, stdout } = await run('status')
+      return code === 1 && text.test(stdout)
+    })
+
+  assertMatch(t, await must(`chaos link ${b} ${c}`), new RegExp(`Node ${b} .* is cut off from node ${c}\\.`))
+  await writeFile(join(folder, 'one'), 'one\n')
+  for (const partition of [0, 1, 2])
+    await must(`produce t ${join(folder, 'one')} --partition ${partition} --timeout 15`)
+  const link = new RegExp(`The link between nodes ${b} and ${c} is slow or broken: .* with as few as 2 of 3 copies`)
+  await untilNamed(link)
+  assertMatch(t, await must('explain t'), link)
+  await must('chaos heal')
+  await inSync(0)
+
+  assertMatch(t, await must(`chaos cpu-slow ${b}`), /runs for only 100 ms of every 667 ms/)
+  await untilNamed(new RegExp(`Node ${b} is slow: pauses of its process take`))
+  await until('the leader has handed over', async () => /was slow as the leader/.test(await must('explain t')))
+  await must('chaos heal')
+  await until('status exits with 0', async () => (await run('status')).code === 0)
+})
+
 t.test('leadership fails over during network faults, and "chaos heal" removes all faults', async (t) => {
   const { run, must, outcomes, status, partition, inSync, refused } = await clusterOf(t, '')
   await must('topic create t --partitions 3 --replication-factor 3')

@@ -1,0 +1,282 @@
+/**
+ * Collects the evidence for this broker's verdicts: pings and unacknowledged records for its peers, and pauses and
+ * pending writes for itself (docs/adr/0007-partial-failures.md).
+ */
+import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import {
+  type BrokerHealth,
+  type HealthReport,
+  type OwnPart,
+  type Standing,
+  worseOf,
+} from '../../../common/health/reports.ts'
+import type { BrokerEpoch, Millis, NodeId } from '../../../common/ids.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import { lateAfterMs, Lateness, type LatenessLimits } from '../../replication/lateness.ts'
+import { costOf } from './peer-costs.ts'
+
+/** Options that are fixed at startup. */
+export interface HealthOptions {
+  readonly nodeId: NodeId
+  readonly limits: LatenessLimits
+  readonly pingIntervalMs: Millis
+}
+
+/** Dependencies of the monitor. */
+export interface HealthDeps {
+  /** The running clock, so that a pause of this process is not blamed on its peers or its disk. */
+  readonly clock: Clock
+  /** The real clock, on which the pauses of this process are measured. */
+  readonly realClock: Clock
+  readonly logger: Logger
+  readonly image: () => MetadataImage
+  readonly isConnected: (nodeId: NodeId) => boolean
+  /** Resolves with the peer's standing in its own view, or with undefined if it has not responded. */
+  readonly ping: (nodeId: NodeId, timeoutMs: Millis, slowBroker: NodeId | undefined) => Promise<Standing | undefined>
+}
+
+interface Peer {
+  readonly brokerEpoch: BrokerEpoch
+  readonly lateness: Lateness
+  /** The send times of the pings that are newer than the last one with a response, oldest first. */
+  pings: Millis[]
+  /** The peer's standing in its own view. */
+  own: Standing
+  roundTripMs: Millis
+}
+
+/** The interval between checks while something is late. */
+const checkIntervalMs: Millis = 100
+/** One pause counts for at most this long, so that a machine that was suspended is not slow. */
+const maxPauseMs: Millis = 500
+const maxPendingPings = 16
+
+/** The verdicts of one broker. */
+export class HealthMonitor {
+  readonly #options: HealthOptions
+  readonly #deps: HealthDeps
+  readonly #peers = new Map<NodeId, Peer>()
+  /** The start times of the pending disk operations, oldest first. */
+  readonly #diskOperations = new Map<Promise<unknown>, Millis>()
+  #own: Readonly<Record<OwnPart, Lateness>>
+  /** The image from which `#peers` was derived. */
+  #image: MetadataImage | undefined
+  /** The brokers that were slow at the last check, which may include this one. */
+  #slow: readonly NodeId[] = []
+  #onSlow = (): void => undefined
+  #pingTimer: Timer | undefined
+  #checkTimer: Timer | undefined
+  #isRunning = false
+
+  constructor(options: HealthOptions, deps: HealthDeps) {
+    this.#options = options
+    this.#deps = deps
+    this.#own = this.#newOwn()
+  }
+
+  /** Starts to collect evidence, which a broker that is still opening its logs must not do. */
+  start(onSlow: () => void): void {
+    this.#onSlow = onSlow
+    this.#isRunning = true
+    this.#pingAll()
+  }
+
+  close(): void {
+    this.#isRunning = false
+    this.#pingTimer?.cancel()
+    this.#checkTimer?.cancel()
+  }
+
+  /** Returns the standing of this broker or of a peer. A peer that considers itself slow is slow. */
+  readonly standingOf = (nodeId: NodeId): Standing => {
+    const { clock, realClock } = this.#deps
+    if (nodeId === this.#options.nodeId)
+      return worseOf(this.#own.disk.standing(clock.monotonic()), this.#own.eventLoop.standing(realClock.monotonic()))
+    const peer = this.#peerOf(nodeId)
+    return peer === undefined ? 'undecided' : worseOf(peer.lateness.standing(clock.monotonic()), peer.own)
+  }
+
+  get ownStanding(): Standing {
+    return this.standingOf(this.#options.nodeId)
+  }
+
+  /** Records that a peer considers itself slow, until its response to a ping says otherwise. */
+  reportedSlow(nodeId: NodeId): void {
+    const peer = this.#peerOf(nodeId)
+    if (peer !== undefined) peer.own = 'slow'
+  }
+
+  get report(): HealthReport {
+    const now = this.#deps.clock.monotonic()
+    const { disk, eventLoop } = this.#own
+    return {
+      nodeId: this.#options.nodeId,
+      own: { disk: disk.verdict(now), eventLoop: eventLoop.verdict(this.#deps.realClock.monotonic()) },
+      peers: [...this.#peers.keys()].flatMap((nodeId) => {
+        const peer = this.#peerOf(nodeId)
+        return peer === undefined ? [] : [{ nodeId, ...peer.lateness.verdict(now), roundTripMs: peer.roundTripMs }]
+      }),
+    }
+  }
+
+  /** Returns the report with the effects of slow peers, which requires a scan of the partitions. */
+  describe(): BrokerHealth {
+    const costs = this.#peersThatAre('slow').map((id) => costOf(id, this.#options.nodeId, this.#deps.image()))
+    return { ...this.report, costs }
+  }
+
+  /** The verdicts for a heartbeat. */
+  get verdicts(): { own: Standing; slowPeers: readonly NodeId[]; goodPeers: readonly NodeId[] } {
+    return { own: this.ownStanding, slowPeers: this.#peersThatAre('slow'), goodPeers: this.#peersThatAre('good') }
+  }
+
+  #peersThatAre(standing: Standing): readonly NodeId[] {
+    return [...this.#peers.keys()].filter((id) => this.standingOf(id) === standing)
+  }
+
+  /** Records that an in-sync follower has not acknowledged a record that was stored at `since`. */
+  awaits(nodeId: NodeId, since: Millis): void {
+    this.#peerOf(nodeId)?.lateness.waited(since, this.#deps.clock.monotonic())
+    this.#checkSoon()
+  }
+
+  /** Records that this process has not run for `pauseMs`. */
+  paused(pauseMs: Millis): void {
+    if (pauseMs <= lateAfterMs || !this.#isRunning) return
+    const now = this.#deps.realClock.monotonic()
+    this.#own.eventLoop.late(now - Math.min(pauseMs, maxPauseMs), now, pauseMs)
+    this.#checkSoon()
+  }
+
+  /** Measures a write or a flush for which acknowledgements are waiting. */
+  awaitsDisk(operation: Promise<unknown>): void {
+    if (!this.#isRunning || this.#diskOperations.has(operation)) return
+    const { clock } = this.#deps
+    this.#diskOperations.set(operation, clock.monotonic())
+    const ended = (): void => {
+      const [since, now] = [this.#diskOperations.get(operation) ?? Infinity, clock.monotonic()]
+      this.#diskOperations.delete(operation)
+      if (now - since <= lateAfterMs) return
+      this.#own.disk.waited(since, now)
+      this.#checkSoon()
+    }
+    operation.then(ended, ended)
+  }
+
+  /** Discards all evidence and probations, because the injected faults that caused them were removed. */
+  forget(): void {
+    this.#own = this.#newOwn()
+    this.#diskOperations.clear()
+    for (const [nodeId, { brokerEpoch }] of this.#peers) this.#peers.set(nodeId, this.#newPeer(brokerEpoch))
+  }
+
+  #newOwn(): Readonly<Record<OwnPart, Lateness>> {
+    return { disk: new Lateness(this.#options.limits), eventLoop: new Lateness(this.#options.limits) }
+  }
+
+  #newPeer(brokerEpoch: BrokerEpoch): Peer {
+    return { brokerEpoch, lateness: new Lateness(this.#options.limits), pings: [], own: 'good', roundTripMs: -1 }
+  }
+
+  /** A verdict is about one process, so a broker that has restarted has no probation. */
+  #peerOf(nodeId: NodeId): Peer | undefined {
+    const peer = this.#peers.get(nodeId)
+    return peer?.brokerEpoch === this.#deps.image().brokers.get(nodeId)?.brokerEpoch ? peer : undefined
+  }
+
+  #pingAll(): void {
+    const { clock, image, isConnected } = this.#deps
+    this.#pingTimer = clock.after(this.#options.pingIntervalMs, () => this.#pingAll())
+    this.#updatePeers()
+    this.#check()
+    for (const [nodeId, peer] of this.#peers) {
+      // A fenced broker without a connection is down, which the controller has reported.
+      if (image().brokers.get(nodeId)?.fenced === false || isConnected(nodeId)) this.#ping(nodeId, peer)
+      else Object.assign(peer, { pings: [], own: 'good' })
+    }
+  }
+
+  #ping(nodeId: NodeId, peer: Peer): void {
+    const { clock, ping } = this.#deps
+    const sentAt = clock.monotonic()
+    // The oldest ping measures the wait. A response to any later one ends it.
+    if (peer.pings.push(sentAt) > maxPendingPings) peer.pings.splice(1, 1)
+    const { nodeId: self, limits } = this.#options
+    void ping(nodeId, limits.windowMs, this.#slow.includes(self) ? self : undefined).then((own) => {
+      const [oldest = Infinity] = peer.pings
+      if (own === undefined || oldest > sentAt) return
+      peer.lateness.waited(oldest, clock.monotonic())
+      peer.pings = peer.pings.filter((at) => at > sentAt)
+      const isNews = peer.own !== own
+      peer.own = own
+      peer.roundTripMs = Math.round(clock.monotonic() - sentAt)
+      if (isNews || clock.monotonic() - oldest > lateAfterMs) this.#checkSoon()
+    })
+  }
+
+  #updatePeers(): void {
+    const image = this.#deps.image()
+    if (image === this.#image) return
+    this.#image = image
+    const sharing = brokersSharingWith(this.#options.nodeId, image)
+    for (const nodeId of this.#peers.keys()) if (!sharing.has(nodeId)) this.#peers.delete(nodeId)
+    for (const nodeId of sharing) {
+      const broker = image.brokers.get(nodeId)
+      if (broker?.brokerEpoch === this.#peers.get(nodeId)?.brokerEpoch) continue
+      // A broker that has just registered responds only after it has opened its logs.
+      if (broker?.fenced === false) this.#peers.set(nodeId, this.#newPeer(broker.brokerEpoch))
+      else this.#peers.delete(nodeId)
+    }
+  }
+
+  #checkSoon(): void {
+    if (!this.#isRunning) return
+    this.#checkTimer ??= this.#deps.clock.after(checkIntervalMs, () => {
+      this.#checkTimer = undefined
+      this.#check()
+    })
+  }
+
+  /** Counts the waits that still last, and reports new verdicts. */
+  #check(): void {
+    const now = this.#deps.clock.monotonic()
+    let [oldest = Infinity] = this.#diskOperations.values()
+    this.#own.disk.waited(oldest, now)
+    for (const { lateness, pings } of this.#peers.values()) {
+      const [sentAt = Infinity] = pings
+      lateness.waited(sentAt, now)
+      oldest = Math.min(oldest, sentAt)
+    }
+    if (now - oldest > checkIntervalMs) this.#checkSoon()
+    this.#reportChanges()
+  }
+
+  #reportChanges(): void {
+    const before = this.#slow
+    this.#slow = [this.#options.nodeId, ...this.#peers.keys()].filter((id) => this.standingOf(id) === 'slow')
+    const { logger } = this.#deps
+    for (const brokerId of before.filter((id) => !this.#slow.includes(id)))
+      logger.info({ brokerId }, 'broker is no longer considered slow')
+    const added = this.#slow.filter((id) => !before.includes(id))
+    for (const brokerId of added) {
+      const { own, peers } = this.report
+      const waitMs = peers.find(({ nodeId }) => nodeId === brokerId)?.waitMs
+      if (waitMs === undefined) logger.warn({ brokerId, ...own }, 'this broker is slow')
+      else logger.warn({ brokerId, waitMs }, 'a broker or the link to it is slow')
+    }
+    // Tell the peers before the controller, so that a successor does not let this broker rejoin the ISR.
+    if (added.includes(this.#options.nodeId)) for (const [nodeId, peer] of this.#peers) this.#ping(nodeId, peer)
+    if (added.length > 0) this.#onSlow()
+  }
+}
+
+function brokersSharingWith(nodeId: NodeId, { topicsById, brokers }: MetadataImage): ReadonlySet<NodeId> {
+  const sharing = new Set<NodeId>()
+  for (const { partitions } of topicsById.values()) {
+    for (const { replicas } of partitions) {
+      if (replicas.includes(nodeId)) for (const id of replicas) if (id !== nodeId && brokers.has(id)) sharing.add(id)
+      if (sharing.size >= brokers.size - 1) return sharing
+    }
+  }
+  return sharing
+}

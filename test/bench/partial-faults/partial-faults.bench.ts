@@ -1,0 +1,184 @@
+/**
+ * Holds one fault at a time on three nodes in network namespaces, and prints its effect on the worst of six partitions.
+ * Requires Linux, root, iproute2 and nftables.
+ *
+ *   node dist-test/bench/partial-faults/partial-faults.bench.js [--suite table|matrix|sweep] [--only TEXT]
+ *        [--seconds 10] [--librdkafka PYTHON] [--kafka-libs FOLDER] [--program bin/samsa.cjs] [--logs]
+ *
+ * Without --librdkafka, the client abandons a leader as soon as any node knows its successor, which measures the
+ * cluster alone. With --kafka-libs, the same rows then run on Kafka.
+ */
+import { spawn, spawnSync } from 'node:child_process'
+import { createInterface } from 'node:readline'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { throwError } from '../../../lib/client/admin/changes.ts'
+import { describeQuorum } from '../../../lib/client/admin/quorum.ts'
+import { createTopics, deleteTopics } from '../../../lib/client/admin/topics.ts'
+import { runChild } from '../../support/children.ts'
+import { longestGap, type Timed, Writer } from '../../support/steady-writer.ts'
+import { until } from '../../support/waiting.ts'
+import { median } from '../target.ts'
+import { command, type Row, suites } from './faults.ts'
+import { Hosts, ids } from './hosts.ts'
+import { bootstrap, clientOf, type Nodes, startNodes } from './nodes.ts'
+
+const { values: options } = parseArgs({
+  options: {
+    suite: { type: 'string', default: 'table' },
+    only: { type: 'string', default: '' },
+    seconds: { type: 'string', default: '10' },
+    librdkafka: { type: 'string' },
+    'kafka-libs': { type: 'string' },
+    program: { type: 'string', default: 'bin/samsa.cjs' },
+    logs: { type: 'boolean', default: false },
+    namespaces: { type: 'string' },
+  },
+})
+const hosts = new Hosts(options.namespaces ?? `samsa-${process.pid}`)
+const assignments = [0, 1, 2, 3, 4, 5].map((partition) => ids.map((id) => ((id + partition) % 3) + 1))
+
+/** Starts writing. Returns a function that stops, and returns the writes of each partition in wall-clock time. */
+type StartWrites = (topic: string) => Promise<() => Promise<readonly (readonly Timed[])[]>>
+
+const withLibrdkafka: StartWrites = async (topic) => {
+  const args = ['test/bench/partial-faults/librdkafka.py', bootstrap, topic]
+  const python = spawn(options.librdkafka ?? '', args, { stdio: ['pipe', 'pipe', 'inherit'] })
+  const lines = createInterface(python.stdout)[Symbol.asyncIterator]()
+  await lines.next()
+  return async () => {
+    python.stdin.end()
+    return JSON.parse(String((await lines.next()).value)) as Timed[][]
+  }
+}
+
+const withWriters: StartWrites = async (topic) => {
+  const leaders = assignments.map(([leader = -1]) => ({ leader, leaderEpoch: 0 }))
+  let isOver = false
+  const watchers = ids.map((id) => clientOf(id))
+  for (const watcher of watchers)
+    void (async () => {
+      for (; !isOver; await sleep(100)) {
+        const { topics } = await watcher.metadata([topic]).catch(() => ({ topics: [] }))
+        for (const known of topics[0]?.partitions ?? [])
+          if (known.leaderEpoch > (leaders[known.partition]?.leaderEpoch ?? 0)) leaders[known.partition] = known
+      }
+    })()
+  const writers = leaders.map((_, partition) => new Writer({ topic, partition, acks: -1 }, 100, clientOf, Date.now))
+  for (const [partition, writer] of writers.entries()) void writer.run(() => leaders[partition]?.leader ?? -1)
+  return async () => {
+    isOver = true
+    for (const watcher of watchers) watcher.close()
+    return writers.map((writer) => (writer.stop(), writer.writes))
+  }
+}
+
+/** Creates a topic once all nodes can hold it, and returns the active controller. */
+async function prepare(topic: string): Promise<number> {
+  const client = clientOf(...ids)
+  const isWhole = async (): Promise<boolean> => {
+    const created = await createTopics(
+      client,
+      [{ name: topic, partitions: -1, replicationFactor: -1, configs: {}, assignments }],
+      5000,
+    )
+    throwError(created.filter(({ error }) => error?.error !== 'TOPIC_ALREADY_EXISTS'))
+    const [{ partitions = [] } = {}] = (await client.metadata([topic])).topics
+    if (partitions.some(({ leader, replicas, isr }) => leader !== replicas[0] || isr.length < 3))
+      await deleteTopics(client, [topic], 5000)
+    return (
+      partitions.length > 0 &&
+      partitions.every(({ leader, replicas, isr }) => leader === replicas[0] && isr.length === 3)
+    )
+  }
+  await until(
+    'the cluster is whole',
+    () =>
+      sleep(500)
+        .then(isWhole)
+        .catch(() => false),
+    300_000,
+  )
+  return (await describeQuorum(client, 10_000).finally(() => client.close())).leaderId
+}
+
+/** Runs `samsa status` after a delay, and returns its first problem. */
+async function firstProblem(afterMs: number): Promise<string> {
+  await sleep(afterMs)
+  const { stdout, stderr } = await runChild(process.execPath, [
+    options.program,
+    'status',
+    '--bootstrap',
+    bootstrap,
+    '--json',
+  ])
+  return stdout === '' ? stderr.trim() : ((JSON.parse(stdout) as { problems: string[] }).problems[0] ?? 'healthy')
+}
+
+async function measure(row: Row, topic: string, nodes: Nodes, isSamsa: boolean): Promise<string> {
+  const controller = await prepare(topic)
+  const [b = 0, c = 0] = ids.filter((id) => id !== controller)
+  const stop = await (options.librdkafka === undefined ? withWriters : withLibrdkafka)(topic)
+  await sleep(isSamsa ? 1500 : 5000)
+  const faultAt = Date.now()
+  const end = await row.inject({
+    hosts,
+    nodes,
+    ...(row.isOnController ? { node: controller, peer: b } : { node: b, peer: c }),
+  })
+  const [status] = await Promise.all([isSamsa ? firstProblem(4500) : '', sleep(Number(options.seconds) * 1000)])
+  const endAt = Date.now()
+  const partitions = await stop()
+  hosts.heal()
+  if (typeof end === 'function') await end()
+  // Healing a node also ends its probations.
+  for (const id of isSamsa ? [...ids, ...ids] : [])
+    await until(
+      `node ${id} is healed`,
+      () =>
+        command(id, { heal: 'all' }).then(
+          () => true,
+          () => false,
+        ),
+      30_000,
+    )
+  const worstP50 = (from: number, to: number) =>
+    Math.max(
+      ...partitions.map((writes) =>
+        median(
+          writes
+            .filter(({ sentAt }) => sentAt > from && sentAt < to)
+            .map(({ sentAt, ackedAt = Infinity }) => ackedAt - sentAt),
+        ),
+      ),
+    )
+  const gapMs = Math.round(Math.max(...partitions.map((writes) => longestGap(writes, faultAt, endAt))))
+  const latencies = `p50 ${worstP50(faultAt - 1000, faultAt - 100).toFixed(0)} ms before, ${worstP50(faultAt + 5000, endAt - 500).toFixed(0)} ms after 5 s`
+  return `${gapMs} ms without writes${isSamsa && gapMs > row.limitMs ? ' (MISSED)' : ''}; ${latencies}; ${status}`
+}
+
+async function runSuite(kafkaLibs: string | undefined): Promise<void> {
+  const nodes = await startNodes(hosts, { program: options.program, ...(kafkaLibs === undefined ? {} : { kafkaLibs }) })
+  try {
+    const rows = (suites[options.suite] ?? []).filter(({ name }) => new RegExp(options.only).test(name))
+    for (const [index, row] of rows.entries()) {
+      const result = await measure(row, `topic-${index}`, nodes, kafkaLibs === undefined)
+      console.log(`${kafkaLibs === undefined ? 'Samsa' : 'Kafka'}, ${row.name}: ${result}`)
+    }
+  } finally {
+    if (options.logs) for (const id of ids) console.error(nodes.logOf(id).replace(/^/gm, `${id} `))
+    await nodes.end()
+  }
+}
+
+if (options.namespaces === undefined) {
+  hosts.create()
+  const again = [process.execPath, ...process.argv.slice(1), '--namespaces', hosts.prefix]
+  process.on('SIGINT', () => undefined)
+  process.exitCode = spawnSync('ip', hosts.on('clients', ...again), { stdio: 'inherit' }).status ?? 1
+  hosts.remove()
+} else {
+  await runSuite(undefined)
+  if (options['kafka-libs'] !== undefined) await runSuite(options['kafka-libs'])
+  process.exit()
+}

@@ -1,0 +1,166 @@
+/** Runs one case with the default timeouts, and checks the limits that the manual promises for it. */
+import { throwError } from '../../../lib/client/admin/changes.ts'
+import { collectHealth } from '../../../lib/client/admin/health.ts'
+import { createTopics } from '../../../lib/client/admin/topics.ts'
+import { Cluster } from '../../../lib/client/cluster.ts'
+import { connectTcp } from '../../../lib/client/tcp.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
+import { healthProblems } from '../../../lib/common/health/problems.ts'
+import type { Millis, NodeId } from '../../../lib/common/ids.ts'
+import { delay } from '../../../lib/io/delay.ts'
+import { longestGap, type Write, Writer } from '../../support/steady-writer.ts'
+import { clientPort, random, type SimulatedNode } from '../cluster.ts'
+import type { Scene } from '../faults/scene.ts'
+import { eventually, type JobDeps, readTopic } from '../jobs/job.ts'
+import { whyNotWhole } from '../progress.ts'
+import { limitOf, linkKinds, type PartialCase, replicasOf } from './cases.ts'
+import { inject } from './inject.ts'
+import { makeNoise } from './noise.ts'
+import { isEnough, Observer } from './observer.ts'
+
+/** The probation, the time to reconnect and restart, and the time to copy. */
+const recoveryMs: Millis = 12_000
+/** One history in this many holds its fault for ten minutes. */
+const longEvery = 101
+
+function clientAt(id: NodeId): Cluster {
+  const bootstrap = [{ host: '127.0.0.1', port: clientPort(id) }]
+  return new Cluster(
+    { bootstrap, clientId: 'writer', requestTimeoutMs: 60_000 },
+    { connect: connectTcp, clock: systemClock, random },
+  )
+}
+
+export async function playPartialFault(partial: PartialCase, scene: Scene, deps: JobDeps): Promise<void> {
+  const { clock, topic, choice } = deps
+  const assignments = deps.brokerIds.map((id) => replicasOf(id, partial))
+  const newTopic = { name: topic, partitions: -1, replicationFactor: -1, configs: {}, assignments }
+  const admin = deps.newClient()
+  throwError(await createTopics(admin, [newTopic], 10_000))
+  const observer = new Observer(scene, topic, partial, deps.fail)
+  await delay(clock, 1000)
+  observer.image = scene.cluster.nodes[0]?.running?.quorum.image ?? observer.image
+  const writers = assignments.map((_, partition) => ({
+    all: new Writer({ topic, partition, acks: -1 }, partial.mode === 'noise' ? 250 : 100, clientAt),
+    one: new Writer({ topic, partition, acks: 1 }, 900, clientAt),
+  }))
+  for (const [partition, { all, one }] of writers.entries())
+    for (const writer of [all, one]) void writer.run(() => observer.partitions[partition]?.leader ?? -1)
+  await delay(clock, 700 + choice.below(500))
+  const faultAt = clock.monotonic()
+  const acksAll = writers.map(({ all }) => all)
+  if (partial.mode === 'noise') await makeNoise(partial, observer, scene, deps)
+  else await outlast(partial, observer, acksAll, scene, deps)
+  for (const { all, one } of writers) for (const writer of [all, one]) writer.stop()
+  // A leader that is replaced loses the records with acks=1 that it has not replicated.
+  const mayBeLost = ({ acks, sentAt }: Write) =>
+    acks === 1 && partial.mode === 'faults' && sentAt > faultAt - 500 && sentAt < faultAt + limitOf(partial)
+  for (const [partition, { all, one }] of writers.entries())
+    await eventually(deps, 10_000, async () => {
+      const { records } = await readTopic(admin, topic, 'readUncommitted', partition)
+      const lost = [...all.writes, ...one.writes].find(
+        (write) =>
+          write.offset !== undefined && String(records[write.offset]?.value) !== write.value && !mayBeLost(write),
+      )
+      return lost && `partition ${partition} has lost ${JSON.stringify(lost)}; the fault began at ${faultAt}`
+    })
+}
+
+async function outlast(
+  partial: PartialCase,
+  observer: Observer,
+  writers: readonly Writer[],
+  scene: Scene,
+  deps: JobDeps,
+): Promise<void> {
+  const { clock, choice } = deps
+  const { nodes } = scene.cluster
+  const controller = nodes[0]?.running?.quorum.leader
+  const node = choice.pick(nodes.filter(({ id }) => (id === controller) === partial.hitsController))
+  const peer = choice.pick(nodes.filter((other) => other !== node && other.id !== controller))
+  const suspects = linkKinds.some((kind) => kind === partial.kind) ? [node.id, peer.id] : [node.id]
+  const title = `${partial.kind} of node ${suspects.join(' and ')}, with controller ${controller}, ${JSON.stringify(partial)}`
+  const fail = (why: string) => deps.fail(`${why} (${title})`)
+  deps.trace(title)
+  const [faultAt, limitMs] = [clock.monotonic(), limitOf(partial)]
+  const end = inject(partial, node, peer, scene)
+  await delay(clock, Math.max(5000, limitMs + 1000))
+  const misnamed = await checkNaming(partial, suspects, controller, observer, scene, deps)
+  if (misnamed !== undefined) fail(misnamed)
+  await delay(clock, faultAt + limitMs + 4000 - clock.monotonic())
+  const isLong = choice.seed % longEvery === 0
+  const isProtected = (partition: number) => {
+    const replicas = replicasOf(partition + 1, partial)
+    return suspects.every((id) =>
+      isEnough(
+        replicas.filter((other) => other !== id),
+        replicas,
+        partial,
+      ),
+    )
+  }
+  const endAt = clock.monotonic()
+  // Without a spare replica, the lag limit eventually shrinks the ISR below the floor, as it does in Kafka.
+  if (isLong && writers.every((_, partition) => isProtected(partition))) {
+    for (const writer of writers) writer.intervalMs = 1000
+    await delay(clock, 600_000)
+  }
+  await delay(clock, 300)
+  for (const [partition, { writes }] of writers.entries()) {
+    const problem =
+      isProtected(partition) && (timingProblem(writes, faultAt, limitMs, endAt) ?? churnProblem(partition, observer))
+    if (problem) fail(`partition ${partition}: ${problem}`)
+  }
+  end()
+  for (const writer of writers) writer.intervalMs = 500
+  await eventually({ ...deps, fail }, recoveryMs, async () => whyNotWhole(scene))
+}
+
+function timingProblem(writes: readonly Write[], faultAt: Millis, limitMs: Millis, endAt: Millis): string | undefined {
+  const gapMs = longestGap(writes, faultAt, endAt)
+  if (gapMs > limitMs) return `no write was acknowledged for ${Math.round(gapMs)} ms`
+  const latency = ({ sentAt, ackedAt = Infinity }: Write) => ackedAt - sentAt
+  const usualMs = Math.max(...writes.filter(({ sentAt }) => sentAt < faultAt - 200).map(latency))
+  const later = writes.filter(({ sentAt }) => sentAt > faultAt + limitMs + 1000 && sentAt < endAt)
+  const slow = later.filter((write) => latency(write) > 2 * usualMs + 50)
+  if (slow.length <= Math.ceil(later.length / 100)) return undefined
+  return `${slow.length} of ${later.length} writes were still slow, such as ${JSON.stringify(slow[0])}; the fault began at ${faultAt}`
+}
+
+function churnProblem(partition: number, { changes }: Observer): string | undefined {
+  const own = changes.filter((change) => change.partition === partition)
+  const removed = own.filter(({ kind }) => kind === 'removed').map(({ node }) => node)
+  const isCalm = own.filter(({ kind }) => kind === 'leader').length <= 2 && new Set(removed).size === removed.length
+  return isCalm ? undefined : `a constant fault caused ${JSON.stringify(own)}`
+}
+
+/** Checks that health names the node or the link, and nothing else. */
+async function checkNaming(
+  partial: PartialCase,
+  suspects: readonly NodeId[],
+  controller: NodeId | undefined,
+  observer: Observer,
+  { cluster }: Scene,
+  deps: JobDeps,
+): Promise<string | undefined> {
+  const brokers = [...observer.image.brokers.values()]
+  const client = deps.newClient()
+  const reports = await collectHealth(
+    client,
+    cluster.brokers.map((broker) => ({ ...broker, fenced: true })),
+    1000,
+  )
+  client.close()
+  const problems = healthProblems({
+    fenced: brokers.filter(({ fenced }) => fenced).map(({ brokerId }) => brokerId),
+    fullDisks: brokers.filter(({ isDiskFull }) => isDiskFull).map(({ brokerId }) => brokerId),
+    reports,
+  })
+  const text = `health reports ${JSON.stringify(problems.map(({ message }) => message))}`
+  if (problems.some(({ nodes }) => !nodes.some((id) => suspects.includes(id))))
+    return `${text}, which blames the wrong node`
+  // A link between two brokers that share no partition matters only if the controller is at one end.
+  const shares = (node: SimulatedNode) => suspects.every((id) => replicasOf(node.id, partial).includes(id))
+  const isUsed = cluster.nodes.some(shares) || (suspects.includes(controller ?? -1) && partial.kind === 'cut link')
+  return isUsed && problems.length === 0 ? `${text}, although the fault has lasted 5 s` : undefined
+}
