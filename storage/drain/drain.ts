@@ -124,8 +124,8 @@ export class Drain {
   async #run(): Promise<void> {
     const { logger, undrained } = this.#parts
     do {
-      this.#isBackingOff = true
       this.problem = await this.#round().catch((error: unknown) => {
+        this.#isBackingOff = true
         const failure = storageError(error, 'draining the journal')
         if (failure.kind !== 'full' && failure.kind !== 'closed') this.#parts.fail(failure)
         return failure
@@ -143,7 +143,8 @@ export class Drain {
     const { journal, queue, clock } = this.#parts
     if (this.#hasDeletions) {
       this.#hasDeletions = false
-      this.#isBackingOff = !(await this.#releaseJournal())
+      // The previous round may have deleted these files already, which is no reason to back off.
+      if (await this.#releaseJournal()) this.#isBackingOff = false
       return this.problem
     }
     const isDue = this.#isDue

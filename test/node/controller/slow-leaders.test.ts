@@ -1,6 +1,6 @@
 /** The controller replaces a slow or cut-off leader only with a replica whose links are proven. */
 import t from 'tap'
-import { Cluster } from './cluster.ts'
+import { Cluster, noChange } from './cluster.ts'
 
 /** Creates a partition that broker 1 leads. Each broker considers all others good, apart from `slow` and `own`. */
 function clusterWith({ slow = {}, own = {}, silent = [], minIsr = 2 }): Cluster {
@@ -42,8 +42,8 @@ t.test('the verdicts decide whether the leader hands over, and whether it stays 
 
 t.test('an eligible replica replaces a leader that has shrunk the ISR to itself', async (t) => {
   const cluster = clusterWith({ slow: { 1: [2, 3] } })
-  cluster.setIsr('a', [1, 3])
-  cluster.setIsr('a', [1])
+  const topicId = cluster.image.topicsByName.get('a')?.topicId
+  cluster.replay([{ ...noChange, topicId, partition: 0, isr: [1], elr: [3] }])
   t.equal(replace(cluster), '3 3/1,2,3 elr 1', 'broker 2 left earlier, and may lack records')
 })
 

@@ -161,6 +161,24 @@ t.test('while the drain is behind, only the topic that fills the journal is thro
   await wait
 })
 
+t.test('a large journal still starts a round after records were deleted during the previous one', async (t) => {
+  const clock = new ManualClock()
+  const limits = { drainBytes: 50_000, drainDelayMs: 1e9 }
+  const { store, log, io } = await open(t, { limits, clock, journalFileBytes: 10_000, checkpointBytes: 10_000 })
+  const [deleted, disk] = [await store.logs.open(partition(1)), deferred()]
+  io.beforeWrite = () => disk.promise
+  for (let i = 0; i < 20; i++) await append(deleted)
+  while (io.written === 0) await append(log).then(nextTurn)
+  await deleted.deleteTo(20)
+  for (const delayMs of clock.delays.filter((delayMs) => delayMs < 5000)) clock.fire(delayMs)
+  for (let i = 0; i < 200; i++) await nextTurn()
+  disk.resolve()
+  await until('the first round has ended', () => store.layout().journalBytes < 30_000)
+  for (let i = 0; i < 300; i++) await append(log).then(nextTurn)
+  await until('another round has run', () => store.layout().journalBytes < 100_000, 10_000)
+  t.equal((await readAll(log)).length, log.logEndOffset)
+})
+
 t.test('a topic pays for its flushes, and waiting topics share the progress of the drain equally', async (t) => {
   const throttle = new DrainThrottle(new ManualClock(), 1 << 20)
   const admitted = { wide: 0, narrow: 0 }

@@ -1,7 +1,8 @@
 /** A client can retry a batch that is older than the five that a partition remembers. */
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
-import { batchOf, heldBroker } from '../fixture.ts'
+import { batchOf } from '../batches.ts'
+import { heldBroker } from '../fixture.ts'
 
 t.test('the retry of a batch that five newer ones have followed is a duplicate only if it was stored', async (t) => {
   const { topic, produce } = await heldBroker()
