@@ -98,6 +98,12 @@ export const samsaConfigs = {
     'The id of the node that is in maintenance mode. `samsa cluster maintenance` sets it for the whole cluster. Only one node can be in maintenance mode at a time.',
     { scope: 'cluster-wide', isMember: (member) => /^\d{1,10}$/.test(member) },
   ),
+  'samsa.slow.broker.handling.enable': define(
+    'boolean',
+    null,
+    'Whether leaders remove slow followers from the ISR early, and hand over if they are slow or cut off themselves. With `false`, writes wait for a slow broker as in Kafka, and `samsa status` still names it. The default is `true`, unless `replica.lag.time.max.ms` is above 30000. Set the same value on all brokers.',
+    { importance: 'high' },
+  ),
   'samsa.http.listener': define(
     'string',
     null,

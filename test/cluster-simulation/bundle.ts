@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Plugin } from 'esbuild'
 import { bundleMutant, type Edit } from '../support/mutation.ts'
-import { usualEdits } from './edits.ts'
+import { longTimeouts, usualEdits } from './edits.ts'
 import type { Simulate } from './run.ts'
 
 const folder = 'test/cluster-simulation'
@@ -58,8 +58,13 @@ const simulatedMachine: Plugin = {
 }
 
 /** Bundles and loads the simulator with these edits applied. Throws unless each text to replace occurs exactly once. */
-export async function loadSimulator(name = 'plain', edits: readonly Edit[] = []): Promise<Simulate> {
-  return (await loadSimulated<{ readonly simulate: Simulate }>('run.ts', name, [...edits, ...usualEdits])).simulate
+export async function loadSimulator(
+  name = 'plain',
+  edits: readonly Edit[] = [],
+  pace: 'long timeouts' | 'default timeouts' = 'long timeouts',
+): Promise<Simulate> {
+  const all = [...edits, ...usualEdits, ...(pace === 'long timeouts' ? longTimeouts : [])]
+  return (await loadSimulated<{ readonly simulate: Simulate }>('run.ts', name, all)).simulate
 }
 
 /** Bundles and loads a module of this folder with only these edits applied. */

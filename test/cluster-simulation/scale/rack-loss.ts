@@ -53,7 +53,7 @@ class Scenario {
       ended: ({ id }, error) => fail(`node ${id} ended`, error),
       loggedError: ({ id }, line, error) => fail(`node ${id} logged ${line}`, error),
     })
-    this.cluster.ownConfigs = (id) => ({ 'broker.rack': rackOf(id) })
+    this.cluster.racks = this.cluster.nodes.map(({ id }) => rackOf(id))
     const countPeerMessage = (): void => {
       const { name } = this.world.events.current
       this.#received.set(name, (this.#received.get(name) ?? 0) + 1)
