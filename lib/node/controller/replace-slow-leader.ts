@@ -56,6 +56,8 @@ function handover(
   // The ELR is empty unless the ISR is too small for the high watermark to advance, so its members are complete too.
   for (const candidate of [...isr, ...elr]) {
     if (candidate === leader || rules.brokerState(candidate) !== 'active') continue
+    // A node in maintenance mode may stop at any time, and would pass the leadership on to an unproven replica.
+    if (rules.isInMaintenance(candidate)) continue
     const connected = wellConnected(candidate, replicas, verdictsOf)
     if (!meetsFloor(connected, floor)) continue
     if (!isr.includes(candidate)) return { successor: candidate }

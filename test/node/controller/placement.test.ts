@@ -77,7 +77,7 @@ t.test("no survivor takes over more than 1.5 times its fair share of a failed br
     const leaders = () =>
       [...cluster.image.topicsById.values()].flatMap(({ partitions }) => partitions.map((p) => p.leader))
     const ids = brokers.map(({ id }) => id)
-    for (let n = 0; Math.min(...count(leaders(), ids).values()) < 50; ) {
+    for (let n = 0; Math.min(...count(leaders(), ids).values()) < 50;) {
       const topics = Array.from({ length: 1 + random.below(60) }, () => ({
         ...{ name: `t${n++}`, partitions: 1 + random.below(maxPartitions), replicationFactor },
         ...{ assignments: [], configs: [] },

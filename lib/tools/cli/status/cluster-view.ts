@@ -21,6 +21,7 @@ import { clientOf, queryNodes } from '../../local-cluster/node-client.ts'
 import { acceptsConnections, downState, metadataOf } from '../../local-cluster/readiness.ts'
 import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
 import { type ForkEntry, listForks } from '../../../client/admin/forks.ts'
+import { type CheckedWarnings, checkWarnings } from './warnings.ts'
 
 /**
  * The state of a node. `running`: the node responds. `unresponsive`: the process exists but does not respond (yet).
@@ -78,6 +79,8 @@ export interface ClusterView {
   /** The messages of all problems, as for `--bootstrap`, and the problems themselves. */
   readonly problems: readonly string[]
   readonly findings: readonly Problem[]
+  /** Conditions that may lead to an outage. */
+  readonly warnings: CheckedWarnings
   /** The verdicts of each broker that has responded. */
   readonly verdicts: readonly BrokerHealth[]
   readonly nodes: readonly NodeView[]
@@ -126,6 +129,7 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     stores,
     problems: findings.map(({ message }) => message),
     findings,
+    warnings: results.warnings,
     verdicts,
     nodes: probes.map(({ node, process, condition }) => ({
       ...toNodeEntry(node),
@@ -164,6 +168,7 @@ interface ClusterQueries {
   readonly summary: PartitionSummary | undefined
   readonly durability: DurabilityLevel | undefined
   readonly lacking: readonly LackingTopic[] | undefined
+  readonly warnings: CheckedWarnings
 }
 
 async function queryCluster(responsive: readonly NodeState[], timeoutMs: number): Promise<ClusterQueries> {
@@ -175,6 +180,7 @@ async function queryCluster(responsive: readonly NodeState[], timeoutMs: number)
       summary: undefined,
       durability: undefined,
       lacking: undefined,
+      warnings: null,
     }
   const cluster = clientOf(responsive, timeoutMs)
   // Use a separate connection, because responses arrive in order and this request can be slow.
@@ -187,7 +193,7 @@ async function queryCluster(responsive: readonly NodeState[], timeoutMs: number)
       orUndefined(allTopics(cluster)),
       orUndefined(durabilityLevel(cluster, responsive[0]?.id ?? 0, timeoutMs)),
     ])
-    const [summary, lacking] =
+    const [summary, lacking, warnings = null] =
       topics === undefined
         ? []
         : await Promise.all([
@@ -195,8 +201,9 @@ async function queryCluster(responsive: readonly NodeState[], timeoutMs: number)
             brokers === undefined
               ? undefined
               : orUndefined(lackingTopics(cluster, topics, brokers.brokers, responsive[0]?.id ?? 0, timeoutMs)),
+            brokers && quorum && checkWarnings(cluster, { brokers: brokers.brokers, topics, quorum }, timeoutMs),
           ])
-    return { quorum, brokers: brokers?.brokers, topics, summary, durability, lacking }
+    return { quorum, brokers: brokers?.brokers, topics, summary, durability, lacking, warnings }
   } finally {
     cluster.close()
     quorumCluster.close()

@@ -17,6 +17,7 @@ export const declareStatus = (program: CliCommand) =>
       'Kafka client properties for TLS and authentication (default: SAMSA_COMMAND_CONFIG)',
     )
     .option('--timeout <seconds>', 'how long to wait for the nodes to respond', positiveNumber, 4)
+    .option('--fail-on-warning', 'exit with 1 if there is a warning, such as a disk that will soon be full')
     .option('--wide', 'show all columns, even if the terminal is too narrow')
     .dirOptions()
     .examples('samsa status --json', 'samsa status --bootstrap 127.0.0.1:9092')

@@ -20,6 +20,7 @@ import type { StatusFlags } from './flags.ts'
 import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
 import { storeNotes } from './store-notes.ts'
 import { type ForkEntry, listForks } from '../../../client/admin/forks.ts'
+import { type CheckedWarnings, checkWarnings, exitCodeOfWarnings, warningLines } from './warnings.ts'
 
 /** A node. null means unknown or not applicable. */
 interface RemoteNode {
@@ -40,6 +41,8 @@ interface RemoteView {
   readonly clusterId: string | null
   readonly healthy: boolean
   readonly problems: readonly string[]
+  /** Conditions that may lead to an outage. They do not make the cluster unhealthy. */
+  readonly warnings: CheckedWarnings
   readonly quorum: QuorumSummary | null
   /** Null without an active controller, because the counts would come from stale metadata. */
   readonly partitions: PartitionSummary | null
@@ -61,7 +64,7 @@ export async function remoteStatus(flags: StatusFlags): Promise<number> {
     if (flags.json === true) printJson(view)
     else show(view)
     if (view.partitions === null || view.nodes.some(({ state }) => state !== 'running')) return exit.unreachable
-    return view.healthy ? exit.ok : exit.failed
+    return view.healthy ? exitCodeOfWarnings(view.warnings, flags) : exit.failed
   })
 }
 
@@ -98,7 +101,11 @@ export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Pr
   const partitions = isCurrent ? await summarizePartitions(cluster, topics, timeoutMs) : null
   const forks = isCurrent ? await listForks(cluster).catch(() => []) : []
   const stores = await describeStores(cluster).catch(() => [])
-  const reports = await collectHealth(cluster, brokers, reportTimeoutMs)
+  const quorum = health.kind === 'active' ? health.quorum : undefined
+  const [reports, warnings] = await Promise.all([
+    collectHealth(cluster, brokers, reportTimeoutMs),
+    isCurrent ? checkWarnings(cluster, { brokers, topics, quorum }, timeoutMs) : null,
+  ])
   const idsOf = (wanted: RemoteNode['state']) => nodes.filter(({ state }) => state === wanted).map(({ id }) => id)
   const problems = healthProblems({
     noController: health.kind === 'noLeader' ? health.reason : undefined,
@@ -112,7 +119,8 @@ export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Pr
     clusterId,
     healthy: problems.length === 0,
     problems,
-    quorum: health.kind === 'active' ? summaryOf(health.quorum) : null,
+    warnings,
+    quorum: quorum === undefined ? null : summaryOf(quorum),
     partitions,
     quarantine: await listQuarantine(cluster).catch(() => []),
     forks,
@@ -134,6 +142,8 @@ function show(view: RemoteView): void {
   for (const problem of problems) print(`  ${problem}`)
   for (const line of [...quarantineWarnings(quarantine), ...storeNotes(stores, ` --bootstrap ${bootstrap}`)])
     print(`  ${styled(line, 'yellow')}`)
+  if (partitions !== null)
+    for (const line of warningLines(view.warnings, ` --bootstrap ${bootstrap}`)) print(`  ${line}`)
   print(`Bootstrap: ${bootstrap}`)
   if (quorum !== null)
     print(

@@ -20,6 +20,7 @@ import type { PartitionSummary } from '../shared/partition-summary.ts'
 import { remoteStatus } from './remote-status.ts'
 import { describeDownNode } from '../../local-cluster/readiness.ts'
 import { storeNotes } from './store-notes.ts'
+import { exitCodeOfWarnings, warningLines } from './warnings.ts'
 
 /** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node or a link is slow. */
 export async function status(flags: StatusFlags): Promise<number> {
@@ -34,7 +35,7 @@ export async function status(flags: StatusFlags): Promise<number> {
   if (flags.json === true) printJson(view)
   else show(view, flags)
   if (view.quorum === null || view.nodes.some((node) => node.state !== 'running')) return exit.unreachable
-  return view.findings.some(isSlowness) ? exit.failed : exit.ok
+  return view.findings.some(isSlowness) ? exit.failed : exitCodeOfWarnings(view.warnings, flags)
 }
 
 function show(view: ClusterView, { wide }: StatusFlags): void {
@@ -54,6 +55,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
     if (isSlowness(problem) || problem.kind === 'fork' || problem.kind === 'missingFiles')
       print(styled(problem.message, 'red'))
   for (const warning of warningsOf(view)) print(warning)
+  if (view.quorum !== null) for (const line of warningLines(view.warnings, dirFlag(dir))) print(line)
   print('')
   print(fittingTable(spareColumns, columns, nodes.map(row), wide === true ? Infinity : terminalWidth()))
   const faulty = nodes.filter(({ faults }) => faults !== null && faults.length > 0)
