@@ -14,7 +14,7 @@ export interface NodeReport {
   readonly log: string
 }
 
-/** Removes the credentials and the query from all URLs in a text, because both may be secret. */
+/** Removes the credentials and the query from all URLs in a string, because both may be secret. */
 export function withoutUrlSecrets(text: string): string {
   return text.replaceAll(/:\/\/[^\s"\\]+/g, (url) =>
     url.replace(/^:\/\/[^?]*@/, '://[hidden]@').replace(/\?.*/, '?[hidden]'),

@@ -1,6 +1,6 @@
 /**
  * Takes a cluster under load from three nodes to six, restarts each node in maintenance mode, and shrinks the cluster
- * again. It prints its observations as JSON. It needs a mount namespace of its own for the disks of the new nodes.
+ * again. It prints its observations as JSON. It needs a private mount namespace for the disks of the new nodes.
  */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'

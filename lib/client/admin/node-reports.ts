@@ -6,7 +6,7 @@ import type { Cluster } from '../cluster.ts'
 import { checkCode } from '../errors.ts'
 import { withTimeLimit } from '../time-limit.ts'
 
-/** Asks the broker `via` for its own report, or for the report of another node. Throws ResponseError and ClientError. */
+/** Asks the broker `via` for the report of a node. Throws ResponseError and ClientError. */
 export function fetchNodeReport(cluster: Cluster, nodeId: NodeId, via: NodeId, timeoutMs: Millis): Promise<NodeReport> {
   const fetch = async (): Promise<NodeReport> => {
     // Use a spare connection, because Apache Kafka closes the connection on an unknown API key.

@@ -22,7 +22,7 @@ export interface Shortage {
   readonly freeBytes: number
 }
 
-/** A partition below this size is copied in about one round trip, so many such moves count as a single one. */
+/** A partition below this size is copied in about one round trip, so several such moves count as a single one. */
 const smallBytes = 1 << 20
 const smallMovesPerMove = 20
 
@@ -85,7 +85,7 @@ function copyingBrokers(move: Move): readonly number[] {
   return added.length === 0 ? [] : [...move.before.slice(0, 1), ...added]
 }
 
-/** Returns the pending moves that may start now, so that no broker copies more than `maxMoves` partitions at once. */
+/** Returns the pending moves that may start now, so that no broker copies more than `maxMoves` partitions at a time. */
 export function nextMoves(queue: MoveQueue, disks: Disks, maxMoves: number): readonly Move[] {
   const space = new Space(disks)
   const busy = new Map<number, number>()

@@ -79,10 +79,12 @@ function movable(placement: Placement, from: Load, to: Load, topic?: string): Dr
 
 /**
  * Ranks a move by its cost. A replica that is already being moved needs no additional copy, and moving a follower needs
- * no leader election.
+ * no leader election. Brokers that have few partitions in common are preferred, so that each leader gets many followers
+ * to choose its successors from.
  */
-function moveCost(draft: Draft, from: Load): readonly number[] {
-  return [draft.before.includes(from.id) ? 1 : 0, draft.replicas[0] === from.id ? 1 : 0]
+function moveCost(draft: Draft, from: Load, to: Load): readonly number[] {
+  const shared = Math.max(0, ...draft.replicas.map((id) => (id === from.id ? 0 : (to.shared.get(id) ?? 0))))
+  return [draft.before.includes(from.id) ? 1 : 0, shared, draft.replicas[0] === from.id ? 1 : 0]
 }
 
 /** Returns how many more replicas of the topic `from` has than `to`. */
@@ -112,7 +114,7 @@ function evenOutTopic(placement: Placement, topic: string): boolean {
       if (surplus(topic, from, to) < 2) return false
       const drafts = movable(placement, from, to, topic)
         .filter(({ size }) => hasRoom(to, size))
-        .sort((a, b) => compareRanks(moveCost(a, from), moveCost(b, from)))
+        .sort((a, b) => compareRanks(moveCost(a, from, to), moveCost(b, from, to)))
         .slice(0, stepSize(placement, from, to, topic))
       for (const draft of drafts) if (hasRoom(to, draft.size)) placement.move(draft, from.id, to.id)
       return drafts.length > 0
@@ -173,7 +175,7 @@ function evenOutCounts(placement: Placement, from: Load, to: Load): boolean {
     surplus(topic, from, to) > 0 && (size === 0 || size <= from.size - to.size) && hasRoom(to, size)
   const candidates = movable(placement, from, to)
     .filter(isAllowed)
-    .sort((a, b) => a.size - b.size || compareRanks(moveCost(a, from), moveCost(b, from)))
+    .sort((a, b) => a.size - b.size || compareRanks(moveCost(a, from, to), moveCost(b, from, to)))
   let moved = 0
   for (const draft of candidates) {
     if (moved === wanted) break

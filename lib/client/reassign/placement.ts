@@ -50,6 +50,10 @@ export interface Load extends PlanBroker {
   readonly hosted: DraftSet
   /** The partitions whose preferred leader this broker is. */
   readonly led: DraftSet
+  /** The number of partitions in `led` for which each broker is the second replica. */
+  readonly successors: Map<number, number>
+  /** The number of partitions that this broker has in common with each other broker. */
+  readonly shared: Map<number, number>
   size: number
 }
 
@@ -64,7 +68,7 @@ export class Placement {
   readonly #byId: ReadonlyMap<number, Load>
 
   constructor(brokers: readonly PlanBroker[], drafts: readonly Draft[]) {
-    this.loads = brokers.map((broker) => ({ ...broker, hosted: new DraftSet(), led: new DraftSet(), size: 0 }))
+    this.loads = brokers.map((broker) => ({ ...broker, hosted: new DraftSet(), led: new DraftSet(), successors: new Map<number, number>(), shared: new Map<number, number>(), size: 0 }))
     this.#byId = new Map(this.loads.map((load) => [load.id, load]))
     for (const draft of drafts) this.#add(draft)
   }
@@ -82,6 +86,7 @@ export class Placement {
       load.led.delete(draft)
       load.size -= draft.size
     }
+    this.#countPairs(draft, -1)
     draft.replicas = replicas
     this.#add(draft)
   }
@@ -120,7 +125,15 @@ export class Placement {
     ])
   }
 
+  #countPairs({ replicas }: Draft, difference: number): void {
+    const count = (counts: Map<number, number>, id: number): void => void counts.set(id, (counts.get(id) ?? 0) + difference)
+    const [leader, successor] = replicas
+    if (leader !== undefined && successor !== undefined) count(this.load(leader).successors, successor)
+    for (const id of replicas) for (const other of replicas) if (other !== id) count(this.load(id).shared, other)
+  }
+
   #add(draft: Draft): void {
+    this.#countPairs(draft, 1)
     for (const [index, id] of draft.replicas.entries()) {
       const load = this.load(id)
       load.hosted.add(draft)

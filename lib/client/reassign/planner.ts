@@ -6,6 +6,7 @@ import { balanceLeaders } from './balance-leaders.ts'
 import { balanceReplicas } from './balance-replicas.ts'
 import { balanceSuccessors } from './balance-successors.ts'
 import { type Draft, lowest, Placement, type PlanBroker, sizeUnitBytes } from './placement.ts'
+import { rotateLeaders } from './rotate-leaders.ts'
 
 /** The replicas of a partition, the preferred leader first. */
 export interface Assignment {
@@ -55,8 +56,10 @@ export function planMoves(partitions: readonly Assignment[], goal: PlanGoal): re
     fit(placement, draft, goal.replicationFactor ?? draft.before.length)
   if (goal.isBalanced) {
     balanceReplicas(placement, drafts)
-    balanceLeaders(placement, drafts)
-    balanceSuccessors(placement)
+    do {
+      balanceLeaders(placement, drafts)
+      balanceSuccessors(placement)
+    } while (rotateLeaders(placement))
   }
   return planned.flatMap(({ assignment, draft: { before, replicas } }) =>
     before.join() === replicas.join() ? [] : { ...assignment, before, replicas },

@@ -7,10 +7,8 @@ import { assert } from '../../common/assert.ts'
 import type { NodeId } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { mapSteps, type Steps } from '../../common/steps.ts'
+import { successorLimit } from '../../common/successor-share.ts'
 import type { SuccessorsDraft } from '../metadata/successors.ts'
-
-/** A broker succeeds a leader in at most this multiple of its fair share of that leader's partitions, rounded up. */
-const maxSuccessorShare = 1.5
 
 /** A broker to place replicas on. */
 export interface Candidate {
@@ -80,7 +78,7 @@ function placeFollowers(
   const successions = ({ candidate }: Load): number => counts.get(candidate.brokerId) ?? 0
   const eligible = loads.filter((load) => load !== leader && !load.candidate.fenced && rackMates(load, [leader]) === 0)
   const total = eligible.reduce((sum, load) => sum + successions(load), 1)
-  const limit = Math.ceil((maxSuccessorShare * total) / eligible.length)
+  const limit = successorLimit(total, eligible.length)
   const chosen = [leader]
   for (let i = 1; i <= followers; i++) {
     const next = best(loads, (load) =>

@@ -97,7 +97,7 @@ export async function decommissionMoves(
 
 /** Creates the failure for a plan that does not fit on the disks. */
 export function shortageFailure(shortages: readonly Shortage[], pace: Pace): Failure {
-  const batches = pace === 'allAtOnce' ? '\nThis command starts all moves at once, so a smaller plan may fit.' : ''
+  const batches = pace === 'allAtOnce' ? '\nThis command starts all moves together, so a smaller plan may fit.' : ''
   return new Failure(exit.failed, `the plan does not fit. ${shortageText(shortages)}`, {
     advice: `Add nodes or disk space, or delete records.${batches}`,
   })

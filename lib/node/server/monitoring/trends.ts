@@ -1,4 +1,4 @@
-/** Samples the growth of this broker's replicas and the absence of other brokers, for the warnings of `samsa status`. */
+/** Samples the growth of this broker's replicas and the absence of other brokers, from which warnings are derived. */
 import type { Clock, Timer } from '../../../common/deps.ts'
 import { type Millis, type NodeId, partitionKey, type TopicId } from '../../../common/ids.ts'
 import type { Broker } from '../../broker/types.ts'

@@ -1,5 +1,5 @@
 /** Collects this node's part of a debug bundle. */
-import { availableParallelism, release, totalmem } from 'node:os'
+import { availableParallelism, machine, release, totalmem, type } from 'node:os'
 import { metricsText } from '../../../common/metric-families.ts'
 import { type NodeReport, withoutUrlSecrets } from '../../../common/node-report.ts'
 import { forEachStep, mapSteps } from '../../../common/steps.ts'
@@ -43,7 +43,7 @@ function describeNode({ config, settings, view, clock, logger }: NodeContext, qu
     versions: {
       samsa: version,
       node: process.versions.node,
-      system: `${process.platform} ${release()} ${process.arch}`,
+      system: `${type()} ${release()} ${machine()}`,
     },
     uptimeSeconds: Math.round(process.uptime()),
     cpus: availableParallelism(),

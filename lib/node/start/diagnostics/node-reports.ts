@@ -6,21 +6,28 @@ import { ApiError } from '../../../common/errors.ts'
 import type { Millis, NodeId } from '../../../common/ids.ts'
 import { peerAddressOf } from '../../broker/peer-address.ts'
 import type { Quorum } from '../../quorum/types.ts'
-import { PeerError } from '../../rpc/types.ts'
-import type { NodeContext } from '../context.ts'
+import { PeerError, type Peers } from '../../rpc/types.ts'
+import type { QuorumSettings } from '../settings.ts'
 
 const requestMs: Millis = 5000
 
+interface ReportDeps {
+  readonly quorum: Pick<Quorum, 'image'>
+  readonly peers: Pick<Peers, 'request'>
+  /** Collects the report of this node. */
+  readonly ownReport: () => Promise<Uint8Array>
+}
+
 /** The reports of this node and of the other nodes. */
 export class NodeReports {
-  readonly #context: NodeContext
-  readonly #quorum: Quorum
+  readonly #settings: QuorumSettings
+  readonly #deps: ReportDeps
   /** The reports that are being collected. Concurrent requests share them, which bounds the work and the memory. */
   readonly #collecting = new Map<NodeId, Promise<Uint8Array>>()
 
-  constructor(context: NodeContext, quorum: Quorum) {
-    this.#context = context
-    this.#quorum = quorum
+  constructor(settings: QuorumSettings, deps: ReportDeps) {
+    this.#settings = settings
+    this.#deps = deps
   }
 
   /** Returns the report of a node as JSON. Throws ApiError. */
@@ -31,9 +38,10 @@ export class NodeReports {
   }
 
   async #collect(nodeId: NodeId): Promise<Uint8Array> {
-    const { settings, peers } = this.#context
-    if (nodeId === settings.nodeId) return (await import('./node-report.ts')).nodeReport(this.#context, this.#quorum)
-    const address = peerAddressOf(nodeId, settings.peerListener?.name ?? '', this.#quorum.image)
+    const settings = this.#settings
+    const { quorum, peers, ownReport } = this.#deps
+    if (nodeId === settings.nodeId) return ownReport()
+    const address = peerAddressOf(nodeId, settings.peerListener?.name ?? '', quorum.image)
     if (address === undefined) throw new ApiError('INVALID_REQUEST', `Node ${nodeId} does not exist.`)
     try {
       const request = { header: new Uint8Array(), attachments: [] }

@@ -90,7 +90,7 @@ export async function moveData(cluster: Cluster, movement: Movement, timeoutMs: 
   }
 }
 
-/** Starts the moves that are admitted now. Returns the others, and a text if nothing runs for lack of space. */
+/** Starts the moves that are admitted now. Returns the others, and a message if none runs for lack of space. */
 async function startNext(
   cluster: Cluster,
   pending: readonly Move[],

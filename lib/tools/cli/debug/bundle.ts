@@ -46,7 +46,7 @@ class Bundle {
   }
 }
 
-/** Writes the bundle, and says which parts are missing. */
+/** Writes the bundle, and reports which parts are missing. */
 export async function debugBundle(flags: BundleFlags): Promise<void> {
   const createdAt = new Date().toISOString()
   const path = flags.output ?? `samsa-bundle-${createdAt.replaceAll(/[-:]|\.\d+/g, '')}.zip`

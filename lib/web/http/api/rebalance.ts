@@ -61,7 +61,7 @@ export function rebalanceRoutes(kafka: Kafka): Hono {
   return routes
 }
 
-/** Throws HttpFailure unless it is safe to start all moves at once. */
+/** Throws HttpFailure unless it is safe to start all moves together. */
 async function admit(cluster: Cluster, moves: readonly Move[]): Promise<void> {
   const { shortages, rackLosses } = await checkPlan(cluster, moves, 'allAtOnce', timeoutMs)
   const problem =

@@ -15,7 +15,7 @@ const disk = (free: number, sizes: Record<number, number> = {}) => ({
 })
 const numbers = (moves: readonly Move[]): number[] => moves.map(({ partition }) => partition)
 
-t.test('no broker sends or receives more partitions at once than the limit', async (t) => {
+t.test('no broker sends or receives more partitions at a time than the limit', async (t) => {
   const pending = [move(0, [1], [4]), move(1, [2], [4]), move(2, [1], [5]), move(3, [1], [6]), move(4, [1, 2], [2, 1])]
   t.strictSame(numbers(nextMoves({ pending, running: [] }, new Map(), 2)), [0, 1, 2, 4])
   t.strictSame(numbers(nextMoves({ pending, running: [move(9, [3], [4])] }, new Map(), 1)), [2, 4])
@@ -28,7 +28,7 @@ t.test('no broker sends or receives more partitions at once than the limit', asy
   t.equal(nextMoves({ pending: empty, running: [] }, new Map(), 1).length, 20, 'small partitions count less')
 })
 
-t.test('a move waits until its disk has room beside the copies in progress', async (t) => {
+t.test('a move waits until its disk has room in addition to the copies in progress', async (t) => {
   const queue = {
     pending: [move(1, [1], [4], 4 * gb), move(2, [1], [4], 2 * gb)],
     running: [move(0, [1], [4], 6 * gb)],

@@ -239,6 +239,36 @@ t.test('balancing spreads the successors of each leader without copying data', a
   t.strictSame(planMoves(after, goal), [])
 })
 
+/** Returns the largest share of a leader's partitions that one successor has. */
+function largestSuccession(partitions: readonly Assignment[]): number {
+  const countOf = (prefix: readonly number[]): number =>
+    partitions.filter(({ replicas }) => prefix.every((id, index) => replicas[index] === id)).length
+  return Math.max(...partitions.map(({ replicas }) => countOf(replicas.slice(0, 2)) / countOf(replicas.slice(0, 1))))
+}
+
+t.test('balancing rotates leaders if all partitions of a leader have the same replicas, as in 0.4.0', async (t) => {
+  const nine = Array.from({ length: 9 }, (_, id) => ({ id, rack: `rack-${id % 3}` }))
+  for (const perTopic of [6, 9]) {
+    const partitions = Array.from({ length: 432 }, (_, n) => ({
+      ...{ topic: `t${Math.floor(n / perTopic)}`, partition: n % perTopic },
+      replicas: [0, 1, 2].map((index) => (n + index) % 9),
+    }))
+    const goal = { brokers: nine, ...balanced }
+    const after = planned(partitions, goal)
+    const members = (all: readonly Assignment[]) => all.map(({ replicas }) => replicas.toSorted().join())
+    t.strictSame(members(after), members(partitions), 'no data is copied')
+    t.equal(spreadOf(nine.map(({ id }) => after.filter(({ replicas }) => replicas[0] === id).length)), 0)
+    t.equal(largestSuccession(after), 1.5 / 6)
+    t.strictSame(planMoves(after, goal), [])
+  }
+})
+
+t.test('when a cluster grows, each leader gets successors among all brokers', async (t) => {
+  const partitions = Array.from({ length: 75 }, (_, n) => onThreeBrokers(`t${n}`, Array(6).fill(0))).flat()
+  const after = planned(partitions, { brokers: brokers(1, 2, 3, 4, 5, 6, 7, 8, 9), ...balanced })
+  t.ok(largestSuccession(after) <= Math.ceil((1.5 * 50) / 8) / 50, `the largest share is ${largestSuccession(after)}`)
+})
+
 t.test('balancing never fills a disk beyond its room, and a second plan moves nothing', async (t) => {
   const random = seeded(chooseSeed())
   let limited = 0
