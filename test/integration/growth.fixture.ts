@@ -96,6 +96,7 @@ const loading = load()
 for (const id of diskMb.keys()) await cluster.node(id).start()
 phase = 'rebalance'
 const { brokers: grown } = await samsa('cluster rebalance --concurrent-moves 2')
+const { stderr: rejection } = await runCommand(['reassign', 'execute', '--brokers', '4,5,6', '-b', bootstrapServers])
 
 phase = 'restarts'
 /** The nodes that led a partition or the quorum after their restart in maintenance mode. */
@@ -129,6 +130,7 @@ console.log(
     isIntact,
     writes: read.length,
     sizes,
+    rejection,
     leastFreeBytes,
     leading,
     leadersOfSix,

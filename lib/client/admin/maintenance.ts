@@ -6,7 +6,7 @@ import { alterListConfig, type ConfigResource, describeConfigs } from './configs
 
 const wholeCluster: ConfigResource = { type: 'broker', name: '' }
 
-/** Returns the nodes that are in maintenance mode. */
+/** Returns the nodes that are in maintenance mode, or none if a broker of an earlier release responds. */
 export async function describeMaintenance(cluster: Cluster, timeoutMs: Millis): Promise<readonly NodeId[]> {
   const [config] = await describeConfigs(cluster, wholeCluster, timeoutMs, [maintenanceConfig])
   return maintenanceNodes(config?.value)

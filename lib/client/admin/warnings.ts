@@ -4,13 +4,11 @@ import { healthWarnings } from '../../common/health/warnings.ts'
 import type { Millis } from '../../common/ids.ts'
 import { describeTrends } from '../../protocol/schemas/10051-describe-trends.ts'
 import type { BrokerInfo, Cluster, TopicInfo } from '../cluster.ts'
-import { ResponseError } from '../errors.ts'
 import { withTimeLimit } from '../time-limit.ts'
 import { partitionKey } from '../topic-partition.ts'
 import { describeTopicsConfigs } from './configs.ts'
 import { askEveryBroker, optionalRequest } from './every-broker.ts'
 import { cordonedBrokers } from './log-dirs.ts'
-import { describeMaintenance } from './maintenance.ts'
 import { leaderTime } from './quorum-liveness.ts'
 import type { QuorumDescription } from './quorum.ts'
 import { reassignmentsIfSupported } from './reassignments.ts'
@@ -31,10 +29,9 @@ export async function describeWarnings(
   const hasRacks = brokers.some(({ rack }) => rack !== null)
   // A broker that hangs must not delay the warnings.
   const cordons = withTimeLimit(cluster.deps.clock, optionalRequest.timeoutMs, 'no response', cordonedBrokers(cluster))
-  const [trends, partitions, inMaintenance, cordoned] = await Promise.all([
+  const [trends, partitions, cordoned] = await Promise.all([
     collectTrends(cluster),
     placedPartitions(cluster, topics, hasRacks, timeoutMs),
-    describeMaintenance(cluster, timeoutMs).catch(noneIfDenied),
     cordons.catch((): readonly number[] => []),
   ])
   const isFenced = (id: number): boolean => brokers.some((broker) => broker.id === id && broker.fenced)
@@ -42,7 +39,7 @@ export async function describeWarnings(
     brokers: brokers.map((broker) => ({ ...broker, isCordoned: cordoned.includes(broker.id) })),
     voters: quorum?.voters.map(({ id }) => id) ?? [],
     partitions,
-    inMaintenance,
+    inMaintenance: [...new Set(trends.flatMap(({ inMaintenance }) => inMaintenance))],
     disks: trends,
     // A broker with stale metadata may report a broker that has returned.
     absences: [
@@ -52,13 +49,9 @@ export async function describeWarnings(
   })
 }
 
-/** A user who may describe the cluster, but not its configs, still gets the other warnings. */
-function noneIfDenied(error: unknown): readonly never[] {
-  if (error instanceof ResponseError && error.error === 'CLUSTER_AUTHORIZATION_FAILED') return []
-  throw error
-}
-
-function collectTrends(cluster: Cluster): Promise<readonly (DiskTrend & Pick<WarningFacts, 'absences'>)[]> {
+function collectTrends(
+  cluster: Cluster,
+): Promise<readonly (DiskTrend & Pick<WarningFacts, 'absences' | 'inMaintenance'>)[]> {
   return askEveryBroker(cluster, async (connection, nodeId) => {
     const response = await connection.request(describeTrends, {}, optionalRequest)
     return response.errorCode === 0 ? [{ ...response, nodeId }] : []

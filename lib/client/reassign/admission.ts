@@ -73,10 +73,13 @@ class Space {
   }
 }
 
-/** Returns the running moves that no pending move replaces. */
+/** Returns the running moves without the copies that a pending move repeats, so that no copy is counted twice. */
 function continuing({ pending, running }: MoveQueue): readonly Move[] {
-  const replaced = new Set(pending.map(partitionKey))
-  return running.filter((move) => !replaced.has(partitionKey(move)))
+  const added = new Map(pending.map((move) => [partitionKey(move), addedBrokers(move)]))
+  return running.map((move) => ({
+    ...move,
+    replicas: move.replicas.filter((id) => added.get(partitionKey(move))?.includes(id) !== true),
+  }))
 }
 
 /** Returns the brokers that send or receive the records of a move. The first old replica is taken as the leader. */

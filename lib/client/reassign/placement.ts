@@ -68,7 +68,14 @@ export class Placement {
   readonly #byId: ReadonlyMap<number, Load>
 
   constructor(brokers: readonly PlanBroker[], drafts: readonly Draft[]) {
-    this.loads = brokers.map((broker) => ({ ...broker, hosted: new DraftSet(), led: new DraftSet(), successors: new Map<number, number>(), shared: new Map<number, number>(), size: 0 }))
+    this.loads = brokers.map((broker) => ({
+      ...broker,
+      hosted: new DraftSet(),
+      led: new DraftSet(),
+      successors: new Map<number, number>(),
+      shared: new Map<number, number>(),
+      size: 0,
+    }))
     this.#byId = new Map(this.loads.map((load) => [load.id, load]))
     for (const draft of drafts) this.#add(draft)
   }
@@ -126,7 +133,8 @@ export class Placement {
   }
 
   #countPairs({ replicas }: Draft, difference: number): void {
-    const count = (counts: Map<number, number>, id: number): void => void counts.set(id, (counts.get(id) ?? 0) + difference)
+    const count = (counts: Map<number, number>, id: number): void =>
+      void counts.set(id, (counts.get(id) ?? 0) + difference)
     const [leader, successor] = replicas
     if (leader !== undefined && successor !== undefined) count(this.load(leader).successors, successor)
     for (const id of replicas) for (const other of replicas) if (other !== id) count(this.load(id).shared, other)

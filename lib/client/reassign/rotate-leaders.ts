@@ -18,7 +18,9 @@ interface Handover {
 export function rotateLeaders(placement: Placement): boolean {
   let hasChanged = false
   for (const leader of placement.loads) {
-    const candidates = placement.loads.filter((load) => load !== leader && (load.rack === null || load.rack !== leader.rack))
+    const candidates = placement.loads.filter(
+      (load) => load !== leader && (load.rack === null || load.rack !== leader.rack),
+    )
     const limit = successorLimit(leader.led.all.size, candidates.length)
     const isOverloaded = (): boolean => [...leader.successors.values()].some((count) => count > limit)
     if (!isOverloaded()) continue
@@ -29,7 +31,11 @@ export function rotateLeaders(placement: Placement): boolean {
         if (handover === undefined) break
         for (; handover !== undefined; handover = handover.previous) {
           const { draft, to, successor } = handover
-          placement.assign(draft, [to.id, successor, ...draft.replicas.filter((id) => id !== to.id && id !== successor)])
+          placement.assign(draft, [
+            to.id,
+            successor,
+            ...draft.replicas.filter((id) => id !== to.id && id !== successor),
+          ])
         }
         hasChanged = true
       }

@@ -1,5 +1,5 @@
 /** DescribeTrends (10051), version 0, a Samsa extension: returns what the receiving broker has observed over time. */
-import { api, array, int16, int32, int64, string } from '../schema.ts'
+import { api, array, int16, int32, int64, listOf, string } from '../schema.ts'
 
 export const describeTrends = api(10051, 'DescribeTrends', '0', '0+', {
   request: {},
@@ -17,5 +17,7 @@ export const describeTrends = api(10051, 'DescribeTrends', '0', '0+', {
     topics: array('0+', { name: string('0+'), growthBytes: int64('0+') }),
     /** The fenced brokers, with the time for which this broker has seen them fenced. */
     absences: array('0+', { nodeId: int32('0+'), absentMs: int64('0+') }),
+    /** The nodes in maintenance mode. DescribeConfigs is not enough, because earlier releases hide unknown configs. */
+    inMaintenance: listOf('0+', int32),
   },
 })

@@ -1,9 +1,10 @@
 /**
- * DescribeTrends (10051), version 0, a Samsa extension. Returns the growth of this broker's replicas, and for how long
- * other brokers have been fenced.
+ * DescribeTrends (10051), version 0, a Samsa extension. Returns the growth of this broker's replicas, for how long
+ * other brokers have been fenced, and the node that is in maintenance mode.
  */
 import { errorCode } from '../../../common/errors.ts'
 import { describeTrends } from '../../../protocol/schemas/10051-describe-trends.ts'
+import { nodesInMaintenance } from '../../controller/broker-state.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { authorize, requireCluster } from '../security/authorization.ts'
 
@@ -20,6 +21,7 @@ export function describeTrendsApi(services: Services): ApiHandler {
         ...growth,
         topics: growth.topics.filter(({ name }) => authorize(context, 'describe', { type: 'topic', name })),
         absences: services.trends.absences(),
+        inMaintenance: nodesInMaintenance(services.quorum.image),
       }
     },
     errorResponse: (_, error, errorMessage) => ({
@@ -27,6 +29,7 @@ export function describeTrendsApi(services: Services): ApiHandler {
       errorMessage,
       topics: [],
       absences: [],
+      inMaintenance: [],
     }),
   })
 }

@@ -33,6 +33,7 @@ const describingApis: ReadonlySet<string> = new Set([
   'DescribeTopicPartitions',
   'DescribePartitionHistory',
   'BackupMetadata',
+  'DescribeTrends',
   // This request must see a deletion protection that was just set or lifted through another broker.
   'DeleteRecords',
 ])

@@ -89,6 +89,8 @@ async function change(
       throw new Failure(exit.conflict, `node ${other} is in maintenance mode, which only one node can be at a time.`, {
         advice: `When node ${other} is running again, run "${disableCommand(other)}".`,
       })
+    // An earlier release does not know that the config is a list, so it rejects the operation itself.
+    if (error.detail?.includes('not LIST') !== true) throw error
     throw new Failure(exit.failed, 'the active controller does not support maintenance mode.', {
       advice: `Upgrade all nodes first. Until then, use "samsa cluster safe-to-stop ${id} --wait".`,
       detail: error.message,
