@@ -239,7 +239,7 @@ t.test('requests of other nodes are decided only if they are known, allowed and 
 
 t.test("no node may send the controller's own requests, or requests for another broker", async (t) => {
   const forbidden = (brokerId) => requestKinds.filter((kind) => !isAllowed({ nodeId: 2 }, { kind, brokerId })).sort()
-  const internal = ['balanceLeaders', 'compareLogs', 'fenceBroker']
+  const internal = ['balanceLeaders', 'compareLogs', 'fenceBroker', 'replaceSlowLeader']
   const ofBrokers = ['allocateProducerIds', 'alterPartition', 'brokerHeartbeat', 'challengeLeader', 'registerBroker']
   t.strictSame(forbidden(2), internal)
   t.strictSame(forbidden(3), [...internal, ...ofBrokers, 'reportFork', 'reportLogs', 'resignReplicas'].sort())

@@ -121,8 +121,8 @@ t.test('a log validates producer sequence numbers and epochs', async (t) => {
   )
   t.strictSame(
     states.check(at(14, 19, { count: 2 })),
-    { kind: 'outOfOrder', expected: 31, got: 19 },
-    'the sixth is forgotten',
+    { kind: 'oldDuplicate', endOffset: 4 },
+    'the offset of the sixth is forgotten',
   )
   t.strictSame(
     states.check(at(14, 29, { count: 1 })),
