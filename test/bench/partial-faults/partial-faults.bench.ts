@@ -102,8 +102,8 @@ async function prepare(topic: string): Promise<number> {
   return (await describeQuorum(client, 10_000).finally(() => client.close())).leaderId
 }
 
-/** Runs `samsa status` after a delay, and returns its first problem. */
-async function firstProblem(afterMs: number): Promise<string> {
+/** Runs `samsa status` after a delay, and returns the subjects of its problems. */
+async function problemsAfter(afterMs: number): Promise<string> {
   await sleep(afterMs)
   const { stdout, stderr } = await runChild(process.execPath, [
     options.program,
@@ -112,7 +112,10 @@ async function firstProblem(afterMs: number): Promise<string> {
     bootstrap,
     '--json',
   ])
-  return stdout === '' ? stderr.trim() : ((JSON.parse(stdout) as { problems: string[] }).problems[0] ?? 'healthy')
+  return stdout === ''
+    ? stderr.trim()
+    : (JSON.parse(stdout) as { problems: string[] }).problems.map((problem) => problem.split(/[:.]/)[0]).join('; ') ||
+        'healthy'
 }
 
 async function measure(row: Row, topic: string, nodes: Nodes, isSamsa: boolean): Promise<string> {
@@ -126,7 +129,7 @@ async function measure(row: Row, topic: string, nodes: Nodes, isSamsa: boolean):
     nodes,
     ...(row.isOnController ? { node: controller, peer: b } : { node: b, peer: c }),
   })
-  const [status] = await Promise.all([isSamsa ? firstProblem(4500) : '', sleep(Number(options.seconds) * 1000)])
+  const [status] = await Promise.all([isSamsa ? problemsAfter(4500) : '', sleep(Number(options.seconds) * 1000)])
   const endAt = Date.now()
   const partitions = await stop()
   hosts.heal()

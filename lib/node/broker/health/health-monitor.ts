@@ -43,6 +43,7 @@ interface Peer {
   /** The peer's standing in its own view. */
   own: Standing
   roundTripMs: Millis
+  pingedAt: Millis
 }
 
 /** The interval between checks while something is late. */
@@ -175,7 +176,14 @@ export class HealthMonitor {
   }
 
   #newPeer(brokerEpoch: BrokerEpoch): Peer {
-    return { brokerEpoch, lateness: new Lateness(this.#options.limits), pings: [], own: 'good', roundTripMs: -1 }
+    return {
+      brokerEpoch,
+      lateness: new Lateness(this.#options.limits),
+      pings: [],
+      own: 'good',
+      roundTripMs: -1,
+      pingedAt: -Infinity,
+    }
   }
 
   /** A verdict is about one process, so a broker that has restarted has no probation. */
@@ -185,20 +193,18 @@ export class HealthMonitor {
   }
 
   #pingAll(): void {
-    const { clock, image, isConnected } = this.#deps
-    this.#pingTimer = clock.after(this.#options.pingIntervalMs, () => this.#pingAll())
+    this.#pingTimer = this.#deps.clock.after(this.#options.pingIntervalMs, () => this.#pingAll())
     this.#updatePeers()
+    for (const [nodeId, peer] of this.#peers) this.#ping(nodeId, peer)
     this.#check()
-    for (const [nodeId, peer] of this.#peers) {
-      // A fenced broker without a connection is down, which the controller has reported.
-      if (image().brokers.get(nodeId)?.fenced === false || isConnected(nodeId)) this.#ping(nodeId, peer)
-      else Object.assign(peer, { pings: [], own: 'good' })
-    }
   }
 
   #ping(nodeId: NodeId, peer: Peer): void {
-    const { clock, ping } = this.#deps
-    const sentAt = clock.monotonic()
+    const { clock, image, isConnected, ping } = this.#deps
+    // A fenced broker without a connection is down, which the controller has reported.
+    if (image().brokers.get(nodeId)?.fenced !== false && !isConnected(nodeId))
+      return void Object.assign(peer, { pings: [], own: 'good' })
+    const sentAt = (peer.pingedAt = clock.monotonic())
     // The oldest ping measures the wait. A response to any later one ends it.
     if (peer.pings.push(sentAt) > maxPendingPings) peer.pings.splice(1, 1)
     const { nodeId: self, limits } = this.#options
@@ -242,10 +248,15 @@ export class HealthMonitor {
     const now = this.#deps.clock.monotonic()
     let [oldest = Infinity] = this.#diskOperations.values()
     this.#own.disk.waited(oldest, now)
-    for (const { lateness, pings } of this.#peers.values()) {
-      const [sentAt = Infinity] = pings
-      lateness.waited(sentAt, now)
+    for (const [nodeId, peer] of this.#peers) {
+      const [sentAt = Infinity] = peer.pings
+      peer.lateness.waited(sentAt, now)
       oldest = Math.min(oldest, sentAt)
+      // Rare pings would miss most of the delays on a link that loses packets.
+      const { standing, waitMs } = peer.lateness.verdict(now)
+      if (standing === 'slow' || waitMs === 0) continue
+      if (now - peer.pingedAt >= checkIntervalMs) this.#ping(nodeId, peer)
+      this.#checkSoon()
     }
     if (now - oldest > checkIntervalMs) this.#checkSoon()
     this.#reportChanges()

@@ -1,4 +1,5 @@
 /** `samsa status --bootstrap`: the health of any cluster, as far as the Kafka protocol shows it. */
+import { withCurrentBroker } from '../../../client/admin/current-broker.ts'
 import { fullDisks } from '../../../client/admin/log-dirs.ts'
 import { listQuarantine, type QuarantineEntry } from '../../../client/admin/quarantine.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
@@ -67,6 +68,11 @@ export async function remoteStatus(flags: StatusFlags): Promise<number> {
 
 /** Queries the nodes, the quorum and the partitions of a cluster. */
 export async function viewRemoteCluster(cluster: Cluster, timeoutMs: number): Promise<RemoteView> {
+  const view = await withCurrentBroker(cluster, (current) => viewThrough(current, timeoutMs))
+  return { ...view, bootstrap: cluster.options.bootstrap.map(formatAddress).join(',') }
+}
+
+async function viewThrough(cluster: Cluster, timeoutMs: number): Promise<RemoteView> {
   const health = await quorumHealth(cluster, 'new', timeoutMs)
   // Fail if the user may not describe the quorum, because there is then no way to tell whether the metadata is current.
   // Other errors are tolerated, because a ZooKeeper cluster has no quorum.
