@@ -33,6 +33,7 @@ const cluster = new ClusterProcesses(folder, nodes, () => ({
   // A write that waits for one of these timeouts fails the test, but a busy machine fences nothing.
   'broker.session.timeout.ms': '60000',
   'controller.quorum.fetch.timeout.ms': '10000',
+  'samsa.slow.broker.handling.enable': 'false',
 }))
 for (const [id, size] of diskMb) {
   mkdirSync(cluster.node(id).dataDir)
@@ -102,12 +103,12 @@ phase = 'restarts'
 /** The nodes that led a partition or the quorum after their restart in maintenance mode. */
 const leading: number[] = []
 for (const node of nodes) {
-  await samsa(`cluster maintenance enable ${node.id}`)
+  await samsa(`cluster maintenance enable ${node.id} --wait 60`)
   await node.stop()
   await node.start()
   const { brokers, controllerId } = await samsa('cluster describe')
   if (controllerId === node.id || brokers[node.id - 1].leaders > 0) leading.push(node.id)
-  await samsa(`cluster maintenance disable ${node.id}`)
+  await samsa(`cluster maintenance disable ${node.id} --wait 60`)
 }
 const leadersOfSix = await leaderCounts()
 

@@ -149,5 +149,10 @@ async function restoreLeaders(
   const rejection = (await electLeaders(cluster, 'preferred', elsewhere, timeoutMs)).find(
     ({ error }) => error !== undefined && error.error !== 'ELECTION_NOT_NEEDED',
   )
-  return waitFor(rejection?.error?.message ?? `Node ${id} is taking over ${plural(elsewhere.length, 'partition')}.`)
+  if (rejection?.error !== undefined) {
+    // The controller does not elect a slow node, for however long that lasts. Leader balancing elects it afterwards.
+    say(`Node ${id} is in sync, but does not lead all its partitions yet. ${rejection.error.message}`)
+    return { reasons: [], leaders }
+  }
+  return waitFor(`Node ${id} is taking over ${plural(elsewhere.length, 'partition')}.`)
 }
