@@ -1,5 +1,6 @@
 /** The faults that can be injected into a node for cluster tests, and their limits. */
 import { unreachable } from './assert.ts'
+import { type ClientFault, clientFaultProblem } from './client-faults.ts'
 import type { Millis, NodeId } from './ids.ts'
 
 /** Which frames on inter-node connections are affected: inbound, outbound, or both. */
@@ -20,6 +21,8 @@ export type Fault =
       readonly delayMs: Millis
       readonly lossRate: number
     }
+  /** Affects the requests of clients. */
+  | ClientFault
   /** Makes writes to the store fail as if the disk were full. */
   | { readonly kind: 'diskFull' }
   /** Delays each write and sync of the store. */
@@ -48,6 +51,8 @@ export function faultProblem(fault: Fault): string | undefined {
       return delayProblem(fault.delayMs)
     case 'skew':
       return Math.abs(fault.skewMs) <= maxSkewMs ? undefined : `the clock can be shifted by at most ${maxSkewMs} ms`
+    case 'client':
+      return clientFaultProblem(fault, maxFaultDelayMs)
     case 'diskFull':
       return undefined
     default:

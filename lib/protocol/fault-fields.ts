@@ -1,6 +1,8 @@
 /** Converts faults to and from InjectFaults (10001), which has one struct for all fault kinds. */
 import { unreachable } from '../common/assert.ts'
+import type { ClientFault } from '../common/client-faults.ts'
 import { type Fault, type FaultDirection, faultProblem } from '../common/faults.ts'
+import { type ClientFaultFields, clientFaultFields, clientFaultOf } from './client-fault-fields.ts'
 import type { RequestOf } from './schema.ts'
 import type { injectFaults } from './schemas/10001-inject-faults.ts'
 
@@ -9,7 +11,25 @@ export type FaultFields = RequestOf<typeof injectFaults>['faults'][number]
 
 const unused: Omit<FaultFields, 'kind'> = { peers: null, direction: 'both', delayMs: 0, lossRate: 0, skewMs: 0 }
 
-export function faultFields(fault: Fault): FaultFields {
+/** The fields of a request or a response that list faults. */
+interface FaultLists {
+  readonly faults: FaultFields[]
+  readonly clientFaults: ClientFaultFields[]
+}
+
+export function faultLists(faults: readonly Fault[]): FaultLists {
+  return {
+    faults: faults.filter((fault) => fault.kind !== 'client').map(faultFields),
+    clientFaults: faults.filter((fault) => fault.kind === 'client').map(clientFaultFields),
+  }
+}
+
+/** Converts the lists of a message to faults. An invalid fault becomes a message. */
+export function faultsOfLists({ faults, clientFaults }: FaultLists): readonly (Fault | string)[] {
+  return [...faults.map(faultOf), ...clientFaults.map(clientFaultOf)]
+}
+
+export function faultFields(fault: Exclude<Fault, ClientFault>): FaultFields {
   const { kind } = fault
   switch (kind) {
     case 'cut':

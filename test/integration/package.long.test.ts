@@ -129,8 +129,10 @@ t.test('the package works after npm install', async (t) => {
   await symlink(resolve('node_modules/kafkajs'), join(elsewhere, 'node_modules/kafkajs'))
   const page = pageSection('docs/testing-your-app.md', '## In-process clusters')
   await writeFile(join(elsewhere, 'orders.test.mjs'), /```js\n([^]*?)```/.exec(page)?.[1] ?? '')
+  const recipe = pageSection('docs/client-faults.md', '## What does my service do when Kafka is slow?')
+  await writeFile(join(elsewhere, 'slow.test.mjs'), /```js\n([^]*?)```/.exec(recipe)?.[1] ?? 'no example')
   const suite = await runChild(process.execPath, ['--test'], { cwd: elsewhere, env })
-  t.equal(suite.code, 0, `the example in the documentation passes\n${suite.stdout}`)
+  t.equal(suite.code, 0, `the examples in the documentation pass\n${suite.stdout}`)
 
   const words = /```ts\n([^]*?)```/.exec(pageSection('docs/streams.md', '## Test a program'))?.[1] ?? ''
   await writeFile(join(elsewhere, 'words.mts'), words)

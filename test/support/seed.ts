@@ -4,7 +4,7 @@
  * multiplies every round count.
  */
 import { relative } from 'node:path'
-import { mulberry32 } from '../../lib/tools/chaos/core/seeded-random.ts'
+import { mulberry32 } from '../../lib/common/mulberry32.ts'
 
 /** A seeded pseudorandom number generator. */
 export interface Seeded {

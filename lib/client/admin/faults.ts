@@ -1,7 +1,8 @@
 /** Injects faults into the nodes of a test cluster, which must run with chaos.enabled. */
+import { errorCode } from '../../common/errors.ts'
 import type { Fault } from '../../common/faults.ts'
 import type { NodeId } from '../../common/ids.ts'
-import { faultFields, faultOf } from '../../protocol/fault-fields.ts'
+import { faultLists, faultsOfLists } from '../../protocol/fault-fields.ts'
 import { injectFaults as injectFaultsApi } from '../../protocol/schemas/10001-inject-faults.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection.ts'
@@ -22,6 +23,12 @@ export async function injectFaults(cluster: Cluster, command: FaultCommand): Pro
   return commandFaults(await cluster.anyBroker(), command)
 }
 
+/** Injects faults into every live broker. Throws ResponseError and ClientError. */
+export async function injectIntoAll(cluster: Cluster, faults: readonly Fault[]): Promise<void> {
+  const { brokers } = await cluster.metadata([])
+  await Promise.all(brokers.map(async ({ id }) => commandFaults(await cluster.broker(id), { faults })))
+}
+
 /** Returns the active faults of a node, which must run with chaos.enabled. Throws ResponseError and ClientError. */
 export async function describeFaults(cluster: Cluster, nodeId: NodeId): Promise<readonly Fault[]> {
   return commandFaults(await cluster.broker(nodeId), {})
@@ -32,14 +39,15 @@ async function commandFaults(connection: Connection, { heal, faults = [] }: Faul
   // Apache Kafka does not support this API and closes the connection.
   const response = await connection.request(
     injectFaultsApi,
-    { heal: heal === 'all', healPeers, faults: faults.map(faultFields) },
+    { heal: heal === 'all', healPeers, ...faultLists(faults) },
     { unadvertised: true },
   )
   // A node without chaos.enabled returns an authorization error to every user, so do not suggest an ACL.
   const isDisabled = response.errorMessage?.includes('chaos.enabled') === true
   checkCode(response.errorCode, connection.address, response.errorMessage, isDisabled ? {} : { operation: 'alter' })
-  return response.faults.map((fields) => {
-    const fault = faultOf(fields)
+  if (response.clientFaults.length === 0 && faults.some(({ kind }) => kind === 'client'))
+    checkCode(errorCode('UNSUPPORTED_VERSION'), connection.address, 'client faults need a newer version of Samsa.')
+  return faultsOfLists(response).map((fault) => {
     if (typeof fault === 'string')
       throw new ClientError('corrupt', `Broker ${connection.address} returned an invalid fault: ${fault}.`)
     return fault

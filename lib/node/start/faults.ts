@@ -4,6 +4,7 @@
  * is true.
  */
 import { unreachable } from '../../common/assert.ts'
+import { type ClientFault, clientFaultKey } from '../../common/client-faults.ts'
 import type { Fault, FaultDirection, FaultPeers } from '../../common/faults.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock, Random } from '../../common/deps.ts'
@@ -39,6 +40,8 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   #disk: DiskFault = 'pass'
   /** The skew that is added to the wall clock. */
   skewMs: Millis = 0
+  /** Receives the active client faults after every change. */
+  onClientFaults: ((faults: readonly ClientFault[]) => void) | undefined
 
   constructor(random: Random) {
     this.#random = random
@@ -61,6 +64,12 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   heal(peers: readonly NodeId[] | 'all'): void {
     if (peers === 'all') this.#inForce.clear()
     else for (const [key, fault] of [...this.#inForce]) this.#healLinks(key, fault, peers)
+    this.#update()
+  }
+
+  /** Removes a client fault whose time is over. */
+  expire(fault: ClientFault): void {
+    this.#inForce.delete(keyOf(fault))
     this.#update()
   }
 
@@ -100,6 +109,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
 
   #update(): void {
     const all = this.faults
+    this.onClientFaults?.(all.filter((fault) => fault.kind === 'client'))
     this.#links.clear()
     this.hasLinkFaults = all.some(isLinkFault)
     const slow = all.find((fault) => fault.kind === 'diskSlow')
@@ -133,6 +143,8 @@ function keyOf(fault: Fault): string {
     case 'cut':
     case 'slow':
       return `${fault.kind} ${fault.direction} ${fault.peers === 'all' ? 'all' : [...fault.peers].sort((a, b) => a - b).join()}`
+    case 'client':
+      return clientFaultKey(fault)
     case 'diskFull':
     case 'diskSlow':
     case 'skew':

@@ -14,6 +14,26 @@ const fault = {
   skewMs: int64('0+', { default: 0 }),
 }
 
+const clientFault = {
+  effect: string('0+'),
+  clientId: string('0+', { nullable: '0+' }),
+  apis: listOf('0+', string),
+  topic: string('0+', { nullable: '0+' }),
+  group: string('0+', { nullable: '0+' }),
+  share: float64('0+'),
+  seed: int64('0+'),
+  /** -1 if the fault lasts until it is healed. */
+  durationMs: int32('0+'),
+  delayMs: int32('0+'),
+  jitterMs: int32('0+'),
+  /** -1 if the bandwidth is unlimited. */
+  bytesPerSecond: int64('0+'),
+  errorCode: int16('0+'),
+}
+
+/** Client faults are in a tagged field, so that the nodes and tools of 0.4.0 ignore them. */
+const clientFaults = array('0+', clientFault, { tag: 60 })
+
 export const injectFaults = api(10001, 'InjectFaults', '0', '0+', {
   request: {
     /**
@@ -23,6 +43,7 @@ export const injectFaults = api(10001, 'InjectFaults', '0', '0+', {
     heal: bool('0+'),
     healPeers: listOf('0+', int32, { nullable: '0+' }),
     faults: array('0+', fault),
+    clientFaults,
   },
   response: {
     throttleTimeMs: int32('0+', { default: 0 }),
@@ -30,5 +51,6 @@ export const injectFaults = api(10001, 'InjectFaults', '0', '0+', {
     errorMessage: string('0+', { nullable: '0+' }),
     /** The active faults after the request. */
     faults: array('0+', fault),
+    clientFaults,
   },
 })

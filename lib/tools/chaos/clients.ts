@@ -2,6 +2,7 @@
 import { Cluster } from '../../client/cluster.ts'
 import type { Address } from '../../common/address.ts'
 import type { ClientDeps } from '../../client/deps.ts'
+import { toolClientIds } from '../../common/client-faults.ts'
 import type { Millis } from '../../common/ids.ts'
 
 /** The timeout of every request. */
@@ -11,7 +12,7 @@ export const answerTimeoutMs: Millis = 2000
 export function chaosClient(bootstrap: readonly Address[], deps: ClientDeps): Cluster {
   const options = {
     bootstrap,
-    clientId: 'samsa-chaos',
+    clientId: toolClientIds.chaos,
     connectTimeoutMs: 1000,
     requestTimeoutMs: answerTimeoutMs,
     retryBackoffMs: 20,

@@ -4,6 +4,7 @@ import { dirname } from 'node:path'
 import { clientDeps } from '../../client/api/open-cluster.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { ClientDeps } from '../../client/deps.ts'
+import { toolClientIds } from '../../common/client-faults.ts'
 import { parseClientConfig } from '../common/client-config.ts'
 import { isMissing, readFailure } from '../common/failure.ts'
 import { clientConfigPath } from './cluster-files.ts'
@@ -17,7 +18,7 @@ export function clientOf(nodes: readonly NodeAddress[], timeoutMs: number): Clus
   const dataDir = nodes.find((node) => node.dataDir !== undefined)?.dataDir
   const deps = dataDir === undefined ? clientDeps() : localClientDeps(dirname(dataDir))
   const bootstrap = nodes.flatMap(({ host, port }) => (port === null ? [] : [{ host, port }]))
-  const options = { clientId: 'samsa-cli', connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
+  const options = { clientId: toolClientIds.control, connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
   return new Cluster({ ...options, bootstrap }, deps)
 }
 

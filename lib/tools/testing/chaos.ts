@@ -1,4 +1,5 @@
 /** Implements `chaos()` of a test cluster: the faults of `samsa chaos` that work on in-process nodes. */
+import { type ClientFaultOptions, parseClientFault } from '../chaos/client-fault-options.ts'
 import { defaultDiskDelayMs, parseDelay, parseLoss, parseSides, parseSkew } from '../chaos/fault-values.ts'
 import { usageFailure } from '../common/failure.ts'
 import { enumeration } from '../../common/enumeration.ts'
@@ -46,6 +47,17 @@ export async function act(nodes: TestNodes, action: string, target: string, opti
       for (const id of ids) nodes.running.get(id)?.faults?.inject([fault])
     }
   }
+}
+
+const clientFaultOptions = 'node delay jitter bandwidth error clientId api topic group share for seed'.split(' ')
+
+/** Injects a client fault into the running nodes of the target. Throws Failure if an argument is invalid. */
+export function faultClients(nodes: TestNodes, effect: string, options: ClientFaultOptions & { node?: string }): void {
+  const unknown = Object.keys(options).find((name) => !clientFaultOptions.includes(name))
+  if (unknown !== undefined)
+    throw usageFailure(`clientFault() has no option "${unknown}".`, `Its options are ${clientFaultOptions.join(', ')}.`)
+  const fault = parseClientFault(effect, options)
+  for (const id of targetIds(nodes, options.node ?? 'all', false)) nodes.running.get(id)?.faults?.inject([fault])
 }
 
 /** Cuts the links between groups of nodes, such as 1,2/3. */

@@ -1,9 +1,10 @@
 /** Implements `fail()` of a test cluster, which makes client requests fail without being handled. */
 import { usageFailure } from '../common/failure.ts'
+import { parseApi } from '../chaos/client-fault-options.ts'
 import { parseErrorName } from '../chaos/fault-values.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { TopicId } from '../../common/ids.ts'
-import { apis } from '../../protocol/apis.ts'
+import { namesResource } from '../../protocol/request-names.ts'
 import type { ApiHandler } from '../../node/server/handler.ts'
 
 /** An injected error and the requests that it applies to. */
@@ -28,9 +29,7 @@ export class ForcedErrors {
 
   /** Adds an error. Throws Failure if the API or error name is not part of the Kafka protocol. */
   add(api: string, topic: string | undefined, error: string, times: number): void {
-    const key = apis.find(({ name }) => name === api)?.key
-    if (key === undefined)
-      throw usageFailure(`there is no API "${api}".`, `Use one of ${apis.map((schema) => schema.name).join(', ')}.`)
+    const { key } = parseApi(api)
     const name = parseErrorName(error)
     if (!(times >= 1)) throw usageFailure(`times is ${times}, but must be at least 1.`)
     this.#errors.push({ key, topic, error: name, left: times })
@@ -59,18 +58,9 @@ export class ForcedErrors {
       (forced) =>
         forced.key === key &&
         (forced.topic === undefined ||
-          namesTopic(request, [forced.topic, this.#topicIdOf(forced.topic) ?? forced.topic])),
+          namesResource(request, 'topic', [forced.topic, this.#topicIdOf(forced.topic) ?? forced.topic])),
     )
     if (match !== undefined && --match.left <= 0) this.#errors = this.#errors.filter((forced) => forced !== match)
     return match?.error
   }
-}
-
-/** Returns whether any topic field in a request, such as `name` or `topicId`, has one of these values. */
-function namesTopic(value: unknown, identifiers: readonly string[], field = ''): boolean {
-  if (typeof value === 'string') return /^(name|topic)/.test(field) && identifiers.includes(value)
-  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return false
-  return Object.entries(value).some(([key, child]) =>
-    namesTopic(child, identifiers, Array.isArray(value) ? field : key),
-  )
 }

@@ -62,6 +62,31 @@ export interface DeedOptions {
   readonly by?: string
 }
 
+/** The parameters of a client fault, and the requests that it selects. By default, it selects all requests. */
+export interface ClientFaultOptions {
+  /** A node id, `controller`, `leader:TOPIC/PARTITION`, `random`, or `all` (the default). */
+  readonly node?: string
+  /** The latency that `slow` adds to each response, such as `200ms`. */
+  readonly delay?: string
+  /** The amount by which the latency of `slow` varies in either direction. */
+  readonly jitter?: string
+  /** The bytes per second that `slow` allows each connection, such as `100kB`. */
+  readonly bandwidth?: string
+  /** Kafka's name for the error that `error` returns. It requires `api`. */
+  readonly error?: string
+  readonly clientId?: string
+  /** Kafka's names for APIs, separated by commas, such as `Produce,Fetch`. */
+  readonly api?: string
+  readonly topic?: string
+  readonly group?: string
+  /** The fraction of the selected requests that is affected, such as `10%`. */
+  readonly share?: string
+  /** The time after which the fault ends, such as `30s`. By default, it lasts until `chaos('heal')`. */
+  readonly for?: string
+  /** The random seed for `share` and `jitter`. Defaults to 1. */
+  readonly seed?: number
+}
+
 /** An error to inject into requests. */
 export interface RequestError {
   /** Kafka's name for the API, such as `Produce`, `Fetch` or `JoinGroup`. */
@@ -187,6 +212,8 @@ export interface Cluster extends AsyncDisposable {
    * `all` (the default). For `split`, it lists the sides of the network partition, such as `1,2/3`.
    */
   chaos(action: Deed, target?: string, options?: DeedOptions): Promise<void>
+  /** Injects a fault between the brokers and their clients, like `samsa chaos clients`. */
+  clientFault(fault: 'slow' | 'silence' | 'refuse' | 'error', options?: ClientFaultOptions): Promise<void>
   /** Makes the next matching requests fail. Each request fails as a whole, and is not executed. */
   fail(error: RequestError): void
   /** Arms a fault for the next matching request, like `samsa chaos at`, and resolves when it is armed. */
@@ -250,6 +277,8 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         explained(async () => (await import('./triggers.ts')).addTrigger(nodes, triggers, point, triggerOptions)),
       chaos: (action, target = 'all', actionOptions = {}) =>
         explained(async () => (await import('./chaos.ts')).act(nodes, action, target, actionOptions)),
+      clientFault: (fault, faultOptions = {}) =>
+        explained(async () => (await import('./chaos.ts')).faultClients(nodes, fault, faultOptions)),
       fail: ({ api, topic, error, times = 1 }) => {
         try {
           nodes.errors.add(api, topic, error, times)

@@ -6,13 +6,14 @@ import { RegistryClient } from '../../client/schemas/registry-client.ts'
 import { SchemaLookups } from '../../client/schemas/schema-lookups.ts'
 import { clusterTransport, type RegistryTransport } from '../../client/schemas/transport.ts'
 import { messageOf } from '../../common/errors.ts'
+import { toolClientIds } from '../../common/client-faults.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { SchemaSource } from '../../schema/references.ts'
 import type { HttpOptions, HttpDeps } from './types.ts'
 import { webUiClientId } from '../../common/traffic.ts'
 
 /** The client id for everything but the web UI's own reads. */
-export const httpClientId = 'samsa-http'
+export const httpClientId = toolClientIds.http
 
 /** The timeout of a request to the cluster, including retries. */
 export const timeoutMs: Millis = 10_000

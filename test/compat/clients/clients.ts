@@ -20,6 +20,8 @@ export interface Client {
   readonly isIdempotent: boolean
   /** Whether the program has the role `transact`. */
   readonly hasTransactions: boolean
+  /** Matches the error of a send that has timed out. Only programs with the role `probe` have it. */
+  readonly timeoutError?: RegExp
 }
 
 const source = (path: string): string => resolve('test/compat/clients', path)
@@ -42,7 +44,7 @@ export async function failedCheck({ checks }: Toolchain): Promise<string | undef
   return undefined
 }
 
-const python: Toolchain = {
+export const python: Toolchain = {
   checks: [['python3', '-c', 'import ensurepip']],
   async install() {
     const environment = join(cache, 'python')
@@ -87,12 +89,12 @@ function client(name: string, toolchain: Toolchain, argument: string, limits: Pa
 }
 
 export const clients: readonly Client[] = [
-  client('confluent-kafka', python, source('python/with_confluent_kafka.py')),
+  client('confluent-kafka', python, source('python/with_confluent_kafka.py'), { timeoutError: /_MSG_TIMED_OUT/ }),
   // kcat has no command that aborts a transaction.
   client('kcat', kcat, source('with-kcat.sh'), { hasTransactions: false }),
-  client('java', java, 'classic'),
+  client('java', java, 'classic', { timeoutError: /TimeoutException|NetworkException/ }),
   client('java-kip-848', java, 'consumer'),
-  client('franz-go', go, 'franz-go'),
+  client('franz-go', go, 'franz-go', { timeoutError: /timed out|i\/o timeout/ }),
   client('sarama', go, 'sarama', { isIdempotent: false }),
   client('kafka-go', go, 'kafka-go', { isIdempotent: false, hasTransactions: false }),
   client('kafka-python', python, source('python/with_kafka_python.py')),

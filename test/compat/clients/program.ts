@@ -4,6 +4,7 @@
  *
  *   produce    For each input line `send KEY:VALUE …`, writes the records with acks=all, and prints `done`.
  *   transact   Does the same for `commit KEY:VALUE …` and `abort KEY:VALUE …`, in one transaction per line.
+ *   probe      Like `produce`, with a delivery timeout of 2 s and no idempotence. Prints `failed ERROR` if a send fails.
  *   consume    Joins the group, and prints `record PARTITION OFFSET KEY:VALUE` for each committed record.
  *
  * When its input is closed, a program commits its offsets, closes the client and exits with code 0.
@@ -12,7 +13,7 @@ import { type Child, startChild } from '../../support/children.ts'
 import { until, within } from '../../support/waiting.ts'
 
 export type Command = readonly [program: string, ...args: string[]]
-export type Role = 'produce' | 'transact' | 'consume'
+export type Role = 'produce' | 'transact' | 'probe' | 'consume'
 
 /** A record, as `KEY:VALUE`, and its position in the topic. */
 export interface PlacedRecord {
@@ -58,6 +59,13 @@ export class ClientProgram {
     this.#child.process.stdin?.write(`${verb} ${records.join(' ')}\n`)
     const count = ++this.#linesWritten
     await this.#until(`"${verb}" is done`, () => this.#child.stdout().match(/^done$/gm)?.length === count)
+  }
+
+  /** Sends a record in the role `probe`, and resolves with the client's error, or undefined if there was none. */
+  async probe(record: string): Promise<string | undefined> {
+    const printed = this.#child.stdout().length
+    await this.write('send', [record])
+    return /^failed (.*)/m.exec(this.#child.stdout().slice(printed))?.[1]
   }
 
   /** Waits until the program has consumed all of these records. */

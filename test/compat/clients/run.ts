@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import { installKafka, startKafka } from '../../bench/apache-kafka.ts'
 import { type Cluster, startSamsa } from '../../bench/clusters.ts'
+import { testClientFaults } from './client-faults.ts'
 import { type Client, clients, failedCheck, type Toolchain } from './clients.ts'
 import type { Command } from './program.ts'
 import { Scenario } from './scenario.ts'
@@ -38,18 +39,24 @@ async function test(client: Client): Promise<void> {
   const cluster = await startCluster()
   const scenario = new Scenario(cluster, client, command)
   try {
-    let start = performance.now()
-    for await (const step of scenario.run()) {
-      console.log(`ok ${client.name}: ${step} (${((performance.now() - start) / 1000).toFixed(1)} s)`)
-      counts.passed++
-      start = performance.now()
-    }
+    await report(client, scenario.run())
   } catch (error) {
     console.log(scenario.log)
     throw error
   } finally {
     await scenario.end()
     await cluster.end()
+  }
+  if (client.timeoutError !== undefined && options.kafka !== true)
+    await report(client, testClientFaults(command, client.timeoutError))
+}
+
+async function report({ name }: Client, steps: AsyncIterable<string>): Promise<void> {
+  let start = performance.now()
+  for await (const step of steps) {
+    console.log(`ok ${name}: ${step} (${((performance.now() - start) / 1000).toFixed(1)} s)`)
+    counts.passed++
+    start = performance.now()
   }
 }
 

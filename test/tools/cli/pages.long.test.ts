@@ -138,6 +138,7 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
       'samsa chaos at after-produce:drop --topic invoices': 'needs a running application; test/tools/chaos',
     },
   },
+  'docs/client-faults.md': { before: ['samsa up --nodes 1', 'samsa topic create orders'] },
   'docs/command-line.md': {
     before: ['samsa up --nodes 1', 'samsa topic create test-1'],
     instead: {

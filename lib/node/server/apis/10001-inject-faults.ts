@@ -2,10 +2,11 @@
  * InjectFaults (10001), version 0, a Samsa extension. Injects faults into this node or heals them, if `chaos.enabled`
  * is true. A fault lasts until it is healed or the process exits. The response lists the active faults.
  */
+import { clientFaultKey } from '../../../common/client-faults.ts'
 import { ApiError, errorCode } from '../../../common/errors.ts'
 import { type Fault, maxFaults } from '../../../common/faults.ts'
 import type { NodeId } from '../../../common/ids.ts'
-import { faultFields, faultOf } from '../../../protocol/fault-fields.ts'
+import { faultLists, faultsOfLists } from '../../../protocol/fault-fields.ts'
 import { injectFaults } from '../../../protocol/schemas/10001-inject-faults.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { requireCluster } from '../security/authorization.ts'
@@ -18,25 +19,31 @@ export function faultsDisabled(nodeId: NodeId): ApiError {
   )
 }
 
+/** Throws ApiError if there are too many client faults, each of which is compared with every request. */
+function requireRoom(faults: readonly Fault[]): void {
+  if (new Set(faults.filter((fault) => fault.kind === 'client').map(clientFaultKey)).size > maxFaults)
+    throw new ApiError('INVALID_REQUEST', `a node may have at most ${maxFaults} client faults.`)
+}
+
 export function injectFaultsApi({ nodeId, faults: control, logger }: Services): ApiHandler {
   return defineApi({
     schema: injectFaults,
-    handle({ heal, healPeers, faults: requestedFaults }, context) {
+    handle({ heal, healPeers, ...lists }, context) {
       requireCluster(context, 'alter')
       if (control === undefined) throw faultsDisabled(nodeId)
-      if (requestedFaults.length > maxFaults)
+      if (lists.faults.length + lists.clientFaults.length > maxFaults)
         throw new ApiError('INVALID_REQUEST', `a request may have at most ${maxFaults} faults.`)
       const faults: Fault[] = []
-      for (const fields of requestedFaults) {
-        const fault = faultOf(fields)
+      for (const fault of faultsOfLists(lists)) {
         if (typeof fault === 'string') throw new ApiError('INVALID_REQUEST', `invalid fault: ${fault}.`)
         faults.push(fault)
       }
+      requireRoom([...(heal ? [] : control.faults), ...faults])
       if (heal || healPeers !== null) control.heal(heal ? 'all' : (healPeers ?? []))
       control.inject(faults)
       if (heal || healPeers !== null || faults.length > 0)
         logger.warn({ faults: control.faults, remote: context.remote }, 'injected faults changed')
-      return { errorCode: 0, errorMessage: null, faults: control.faults.map(faultFields) }
+      return { errorCode: 0, errorMessage: null, ...faultLists(control.faults) }
     },
     errorResponse: (_request, error, errorMessage) => ({ errorCode: errorCode(error), errorMessage, faults: [] }),
   })

@@ -4,7 +4,7 @@
  */
 import type { Authorizer } from '../../authorizer/authorizer.ts'
 import { retain } from '../../../common/buffer-pool.ts'
-import { ApiError, errorCode } from '../../../common/errors.ts'
+import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
 import { Later } from '../../../io/later.ts'
@@ -34,6 +34,20 @@ export type Reply = readonly Buffer[] | 'none' | 'close'
 export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> & {
   /** Throttles the connection: no request starts for this time. */
   pause(pauseMs: Millis): void
+  /** Closes the connection once the requests in flight have their responses. */
+  end(): void
+}
+
+/** A decoded request that has not been handled yet. */
+export interface PendingRequest {
+  readonly schema: ApiSchema
+  readonly clientId: string | null
+  readonly request: unknown
+  readonly bytes: number
+  readonly connection: ConnectionContext
+  handle(): Eventually<Reply>
+  /** Builds an error response, without handling the request. */
+  fail(error: ErrorName, message: string): Reply
 }
 
 /** The part of a dispatcher that a connection uses. */
@@ -66,6 +80,8 @@ export class Dispatcher {
   readonly #throttling: Throttling | undefined
   /** Unsupported requests that have already been logged. */
   readonly #loggedRejections = new Set<string>()
+  /** Decides how every request is handled. It is set only while client faults are active. */
+  filter: ((request: PendingRequest) => Eventually<Reply>) | undefined
 
   constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling }: DispatcherDeps) {
     this.install(handlers)
@@ -82,7 +98,10 @@ export class Dispatcher {
 
   /** Returns the traits of the API that the request in `frame` belongs to, if it is supported. */
   traitsOf(frame: Buffer): RequestTraits | undefined {
-    return frame.length < 2 ? undefined : this.#handlers.get(((frame[0] as number) << 8) | (frame[1] as number))
+    if (frame.length < 2) return undefined
+    const handler = this.#handlers.get(((frame[0] as number) << 8) | (frame[1] as number))
+    // The memory of a delayed request is not released soon, and the request that heals the fault must not wait for it.
+    return this.filter === undefined || handler === undefined ? handler : { ...handler, waits: true }
   }
 
   /**
@@ -131,6 +150,7 @@ export class Dispatcher {
       frame,
       startedAt: handler.timing?.now(),
     }
+    if (this.filter !== undefined) return this.filter(this.#pending(exchange))
     // Decoding a large request may have used up the slice. The order of overlapping requests must not change.
     if (frame.length < largeRequestBytes || handler.overlaps || this.#turns.mayRun(handler.schema.name))
       return this.#handle(exchange)
@@ -139,6 +159,19 @@ export class Dispatcher {
       usage?.resume()
       return this.#handle(exchange)
     })
+  }
+
+  #pending(exchange: Exchange): PendingRequest {
+    const { handler, request, context, connection, frame } = exchange
+    return {
+      schema: handler.schema,
+      clientId: context.clientId,
+      request,
+      bytes: frame.length,
+      connection,
+      handle: () => this.#handle(exchange),
+      fail: (error, message) => this.#failed(exchange, new ApiError(error, message)),
+    }
   }
 
   #handle(exchange: Exchange): Eventually<Reply> {

@@ -110,9 +110,10 @@ export const adminChanges: ReadonlyMap<number, Describe> = new Map([
   auditEntry(addRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
   auditEntry(removeRaftVoter, ({ voterId }) => [`voter ${voterId}`]),
   auditEntry(transferLeadership, ({ voterId }) => [`voter ${voterId}`]),
-  auditEntry(injectFaults, ({ heal, healPeers, faults }) => [
+  auditEntry(injectFaults, ({ heal, healPeers, faults, clientFaults }) => [
     ...(heal ? ['heal all'] : (healPeers ?? []).map((id) => `heal link to node ${id}`)),
     ...faults.map(({ kind }) => kind),
+    ...clientFaults.map(({ effect }) => `client ${effect}`),
   ]),
   // POST requests are not audited, because serializers send them routinely to look up and register schemas.
   auditEntry(schemaRegistry, ({ method, path }, response) => {

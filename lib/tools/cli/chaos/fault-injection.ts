@@ -1,10 +1,11 @@
 /**
  * Injects faults into the nodes of a local cluster: cut or slow links, full or slow disks, and skewed clocks. Requests
- * use a node's client listener, which no fault affects. A link fault can be injected at either end of the link.
+ * use a node's client listener, where no fault affects them. A link fault can be injected at either end of the link.
  */
 import { injectFaults, type FaultCommand } from '../../../client/admin/faults.ts'
 import { ResponseError } from '../../../client/errors.ts'
 import { unreachable } from '../../../common/assert.ts'
+import { describeClientFault } from '../../../common/client-faults.ts'
 import type { Fault, FaultDirection } from '../../../common/faults.ts'
 import { exit, Failure, protocolError } from '../../common/failure.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
@@ -209,6 +210,8 @@ export function describeFault(fault: Fault): string {
       const links = { both: 'slow links', in: 'slow incoming links', out: 'slow outgoing links' }[fault.direction]
       return `${links}${fault.peers === 'all' ? '' : ` with ${nodeNames(fault.peers)}`} (${slowness(fault)})`
     }
+    case 'client':
+      return describeClientFault(fault)
     case 'diskFull':
       return 'disk full'
     case 'diskSlow':
@@ -233,6 +236,8 @@ function linkOutcome(fault: LinkFault, direction: FaultDirection): string {
 
 function ownOutcome(fault: OwnFault): string {
   switch (fault.kind) {
+    case 'client':
+      return `has a client fault: ${describeClientFault(fault)}`
     case 'diskFull':
       return 'has a full disk'
     case 'diskSlow':

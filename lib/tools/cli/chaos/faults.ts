@@ -39,7 +39,7 @@ export async function chaosFault(action: FaultAction, words: readonly string[], 
 }
 
 /** Prints the outcomes of nodes that succeeded, then throws the first failure. */
-async function printSettled(
+export async function printSettled(
   action: string,
   pending: readonly Promise<FaultOutcome>[],
   startedAt: number,

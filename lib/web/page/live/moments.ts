@@ -25,6 +25,7 @@ const namedPartitions = 3
 const faultNames: Readonly<Record<NodeView['faults'][number]['kind'], string>> = {
   cut: 'isolated',
   slow: 'slow network',
+  client: 'client fault',
   diskFull: 'disk full',
   diskSlow: 'slow disk',
   skew: 'clock skew',

@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -24,6 +26,20 @@ func franzProduce(brokers []string, topic string) {
 	client := franzClient(brokers)
 	defer client.Close()
 	forEachBatch(func(_ string, records []record) { franzSend(client, topic, records) })
+}
+
+func franzProbe(brokers []string, topic string) {
+	// The delivery timeout applies only between two requests, so a request needs a timeout too.
+	client := franzClient(brokers, kgo.DisableIdempotentWrite(), kgo.RecordDeliveryTimeout(2*time.Second),
+		kgo.ProduceRequestTimeout(time.Second), kgo.RequestTimeoutOverhead(time.Second), kgo.MetadataMinAge(100*time.Millisecond),
+		kgo.RetryBackoffFn(func(int) time.Duration { return 100 * time.Millisecond }), kgo.RetryTimeout(time.Second))
+	defer client.Close()
+	forEachBatch(func(_ string, records []record) {
+		sent := &kgo.Record{Topic: topic, Key: records[0].key, Value: records[0].value}
+		if err := client.ProduceSync(context.Background(), sent).FirstErr(); err != nil {
+			fmt.Println("failed", err)
+		}
+	})
 }
 
 func franzTransact(brokers []string, topic string) {

@@ -16,7 +16,7 @@ type role func(brokers []string, topic string)
 type record struct{ key, value []byte }
 
 var clients = map[string]map[string]role{
-	"franz-go": {"produce": franzProduce, "transact": franzTransact, "consume": franzConsume},
+	"franz-go": {"produce": franzProduce, "probe": franzProbe, "transact": franzTransact, "consume": franzConsume},
 	"sarama":   {"produce": saramaProduce, "transact": saramaTransact, "consume": saramaConsume},
 	"kafka-go": {"produce": kafkaGoProduce, "consume": kafkaGoConsume},
 }

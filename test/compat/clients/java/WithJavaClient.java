@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -21,6 +22,7 @@ public class WithJavaClient {
     switch (role) {
       case "produce" -> produce(Map.of("bootstrap.servers", bootstrap), topic);
       case "transact" -> produce(Map.of("bootstrap.servers", bootstrap, "transactional.id", topic), topic);
+      case "probe" -> probe(bootstrap, topic);
       case "consume" -> consume(bootstrap, topic, groupProtocol);
       default -> throw new IllegalArgumentException("unknown role " + role);
     }
@@ -41,6 +43,27 @@ public class WithJavaClient {
         for (Future<?> result : results) result.get();
         if (words[0].equals("commit")) producer.commitTransaction();
         if (words[0].equals("abort")) producer.abortTransaction();
+        System.out.println("done");
+      }
+    }
+  }
+
+  static void probe(String bootstrap, String topic) throws Exception {
+    Map<String, Object> config = Map.of(
+        "bootstrap.servers", bootstrap,
+        "enable.idempotence", false,
+        "linger.ms", 0,
+        "request.timeout.ms", 2000,
+        "delivery.timeout.ms", 2000,
+        "reconnect.backoff.max.ms", 200);
+    try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      for (String line; (line = input.readLine()) != null; ) {
+        String[] record = line.split("[ :]");
+        try {
+          producer.send(new ProducerRecord<>(topic, record[1], record[2])).get();
+        } catch (ExecutionException error) {
+          System.out.println("failed " + error.getCause());
+        }
         System.out.println("done");
       }
     }

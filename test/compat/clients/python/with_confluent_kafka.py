@@ -19,6 +19,15 @@ def produce(bootstrap, topic):
         send(producer, topic, records)
 
 
+def probe(bootstrap, topic):
+    producer = Producer({"bootstrap.servers": bootstrap, "message.timeout.ms": 2000, "reconnect.backoff.max.ms": 200})
+    for _, records in batches():
+        try:
+            send(producer, topic, records)
+        except KafkaException as error:
+            print("failed", error)
+
+
 def transact(bootstrap, topic):
     producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": topic})
     producer.init_transactions()
@@ -45,4 +54,4 @@ def consume(bootstrap, topic):
     consumer.close()
 
 
-run(produce=produce, transact=transact, consume=consume)
+run(produce=produce, probe=probe, transact=transact, consume=consume)

@@ -163,6 +163,11 @@ export class FetchSessions {
     return this.#sessions.size
   }
 
+  /** Returns the partitions of a session, which its incremental requests omit. */
+  partitionsOf(sessionId: number): readonly RequestedPartition[] {
+    return this.#sessions.get(sessionId)?.partitions ?? []
+  }
+
   /** Finds or creates the session of a request. `now` is monotonic. */
   begin(request: SessionRequest, now: Millis): FetchContext {
     const { sessionId, sessionEpoch, partitions } = request
