@@ -1,6 +1,6 @@
 /** Builds the executable and the wheel, and uses them as a user who has neither Node.js nor a clone. */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import t, { type Test } from 'tap'
 import { findProgram } from '../../lib/platform/process-trees.ts'
 import { assertMatch, containing } from '../support/assertions.ts'
@@ -132,7 +132,7 @@ async function pytest(t: Test, { user, wheel }: Context): Promise<void> {
   user.write('test_manual.py', example('python', '## The pytest fixture'))
   await user.run(`${python} -m venv venv; venv/bin/pip install --no-compile ${wheel} -r requirements.txt`)
   const summary = await user.run(`PATH=${user.withoutSamsa} venv/bin/pytest -n 2 --basetemp base test_*.py`)
-  assertMatch(t, summary, containing('= 8 passed'))
+  assertMatch(t, summary, containing('= 10 passed'))
   t.strictSame(await leftovers(user), [])
 }
 
@@ -173,23 +173,23 @@ async function runProject({ folder, user }: Context, command: string, files: Rec
 }
 
 async function java(t: Test, context: Context): Promise<void> {
+  assertMatch(t, await runChild('mvn', ['--batch-mode', '-f', 'docs/fixtures', 'install']), { code: 0 })
+  const dependency = example('junit-and-go', '## JUnit 5')
   const result = await runProject(context, 'mvn --batch-mode test', {
-    'pom.xml': readFileSync('test/packaging/pom.xml', 'utf8'),
+    'pom.xml': readFileSync('test/packaging/pom.xml', 'utf8').replace('</dependencies>', `${dependency}$&`),
     'src/test/java/OrdersTest.java': example('testing-examples', '## Java'),
-    'src/test/java/samsa/SamsaCluster.java': readFileSync('docs/fixtures/SamsaCluster.java', 'utf8'),
     'src/test/java/SamsaClusterTest.java': readFileSync('test/packaging/SamsaClusterTest.java', 'utf8'),
-    'src/test/java/FailoverTest.java': example('junit-and-go', '## JUnit 5'),
+    'src/test/java/FailoverTest.java': example('junit-and-go', '### Test a failover'),
     'src/test/java/shop/ShopTest.java': example('junit-and-go', '## Replace Testcontainers in Spring Boot'),
   })
-  assertMatch(t, result, { code: 0, stdout: containing('Tests run: 5, Failures: 0, Errors: 0, Skipped: 0') })
+  assertMatch(t, result, { code: 0, stdout: containing('Tests run: 7, Failures: 0, Errors: 0, Skipped: 0') })
 }
 
 async function go(t: Test, context: Context): Promise<void> {
   const result = await runProject(context, 'go test ./...', {
-    'go.mod': 'module orders\n\nrequire github.com/twmb/franz-go v1.22.2\n',
+    'go.mod': `module orders\n\nrequire github.com/twmb/franz-go v1.22.2\n\nreplace samsa/samsatest => ${resolve('docs/fixtures')}\n`,
     'orders_test.go': example('testing-examples', '## Go'),
     'failover_test.go': example('junit-and-go', '## Go'),
-    'samsatest/samsatest.go': readFileSync('docs/fixtures/samsatest.go', 'utf8'),
     'samsatest/samsatest_test.go': readFileSync('test/packaging/samsatest_test.go', 'utf8'),
   })
   assertMatch(t, result, { code: 0, stdout: /^ok\s+orders\s.*\nok\s+orders\/samsatest/ })

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
+import sys
 import tempfile
 from collections.abc import Mapping
 from contextlib import ExitStack
@@ -71,12 +72,18 @@ class Cluster:
                 self.client_config[key] = value
         self.schema_registry_url = variables.get("SCHEMA_REGISTRY_URL", "")
         self.schema_registry_urls = variables.get("SCHEMA_REGISTRY_URLS", "").split(",")
+        self._unanswered = 0
         self._directory = variables["SAMSA_DIR"]
         return self
 
     def __exit__(self, *exception: object) -> None:
-        self._directory = None
-        self._cleanup.close()
+        try:
+            # pytest's skips are not an Exception, and neither is Ctrl-C.
+            if isinstance(exception[1], Exception) and self._process.poll() is None:
+                print(f"samsa: the logs of the nodes are kept in {self.save_logs()}", file=sys.stderr)
+        finally:
+            self._directory = None
+            self._cleanup.close()
 
     def create_topic(
         self,
@@ -102,17 +109,28 @@ class Cluster:
         """Starts a node that is down, by default all such nodes, and waits until it is ready."""
         self.run("chaos", "start", str(node))
 
+    def client_fault(self, fault: str, node: int | str | None = None, **options: str | int) -> None:
+        """Runs ``samsa chaos clients``, as in ``client_fault("slow", delay="2s")``. ``duration`` sets ``--for``."""
+        flags = [f"--{'for' if name == 'duration' else name.replace('_', '-')}={value}" for name, value in options.items()]
+        self.run("chaos", "clients", fault, *([] if node is None else [str(node)]), *flags)
+
+    def heal(self) -> None:
+        """Removes all client, network, disk and clock faults."""
+        self.run("chaos", "heal")
+
     def reset(self) -> None:
         """Deletes all data and ends all faults. The addresses and credentials stay the same."""
-        self._require_directory()
-        assert self._process.stdin is not None
-        if self._process.poll() is None:
-            self._process.stdin.write(b"reset\n")
-            self._process.stdin.flush()
-        self._read_line()
+        self._request("reset")
 
-    def run(self, *arguments: str, input: str = "") -> Any:
-        """Runs a ``samsa`` command with ``--json``, and returns its parsed output: a list for ``consume``."""
+    def save_logs(self) -> str:
+        """Copies the logs of the nodes to a temporary folder that is not deleted, and returns its path."""
+        return self._request("save-logs")
+
+    def run(self, *arguments: str, input: str = "", timeout: float | None = None) -> Any:
+        """Runs a ``samsa`` command with ``--json``, and returns its parsed output: a list for ``consume``.
+
+        After ``timeout`` seconds, the command is killed and ``subprocess.TimeoutExpired`` is raised.
+        """
         # The words after "--" belong to another program.
         end = arguments.index("--") if "--" in arguments else len(arguments)
         # "samsa exec" has no output of its own, so it has no --json.
@@ -122,12 +140,27 @@ class Cluster:
             input=input,
             capture_output=True,
             encoding="utf-8",
-            env={**_environment(), "SAMSA_DIR": self._require_directory()},
+            env={**_environment(), "SAMSA_DIR": self._require_directory(), "SAMSA_OWNER_PID": str(os.getpid())},
+            timeout=timeout,
         )
         if result.returncode != 0:
             raise SamsaError(result.stderr.strip() or result.stdout.strip(), result.returncode)
         documents = [json.loads(line) for line in result.stdout.split("\n") if line]
         return documents[0] if len(documents) == 1 and arguments[0] not in ("consume", "sql", "logs") else documents
+
+    def _request(self, instruction: str) -> str:
+        """Writes an instruction to ``samsa fixture``, and returns the response."""
+        self._require_directory()
+        assert self._process.stdin is not None
+        if self._process.poll() is None:
+            self._process.stdin.write(f"{instruction}\n".encode())
+            self._process.stdin.flush()
+        # A timeout of the test may have interrupted the wait for an earlier response.
+        self._unanswered += 1
+        while self._unanswered > 0:
+            response = self._read_line()
+            self._unanswered -= 1
+        return response
 
     def _require_directory(self) -> str:
         if self._directory is None:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
+from contextlib import suppress
+from typing import Any
 
 import pytest
 
-from . import Cluster
+from . import Cluster, SamsaError
 
 _NODES_HELP = "number of nodes of the samsa fixture"
 
@@ -23,6 +25,18 @@ def pytest_load_initial_conftests(early_config: pytest.Config, parser: pytest.Pa
     except (TypeError, pytest.UsageError):
         # pytest 9 does not convert a TOML number to a string, and versions before 8.4 have no type "int".
         parser.addini("samsa_nodes", _NODES_HELP, type="int", default=3)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    """Keeps the logs of the clusters that a failed test has used, and adds their path to its report."""
+    report = (yield).get_result()
+    if not report.failed or report.when == "teardown":
+        return
+    for cluster in {value for value in getattr(item, "funcargs", {}).values() if isinstance(value, Cluster)}:
+        # A cluster that has already ended has no logs, and an error here would abort the whole test run.
+        with suppress(SamsaError, OSError):
+            report.sections.append(("samsa", f"The logs of the nodes are kept in {cluster.save_logs()}"))
 
 
 @pytest.fixture

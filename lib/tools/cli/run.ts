@@ -35,6 +35,10 @@ async function run(words: readonly string[]): Promise<number> {
     await (await import('./sandbox.ts')).serveSandbox(words[1])
     return exit.ok
   }
+  const owner = Number(process.env['SAMSA_OWNER_PID'])
+  // The variable must not reach the processes that this command starts, which have their own lifetimes.
+  delete process.env['SAMSA_OWNER_PID']
+  if (owner > 0) (await import('./exec/owner-watch.ts')).exitWithOwner(owner)
   const [{ makeProgram }, { asksForAllCommands, normalizeArguments }, { separateCommand }] = await Promise.all([
     import('./program.ts'),
     import('./shared/aliases.ts'),

@@ -105,3 +105,20 @@ def test_the_number_of_nodes_may_be_a_toml_number(tmp_path):
     (tmp_path / "test_one.py").write_text("def test_one(samsa):\n    assert len(samsa.schema_registry_urls) == 1\n")
     result = subprocess.run([sys.executable, "-m", "pytest"], cwd=tmp_path, capture_output=True, encoding="utf-8")
     assert result.returncode == 0, result.stdout
+
+
+def test_a_timeout_ends_a_command_that_a_fault_has_blocked(samsa):
+    samsa.client_fault("silence", client_id="samsa-cli", duration="10m")
+    with pytest.raises(subprocess.TimeoutExpired):
+        samsa.run("topic", "list", "--timeout", "600", timeout=1)
+    samsa.heal()
+    samsa.run("topic", "list")
+
+
+def test_a_failed_test_keeps_the_logs(tmp_path):
+    (tmp_path / "test_fails.py").write_text("def test_fails(samsa):\n    assert False\n")
+    command = [sys.executable, "-m", "pytest", "-o", "samsa_nodes=1"]
+    environment = {**os.environ, "TMPDIR": str(tmp_path)}
+    result = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, encoding="utf-8")
+    [log] = tmp_path.glob("samsa-logs-*/node-1.log")
+    assert f"The logs of the nodes are kept in {log.parent}" in result.stdout

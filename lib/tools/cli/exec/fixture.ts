@@ -1,11 +1,12 @@
 /** `samsa fixture`: a temporary cluster that lasts as long as its standard input, and so never outlives its owner. */
+import { existsSync } from 'node:fs'
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { exit, usageFailure } from '../../common/failure.ts'
-import { clientConfigPath, securityPath, statePath } from '../../local-cluster/cluster-files.ts'
-import type { ClusterState } from '../../local-cluster/cluster-state.ts'
+import { clientConfigPath, logPath, olderLogPath, securityPath, statePath } from '../../local-cluster/cluster-files.ts'
+import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { startNodes } from '../../local-cluster/launch.ts'
 import { rejectReservedKeys } from '../../local-cluster/node-config.ts'
@@ -16,6 +17,12 @@ import { clusterVariables } from './cluster-variables.ts'
 import type { FixtureFlags } from './flags.ts'
 import { emptyFolder, killNodes, removal, startTemporaryCluster, topicCreator } from './temporary-cluster.ts'
 import { Watchdog } from './watchdog.ts'
+
+/**
+ * The versions of the protocol between this command and a fixture that this command supports. Version 2 added
+ * `save-logs`, SAMSA_OWNER_PID and client faults. Fixtures of version 1 do not check the version.
+ */
+const protocolVersions = [1, 2]
 
 /** Starts the cluster, prints its variables, and follows the instructions on standard input. */
 export async function fixture(flags: FixtureFlags): Promise<number> {
@@ -30,10 +37,16 @@ export async function fixture(flags: FixtureFlags): Promise<number> {
     for (const path of credentialPaths(initial)) await cp(path, `${path}.initial`)
     if ((await createTopics(initial)) !== exit.ok) return exit.failed
     for (const [name, value] of Object.entries(await clusterVariables(initial))) print(`${name}=${value}`)
+    print(`SAMSA_FIXTURE_PROTOCOLS=${protocolVersions.join()}`)
     print('')
     for await (const line of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
       if (line === 'stop') break
-      if (line !== 'reset') throw usageFailure(`"${line}" is not an instruction.`, 'Write "reset" or "stop".')
+      if (line === 'save-logs') {
+        print(await saveLogs(dir))
+        continue
+      }
+      if (line !== 'reset')
+        throw usageFailure(`"${line}" is not an instruction.`, 'Write "reset", "save-logs" or "stop".')
       await reset(initial, flags.timeout * 1000)
       if ((await createTopics(initial)) !== exit.ok) return exit.failed
       print('ok')
@@ -45,6 +58,15 @@ export async function fixture(flags: FixtureFlags): Promise<number> {
     await rm(dir, removal)
     watchdog.dismiss()
   }
+}
+
+/** Copies the logs of all nodes to a new folder, because a reset deletes them, and returns its path. */
+async function saveLogs(dir: string): Promise<string> {
+  const target = await mkdtemp(join(tmpdir(), 'samsa-logs-'))
+  const { nodes } = await requireState(dir)
+  const paths = nodes.flatMap(({ id }) => [logPath(dir, id), olderLogPath(dir, id)]).filter((path) => existsSync(path))
+  await Promise.all(paths.map((path) => cp(path, join(target, basename(path)))))
+  return target
 }
 
 /** Returns the files that change if a test sets a new password. */

@@ -19,7 +19,7 @@ export const declareFixture = (program: CliCommand) =>
     .summary('run a temporary cluster for a test fixture')
     .description('run a temporary cluster until standard input is closed, for the fixture of a test framework')
     .note(
-      'This command prints the variables of "samsa exec" as NAME=VALUE lines, followed by an empty line. The input line "reset" deletes all data and is answered with "ok". The input line "stop" deletes the cluster.',
+      'This command prints the variables of "samsa exec" as NAME=VALUE lines, followed by an empty line. The input line "reset" deletes all data and is answered with "ok". The input line "save-logs" is answered with the path of a copy of the logs. The input line "stop" deletes the cluster.',
     )
     .examples('samsa fixture --nodes 3')
 
