@@ -77,14 +77,16 @@ export interface ApplicationProcesses {
 
 /** A request to a dependency, or its response, that a proxy holds back. */
 export interface HeldCall {
-  /** Forwards the data, or cuts its connection. */
-  release(how: 'continue' | 'drop'): void
+  /** Forwards the data, cuts its connection, or responds to an HTTP request with this status instead of forwarding it. */
+  release(how: 'continue' | 'drop' | number): void
 }
 
 /** A proxy between the application and one of its dependencies, such as a database. */
 export interface Dependency {
   /** The number of requests so far. */
   readonly requests: number
+  /** Whether a request has been HTTP/1 without TLS. */
+  readonly isHttp: boolean
   /** Passes each request (`before`) or each response (`after`) to `onHeld`, which must release it. */
   arm(phase: Phase, onHeld: (call: HeldCall) => void): void
   disarm(): void

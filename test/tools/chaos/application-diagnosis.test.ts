@@ -20,15 +20,15 @@ const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | read
   'a record is dropped long before a crash': [begun().write([2]).commit(3).wait(9000).restart().end(), ['dropped']],
   'a record is lost during a node fault': [
     begun().killNode().write([2]).commit(3).end(),
-    ['send-failed', 'client-dropped', 'dropped'],
+    ['send-failed', 'client-dropped'],
   ],
   'a node fault comes after the output of a later record, but before the commit': [
     begun().write([2]).wait(1000).killNode().commit(3).end(),
-    ['send-failed', 'client-dropped', 'dropped'],
+    ['send-failed', 'client-dropped'],
   ],
   'a record is marked as done, and skipped after a crash': [
     begun().restart().write([2]).commit(3).end(),
-    ['marked-before-stored', 'dropped'],
+    ['marked-before-stored'],
   ],
   'a consumer seeks to the end after a restart': [
     begun().process('killed').send(0).start().send(0).write([4]).commit(5).end(),
@@ -97,9 +97,9 @@ const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | read
     begun().fetch(1).write([1], plain).at('after-produce:drop').restart().fetch(1).write([1, 2], plain).end(),
     'no-transaction',
   ],
-  'a record that met another fault before the crash may have been dropped then': [
+  'a record that met another fault before the crash has no certain cause': [
     begun().fetch(1).at('before-fetch:rebalance').write([2]).commit(3).at('after-offset-commit:kill').end(),
-    ['committed-before-stored', 'dropped'],
+    ['committed-before-stored'],
   ],
   'a row is inserted again after a crash': [
     new History({ out: [] }).send(0).store(0).restart().store(0).end(),

@@ -38,10 +38,9 @@ t.test('a wrong state names its rows, and the fault after the last correct state
     findingLines(verdict, undefined).map((line) => line.trim()),
     [
       'RED  The final state differs from the state that the same input gives without faults.',
-      'without faults:  k|20      (faults near its records: after-DB.2:kill)',
-      'with faults:     k|30      (faults near its records: after-DB.2:kill)',
-      'The state was first seen to be wrong after:',
-      '5.0 s  after-DB.2:kill (after-DB.2:kill)',
+      'expected:  k|20',
+      'actual:  k|30',
+      'Crash point: after-DB.2:kill (after-DB.2:kill).',
     ],
   )
 })
@@ -49,4 +48,43 @@ t.test('a wrong state names its rows, and the fault after the last correct state
 t.test('a state that was wrong only for a while passes, and its fault is a suspect', async (t) => {
   const { verdict, suspects } = run(['other|50', 'k|20'], [true, false, true])
   t.strictSame([verdict.passed, suspects], [true, ['after-DB.2:kill']])
+})
+
+t.test('rows are paired by their first column before they are limited', async (t) => {
+  const keys = ['b', 'c', 'd', 'e', 'f', 'g']
+  const { missing, unexpected } = diffRows(
+    keys.map((key) => `${key}|1`),
+    ['a|1', ...keys.slice(1).map((key) => `${key}|2`)],
+  )
+  t.strictSame(
+    [missing, unexpected],
+    [
+      ['b|1', 'c|1', 'd|1', 'e|1', 'f|1'],
+      ['c|2', 'd|2', 'e|2', 'f|2'],
+    ],
+  )
+})
+
+t.test(
+  'the causes depend on the direction of the difference, and on the records that were fetched again',
+  async (t) => {
+    const causesOf = (row: string, isFetchedAgain: boolean) => {
+      const history = new History({ out: [], hasCommand: false, stateOption: '--state' })
+        .send(0)
+        .fetch(0)
+        .at('after-DB.1:kill')
+      ;(isFetchedAgain ? history.fetch(0) : history).end()
+      history.seen.add(compareState([row], [], 60_000, { rows: ['k|20'], matches: [] }))
+      return judge(history.seen).state?.possibleCauses
+    }
+    t.strictSame(causesOf('k|30', true), ['applied-twice'])
+    t.strictSame(causesOf('k|10', true), ['marked-before-stored'])
+    t.strictSame(causesOf('k|10', false), ['committed-before-stored'])
+    t.strictSame(causesOf('k|30', false), [])
+  },
+)
+
+t.test('the end of the output of --check is kept', async (t) => {
+  const lines = Array.from({ length: 12 }, (_, index) => `line ${index}`)
+  t.strictSame(compareState(lines, [], 0, { rows: undefined, matches: [] }).unexpected, lines.slice(2))
 })

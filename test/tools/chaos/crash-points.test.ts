@@ -23,6 +23,9 @@ t.test('plans four faults before and after each step that the application takes'
       'before-produce:abort',
       'before-produce:outage',
       'before-produce:stop',
+      'clients:refuse',
+      'clients:silence',
+      'clients:slow',
       'mid-batch:kill',
       'mid-batch:stop',
     ].sort(),
@@ -45,12 +48,20 @@ t.test(
   },
 )
 
+t.test('plans HTTP statuses only for HTTP, a poison record only on request, and exact points first', async (t) => {
+  const learned = { ...profile(['fetch']), calls: { DB: 2, API: 1 }, http: ['API'] }
+  const planned = planCrashPoints(learned, defaultKinds, 1)
+  t.strictSame(planned.filter((point) => /:(\d+|poison)$/.test(point)), ['before-API.1:500', 'before-API.1:429'])
+  t.strictSame(planned.slice(planned.indexOf('mid-batch:stop')).filter((point) => /DB|API/.test(point)), [])
+  t.strictSame(planCrashPoints(learned, ['poison'], 1), ['input:poison'])
+})
+
 t.test('the verdict lists the points that were tried, not reached, and left out', async (t) => {
   const points = ['before-produce:kill', 'after-produce:kill', 'after-sync:drop', 'before-fetch:error']
   const history = new History({ points }).at('before-produce:kill').at('after-produce:kill')
   history.seen.add({ e: 'point', t: 900, point: 'after-sync:drop', isReached: false })
   t.strictSame(
-    coverageLines(history.end()).map((line) => line.trim()),
+    coverageLines(history.end(), 'all').map((line) => line.trim()),
     [
       'Crash points tried (2 of 4):',
       'kill       before/after-produce',
@@ -68,6 +79,8 @@ t.test('a wrong record names the crash point that it met, and not the ones befor
   t.equal(faultToRepeat(lost.end()), 'after-offset-commit:kill')
   const lostInAftermath = new History().send(0).at('before-produce:abort').fetch(0).commit(1)
   t.equal(faultToRepeat(lostInAftermath.at('before-produce:outage').end()), 'before-produce:abort')
+  const lostFromBacklog = begun().at('before-DB.1:kill').fetch(1).at('before-DB.1:drop').commit(2)
+  t.equal(faultToRepeat(lostFromBacklog.end()), 'before-DB.1:drop')
   const processedAgain = begun().write([1]).at('before-fetch:error').at('before-offset-commit:kill').fetch(1).write([1])
   t.equal(faultToRepeat(processedAgain.at('after-sync:error').end()), 'before-offset-commit:kill')
   const retried = begun().write([1]).at('after-produce:drop').at('before-fetch:error').write([1])
@@ -101,8 +114,8 @@ t.test('a record that is skipped during a shutdown names the stop, not a fault d
 t.test('plans the requests to a dependency, and no consumer steps for a service that only produces', async (t) => {
   t.strictSame(planCrashPoints({ ...profile(['produce']), calls: { DB: 2 } }, ['app-kill'], 1), [
     'after-produce:kill',
-    'before-DB.1:kill',
     'before-produce:kill',
+    'before-DB.1:kill',
     'after-DB.1:kill',
     'after-DB.2:kill',
     'before-DB.2:kill',

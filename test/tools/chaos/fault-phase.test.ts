@@ -20,6 +20,7 @@ async function pacesDuring(point: string) {
       recorder: { now: () => 10, add() {}, seen: { destinations: [] } },
       injector: { inForce: [point], run: async () => {}, during: (_point, _description, work) => work() },
       signal: new AbortController().signal,
+      proof: { signal: new AbortController().signal, checkOutput() {} },
       until: async () => {},
       startMs: 0,
       patienceMs: 30_000,

@@ -1,4 +1,6 @@
 /** The parts that the attempts at all kinds of crash points share. */
+import type { Cluster } from '../../../client/cluster.ts'
+import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Clock } from '../../../common/deps.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Profile } from '../core/application/events.ts'
@@ -18,6 +20,9 @@ export interface CrashPointDeps {
   readonly injector: FaultInjector
   readonly actions: ChaosActions
   readonly dependencies: ReadonlyMap<string, Dependency>
+  /** A client of the cluster, and the partitions that the application reads. */
+  readonly adminClient: Cluster
+  readonly inputs: readonly NamedPartition[]
   readonly clock: Clock
   /** Waits for a condition, for at most `limitMs`, or until the run is interrupted. */
   readonly until: (condition: () => boolean, limitMs: Millis) => Promise<void>

@@ -1,6 +1,6 @@
 /** Injects the fault of a crash point at a dependency: holds a request or its response, and acts while it waits. */
 import type { Millis } from '../../../common/ids.ts'
-import { type CallPoint, describeCallPoint, splitCallPoint } from '../core/application/call-points.ts'
+import { type CallPoint, describeCallPoint, isHttpStatus, splitCallPoint } from '../core/application/call-points.ts'
 import type { Profile } from '../core/application/events.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
 import type { Dependency, HeldCall } from '../deps.ts'
@@ -14,6 +14,9 @@ const outageMs: Millis = 8000
  * client timeout of 5 s to expire while a response is held (`after`).
  */
 const delaysMs = { before: 1000, after: 6000 } as const
+
+/** How long all requests get an HTTP error status. That exhausts retries without a backoff. */
+const statusMs: Millis = 1000
 
 /** Creates an attempt at a crash point of one of the run's dependencies. */
 export function callAttempt(point: CallPoint, profile: Profile, deps: CrashPointDeps): Attempt {
@@ -45,6 +48,13 @@ export function callAttempt(point: CallPoint, profile: Profile, deps: CrashPoint
         return release('drop')
       case 'delay':
         return wait(delaysMs[phase])
+      case '429':
+      case '500': {
+        const status = Number(action)
+        proxy.arm('before', (call) => call.release(status))
+        for (const call of held.all.splice(0)) call.release(status)
+        return wait(statusMs)
+      }
       case 'outage':
         await proxy.refuse()
         await wait(outageMs)
@@ -61,7 +71,7 @@ export function callAttempt(point: CallPoint, profile: Profile, deps: CrashPoint
       return Promise.resolve()
     },
     async run(limitMs) {
-      const isReached = (await held.first(deps, limitMs)) !== undefined
+      const isReached = (await held.first(deps, limitMs)) !== undefined && (proxy.isHttp || !isHttpStatus(action))
       if (isReached) await injector.during(point, describeCallPoint(point), act)
       release('continue')
       return isReached

@@ -7,20 +7,25 @@ import {
   isBatchPoint,
   momentOf,
   type CrashPoint,
+  isClientPoint,
   isCrashPoint,
   isRandomKind,
+  poisonPoint,
   provocationOf,
   type TestedKind,
 } from '../core/application/crash-points.ts'
 import type { Behaviour, InputEvent, Profile } from '../core/application/events.ts'
 import { placeName } from '../core/application/observation.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
-import { findLossWindow, hasSkipped, looksWrong, pendingInputs } from '../core/application/windows.ts'
+import { findLossWindow, looksWrong, pendingInputs, skippedInputs } from '../core/application/windows.ts'
 import { drawSchedule, type FaultKind, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
 import { type Attempt, type CrashPointDeps, reachMs } from './attempt.ts'
 import { batchAttempt } from './batch-attempt.ts'
 import { callAttempt } from './call-attempt.ts'
+import { clientAttempt } from './client-attempt.ts'
+import type { FailureProof } from './failure-proof.ts'
 import type { Pace } from './feeder.ts'
+import { poisonAttempt } from './poison-attempt.ts'
 import { RequestAttempt } from './request-attempt.ts'
 import type { Results } from './results.ts'
 import type { StateWatch } from './state-watch.ts'
@@ -36,6 +41,8 @@ export interface FaultPlan {
   readonly durationMs: Millis
   /** Whether the run lasts until all crash points were tried. `durationMs` is then only a limit. */
   readonly isExhaustive?: boolean
+  /** The value of the record that the application cannot parse, instead of truncated JSON. */
+  readonly poison?: string | undefined
   /** Whether incomplete coverage fails the run. */
   readonly requiresCoverage?: boolean
   /** The mean time between two random faults. */
@@ -48,8 +55,11 @@ export interface FaultPlan {
 export interface FaultPhaseDeps extends CrashPointDeps {
   readonly results: Results
   readonly state: StateWatch | undefined
+  readonly proof: FailureProof
   /** Returns the last time at which the application was seen to work. */
   readonly activeAt: () => Millis
+  /** Returns whether the cluster and the application have both worked normally since a time. */
+  readonly isHealthy: (sinceMs: Millis) => boolean
   readonly signal: AbortSignal
   readonly schedule: Pick<SchedulePlan, 'seed' | 'nodes' | 'partitions'>
   readonly startMs: Millis
@@ -60,10 +70,10 @@ export interface FaultPhaseDeps extends CrashPointDeps {
 const crashPointShare = 0.75
 
 /**
- * An exhaustive run lasts at least `minMs`, of which random faults get at least `randomMs`. The input rate drops while
- * the application lags by more than `lagMs`, so that the backlog does not grow from one crash point to the next.
+ * An exhaustive run ends with the random faults of `randomMs`, without the pauses between them. The input rate drops
+ * while the application lags by `lagMs` more than usual, so that the backlog does not grow from one crash point to the next.
  */
-const exhaustive = { minMs: 60_000, randomMs: 15_000, lagMs: 3000 } as const
+const exhaustive = { randomMs: 15_000, lagMs: 700 } as const
 
 /** How long records are sent singly, so that the requests to a dependency are numbered from the start of a batch. */
 const singleMs: Millis = 1500
@@ -74,8 +84,11 @@ const aimed = { point: 'after-offset-commit:kill', attempts: 3 } as const
 /** After a recovery, stop waiting for delayed records once none of them has got its output for this long. */
 const catchUpMs: Millis = 1000
 
-/** How long input is held back before a crash point, so that the fault interrupts a batch of several records. */
-const backlogMs: Millis = 500
+/**
+ * The input of `backlogMs` is sent in one burst before a crash point, so that the fault interrupts a batch of several
+ * records. Before that, the application gets at least `minIdleMs` to finish its earlier records.
+ */
+const [backlogMs, minIdleMs]: readonly [Millis, Millis] = [500, 100]
 
 /**
  * Factors for the input rate. `aiming` applies before the `aimed` kill, because with more records in flight a commit is
@@ -85,9 +98,9 @@ const paces = { aiming: 5, lagging: 0.1 } as const
 
 /**
  * The factors for the backlog of a point in the middle of a batch. A fast application would finish a small batch before
- * the signal arrives, so the backlog doubles after each recovery that takes less than `quickMs`.
+ * the signal arrives, so the backlog doubles until the restarted application needs `quickMs` to work it off.
  */
-const batchFactors = { min: 2, max: 24, quickMs: 4000 } as const
+const batchFactors = { min: 2, max: 24, quickMs: 700 } as const
 
 function needsBacklog(point: CrashPoint): boolean {
   return provocationOf(point) === undefined && ['kill', 'stop', 'rebalance'].includes(actionOf(point))
@@ -114,8 +127,6 @@ export class FaultPhase {
   #fixedPace: Pace | undefined
   /** The pace while a breakpoint is awaited. */
   #armedPace: Pace = 1
-  /** The time since which the output of earlier records has looked wrong, and how many of them lacked output. */
-  #wrong: { readonly since: Millis; readonly pending: number } | undefined
   #aimedKills = 0
   #batchFactor: number = batchFactors.min
 
@@ -137,7 +148,7 @@ export class FaultPhase {
     if (this.#hasOnlyState && isInjecting) return this.#isRebalance && requests.joinedAt <= this.#armedAt ? 1 : 0
     if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
     const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
-    if (isExhaustive === true && lagMs > exhaustive.lagMs) return paces.lagging
+    if (isExhaustive === true && lagMs > exhaustive.lagMs + 2 * profile.latencyMs) return paces.lagging
     if (lagMs <= backlogMs + profile.latencyMs) return this.#armedPace
     return only === undefined ? 1 : paces.lagging
   }
@@ -145,7 +156,7 @@ export class FaultPhase {
   /** Injects the faults until the time is over, or until an exhaustive run is complete. */
   async run(): Promise<void> {
     const { only, points, durationMs, kinds, isExhaustive = false } = this.#plan
-    const { recorder, activeAt, injector, until, patienceMs } = this.#deps
+    const { recorder, activeAt, injector, proof, until, patienceMs } = this.#deps
     // Random faults start after the first result, because an application that has not started cannot lose anything.
     if (points.length === 0) await until(() => activeAt() > 0, patienceMs)
     this.#startedAt = recorder.now()
@@ -162,18 +173,21 @@ export class FaultPhase {
         points.filter((point) => !this.#reached.has(point)),
         pointsEndAt,
       )
-      if (randomMs === 0) return
-      this.#endsAt = Math.min(this.#endsAt, Math.max(this.#startedAt + exhaustive.minMs, recorder.now() + randomMs))
+      return this.#injectEach(this.#draw(randomKinds, randomMs), () => this.#isOver())
     }
     if (this.#isOver()) return
     this.#fixedPace = 1
-    await injector.run(this.#draw(randomKinds, this.#endsAt - recorder.now()), this.#endsAt)
+    let hasEnded = false
+    const injecting = injector.run(this.#draw(randomKinds, this.#endsAt - recorder.now()), this.#endsAt)
+    const watch = async (): Promise<void> => {
+      for (; !hasEnded && !this.#isOver(); await until(() => hasEnded, 500)) proof.checkOutput()
+    }
+    await Promise.all([injecting.finally(() => (hasEnded = true)), watch()])
   }
 
   async #tryInOrder(points: readonly CrashPoint[], untilMs: Millis): Promise<void> {
     const unreached = new Set<string>()
     for (const point of points.flatMap((one) => (isBatchPoint(one) ? batchDelaysMs[one].map(() => one) : [one]))) {
-      if (this.#hasFailed()) this.#endsAt = this.#deps.recorder.now()
       if (this.#isOver(untilMs)) return
       if (!unreached.has(momentOf(point)) && !(await this.#try(point))) unreached.add(momentOf(point))
       while (this.#aimedKills < aimed.attempts && !this.#isOver(untilMs) && this.#hasUnprovenWindow()) {
@@ -183,40 +197,34 @@ export class FaultPhase {
     }
   }
 
-  /** Returns whether an exhaustive run can end early, because further points would not change its verdict. */
-  #hasFailed(): boolean {
-    const { recorder, patienceMs } = this.#deps
-    if (this.#plan.isExhaustive !== true) return false
-    // A record that is still being processed has no output yet. Report a failure only if the output of the same
-    // records has been missing or incorrect for longer than `patienceMs`.
-    const now = recorder.now()
-    const countAt = (since: Millis) => ({ since, pending: pendingInputs(recorder.seen, -Infinity, since).length })
-    const earlier = this.#wrong
-    const wrong = earlier && countAt(earlier.since).pending >= earlier.pending ? earlier : countAt(this.#healedAt)
-    this.#wrong = looksWrong(recorder.seen, wrong.since) ? wrong : undefined
-    const isLasting = wrong === earlier && now - wrong.since > patienceMs
-    return this.#wrong !== undefined && isLasting && now - this.#startedAt > exhaustive.minMs
-  }
-
   /** Returns whether the history shows that a kill could lose output, although none has been lost so far. */
   #hasUnprovenWindow(): boolean {
     const { seen } = this.#deps.recorder
     if (!this.#plan.points.includes(aimed.point) || findLossWindow(seen) === undefined) return false
-    return !hasSkipped(seen, this.#healedAt)
+    return skippedInputs(seen, this.#healedAt).length === 0
   }
 
   async #repeat(only: CrashPoint | FaultKind): Promise<void> {
-    const { recorder, injector } = this.#deps
+    const { recorder } = this.#deps
     const isDone = (): boolean => this.#isOver() || looksWrong(recorder.seen, this.#healedAt)
     if (isCrashPoint(only)) {
       while (!isDone()) await this.#try(only)
       return
     }
-    // Draw a schedule that is much longer than the run, because this loop skips the pauses between faults.
-    for (const fault of this.#draw([only], 10 * this.#plan.durationMs + 10_000)) {
+    // Draw a schedule that is much longer than the run, because the pauses between faults are skipped.
+    await this.#injectEach(this.#draw([only], 10 * this.#plan.durationMs + 10_000), isDone)
+  }
+
+  /** Injects each random fault as soon as the application and the cluster have recovered from the one before. */
+  async #injectEach(faults: readonly PlannedFault[], isDone: () => boolean): Promise<void> {
+    const { injector, recorder, isHealthy, until, startMs } = this.#deps
+    this.#fixedPace = 1
+    for (const fault of faults) {
       if (isDone()) return
       await injector.inject(fault)
+      const healedAt = recorder.now()
       await this.#untilRecovered()
+      if (fault !== faults.at(-1)) await until(() => isDone() || isHealthy(healedAt), startMs)
     }
   }
 
@@ -228,6 +236,8 @@ export class FaultPhase {
     const earlier = this.#attempts.get(point) ?? 0
     this.#attempts.set(point, earlier + 1)
     if (isCallPoint(point)) return callAttempt(point, this.#plan.profile, this.#deps)
+    if (isClientPoint(point)) return clientAttempt(point, this.#deps)
+    if (point === poisonPoint) return poisonAttempt(this.#plan.poison, this.#deps)
     if (!isBatchPoint(point)) return new RequestAttempt(point, this.#plan.profile, this.#deps)
     return batchAttempt(point, batchDelaysMs[point][earlier % batchDelaysMs[point].length] ?? 0, this.#deps)
   }
@@ -240,9 +250,10 @@ export class FaultPhase {
     const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? Math.min(patienceMs, durationMs) : 0
     const attempt = this.#nextAttempt(point)
     const isSingle = isCallPoint(point) && splitCallPoint(point).number > 1
-    this.#fixedPace = isSingle ? 0 : { held: isBatchPoint(point) ? this.#batchFactor : 1 }
+    const idleMs = Math.min(backlogMs, Math.max(minIdleMs, 2 * profile.latencyMs))
+    this.#fixedPace = isSingle ? 0 : { held: ((isBatchPoint(point) ? this.#batchFactor : 1) * backlogMs) / idleMs }
     // If only the state is checked, the application is idle here, so it needs a backlog for the fault to interrupt.
-    if (this.#hasOnlyState ? !isSingle : isCallPoint(point) || needsBacklog(point)) await until(() => false, backlogMs)
+    if (this.#hasOnlyState ? !isSingle : isCallPoint(point) || needsBacklog(point)) await until(() => false, idleMs)
     await attempt.arm()
     this.#fixedPace = undefined
     this.#armedAt = recorder.now()
@@ -256,18 +267,28 @@ export class FaultPhase {
     if (!isReached && !isProvoked) return false
     if (!this.#hasOnlyState) await this.#untilRecovered()
     await this.#checkpoint(point)
-    if (isBatchPoint(point) && recorder.now() - this.#armedAt < batchFactors.quickMs)
-      this.#batchFactor = Math.min(batchFactors.max, 2 * this.#batchFactor)
+    this.#deps.proof.checkOutput()
+    if (isBatchPoint(point)) this.#growBatch()
     return isReached
+  }
+
+  #growBatch(): void {
+    const { recorder } = this.#deps
+    const startedAt = recorder.seen.processes.at(-1)?.t ?? 0
+    const fetchedAt = [...recorder.seen.deliveries.values()].map((all) => all.find(({ t }) => t > startedAt)?.t ?? Infinity)
+    const workMs = recorder.now() - Math.min(...fetchedAt) - this.#plan.profile.latencyMs
+    if (workMs < batchFactors.quickMs) this.#batchFactor = Math.min(batchFactors.max, 2 * this.#batchFactor)
   }
 
   /** Pauses the input, and records the state that a crash point has left. */
   async #checkpoint(point: CrashPoint): Promise<void> {
-    const { state } = this.#deps
+    const { state, proof } = this.#deps
     if (state === undefined) return
     this.#fixedPace = 0
     const settle = (limitMs: Millis): Promise<boolean> => state.settle(this.#plan.profile, limitMs)
-    if (await this.#awaitRecovery(settle, () => state.changedAt)) state.mark(point)
+    if (!(await this.#awaitRecovery(settle, () => state.changedAt))) return
+    await proof.awaitCheck(state, () => this.#isOver())
+    state.mark(point)
   }
 
   /**
@@ -275,11 +296,14 @@ export class FaultPhase {
    * and a stuck one gets no further faults.
    */
   async #awaitRecovery(wait: (limitMs: Millis) => Promise<boolean>, progressAt: () => Millis): Promise<boolean> {
-    const { recorder, groups, startMs, patienceMs } = this.#deps
+    const { recorder, groups, proof, startMs, patienceMs } = this.#deps
     const limitMs = this.#plan.isExhaustive === true ? startMs + patienceMs + groups.longestSessionMs : Infinity
+    const since = recorder.now()
     while (!this.#isOver()) {
-      if (await wait(Math.min(limitMs, this.#endsAt - recorder.now()))) return true
-      if (recorder.now() - progressAt() > patienceMs) this.#endsAt = recorder.now()
+      if (await wait(Math.min(patienceMs, this.#endsAt - recorder.now()))) return true
+      if (recorder.now() - Math.max(since, progressAt()) < patienceMs) continue
+      proof.checkCrashLoop(since)
+      if (recorder.now() - since > limitMs) this.#endsAt = recorder.now()
     }
     return false
   }
@@ -289,7 +313,7 @@ export class FaultPhase {
    * revives an application that a fault has left stuck.
    */
   async #untilRecovered(): Promise<void> {
-    const { recorder, results, groups, activeAt, until } = this.#deps
+    const { recorder, results, groups, activeAt, proof, until } = this.#deps
     const [previousAt, healedAt] = [this.#healedAt, recorder.now()]
     this.#healedAt = healedAt
     const hasRecovered = (): boolean => (this.#hasOnlyState ? activeAt() : results.newestInputAt) > healedAt
@@ -297,6 +321,7 @@ export class FaultPhase {
       (limitMs) => until(hasRecovered, limitMs).then(hasRecovered),
       () => results.lastNewAt,
     )
+    const recoveredAt = recorder.now()
     const pending = () => pendingInputs(recorder.seen, previousAt, healedAt)
     // One partition can have new output while others still have a backlog, which must not grow from fault to fault.
     const pace = this.#fixedPace
@@ -312,9 +337,14 @@ export class FaultPhase {
     // which would hide their loss.
     const isFinal = (input: InputEvent): boolean => input.offset < (groups.committedOf(placeName(input)) ?? 0)
     await until(() => pending().every(isFinal), commitWaitMs(this.#plan.profile))
+    proof.checkOutput()
+    this.#fixedPace = 0
+    await proof.awaitSkipped(healedAt, recoveredAt, () => this.#isOver())
+    this.#fixedPace = pace
   }
 
   #isOver(untilMs: Millis = Infinity): boolean {
-    return this.#deps.signal.aborted || this.#deps.recorder.now() >= Math.min(untilMs, this.#endsAt)
+    const { signal, proof, recorder } = this.#deps
+    return signal.aborted || proof.signal.aborted || recorder.now() >= Math.min(untilMs, this.#endsAt)
   }
 }

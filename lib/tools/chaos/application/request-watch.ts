@@ -1,5 +1,6 @@
 /** Writes the application's requests to the history, as the brokers report them, and holds requests on demand. */
 import type { ClientDeps } from '../../../client/deps.ts'
+import { isToolClient } from '../../../common/client-faults.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import { type Breakpoint, partsOf, type Release } from '../../../common/request-steps.ts'
 import { placeName } from '../core/application/observation.ts'
@@ -30,6 +31,7 @@ export class RequestWatch {
   #trap: { readonly breakpoint: Breakpoint; readonly onHeld: (request: HeldRequest) => void } | undefined
   readonly groups = new Set<string>()
   readonly transactionalIds = new Set<string>()
+  readonly clientIds = new Set<string>()
   /** The application's last fetch of each input partition. Share consumers fetch without an offset, which is -1. */
   readonly fetched = new Map<string, { readonly t: Millis; readonly offset: Offset }>()
   /** The time at which the application last received records. */
@@ -77,6 +79,7 @@ export class RequestWatch {
     if (mayBeOwn && !this.#recorder.seen.steps.some((seen) => seen.step === step && seen.acks === acks))
       this.#recorder.add({ e: 'step', t: this.#recorder.now(), step, acks })
     if (!isOwn) return release?.('continue')
+    if (!isToolClient(request.clientId)) this.clientIds.add(request.clientId ?? '')
     const proceed = (how: Release): void => {
       if (how === 'continue') this.#record(request)
       release?.(how)

@@ -5,8 +5,8 @@ import { delay } from '../../../io/delay.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 import type { Results } from './results.ts'
 
-/** The minimum time between two runs of the command. */
-const intervalMs: Millis = 500
+/** The limits of the pause between two runs of the command. Every crash point waits for at least one run. */
+const pausesMs = { min: 100, max: 1000 } as const
 
 /** How long the command is retried at the end, because a database may be locked while the application writes. */
 const retryMs: Millis = 5000
@@ -43,7 +43,7 @@ export class ResultPoller {
         const startedAt = this.#recorder.now()
         await this.#poll().catch((error: unknown) => this.#recorder.trouble('--result', error))
         // Pause longer after a slow run, so that the command does not keep the database busy.
-        const pauseMs = Math.min(2 * intervalMs, Math.max(intervalMs, 2 * (this.#recorder.now() - startedAt)))
+        const pauseMs = Math.min(pausesMs.max, Math.max(pausesMs.min, 2 * (this.#recorder.now() - startedAt)))
         await delay(this.#clock, pauseMs)
       }
     }

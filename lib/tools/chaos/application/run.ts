@@ -8,7 +8,7 @@ import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { Baseline } from '../core/application/baseline.ts'
 import { learn } from '../core/application/behaviour.ts'
-import { completeness, endingOf, type Progress } from '../core/application/ending.ts'
+import { completeness, endingOf, type Progress, transactionMs } from '../core/application/ending.ts'
 import type { Ending } from '../core/application/events.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
 import { kindCount, recordMaker, type Workload } from '../core/application/sample.ts'
@@ -19,6 +19,7 @@ import { FaultInjector } from '../fault-injector.ts'
 import { delay } from '../../../io/delay.ts'
 import { TopicWatch } from '../topic-watch.ts'
 import { type Consumption, watchConsumption } from './consumption.ts'
+import { FailureProof } from './failure-proof.ts'
 import { FaultPhase, type FaultPlan } from './fault-phase.ts'
 import { feed, fill, type Pace, resend, type StoredRecord } from './feeder.ts'
 import { Follower } from './follower.ts'
@@ -67,12 +68,6 @@ interface Watchers {
  */
 const unreadMs: Millis = 4000
 
-/**
- * How long an open transaction may take to be aborted: the default `transaction.timeout.ms` plus the interval at which
- * brokers check for timeouts.
- */
-const transactionMs: Millis = 75_000
-
 /** The number of concurrent requests of `--send`, unless their order is checked. */
 const maxRequests = 4
 
@@ -97,6 +92,7 @@ export class ApplicationRun {
   #state: StateWatch | undefined
   #matches: readonly boolean[] = []
   #rejection: string | undefined
+  #proof: FailureProof | undefined
 
   /** Aborting `signal` ends the run early. */
   constructor(options: ApplicationRunOptions, deps: ApplicationDeps, signal: AbortSignal) {
@@ -320,13 +316,16 @@ export class ApplicationRun {
       // The application must also have produced a result since `sinceMs`.
       isHealthy: (sinceMs: Millis) => watch.isWholeSince(sinceMs) && activeAt() > sinceMs,
     }
-    const injector = new FaultInjector({ ...this.#deps, application: processes }, cluster, recorder, signal)
+    const timing = { clock: client.clock, until: this.#until.bind(this), activeAt, startMs, patienceMs }
+    const openTransactions = () => topicsWithOpenTransactions(watchers.adminClient)
+    const proof = (this.#proof = new FailureProof({ ...watchers, ...timing, recorder, openTransactions }))
+    const ended = AbortSignal.any([signal, proof.signal])
+    const injector = new FaultInjector({ ...this.#deps, application: processes }, cluster, recorder, ended)
     this.#injector = injector
     const schedule = { seed, nodes: nodes.length, partitions: partitionsOf(this.#topics).length }
-    const parts = { recorder, results, signal, injector, actions, dependencies, state: this.#state }
-    const timing = { clock: client.clock, until: this.#until.bind(this), activeAt, startMs, patienceMs }
+    const parts = { recorder, results, signal, injector, actions, dependencies, state: this.#state, proof, isHealthy: cluster.isHealthy }
     let isOver = false
-    const phase = new FaultPhase(plan, { ...watchers, ...parts, ...timing, schedule })
+    const phase = new FaultPhase(plan, { ...watchers, ...parts, ...timing, schedule, inputs: this.#inputs() })
     const feeding = this.#feed(
       workload,
       Infinity,
@@ -376,10 +375,11 @@ export class ApplicationRun {
         stagnantMs: now - Math.max(activeAt, this.#results.lastNewAt, Math.min(changedAt, groups.committedAt)),
         mayHaveDeadMember: faults !== undefined && now - since < Math.max(startMs, groups.longestSessionMs + 5000),
       } as const
-      const isBroken = faults === undefined && poller?.isFailing === true
+      const isLooping = this.#proof?.kind === 'crash loop' && now - this.#results.lastNewAt > patienceMs
+      const isBroken = faults === undefined ? poller?.isFailing === true : isLooping
       const ending = isBroken
         ? 'stuck'
-        : this.#isRepeatOver(now - since, isRejoining)
+        : this.#isFailureFinal(now - since, isRejoining)
           ? 'idle'
           : endingOf(progress, patienceMs, faults !== undefined)
       if (ending === undefined && this.#phase !== 'blocked') {
@@ -405,6 +405,7 @@ export class ApplicationRun {
     const { faults } = this.#options
     const output = this.#results.hasUnreadInput ? 'incomplete' : completeness(this.seen, faults?.normal)
     if (this.#state === undefined || output === 'incomplete') return output
+    if (this.#state.passesCheck && consumption.isCommitted()) return output
     // The application's state does not show whether all input was processed. After faults, report it as incomplete if
     // the application commits offsets, so that the run waits as long as it would for missing output.
     const awaitsCommit = faults !== undefined && this.seen.commits.size > 0
@@ -412,13 +413,16 @@ export class ApplicationRun {
   }
 
   /**
-   * Returns whether a run that repeats a failure can end, because the application has moved past all records that lack
-   * output. The original run has already shown that such output does not arrive late.
+   * Returns whether a run that has proven or repeated a failure can end, because the application has moved past all
+   * records that lack output. The proof or the original run has already shown that such output does not arrive late.
    */
-  #isRepeatOver(waitedMs: Millis, isRejoining: boolean): boolean {
+  #isFailureFinal(waitedMs: Millis, isRejoining: boolean): boolean {
     const { isRepeat, faults } = this.#options
-    if (isRepeat !== true || isRejoining || this.#results.hasUnreadInput) return false
-    if (this.#state !== undefined || this.#requestFeeder !== undefined) return false
+    const proven = this.#proof?.kind
+    const isPlainRepeat = isRepeat === true && this.#state === undefined && this.#requestFeeder === undefined
+    if ((proven === undefined && !isPlainRepeat) || isRejoining || this.#results.hasUnreadInput) return false
+    if (proven === 'wrong state') return true
+    if (proven === 'wrong output' && !isPlainRepeat) return completeness(this.seen, faults?.normal) === 'complete'
     const quietMs = Math.min(waitedMs, this.#recorder.now() - this.#results.lastAt)
     return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && arePendingFinal(this.seen)
   }
@@ -457,6 +461,7 @@ export class ApplicationRun {
       missedFaults: missed,
       crashes,
       calls,
+      http: [...(this.#deps.dependencies ?? [])].flatMap(([name, { isHttp }]) => (isHttp ? [name] : [])),
       rejection: this.#rejection,
     })
   }

@@ -28,7 +28,7 @@ interface StateWatchDeps {
 }
 
 /** The pause between two runs of the command. */
-const intervalMs: Millis = 200
+const intervalMs: Millis = 100
 
 /** How long the state must stay the same if no commit shows that the application is done. */
 const quietMs: Millis = 1500
@@ -54,6 +54,16 @@ export class StateWatch {
   constructor(command: StateCommand, deps: StateWatchDeps) {
     this.#command = command
     this.#deps = deps
+  }
+
+  /** Whether the command of `--check` has rejected the state that was read last. */
+  get failsCheck(): boolean {
+    return this.#command.option === '--check' && this.rows.length > 0
+  }
+
+  /** Whether the command of `--check` has accepted the state that was read last. */
+  get passesCheck(): boolean {
+    return this.#command.option === '--check' && this.digest === digestOf([])
   }
 
   /** Reads the state, and returns whether it is unchanged. Errors are tolerated, because a table may be locked. */

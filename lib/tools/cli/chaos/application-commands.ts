@@ -6,7 +6,7 @@ import type { StateCommand } from '../../chaos/application/state-watch.ts'
 import { parseDocument } from '../../chaos/core/application/json-fields.ts'
 import { idPlaceholder, type MadeRecord } from '../../chaos/core/application/sample.ts'
 import { exit, Failure, systemCode } from '../../common/failure.ts'
-import type { ChaosAppFlags } from './flags.ts'
+import type { ChaosAppFlags } from './application-flags.ts'
 
 const timeoutsMs = {
   '--result': 10_000,

@@ -9,7 +9,7 @@ import { parseApplicationEvent } from '../../chaos/core/application/events.ts'
 import { possibleKinds } from '../../chaos/core/schedule.ts'
 import { isMissing, readFailure, usageFailure } from '../../common/failure.ts'
 import { canInject } from '../../local-cluster/application-signals.ts'
-import type { ChaosAppFlags } from './flags.ts'
+import type { ChaosAppFlags } from './application-flags.ts'
 import { eachLine } from './history-file.ts'
 
 /** The result of a run without faults. */
@@ -33,7 +33,8 @@ export function parseOnly({ only, faults, nodes }: ChaosAppFlags, dependencies: 
       [
         `A crash point is before-STEP:ACTION or after-STEP:ACTION. The steps are ${steps.join(', ')}.`,
         'The actions are kill, drop, error and rebalance, and at before-produce also stop, outage, abort and failover.',
-        'Other crash points are mid-batch:kill, mid-batch:stop, and the points of a dependency, such as after-DATABASE_URL.2:kill.',
+        'Other crash points are mid-batch:kill, mid-batch:stop, clients:slow, clients:silence, clients:refuse and input:poison.',
+        'A dependency has points such as after-DATABASE_URL.2:kill and before-WEBHOOK_URL.1:500.',
         `The random faults are ${randomKinds.join(', ')}.`,
       ].join('\n'),
     )

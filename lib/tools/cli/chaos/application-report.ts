@@ -1,5 +1,5 @@
 /** Prints the verdict of `samsa chaos app`, and builds the errors for runs that reach none. */
-import type { ChaosAppFlags } from './flags.ts'
+import type { ChaosAppFlags } from './application-flags.ts'
 import { writeFile } from 'node:fs/promises'
 import type { ApplicationRun } from '../../chaos/application/run.ts'
 import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run-types.ts'
@@ -115,7 +115,7 @@ export async function report(plan: Plan, outcome: Outcome): Promise<number> {
     ...warnings.map((text) => `WARNING  ${text}`),
     ...explanations,
   ]
-  await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict)]))
+  await writeFile(page, runPage(run.seen, [totalsText(verdict), ...lines, ...coverageLines(verdict, 'all')]))
   const { passed, ending } = verdict
   const fault = faultToRepeat(verdict)
   const repeat = fault === undefined ? null : repeatCommand(plan.command, fault, history)
@@ -136,7 +136,7 @@ export async function report(plan: Plan, outcome: Outcome): Promise<number> {
         `Interrupted: ${verdict.begun?.stateOption === undefined ? 'missing output' : 'the final state'} was not checked.`,
       )
     else if (passed) print(greenText(verdict).replace(/^GREEN/, styled('GREEN', 'green')))
-    if (passed) for (const line of coverageLines(verdict)) print(line)
+    if (passed) for (const line of coverageLines(verdict, flags.verbose === true ? 'all' : 'gaps')) print(line)
     if (repeat !== null) print(`     Repeat: ${repeat}`)
     print(
       `     ${repeat === null ? 'Repeat' : 'Whole run'}: --seed ${seed}      Timeline: ${page}      History: ${history}`,

@@ -49,7 +49,7 @@ export async function withCluster<T>(
   use: (cluster: UsedCluster) => Promise<T>,
 ): Promise<T> {
   const useState = async (state: ClusterState, watch: UsedCluster['watch']): Promise<T> => {
-    const direct = Object.fromEntries(dependencies.map(({ name, text }) => [name, text]))
+    const direct = Object.fromEntries(dependencies.flatMap(({ variables }) => Object.entries(variables)))
     const env = { ...process.env, ...(await clusterVariables(state, flags.env)), ...direct }
     return withProxies(dependencies, (proxies, variables) =>
       use({ state, env, applicationEnv: { ...env, ...variables }, proxies, watch }),

@@ -4,6 +4,7 @@ import { plural } from '../../../common/quantities.ts'
 import type { FaultPlan } from '../../chaos/application/fault-phase.ts'
 import { type Replay, stagesByCheckpoint, stagesByPartition } from '../../chaos/application/replay.ts'
 import { digestOf } from '../../chaos/application/state-watch.ts'
+import { isRandomKind } from '../../chaos/core/application/crash-points.ts'
 import type { Profile } from '../../chaos/core/application/events.ts'
 import { compareState, diffRows, type Reference, suspectPoints } from '../../chaos/core/application/state.ts'
 import { judge } from '../../chaos/core/application/verdict.ts'
@@ -14,6 +15,14 @@ import { type RunKind, runOnce, withCluster } from './application-run.ts'
 
 /** Limits for repeating crash points after which the state was temporarily wrong: how many, and for how long each. */
 const suspects = { count: 3, durationMs: 4000 } as const
+
+/** The number of crash points in the short first run of `--state`. */
+const probedPoints = 6
+
+/** Returns whether the state is compared after the first crash points, before the run that tries all of them. */
+export function isProbed({ flags, only }: Plan): boolean {
+  return flags.state !== undefined && flags.seconds === undefined && only === undefined
+}
 
 /** Runs the application without faults. The `--check` command, if there is one, must pass in this run. */
 export async function runStateBaseline(plan: Plan): Promise<Outcome> {
@@ -56,6 +65,20 @@ export async function requireReproducible(
 
 /** Runs the application with faults, and judges its final state. Throws Failure. */
 export async function runStateFaults(plan: Plan, faults: FaultPlan): Promise<Outcome> {
+  if (!isProbed(plan)) return runCompared(plan, faults)
+  // The correct state is known only after a replay, so a run cannot notice a wrong state while it injects faults.
+  const kinds = faults.kinds.filter((kind) => !isRandomKind(kind))
+  const points = faults.points.slice(0, probedPoints)
+  if (points.length > 0) {
+    announce(plan, `Comparing the state after the first ${plural(points.length, 'crash point')}…`)
+    const probe = await runCompared(plan, { ...faults, kinds, points, requiresCoverage: false })
+    if (!probe.verdict.passed || probe.verdict.ending === 'interrupted') return probe
+    announce(plan, 'The state is correct. Trying all crash points…')
+  }
+  return runCompared(plan, faults)
+}
+
+async function runCompared(plan: Plan, faults: FaultPlan): Promise<Outcome> {
   const faulty = await runFresh(plan, { faults })
   if (faulty.verdict.ending === 'interrupted') return faulty
   const reference =
@@ -69,7 +92,7 @@ export async function runStateFaults(plan: Plan, faults: FaultPlan): Promise<Out
   for (const only of faults.only === undefined ? points.slice(0, suspects.count) : []) {
     announce(plan, `The state was wrong for a while after ${only}. Repeating that fault without later input…`)
     const limits = { durationMs: suspects.durationMs, isExhaustive: false, requiresCoverage: false }
-    const repeated = await runStateFaults(plan, { ...faults, ...limits, only, points: [only] })
+    const repeated = await runCompared(plan, { ...faults, ...limits, only, points: [only] })
     if (!repeated.verdict.passed || repeated.verdict.ending === 'interrupted') return repeated
   }
   const unchanged = checkpoints.filter(({ digest }, index) => digest === checkpoints[index - 1]?.digest).length
@@ -89,7 +112,7 @@ function runFresh(plan: Plan, kind: RunKind): Promise<Outcome> {
   })
 }
 
-async function replay(plan: Plan, input: Replay): Promise<Reference> {
+async function replay(plan: Plan, input: Replay): Promise<Reference & { readonly rows: readonly string[] }> {
   const outcome = await runFresh(plan, { faults: undefined, replay: input })
   const { ending } = outcome.verdict
   if (ending === 'idle') return outcome.run.states()
@@ -111,7 +134,7 @@ async function replayReference(plan: Plan, faulty: Outcome, profile: Profile): P
 }
 
 function checkReference({ run }: Outcome): Reference {
-  return { rows: [], matches: run.states().checkpoints.map(({ digest }) => digest === digestOf([])) }
+  return { rows: undefined, matches: run.states().checkpoints.map(({ digest }) => digest === digestOf([])) }
 }
 
 /** Adds the comparison to the history, and judges the run again. */

@@ -1,7 +1,7 @@
 /** `samsa chaos app`: tests the user's application, first without faults and then with them. */
 import { mkdir, rm } from 'node:fs/promises'
-import { basename, join } from 'node:path'
-import { type ChaosAppFlags, defaultSeconds } from './flags.ts'
+import { join } from 'node:path'
+import { type ChaosAppFlags, defaultSeconds } from './application-flags.ts'
 import { behaviourLines, findObstacle, recordText } from '../../chaos/core/application/baseline.ts'
 import { learn } from '../../chaos/core/application/behaviour.ts'
 import { coverageLines, findingLines, totalsText } from '../../chaos/core/application/text.ts'
@@ -14,6 +14,7 @@ import {
   defaultKinds,
   isCrashPoint,
   planCrashPoints,
+  poisonPoint,
   type TestedKind,
   testedKinds,
 } from '../../chaos/core/application/crash-points.ts'
@@ -33,8 +34,9 @@ import { terminationSignals } from '../../../platform/signals.ts'
 import { canInject } from '../../local-cluster/application-signals.ts'
 import { isUrl, runShellCommand } from './application-commands.ts'
 import { parseDependencies, requireReachable } from './application-dependencies.ts'
+import { applicationName } from './application-name.ts'
 import { runOnce, withCluster } from './application-run.ts'
-import { requireReproducible, runStateBaseline, runStateFaults } from './application-state.ts'
+import { isProbed, requireReproducible, runStateBaseline, runStateFaults } from './application-state.ts'
 import { announce, obstacleFailure, type Outcome, type Plan, report } from './application-report.ts'
 import { readSchemaFile } from '../../common/schema-files.ts'
 import { readLookupFile, readSampleFile } from './application-sample.ts'
@@ -80,7 +82,8 @@ async function runAll(plan: Plan, run: (faults: FaultPlan | undefined) => Promis
   announce(plan, `${totalsText(clean.verdict)} without faults. The first record was ${recordText(baseline.sent[0])}.`)
   for (const line of behaviourLines(baseline)) announce(plan, `  ${line}`)
   const profile = profileOf(baseline.seen)
-  if (plan.flags.state !== undefined) await requireReproducible(plan, clean, baseline.rows, profile)
+  // A probe that finds a difference makes this check itself.
+  if (plan.flags.state !== undefined && !isProbed(plan)) await requireReproducible(plan, clean, baseline.rows, profile)
   return runWithFaults({ normal: baseline.learned.normal, profile })
 }
 
@@ -92,6 +95,7 @@ function planFaults({ flags, kinds, seed, only }: Plan, learned: Learned): Fault
     points: only === undefined ? planCrashPoints(learned.profile, kinds, seed) : [only].filter(isCrashPoint),
     durationMs: 1000 * (flags.seconds ?? defaultSeconds[only === undefined ? 'exhaustive' : 'only']),
     isExhaustive: flags.seconds === undefined && only === undefined,
+    poison: flags.poison === true ? undefined : flags.poison,
     requiresCoverage: flags.requireCoverage === true,
     pauseMs: flags.pauseBetween * 1000,
   }
@@ -214,20 +218,16 @@ async function readSample(flags: ChaosAppFlags, match: Match): Promise<readonly 
   return sample.slice(0, maxSampleRecords)
 }
 
-function parseKinds({ faults, nodes }: ChaosAppFlags): readonly TestedKind[] {
-  const kinds = faults === undefined ? defaultKinds : faultsOf(faults, testedKinds)
+function parseKinds({ faults, nodes, poison, only, send }: ChaosAppFlags): readonly TestedKind[] {
+  const selected = faults === undefined ? defaultKinds : faultsOf(faults, testedKinds)
+  const kinds = poison === undefined ? selected : [...new Set([...selected, 'poison' as const])]
+  if (send !== undefined && (kinds.includes('poison') || only === poisonPoint))
+    throw usageFailure('a poison record needs an input topic, so it cannot be combined with --send.')
   const missing = kinds.filter((kind) => !canInject(kind))
   if (faults !== undefined && missing.length > 0)
     throw usageFailure(`this system has no signal for ${missing.join(' and ')}.`, 'Use app-kill instead.')
   if (missing.length > 0) say(`This system has no signal for ${missing.join(' and ')}, so these faults are left out.`)
   return possibleKinds(kinds.filter(canInject), nodes)
-}
-
-/** Returns the name of the application rather than of the interpreter: `billing.js` for `node billing.js`. */
-function applicationName(command: readonly string[]): string {
-  const file = command.slice(1).find((word) => /^[^-].*\.\w+$/.test(word))
-  const isJava = basename(command[0] ?? '') === 'java'
-  return basename(file ?? (isJava ? command.at(-1) : command[0]) ?? 'the application')
 }
 
 /** Prints the verdict on the history of an earlier run. Throws Failure. */
@@ -256,7 +256,7 @@ export async function checkApplication(path: string, flags: { readonly json?: tr
     for (const line of [
       totalsText(verdict),
       ...findingLines(verdict, seen.judged),
-      ...(verdict.passed ? coverageLines(verdict) : []),
+      ...(verdict.passed ? coverageLines(verdict, 'all') : []),
     ])
       print(line)
   return verdict.passed ? exit.ok : exit.failed

@@ -1,5 +1,7 @@
 /** Registers `samsa chaos` and its subcommands. */
 import type { CliCommand } from '../shared/base-command.ts'
+import { declareChaosApp } from './application-flags.ts'
+import { declareClients } from './client-flags.ts'
 import {
   targets,
   untilHealed,
@@ -12,7 +14,6 @@ import {
   declareDiskLoss,
   declareTrigger,
   declareChaosRun,
-  declareChaosApp,
 } from './flags.ts'
 
 export function addChaos(program: CliCommand): void {
@@ -23,6 +24,7 @@ export function addChaos(program: CliCommand): void {
   addProcessActions(chaos)
   addNodeFaults(chaos)
   addOtherFaults(chaos)
+  declareClients(chaos).handler(async () => (await import('./client-faults.ts')).chaosClients)
   declareTrigger(chaos).handler(async () => (await import('./trigger.ts')).chaosAt)
   addDiskLoss(chaos)
   addRun(chaos)
@@ -95,7 +97,7 @@ function addOtherFaults(chaos: CliCommand): void {
     .examples('samsa chaos skew 2 +30s', 'samsa chaos skew 2 -30s')
     .handler(async () => (await loadFaults()).chaosSkew)
   declareAct(chaos, 'heal')
-    .description('remove all disk, clock and network faults')
+    .description('remove all disk, clock, network and client faults')
     .argument('[nodes...]', `${targets} (default: all)`)
     .examples('samsa chaos heal', 'samsa chaos heal 2')
     .handler(async () => (await loadFaults()).chaosHeal)

@@ -15,6 +15,8 @@ export interface CliCommand<Args extends readonly unknown[] = [], Flags = object
   summary(text: string): this
   description(text: string): this
   allowUnknownOption(): this
+  /** Lists the following options under this heading in the help. */
+  optionsGroup(heading: string): this
   helpOption(flags: false): this
   argument<Usage extends string, Default extends string | undefined = undefined>(
     usage: Usage,

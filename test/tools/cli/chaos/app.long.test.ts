@@ -81,7 +81,7 @@ t.test('explains why an application cannot be checked', async (t) => {
   t.strictSame(await leftBehind(), [], 'nothing is left')
 })
 
-t.test('on a running cluster, chaos app needs its topics, and chaos at fails the next batch', async (t) => {
+t.test('on a running cluster, chaos app needs its topics, and faults affect its clients', async (t) => {
   const dir = join(folder, 'running')
   t.equal((await samsa(['up', '--nodes', '1', '--port', '0', '--dir', dir], { env })).code, 0)
   t.teardown(() => samsa(['down', '--wipe', '--dir', dir], { env }))
@@ -97,6 +97,15 @@ t.test('on a running cluster, chaos app needs its topics, and chaos at fails the
   assertMatch(t, armed, { code: 0, stdout: /^Armed before-produce:error for up to 60 s \(pid \d+\)\.\n$/ })
   t.not((await on('produce orders', 'tea\n')).code, 0)
   t.equal((await on('produce orders', 'coffee\n')).code, 0)
+
+  assertMatch(t, await on('chaos clients refuse'), { code: 0, stdout: /has a client fault: refused connections/ })
+  t.not((await on('topic list --timeout 0.3')).code, 0)
+  assertMatch(t, await on('status'), {
+    code: 0,
+    stdout: /Node 1 has faults .*: refused connections for client requests/,
+  })
+  assertMatch(t, await on('chaos heal'), { code: 0, stdout: /is healed/ })
+  t.equal((await on('topic list')).code, 0)
 })
 
 t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {

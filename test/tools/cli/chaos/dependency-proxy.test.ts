@@ -1,9 +1,11 @@
 /** Tests the proxy of `--dependency` with real sockets, and the connection strings that it accepts. */
 import { once } from 'node:events'
+import { createServer as createHttpServer } from 'node:http'
 import { connect, createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import t from 'tap'
 import type { HeldCall } from '../../../../lib/tools/chaos/deps.ts'
+import { parseDependencies } from '../../../../lib/tools/cli/chaos/application-dependencies.ts'
 import { parseConnectionString } from '../../../../lib/tools/cli/chaos/dependency-address.ts'
 import { DependencyProxy } from '../../../../lib/tools/cli/chaos/dependency-proxy.ts'
 import { freePort, host } from '../../../../lib/tools/local-cluster/port-search.ts'
@@ -58,4 +60,46 @@ t.test('cuts a connection before or after its request has arrived, and refuses c
   t.equal(await echo('d'), 'ECONNREFUSED')
   await proxy.listen()
   t.equal((await echo('e'.repeat(5e6)))?.length, 5e6)
+})
+
+t.test('responds with an HTTP status instead of forwarding a request, even if its body is large', async (t) => {
+  const [address, target] = [
+    { host, port: await freePort() },
+    { host, port: await freePort() },
+  ]
+  let received = 0
+  const server = createHttpServer((request, response) =>
+    request.resume().on('end', () => response.end(String(++received))),
+  )
+  await once(server.listen(target), 'listening')
+  const proxy = new DependencyProxy(address, target)
+  await proxy.listen()
+  t.teardown(() => proxy.refuse().then(() => server.close()))
+  const post = async () => {
+    const response = await fetch(`http://${host}:${address.port}/`, { method: 'POST', body: 'x'.repeat(1e6) })
+    return [response.status, response.headers.get('retry-after'), await response.text()]
+  }
+  t.strictSame([proxy.isHttp, await post(), proxy.isHttp], [false, [200, null, '1'], true])
+  proxy.arm('before', (call) => call.release(429))
+  t.strictSame(await post(), [429, '1', ''])
+  proxy.arm('before', (call) => call.release(500))
+  t.strictSame(await post(), [500, null, ''])
+  proxy.disarm()
+  t.strictSame(await post(), [200, null, '2'])
+})
+
+t.test('the host and the port may be separate variables', async (t) => {
+  Object.assign(process.env, { CACHE_HOST: '::1', CACHE_PORT: '6379' })
+  t.strictSame(
+    parseDependencies(['DB_HOST,DB_PORT=db:5432', 'CACHE_HOST,CACHE_PORT']).flatMap(({ variables, variablesFor }) => [
+      variables,
+      variablesFor({ host: 'proxy', port: 7 }),
+    ]),
+    [
+      { DB_HOST: 'db', DB_PORT: '5432' },
+      { DB_HOST: 'proxy', DB_PORT: '7' },
+      { CACHE_HOST: '::1', CACHE_PORT: '6379' },
+      { CACHE_HOST: 'proxy', CACHE_PORT: '7' },
+    ],
+  )
 })

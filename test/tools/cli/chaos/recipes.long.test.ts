@@ -69,7 +69,7 @@ const recipes = [
   [
     'Aggregate',
     'after-DATABASE_URL.1:kill',
-    /RED {2}The final state differs.*\n +without faults: +acct-\d\|\d+ .*near.*\.1:kill/,
+    /RED {2}The final state differs.*\n +expected: +(acct-\d)\|\d+\n +actual: +\1\|[^]*Crash point: .*\.1:kill/,
   ],
   ['Outbox', 'before-produce:kill', /RED .*id \d+ \(request \d+\)[^]*0 records in orders instead of 1/],
   ['Topic to table', 'before-DATABASE_URL.1:drop', /RED {2}Missing output[^]*A request to a dependency failed/],
@@ -100,7 +100,21 @@ t.test('--check judges the state from the input records', options, async (t) => 
   const edit = (command: string) => `sed -i.old /acct-2/d payments.csv; ${command.replace(/--state '.*'/, () => check)}`
   assertMatch(t, await run('Aggregate', 'buggy', 'after-DATABASE_URL.1:kill', edit), {
     code: 1,
-    stdout: /RED {2}The final state failed --check[^]*first seen to be wrong after:\n.*\.1:kill/,
+    stdout: /RED {2}The final state failed --check[^]*Crash point: .*\.1:kill/,
+  })
+})
+
+t.test('an ignored HTTP status loses records', options, async (t) => {
+  assertMatch(t, await run('Webhook', 'buggy', 'before-WEBHOOK_URL.1:500'), {
+    code: 1,
+    stdout: /RED {2}Missing output[^]*the response was HTTP 500[^]*ignores the HTTP status/,
+  })
+})
+
+t.test('a poison record blocks a service that does not handle it', options, async (t) => {
+  assertMatch(t, await run('Topic to table', 'correct', 'input:poison --recovery 4 --start 20'), {
+    code: 1,
+    stdout: /stopped making progress[^]*Crash point: input:poison[^]*cannot get past a record that it cannot parse/,
   })
 })
 

@@ -39,11 +39,13 @@ const services: Readonly<Record<string, () => Promise<void>>> = {
   async billing() {
     const consumer = subscribe('orders')
     const producer = new Producer({ bootstrapServers, transactionalId: 'billing', value: json() })
-    for await (const batch of consumer.batches())
+    for await (const batch of consumer.batches()) {
       await producer.transaction(async (transaction) => {
         await Promise.all(batch.records.map(({ value }) => transaction.send('invoices', { value })))
-        await transaction.sendOffsets(batch, consumer.groupMetadata)
+        if (!hasBug) await transaction.sendOffsets(batch, consumer.groupMetadata)
       })
+      if (hasBug) await consumer.commit(batch)
+    }
   },
   sink: () =>
     consume('orders', ({ id }) =>
@@ -65,7 +67,8 @@ const services: Readonly<Record<string, () => Promise<void>>> = {
     })
     return consume('orders', async ({ id }) => {
       if (isStopping && hasBug) return
-      await Promise.all([fetch(`${WEBHOOK_URL}/${id}`, { method: 'POST' }), delay(15)])
+      const [{ ok, status }] = await Promise.all([fetch(`${WEBHOOK_URL}/${id}`, { method: 'POST' }), delay(15)])
+      if (!ok) ignoreIfBuggy(new Error(`HTTP ${status}`))
     })
   },
   async shop() {

@@ -47,7 +47,7 @@ const descriptions = {
   },
   'call-failed': {
     cause: 'A request to a dependency failed or timed out, and the application went on without it.',
-    check: 'Look for code that catches the error or gives up after a few retries, and then continues.',
+    check: 'Look for code that ignores the HTTP status, catches the error or gives up, and then continues.',
     fix: 'Retry until the request succeeds, or exit without committing the offset.',
   },
   'accepted-before-stored': {
@@ -162,6 +162,16 @@ const descriptions = {
     cause: 'The application keeps exiting before it gets past this record.',
     check: 'Read the last output of the application.',
     fix: 'Fix the error with which it exits. After a crash, it must tolerate records that it has already processed.',
+  },
+  'poison-record': {
+    cause: 'The application cannot get past a record that it cannot parse.',
+    check: 'Look for a parse error in the log that repeats for the same offset.',
+    fix: 'Catch the error, send the record to a dead-letter topic or log it, and continue with the next record.',
+  },
+  'applied-twice': {
+    cause: 'A record was processed again, and changed the state a second time.',
+    check: 'Look for an increment or an append that does not check whether the record was already applied.',
+    fix: "Store the record's id or offset in the same database transaction as the change, and skip known records.",
   },
   'left-group': {
     cause: 'The process is running, but its consumer has stopped or cannot join the group.',

@@ -29,6 +29,10 @@ export function faultInFlight(seen: Observation, input: InputEvent): SeenFault |
     const commit = seen.commits.get(placeName(input))?.find(({ offset }) => offset > input.offset)
     // A record may wait in a backlog through several faults, and then be skipped by the shutdown.
     if (commit !== undefined && isStopping(seen, commit.t)) return firstFrom(seen, commit.t)
+    // A record may also be fetched again after several faults, and be lost in a fault that follows its last delivery.
+    const lastAt = seen.deliveriesOf(input).findLast((t) => t <= (commit?.t ?? -1)) ?? deliveredAt
+    const latest = commit && lastBefore(seen, commit.t)
+    if (lastAt > deliveredAt && latest !== undefined && latest.t >= lastAt) return latest
     // If the record was committed before the next fault began, that fault explains the loss only if it ends the
     // process. Otherwise, blame the previous fault, which the application was still handling.
     if (next === undefined || commit === undefined || commit.t >= next.t || endsProcess(next)) return next

@@ -1,13 +1,13 @@
 /** Crash points at the requests that an application sends to a dependency, such as a database or an HTTP endpoint. */
 import type { Phase } from '../../../../common/request-steps.ts'
 
-/** The fault at a request to a dependency. */
-export type CallAction = 'kill' | 'stop' | 'drop' | 'outage' | 'delay'
+/** The fault at a request to a dependency. An HTTP status replaces the dependency's response, so it exists only `before`. */
+export type CallAction = 'kill' | 'stop' | 'drop' | 'outage' | 'delay' | '429' | '500'
 
 /** A crash point such as `after-DATABASE_URL.2:kill`. Requests are numbered from the arrival of new input. */
 export type CallPoint = `${Phase}-${string}.${number}:${CallAction}`
 
-const pattern = /^(before|after)-(\w+)\.([1-9]\d{0,3}):(kill|stop|drop|outage|delay)$/
+const pattern = /^(before|after)-(\w+)\.([1-9]\d{0,3}):(kill|stop|drop|outage|delay|429|500)$/
 
 /** The highest request number that a run plans. */
 const maxCalls = 12
@@ -17,7 +17,7 @@ const batchCalls = 3
 
 /** Returns whether a string is the name of a crash point at a dependency. */
 export function isCallPoint(text: string): text is CallPoint {
-  return pattern.test(text)
+  return pattern.test(text) && !/^after-.*:\d+$/.test(text)
 }
 
 /** Splits a crash point into its parts. */
@@ -33,10 +33,28 @@ export function callsPerRecord(requests: number, records: number): number {
   return Math.min(maxCalls, isUnbatched ? Math.round(mean) : Math.ceil(mean) + batchCalls)
 }
 
-/** Returns the points that expose the most common mistakes. */
-export function firstCallPoints(dependency: string): readonly CallPoint[] {
-  const call = `${dependency}.1` as const
-  return [`before-${call}:kill`, `before-${call}:outage`, `before-${call}:stop`, `after-${call}:delay`]
+/** Returns the quick points that expose the most common mistakes. */
+export function firstCallPoints(dependency: string, calls: number): readonly CallPoint[] {
+  const [first, second] = [`${dependency}.1`, `${dependency}.2`] as const
+  return [
+    `before-${first}:kill`,
+    `after-${first}:kill`,
+    `before-${first}:500`,
+    `before-${first}:drop`,
+    ...(calls > 1 ? [`after-${second}:kill` as const] : []),
+    `before-${first}:429`,
+    `before-${first}:stop`,
+  ]
+}
+
+/** Returns the points that take several seconds, because they outlast retries and timeouts. */
+export function slowCallPoints(dependency: string): readonly CallPoint[] {
+  return [`before-${dependency}.1:outage`, `after-${dependency}.1:delay`]
+}
+
+/** Returns whether the action of a crash point needs a dependency that speaks HTTP without TLS. */
+export function isHttpStatus(action: string): action is '429' | '500' {
+  return action === '429' || action === '500'
 }
 
 /** Returns the points around each of the requests that a record causes. */
@@ -54,6 +72,8 @@ const actionTexts: Readonly<Record<CallAction, string>> = {
   drop: 'the connection was cut',
   outage: 'all connections were cut, and new ones refused,',
   delay: 'the connection stalled',
+  429: 'the response was HTTP 429',
+  500: 'the response was HTTP 500',
 }
 
 /** Describes what happened at a crash point. */

@@ -3,24 +3,36 @@ import { type Breakpoint, breakpoints, partsOf, type Step } from '../../../../co
 import { applicationFaultKinds, type FaultKind, faultKinds, noticedKinds } from '../schedule.ts'
 import { SeededRandom } from '../seeded-random.ts'
 import {
-  type CallAction,
   type CallPoint,
   describeCallPoint,
   firstCallPoints,
   isCallPoint,
+  isHttpStatus,
   numberedCallPoints,
+  slowCallPoints,
+  splitCallPoint,
 } from './call-points.ts'
 import type { Profile } from './events.ts'
 
 /** The faults of `--faults` that exist only at crash points. */
-export const requestFaultKinds = ['request-drop', 'request-error', 'rebalance', 'dependency'] as const
+export const requestFaultKinds = [
+  'request-drop',
+  'request-error',
+  'rebalance',
+  'dependency',
+  'client',
+  'poison',
+] as const
 
 /** A fault that a run against an application can inject. */
 export type TestedKind = FaultKind | (typeof requestFaultKinds)[number]
 
 /** The faults that a run against an application supports, and those that it injects by default. */
 export const testedKinds: readonly TestedKind[] = [...applicationFaultKinds, ...requestFaultKinds, ...faultKinds]
-export const defaultKinds: readonly TestedKind[] = [...requestFaultKinds, ...noticedKinds]
+export const defaultKinds: readonly TestedKind[] = [
+  ...requestFaultKinds.filter((kind) => kind !== 'poison'),
+  ...noticedKinds,
+]
 
 /** Returns whether a fault is injected at random times. */
 export function isRandomKind(kind: TestedKind): kind is FaultKind {
@@ -60,8 +72,21 @@ export const batchDelaysMs = {
 /** A crash point in the middle of a batch. */
 export type BatchPoint = keyof typeof batchDelaysMs
 
+/** The points that apply a client fault to all requests of the application for a few seconds. */
+export const clientPoints = {
+  'clients:slow': 'the brokers responded slowly',
+  'clients:silence': 'the brokers stopped responding',
+  'clients:refuse': 'the brokers closed all connections',
+} as const
+
+/** A crash point with a client fault. */
+export type ClientPoint = keyof typeof clientPoints
+
+/** The point that writes a record that the application cannot parse. */
+export const poisonPoint = 'input:poison'
+
 /** A moment in the work of an application, and the fault that is injected there. */
-export type CrashPoint = RequestPoint | BatchPoint | CallPoint
+export type CrashPoint = RequestPoint | BatchPoint | CallPoint | ClientPoint | typeof poisonPoint
 
 const effects: Readonly<Record<Step, string>> = {
   fetch: 'records were read for a fetch',
@@ -78,33 +103,28 @@ const effects: Readonly<Record<Step, string>> = {
 }
 
 /**
- * The points that expose the most common mistakes, which come first because a run may not have time for all points.
- * The very first kill precedes the first commit, which exposes `auto.offset.reset=latest`.
+ * The points that expose the most common mistakes, in the order in which they are tried. Exact points precede those
+ * that depend on timing, so that a verdict names a point that reproduces the failure every time.
  */
-const foremost: readonly CrashPoint[] = [
-  'after-produce:kill',
-  'before-produce:kill',
-  'after-end-txn:kill',
-  'before-produce:error',
-  'before-produce:drop',
-  'after-produce:error',
-  'after-produce:drop',
-  'after-end-txn:drop',
-  'before-produce:abort',
-  'before-produce:failover',
-  'before-produce:outage',
-  'before-offset-commit:kill',
-  'mid-batch:stop',
-  'after-offset-commit:kill',
-  'before-acknowledge:kill',
-  'after-acknowledge:kill',
-  'before-produce:stop',
-  'before-produce:rebalance',
-  'before-end-txn:kill',
-  'before-end-txn:rebalance',
-  'before-offset-commit:rebalance',
-  'mid-batch:kill',
-]
+const foremost = {
+  kills: ['before-produce:kill', 'after-end-txn:kill', 'before-offset-commit:kill', 'before-acknowledge:kill'],
+  quick: [
+    'after-offset-commit:kill',
+    'after-acknowledge:kill',
+    'before-produce:abort',
+    'before-produce:error',
+    'before-produce:drop',
+    'after-produce:error',
+    'after-produce:drop',
+    'after-end-txn:drop',
+    'before-produce:stop',
+    'before-end-txn:kill',
+    poisonPoint,
+  ],
+  slow: ['before-produce:outage', 'before-produce:failover'],
+  timed: ['mid-batch:stop', 'clients:silence', 'clients:slow', 'clients:refuse'],
+  last: ['before-produce:rebalance', 'before-end-txn:rebalance', 'before-offset-commit:rebalance', 'mid-batch:kill'],
+} as const satisfies Readonly<Record<string, readonly CrashPoint[]>>
 
 /** The points at Kafka requests. `stop`, `outage`, `abort` and `failover` exist only before a batch is stored. */
 export const requestPoints: readonly RequestPoint[] = [
@@ -122,9 +142,14 @@ export function isBatchPoint(text: string): text is BatchPoint {
   return Object.hasOwn(batchDelaysMs, text)
 }
 
+/** Returns whether a string is the name of a crash point with a client fault. */
+export function isClientPoint(text: string): text is ClientPoint {
+  return Object.hasOwn(clientPoints, text)
+}
+
 /** Returns whether a string is the name of a crash point. */
 export function isCrashPoint(text: string): text is CrashPoint {
-  return isRequestPoint(text) || isBatchPoint(text) || isCallPoint(text)
+  return isRequestPoint(text) || isBatchPoint(text) || isCallPoint(text) || isClientPoint(text) || text === poisonPoint
 }
 
 /** Returns the name of a crash point without its action. */
@@ -133,8 +158,8 @@ export function momentOf(point: string): string {
 }
 
 /** Returns the action of a crash point. */
-export function actionOf(point: CrashPoint): Action | CallAction {
-  return point.slice(point.indexOf(':') + 1) as Action | CallAction
+export function actionOf(point: CrashPoint): string {
+  return point.slice(point.indexOf(':') + 1)
 }
 
 /** Splits a crash point into its parts. */
@@ -146,6 +171,8 @@ export function splitPoint(point: RequestPoint) {
 /** Describes what happened at a crash point. */
 export function describePoint(point: CrashPoint): string {
   if (isCallPoint(point)) return describeCallPoint(point)
+  if (isClientPoint(point)) return clientPoints[point]
+  if (point === poisonPoint) return 'the input had a record that the application cannot parse'
   if (isBatchPoint(point)) return `${actions[actionOf(point) as Action].text} shortly after it had fetched a batch`
   const { phase, step, action } = splitPoint(point)
   const moment = phase === 'before' ? `before ${effects[step]}` : `after ${effects[step]}, before the response`
@@ -162,7 +189,7 @@ export function provocationOf(point: CrashPoint): 'kill' | 'rebalance' | undefin
 
 /** Returns the crash points of an application in the order in which they are tried. The seed varies the later ones. */
 export function planCrashPoints(
-  { steps, acks, calls = {} }: Profile,
+  { steps, acks, calls = {}, http = [] }: Profile,
   kinds: readonly TestedKind[],
   seed: number,
 ): readonly CrashPoint[] {
@@ -175,27 +202,32 @@ export function planCrashPoints(
       (action !== 'rebalance' || steps.includes('join')) &&
       (action !== 'abort' || steps.includes('end-txn')) &&
       (action !== 'failover' || acks.includes(1)))
-  const rest = new SeededRandom(seed).shuffled(requestPoints.filter((point) => !foremost.includes(point)))
   const cost = (point: RequestPoint): number =>
     provocationOf(point) !== undefined ? 2 : Number(!['drop', 'error'].includes(splitPoint(point).action))
-  // Without output in Kafka, a kill at the first fetch is the one that precedes the first commit.
-  const first: CrashPoint[] = steps.includes('produce')
-    ? ['after-produce:kill']
-    : ['after-fetch:kill', 'mid-batch:stop']
+  const dependencies = Object.entries(calls)
   const ordered = new Set<CrashPoint>([
-    ...first,
-    ...Object.keys(calls).flatMap(firstCallPoints),
-    ...foremost,
-    ...Object.entries(calls).flatMap(([dependency, count]) => numberedCallPoints(dependency, count)),
-    ...rest.sort((a, b) => cost(a) - cost(b)),
+    // The very first kill precedes the first commit, which exposes `auto.offset.reset=latest`.
+    steps.includes('produce') ? 'after-produce:kill' : 'after-fetch:kill',
+    ...foremost.kills,
+    ...dependencies.flatMap(([dependency, count]) => firstCallPoints(dependency, count)),
+    ...foremost.quick,
+    ...foremost.slow,
+    ...dependencies.flatMap(([dependency, count]) => numberedCallPoints(dependency, count)),
+    ...Object.keys(calls).flatMap(slowCallPoints),
+    ...foremost.timed,
+    ...foremost.last,
+    ...new SeededRandom(seed).shuffled(requestPoints).sort((a, b) => cost(a) - cost(b)),
   ])
   return [...ordered].filter((point) => {
-    if (!isRequestPoint(point)) {
-      const action = actionOf(point)
-      const isSelected = action === 'kill' || action === 'stop' ? isPossible(action) : kinds.includes('dependency')
-      return isSelected && (isCallPoint(point) || steps.includes('fetch'))
+    if (isRequestPoint(point)) {
+      const { step, action } = splitPoint(point)
+      return taken.includes(step) && isPossible(action) && isPossible(provocationOf(point))
     }
-    const { step, action } = splitPoint(point)
-    return taken.includes(step) && isPossible(action) && isPossible(provocationOf(point))
+    if (isClientPoint(point)) return kinds.includes('client') && steps.length > 0
+    if (point === poisonPoint) return kinds.includes('poison')
+    const action = actionOf(point)
+    const isSelected = action === 'kill' || action === 'stop' ? isPossible(action) : kinds.includes('dependency')
+    if (!isCallPoint(point)) return isSelected && steps.includes('fetch')
+    return isSelected && (!isHttpStatus(action) || http.includes(splitCallPoint(point).dependency))
   })
 }

@@ -6,7 +6,7 @@
 import type { Millis } from '../../../../common/ids.ts'
 import type { Cause } from './advice.ts'
 import { faultInFlight } from './attribution.ts'
-import { isCrashPoint } from './crash-points.ts'
+import { isCrashPoint, poisonPoint } from './crash-points.ts'
 import type { InputEvent } from './events.ts'
 import type { Reordering } from './key-order.ts'
 import { type Observation, type Output, placeName, recordName, sentAt } from './observation.ts'
@@ -80,7 +80,9 @@ const shownIf = (condition: boolean): 'shown' | false => condition && 'shown'
 function conclude(fits: Fits, fallback: Cause, period: Period): Diagnosis {
   const fitting = (Object.keys(fits) as Cause[]).filter((cause) => fits[cause] !== false)
   const isCertain = fitting.length === 1 && Object.values(fits).includes('shown')
-  return { causes: fitting.length === 0 ? [fallback] : fitting, isCertain, period }
+  // The cause `dropped` can rarely be ruled out, so it is reported only if no specific cause fits.
+  const specific = fitting.filter((cause) => cause !== 'dropped')
+  return { causes: specific.length === 0 ? [fallback] : specific, isCertain, period }
 }
 
 /** Diagnoses a record that the application has moved past without writing all of its output. */
@@ -220,7 +222,7 @@ function diagnoseUnattributed({ partition, input }: Case): Diagnosis {
   const from = sentAt(input)
   const text = `${partition.name} is read by several groups: ${partition.concurrentGroups.slice(0, 5).join(', ')}`
   const moments = partition.concurrentGroups.length > 0 ? [{ t: from, text }] : []
-  const causes = ['committed-before-stored', 'began-at-end', 'send-failed', 'dropped'] as const
+  const causes = ['committed-before-stored', 'began-at-end', 'send-failed'] as const
   return { causes, isCertain: false, period: { from, to: from + aftermathMs, moments } }
 }
 
@@ -316,7 +318,9 @@ export function diagnoseUnfinished({ seen, habits, partition, input }: Case): Di
   const open = seen.judged?.openTransactions ?? []
   const keepsExiting = exits.length > 1
   const hasNoOwner = tenure?.owner !== undefined && (tenure.removedAt !== undefined || tenure.down !== undefined)
+  const isPoisoned = seen.faults.some(({ kind }) => kind === poisonPoint)
   const fits: Fits = {
+    'poison-record': isPoisoned,
     'keeps-exiting': shownIf(keepsExiting),
     'open-transaction': open.length > 0,
     'left-group': shownIf(!keepsExiting && hasNoOwner),

@@ -4,6 +4,12 @@ import { compare, countOutputs, learn } from './behaviour.ts'
 import type { Behaviour, Ending } from './events.ts'
 import type { Observation } from './observation.ts'
 
+/**
+ * How long an open transaction may take to be aborted: the default `transaction.timeout.ms` plus the interval at which
+ * brokers check for timeouts.
+ */
+export const transactionMs: Millis = 75_000
+
 /** The state of the application after the last record was sent. */
 export interface Progress {
   /**
@@ -33,13 +39,20 @@ export function completeness(seen: Observation, normal: Behaviour | undefined): 
   return all.some(({ counts }) => counts.some((count) => count > 0)) ? 'plausible' : 'incomplete'
 }
 
+/**
+ * Returns how long to wait for output that is overdue. Output may follow the commit, as with an outbox, and uncommitted
+ * records may be processed again after a fault.
+ */
+export function lateOutputMs(patienceMs: Millis): Millis {
+  return Math.max(3000, patienceMs / 3)
+}
+
 /** Returns why the run ends now, or undefined if it must keep waiting. `patienceMs` is the value of `--recovery`. */
 export function endingOf(progress: Progress, patienceMs: Millis, hadFaults: boolean): Ending | undefined {
   const { output, isCommitted, isRejoining, quietMs, stagnantMs, mayHaveDeadMember } = progress
-  // Output may follow the commit, as with an outbox, and uncommitted records may be processed again after a fault.
-  const longMs = Math.max(3000, patienceMs / 3)
+  const longMs = lateOutputMs(patienceMs)
   const idleMs = {
-    complete: isCommitted || !hadFaults ? 2000 : longMs,
+    complete: !hadFaults ? 1000 : isCommitted ? 2000 : longMs,
     plausible: isCommitted ? 3000 : longMs,
     incomplete: isCommitted ? longMs : Infinity,
   }[output]

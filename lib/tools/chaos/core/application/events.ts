@@ -34,6 +34,8 @@ export interface Profile {
   readonly latencyMs: Millis
   /** The number of requests that one record causes, by dependency. */
   readonly calls?: Readonly<Record<string, number>>
+  /** The dependencies that speak HTTP without TLS. */
+  readonly http?: readonly string[]
 }
 
 /** `--state` prints the rows of the state. `--check` prints its problems, so a correct state has no rows. */
@@ -212,6 +214,8 @@ export interface JudgedEvent {
   readonly crashes: number
   /** The number of requests to each dependency since the first record. */
   readonly calls?: Readonly<Record<string, number>>
+  /** The dependencies that have received HTTP requests without TLS. */
+  readonly http?: readonly string[]
   /** The last error of an application that has accepted no request since the faults ended. */
   readonly rejection?: string | undefined
 }
@@ -268,6 +272,7 @@ const isProfile = objectOf({
   commitMs: isNumber,
   latencyMs: isNumber,
   calls: optional(isCounts),
+  http: optional(listOf(isText)),
 })
 const position: Shape = { topic: isText, partition: integerFrom(0, 100_000), offset: integerFrom(0, 2 ** 53) }
 const linkedRecord: Shape = { t: isNumber, id: isText, key: isTextOrNull, ...position }
@@ -328,6 +333,7 @@ const shapes: Readonly<Record<ApplicationRunEvent['e'], Shape>> = {
     missedFaults: isNumber,
     crashes: isNumber,
     calls: optional(isCounts),
+    http: optional(listOf(isText)),
     rejection: optional(isText),
   },
   compared: {

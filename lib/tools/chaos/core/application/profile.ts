@@ -30,6 +30,7 @@ export function profileOf(seen: Observation): Profile {
     commitMs: Math.round(commitMs),
     latencyMs: Math.round(latencies[latencies.length >> 1] ?? 0),
     calls: Object.fromEntries(calls.map(([name, requests]) => [name, callsPerRecord(requests, inputs.length)])),
+    http: seen.judged?.http ?? [],
   }
 }
 

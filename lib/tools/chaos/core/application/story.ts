@@ -67,10 +67,11 @@ export function nodeFaultsDuring(seen: Observation, from: Millis, to: Millis): r
   )
 }
 
-/** Returns the faults in a period that can make a send fail: node faults, and failed Produce requests. */
+/** Returns the faults in a period that can make a send fail: node faults, client faults, and failed Produce requests. */
 export function sendFaultsDuring(seen: Observation, from: Millis, to: Millis): readonly SeenFault[] {
   const atProduce = seen.faults.filter(
-    ({ t, healedAt, kind }) => /-produce:(drop|error|outage|abort|failover)$/.test(kind) && t <= to && healedAt >= from,
+    ({ t, healedAt, kind }) =>
+      /^clients:|-produce:(drop|error|outage|abort|failover)$/.test(kind) && t <= to && healedAt >= from,
   )
   return [...nodeFaultsDuring(seen, from, to), ...atProduce].sort(byTime)
 }
@@ -78,7 +79,8 @@ export function sendFaultsDuring(seen: Observation, from: Millis, to: Millis): r
 /** Returns the faults in a period that can make a request to a dependency fail. */
 export function callFaultsDuring(seen: Observation, from: Millis, to: Millis): readonly SeenFault[] {
   return seen.faults.filter(
-    ({ t, healedAt, kind }) => isCallPoint(kind) && /:(drop|outage|delay)$/.test(kind) && t <= to && healedAt >= from,
+    ({ t, healedAt, kind }) =>
+      isCallPoint(kind) && /:(drop|outage|delay|429|500)$/.test(kind) && t <= to && healedAt >= from,
   )
 }
 

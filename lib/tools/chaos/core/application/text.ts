@@ -4,6 +4,7 @@ import { advice } from './advice.ts'
 import { actionOf, isCrashPoint, isRequestPoint, momentOf, requestPoints } from './crash-points.ts'
 import type { JudgedEvent } from './events.ts'
 import { commandDestination } from './observation.ts'
+import { pairRows, type StateFinding } from './state.ts'
 import type { ApplicationVerdict, Finding } from './verdict.ts'
 
 /** The maximum number of findings that are printed. */
@@ -20,7 +21,7 @@ export function totalsText(verdict: ApplicationVerdict): string {
   const pause = longestPauseMs === 0 ? '' : `, longest pause ${hasCommand ? 'about ' : ''}${duration(longestPauseMs)}`
   const seconds = begun?.isExhaustive === true ? Math.ceil(verdict.faultsMs / 1000) : begun?.seconds
   const time = ending === 'interrupted' || begun?.only !== undefined ? '' : ` in ${seconds ?? '?'} s`
-  const coverage = verdict.crashPoints.isComplete ? '' : ', incomplete coverage'
+  const coverage = verdict.crashPoints.isComplete || !verdict.passed ? '' : ', incomplete coverage'
   return `${totals}      ${plural(faults, 'fault')}${time}${pause}${coverage}`
 }
 
@@ -70,7 +71,7 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
   if (lacksCoverage && problems.length === 0 && ending !== 'interrupted')
     problems.push(
       `RED  No problem was found, but ${gapText(verdict)}, and --require-coverage is set.`,
-      ...coverageLines(verdict),
+      ...coverageLines(verdict, 'gaps'),
     )
   const notes = [
     findings.length > maxFindings && `--json shows ${plural(findings.length - maxFindings, 'more finding')}.`,
@@ -85,20 +86,34 @@ export function findingLines(verdict: ApplicationVerdict, judged: JudgedEvent | 
 function stateLines({ state, begun, ending }: ApplicationVerdict): readonly string[] {
   if (state === null) return []
   const isCheck = begun?.stateOption === '--check'
+  const { others, faults, redelivered, possibleCauses } = state
+  const omitted = others === 0 ? [] : [`(${plural(others, isCheck ? 'earlier line' : 'more row')} omitted)`]
+  const points = new Set(faults.map(({ kind }) => kind))
+  const [fault] = faults
   const details = [
-    ...state.rows.map(({ text, isMissing, faults }) => {
-      const side = isCheck ? '' : isMissing ? 'without faults:  ' : 'with faults:     '
-      return `${side}${text}${faults.length === 0 ? '' : `      (faults near its records: ${faults.join(', ')})`}`
-    }),
-    ...(state.others === 0 ? [] : [`${plural(state.others, 'more line')} omitted.`]),
-    ...(state.faults.length === 0 ? [] : ['The state was first seen to be wrong after:']),
-    ...state.faults.map(({ t, kind, what }) => momentText(t, isCrashPoint(kind) ? `${kind} (${what})` : what)),
+    ...(isCheck ? [...omitted, ...state.rows.map(({ text }) => text)] : [...rowLines(state), ...omitted]),
+    ...(points.size === 1 && fault !== undefined
+      ? faultLines({ fault })
+      : [
+          ...(faults.length === 0 ? [] : ['The state was first seen to be wrong after:']),
+          ...faults.map(({ t, kind, what }) => momentText(t, isCrashPoint(kind) ? `${kind} (${what})` : what)),
+        ]),
+    ...(redelivered === 0 ? [] : [`Observed: the application then fetched ${plural(redelivered, 'record')} again.`]),
+    ...(possibleCauses.length === 0 ? [] : diagnosisLines({ cause: null, possibleCauses })),
     ...(ending === 'stuck' ? [`${begun?.name} stopped making progress before it had committed all records.`] : []),
   ]
   return [
     `RED  The final state ${isCheck ? 'failed --check' : 'differs from the state that the same input gives without faults'}.`,
     ...details.map((line) => `     ${line}`),
   ]
+}
+
+function rowLines({ rows }: StateFinding): readonly string[] {
+  const side = (isMissing: boolean) => rows.filter((row) => row.isMissing === isMissing).map(({ text }) => text)
+  return pairRows(side(true), side(false)).flatMap(({ expected = '(no row)', actual = '(no row)' }) => [
+    `expected:  ${expected}`,
+    `  actual:  ${actual}`,
+  ])
 }
 
 function momentText(t: number, text: string): string {
@@ -114,23 +129,25 @@ function warningLines({ lossWindow }: ApplicationVerdict): readonly string[] {
   ]
 }
 
-function faultLines({ fault }: Finding): readonly string[] {
+function faultLines({ fault }: Pick<Finding, 'fault'>): readonly string[] {
   if (fault === null) return []
   return [isCrashPoint(fault.kind) ? `Crash point: ${fault.kind} (${fault.what}).` : `Fault: ${fault.what}.`]
 }
 
-/** Lists the crash points that a run has tried, and those that it has not. */
-export function coverageLines({
-  crashPoints: { tried, unreached, untried },
-  begun,
-}: ApplicationVerdict): readonly string[] {
+/** Lists the crash points that a run has not tried. Those that it has tried are listed for `all`, and else counted. */
+export function coverageLines(
+  { crashPoints: { tried, unreached, untried }, begun }: ApplicationVerdict,
+  listed: 'all' | 'gaps',
+): readonly string[] {
   const total = tried.length + unreached.length + untried.length
   if (begun?.profile?.steps.length === 0)
     return ['No crash point was tried, because the nodes did not report any requests. They need chaos.enabled=true.']
   const section = (title: string, points: readonly string[]): readonly string[] =>
     points.length === 0 ? [] : [title, ...pointLines(points)]
   return [
-    ...section(`Crash points tried (${tried.length} of ${total}):`, tried),
+    ...(listed === 'all' || tried.length === 0
+      ? section(`Crash points tried (${tried.length} of ${total}):`, tried)
+      : [`Crash points tried (${tried.length} of ${total}); --verbose lists them.`]),
     ...section('Not reached, because the application did not take the step:', unreached),
     ...section(
       `Not reached in time; ${begun?.isExhaustive === true ? 'lower --rate, or raise --recovery or --seconds' : 'omit --seconds to try them all'}:`,
@@ -184,7 +201,7 @@ function observationLines({ begun }: ApplicationVerdict, { id, counts, story }: 
   ]
 }
 
-function diagnosisLines({ cause, possibleCauses }: Finding): readonly string[] {
+function diagnosisLines({ cause, possibleCauses }: Pick<Finding, 'cause' | 'possibleCauses'>): readonly string[] {
   if (cause !== null) {
     const { cause: text, check, fix } = advice[cause]
     // Several mistakes can cause an early commit, and they look the same from outside, so also print how to check.

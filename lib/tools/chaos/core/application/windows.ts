@@ -54,10 +54,15 @@ export function isExposed(seen: Observation, from: Millis, committedOf: (name: s
   return pendingInputs(seen, from, Infinity).some((input) => input.offset < (committedOf(placeName(input)) ?? 0))
 }
 
-/** Returns whether the application has moved past a record that was sent until `to` and lacks output. */
-export function hasSkipped(seen: Observation, to: Millis): boolean {
+/** Returns the records that were sent until `to` and lack output, although the application has moved past them. */
+export function skippedInputs(seen: Observation, to: Millis): readonly InputEvent[] {
   const ends = new Map(partitionHistories(seen).map((each) => [each.name, firstUnprocessed(seen, each)]))
-  return pendingInputs(seen, -Infinity, to).some((input) => input.offset < (ends.get(placeName(input)) ?? 0))
+  return pendingInputs(seen, -Infinity, to).filter((input) => input.offset < (ends.get(placeName(input)) ?? 0))
+}
+
+/** Returns the time of the first commit past a record, or Infinity if there was none. */
+export function committedAt(seen: Observation, input: InputEvent): Millis {
+  return seen.commits.get(placeName(input))?.find(({ offset }) => offset > input.offset)?.t ?? Infinity
 }
 
 /**
@@ -71,10 +76,14 @@ export function arePendingFinal(seen: Observation): boolean {
   return pendingInputs(seen, -Infinity, Infinity).every((input) => input.offset < (ends.get(placeName(input)) ?? 0))
 }
 
-/** Returns whether the run fails unless late output arrives for the records that were sent until `to`. */
-export function looksWrong(seen: Observation, to: Millis): boolean {
+/** Returns whether there is forbidden duplicate or reordered output, which no later output can correct. */
+export function hasWrongOutput(seen: Observation): boolean {
   const { expect, normal } = seen.begun ?? {}
-  if (expect !== 'at-most-once' && hasSkipped(seen, to)) return true
   if (normal?.isOrdered === true && findReordered(seen).length > 0) return true
   return expect !== 'at-least-once' && [...seen.inputs.values()].some((input) => deviationOf(seen, input).excess)
+}
+
+/** Returns whether the run fails unless late output arrives for the records that were sent until `to`. */
+export function looksWrong(seen: Observation, to: Millis): boolean {
+  return (seen.begun?.expect !== 'at-most-once' && skippedInputs(seen, to).length > 0) || hasWrongOutput(seen)
 }
