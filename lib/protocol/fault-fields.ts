@@ -46,6 +46,7 @@ export function faultFields(fault: Exclude<Fault, ClientFault>): FaultFields {
     case 'diskFull':
       return { ...unused, kind }
     case 'diskSlow':
+    case 'cpuSlow':
       return { ...unused, kind, delayMs: fault.delayMs }
     case 'skew':
       return { ...unused, kind, skewMs: fault.skewMs }
@@ -70,6 +71,7 @@ function ofKind({ kind, peers, direction, delayMs, lossRate, skewMs }: FaultFiel
     case 'diskFull':
       return { kind }
     case 'diskSlow':
+    case 'cpuSlow':
       return { kind, delayMs }
     case 'skew':
       return { kind, skewMs }

@@ -11,6 +11,8 @@ import {
   declareStart,
   declareFault,
   declareSlow,
+  declareCpuSlow,
+  declareLink,
   declareDiskLoss,
   declareTrigger,
   declareChaosRun,
@@ -69,7 +71,9 @@ const declareIsolate = (chaos: CliCommand) =>
 function addNodeFaults(chaos: CliCommand): void {
   const load = async () => (await loadFaults()).chaosFault
   declareIsolate(chaos).handler(load, 'isolate')
+  declareLink(chaos).handler(async () => (await loadFaults()).chaosLink)
   declareSlow(chaos).handler(load, 'slow')
+  declareCpuSlow(chaos).handler(load, 'cpu-slow')
   declareFault(
     chaos,
     'disk-full',

@@ -28,6 +28,7 @@ const faultNames: Readonly<Record<NodeView['faults'][number]['kind'], string>> =
   client: 'client fault',
   diskFull: 'disk full',
   diskSlow: 'slow disk',
+  cpuSlow: 'slow CPU',
   skew: 'clock skew',
 }
 
