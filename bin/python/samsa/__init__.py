@@ -115,7 +115,7 @@ class Cluster:
         self.run("chaos", "clients", fault, *([] if node is None else [str(node)]), *flags)
 
     def heal(self) -> None:
-        """Removes all client, network, disk and clock faults."""
+        """Removes all faults, except kills and pauses."""
         self.run("chaos", "heal")
 
     def reset(self) -> None:

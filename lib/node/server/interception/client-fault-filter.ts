@@ -71,7 +71,11 @@ export class ClientFaultFilter {
   #filter(request: PendingRequest): Eventually<Reply> {
     if (this.#silent.has(request.connection.signal)) return 'none'
     const hits = this.#active.filter(({ fault, draw }) => selects(fault, request, this.#deps) && draw() < fault.share)
-    if (hits.some(({ fault }) => fault.effect === 'refuse')) return 'close'
+    if (hits.some(({ fault }) => fault.effect === 'refuse')) {
+      // After an orderly close of a new connection, franz-go suspects wrong TLS settings, and does not retry.
+      request.connection.reset()
+      return 'close'
+    }
     const silence = hits.find(({ fault }) => fault.effect === 'silence')
     if (silence !== undefined) return this.#silence(silence, request)
     const { error = null } = hits.find(({ fault }) => fault.effect === 'error')?.fault ?? {}

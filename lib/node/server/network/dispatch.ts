@@ -36,6 +36,8 @@ export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' |
   pause(pauseMs: Millis): void
   /** Closes the connection once the requests in flight have their responses. */
   end(): void
+  /** Closes the connection immediately, with a TCP reset. */
+  reset(): void
 }
 
 /** A decoded request that has not been handled yet. */

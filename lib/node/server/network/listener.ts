@@ -173,7 +173,7 @@ export class Listener {
     const deps = this.#connectionDeps
     assert(deps !== undefined, 'a listener must not admit connections before serve() is called')
     this.#waiting.delete(accepted)
-    const origin = { listener: this.#options.name, principal }
+    const origin = { listener: this.#options.name, principal, tcpSocket: accepted }
     const connection =
       this.#sasl === undefined
         ? new Connection(socket, origin, deps)
@@ -194,7 +194,7 @@ export class Listener {
     })
     const connection = new Connection(
       socket,
-      { listener: this.#options.name, principal: anonymous },
+      { listener: this.#options.name, principal: anonymous, tcpSocket: accepted },
       { ...deps, dispatcher, limits: { ...limits, maxFrameBytes: options.maxFrameBytes } },
     )
     return connection

@@ -9,7 +9,7 @@ export const declareClients = (chaos: CliCommand) =>
     .description(`inject a fault between brokers and their clients, ${untilHealed}`)
     .argument(
       '<fault>',
-      '"slow" delays responses, "silence" discards requests, "refuse" closes connections, "error" returns a Kafka error',
+      '"slow" delays responses, "silence" discards requests, "refuse" resets connections, "error" returns a Kafka error',
     )
     .argument('[nodes...]', `${targets} (default: all running brokers)`)
     .option('--delay <time>', 'for "slow": latency added to each response: 200ms, 2s')

@@ -76,7 +76,7 @@ export type BatchPoint = keyof typeof batchDelaysMs
 export const clientPoints = {
   'clients:slow': 'the brokers responded slowly',
   'clients:silence': 'the brokers stopped responding',
-  'clients:refuse': 'the brokers closed all connections',
+  'clients:refuse': 'the brokers reset all connections',
 } as const
 
 /** A crash point with a client fault. */
