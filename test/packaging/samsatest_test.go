@@ -24,7 +24,9 @@ type failedTest struct {
 
 func (*failedTest) Failed() bool { return true }
 
-func (t *failedTest) Logf(_ string, arguments ...any) { t.logged = fmt.Sprint(arguments[len(arguments)-1]) }
+func (t *failedTest) Logf(_ string, arguments ...any) {
+	t.logged = fmt.Sprint(arguments[len(arguments)-1])
+}
 
 func TestTimeoutAndLogs(t *testing.T) {
 	defer func() { hasFailed = t.Failed() }()

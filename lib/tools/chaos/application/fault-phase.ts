@@ -75,6 +75,9 @@ const crashPointShare = 0.75
  */
 const exhaustive = { randomMs: 15_000, lagMs: 700 } as const
 
+/** How often the backlog is measured, which examines all records. */
+const backlogCheckMs: Millis = 200
+
 /** How long records are sent singly, so that the requests to a dependency are numbered from the start of a batch. */
 const singleMs: Millis = 1500
 
@@ -127,6 +130,7 @@ export class FaultPhase {
   #fixedPace: Pace | undefined
   /** The pace while a breakpoint is awaited. */
   #armedPace: Pace = 1
+  #backlog = { checkedAt: 0, ageMs: 0 }
   #aimedKills = 0
   #batchFactor: number = batchFactors.min
 
@@ -139,8 +143,9 @@ export class FaultPhase {
 
   /** The pace at which input must be sent now. */
   get pace(): Pace {
-    const { recorder, results, injector, requests } = this.#deps
+    const { recorder, results, injector, requests, proof } = this.#deps
     const { only, isExhaustive, profile } = this.#plan
+    if (proof.signal.aborted) return 0
     if (this.#fixedPace !== undefined) return this.#fixedPace
     const isInjecting = injector.inForce.length > 0
     // Later records could overwrite the effect of the fault before the state is read. A rebalance takes effect only at
@@ -148,9 +153,27 @@ export class FaultPhase {
     if (this.#hasOnlyState && isInjecting) return this.#isRebalance && requests.joinedAt <= this.#armedAt ? 1 : 0
     if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
     const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
-    if (isExhaustive === true && lagMs > exhaustive.lagMs + 2 * profile.latencyMs) return paces.lagging
+    if (isExhaustive === true && Math.max(lagMs, this.#backlogAgeMs()) > exhaustive.lagMs + 2 * profile.latencyMs)
+      return paces.lagging
     if (lagMs <= backlogMs + profile.latencyMs) return this.#armedPace
     return only === undefined ? 1 : paces.lagging
+  }
+
+  /**
+   * Returns the age of the oldest record that is neither processed nor committed. The newest output does not show a
+   * backlog, because an application can keep up with one partition while it falls behind in the others.
+   */
+  #backlogAgeMs(): Millis {
+    const { recorder } = this.#deps
+    if (recorder.now() - this.#backlog.checkedAt > backlogCheckMs) {
+      const oldest = pendingInputs(recorder.seen, -Infinity, Infinity).find((input) => !this.#isCommitted(input))
+      this.#backlog = { checkedAt: recorder.now(), ageMs: recorder.now() - (oldest?.t ?? Infinity) }
+    }
+    return this.#backlog.ageMs
+  }
+
+  #isCommitted(input: InputEvent): boolean {
+    return input.offset < (this.#deps.groups.committedOf(placeName(input)) ?? 0)
   }
 
   /** Injects the faults until the time is over, or until an exhaustive run is complete. */
@@ -313,7 +336,7 @@ export class FaultPhase {
    * revives an application that a fault has left stuck.
    */
   async #untilRecovered(): Promise<void> {
-    const { recorder, results, groups, activeAt, proof, until } = this.#deps
+    const { recorder, results, activeAt, proof, until } = this.#deps
     const [previousAt, healedAt] = [this.#healedAt, recorder.now()]
     this.#healedAt = healedAt
     const hasRecovered = (): boolean => (this.#hasOnlyState ? activeAt() : results.newestInputAt) > healedAt
@@ -335,8 +358,7 @@ export class FaultPhase {
     if (this.#plan.only !== undefined) return
     // Wait until the records without output are committed. An earlier kill would make the application read them again,
     // which would hide their loss.
-    const isFinal = (input: InputEvent): boolean => input.offset < (groups.committedOf(placeName(input)) ?? 0)
-    await until(() => pending().every(isFinal), commitWaitMs(this.#plan.profile))
+    await until(() => pending().every((input) => this.#isCommitted(input)), commitWaitMs(this.#plan.profile))
     proof.checkOutput()
     this.#fixedPace = 0
     await proof.awaitSkipped(healedAt, recoveredAt, () => this.#isOver())

@@ -11,6 +11,7 @@ import type { ClientDeps } from '../../../client/deps.ts'
 import { withUser } from '../../../client/acl-denials.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { readClientConfig } from '../../common/client-config.ts'
+import { describeClientFault } from '../../../common/client-faults.ts'
 import { activeFaults, upToDateFirst } from '../chaos/fault-injection.ts'
 import type { ClientFlags } from './base-command.ts'
 import {
@@ -24,6 +25,7 @@ import {
   usageFailure,
 } from '../../common/failure.ts'
 import { say } from './output.ts'
+import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bootstrapText, type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
 import { describeFullDisks } from '../../../common/health/problems.ts'
 import { queryFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
@@ -225,17 +227,30 @@ export async function withLikelyCause(failure: Failure, flags: BootstrapFlags): 
   if (exitCode !== exit.unreachable && !(cause instanceof ResponseError && fullDiskErrors.includes(cause.error)))
     return failure
   const { state } = await bootstrapOf(flags)
-  const [down, full] = await Promise.all([state === undefined ? [] : downNodes(state), nodesWithFullDisk(flags)])
+  const [down, full, injected] = await Promise.all([
+    state === undefined ? [] : downNodes(state),
+    nodesWithFullDisk(flags),
+    state === undefined ? [] : clientFaultLines(state),
+  ])
   const causes = [
     describeFullDisks(
       full,
       down.map(({ id }) => id),
     ) ?? [],
     ...down.map((node) => describeDownNode(node, flags.dir)),
+    ...injected,
   ].flat()
   if (causes.length === 0) return failure
   const others = advice?.split('\n').filter((line) => line !== startAdvice) ?? []
   return failure.with({ advice: [...others, ...causes].join('\n') })
+}
+
+/** Describes the client faults of a local cluster, which may also have affected this command. */
+async function clientFaultLines(state: ClusterState): Promise<readonly string[]> {
+  const faults = [...(await activeFaults(state, quickMs)).values()].flat().filter((fault) => fault.kind === 'client')
+  return [...new Set(faults.map(describeClientFault))].map(
+    (fault) => `A client fault is active: ${fault}. "samsa chaos heal${dirFlag(state.dir)}" removes it.`,
+  )
 }
 
 async function namesOf({ kind }: MissingName, cluster: Cluster, timeoutMs: number): Promise<readonly string[]> {

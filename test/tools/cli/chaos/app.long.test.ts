@@ -99,7 +99,7 @@ t.test('on a running cluster, chaos app needs its topics, and faults affect its 
   t.equal((await on('produce orders', 'coffee\n')).code, 0)
 
   assertMatch(t, await on('chaos clients refuse'), { code: 0, stdout: /has a client fault: refused connections/ })
-  t.not((await on('topic list --timeout 0.3')).code, 0)
+  assertMatch(t, await on('topic list --timeout 0.3'), { code: 3, stderr: /A client fault is active: refused/ })
   assertMatch(t, await on('status'), {
     code: 0,
     stdout: /Node 1 has faults .*: refused connections for client requests/,

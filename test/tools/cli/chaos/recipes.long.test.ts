@@ -105,9 +105,9 @@ t.test('--check judges the state from the input records', options, async (t) => 
 })
 
 t.test('an ignored HTTP status loses records', options, async (t) => {
-  assertMatch(t, await run('Webhook', 'buggy', 'before-WEBHOOK_URL.1:500'), {
+  assertMatch(t, await run('Webhook', 'correct', 'before-WEBHOOK_URL.1:500', (command) => `BUG=status; ${command}`), {
     code: 1,
-    stdout: /RED {2}Missing output[^]*the response was HTTP 500[^]*ignores the HTTP status/,
+    stdout: /RED {2}Missing output[^]*responded with HTTP 500[^]*ignores the HTTP status/,
   })
 })
 

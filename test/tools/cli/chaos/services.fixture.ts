@@ -68,7 +68,7 @@ const services: Readonly<Record<string, () => Promise<void>>> = {
     return consume('orders', async ({ id }) => {
       if (isStopping && hasBug) return
       const [{ ok, status }] = await Promise.all([fetch(`${WEBHOOK_URL}/${id}`, { method: 'POST' }), delay(15)])
-      if (!ok) ignoreIfBuggy(new Error(`HTTP ${status}`))
+      if (!ok && BUG !== 'status') throw new Error(`HTTP ${status}`)
     })
   },
   async shop() {

@@ -72,8 +72,8 @@ const actionTexts: Readonly<Record<CallAction, string>> = {
   drop: 'the connection was cut',
   outage: 'all connections were cut, and new ones refused,',
   delay: 'the connection stalled',
-  429: 'the response was HTTP 429',
-  500: 'the response was HTTP 500',
+  429: 'the proxy responded with HTTP 429',
+  500: 'the proxy responded with HTTP 500',
 }
 
 /** Describes what happened at a crash point. */
