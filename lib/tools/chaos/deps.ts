@@ -82,7 +82,7 @@ export interface ApplicationProcesses {
 
 /** A request to a dependency, or its response, that a proxy holds back. */
 export interface HeldCall {
-  /** Forwards the data, cuts its connection, or responds to an HTTP request with this status instead of forwarding it. */
+  /** Forwards the data, cuts its connection, or responds to an HTTP request with this status. */
   release(how: 'continue' | 'drop' | number): void
 }
 

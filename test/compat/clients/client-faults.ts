@@ -33,7 +33,8 @@ export async function* testClientFaults(command: Command, timeoutError: RegExp):
   const cluster = await createCluster({ topics: { orders: { partitions: 1 } } })
   const admin = new Admin({ bootstrapServers: cluster.bootstrap, clientId: 'samsa-control' })
   const producer = await ClientProgram.start(command, 'probe', cluster.bootstrap, 'orders')
-  const endOffset = async () => (await admin.listOffsets([{ topic: 'orders', partition: 0 }], 'latest'))[0]?.nextOffset ?? 0
+  const endOffset = async () =>
+    (await admin.listOffsets([{ topic: 'orders', partition: 0 }], 'latest'))[0]?.nextOffset ?? 0
   const recovery = () => until('a send succeeds', async () => (await producer.probe('k:v')) === undefined, 60_000)
   // Random data, so that compression cannot save bandwidth: 30 kB take at least 0.45 s even as raw bytes.
   const record = `k:${randomBytes(22_500).toString('base64')}`

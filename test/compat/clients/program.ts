@@ -4,7 +4,7 @@
  *
  *   produce    For each input line `send KEY:VALUE …`, writes the records with acks=all, and prints `done`.
  *   transact   Does the same for `commit KEY:VALUE …` and `abort KEY:VALUE …`, in one transaction per line.
- *   probe      Like `produce`, with a delivery timeout of 2 s and no idempotence. Prints `failed ERROR` if a send fails.
+ *   probe      Like `produce`, with a delivery timeout of 2 s and no idempotence. Prints `failed ERROR` on errors.
  *   consume    Joins the group, and prints `record PARTITION OFFSET KEY:VALUE` for each committed record.
  *
  * When its input is closed, a program commits its offsets, closes the client and exits with code 0.

@@ -103,7 +103,8 @@ t.test('an error affects only the selected client, topic and group', async (t) =
   const incremental = await wire.request(fetch, 13, { ...request, sessionId, sessionEpoch: 1, topics: [] })
   t.equal(incremental.errorCode, code, 'a fetch session names its topics')
   const fails = async (groupId: string) =>
-    (await wire.request(heartbeat, 4, { groupId, generationId: 1, memberId: 'billing' })).errorCode === errorCode('NOT_COORDINATOR')
+    (await wire.request(heartbeat, 4, { groupId, generationId: 1, memberId: 'billing' })).errorCode ===
+    errorCode('NOT_COORDINATOR')
   t.strictSame([await fails('billing'), await fails('shipping')], [true, false])
 })
 

@@ -51,8 +51,14 @@ t.test(
 t.test('plans HTTP statuses only for HTTP, a poison record only on request, and exact points first', async (t) => {
   const learned = { ...profile(['fetch']), calls: { DB: 2, API: 1 }, http: ['API'] }
   const planned = planCrashPoints(learned, defaultKinds, 1)
-  t.strictSame(planned.filter((point) => /:(\d+|poison)$/.test(point)), ['before-API.1:500', 'before-API.1:429'])
-  t.strictSame(planned.slice(planned.indexOf('mid-batch:stop')).filter((point) => /DB|API/.test(point)), [])
+  t.strictSame(
+    planned.filter((point) => /:(\d+|poison)$/.test(point)),
+    ['before-API.1:500', 'before-API.1:429'],
+  )
+  t.strictSame(
+    planned.slice(planned.indexOf('mid-batch:stop')).filter((point) => /DB|API/.test(point)),
+    [],
+  )
   t.strictSame(planCrashPoints(learned, ['poison'], 1), ['input:poison'])
 })
 

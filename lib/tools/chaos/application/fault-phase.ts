@@ -71,7 +71,7 @@ const crashPointShare = 0.75
 
 /**
  * An exhaustive run ends with the random faults of `randomMs`, without the pauses between them. The input rate drops
- * while the application lags by `lagMs` more than usual, so that the backlog does not grow from one crash point to the next.
+ * while the application lags by `lagMs` more than usual, so that its backlog does not keep growing.
  */
 const exhaustive = { randomMs: 15_000, lagMs: 700 } as const
 
@@ -298,7 +298,9 @@ export class FaultPhase {
   #growBatch(): void {
     const { recorder } = this.#deps
     const startedAt = recorder.seen.processes.at(-1)?.t ?? 0
-    const fetchedAt = [...recorder.seen.deliveries.values()].map((all) => all.find(({ t }) => t > startedAt)?.t ?? Infinity)
+    const fetchedAt = [...recorder.seen.deliveries.values()].map(
+      (all) => all.find(({ t }) => t > startedAt)?.t ?? Infinity,
+    )
     const workMs = recorder.now() - Math.min(...fetchedAt) - this.#plan.profile.latencyMs
     if (workMs < batchFactors.quickMs) this.#batchFactor = Math.min(batchFactors.max, 2 * this.#batchFactor)
   }

@@ -323,7 +323,17 @@ export class ApplicationRun {
     const injector = new FaultInjector({ ...this.#deps, application: processes }, cluster, recorder, ended)
     this.#injector = injector
     const schedule = { seed, nodes: nodes.length, partitions: partitionsOf(this.#topics).length }
-    const parts = { recorder, results, signal, injector, actions, dependencies, state: this.#state, proof, isHealthy: cluster.isHealthy }
+    const parts = {
+      recorder,
+      results,
+      signal,
+      injector,
+      actions,
+      dependencies,
+      state: this.#state,
+      proof,
+      isHealthy: cluster.isHealthy,
+    }
     let isOver = false
     const phase = new FaultPhase(plan, { ...watchers, ...parts, ...timing, schedule, inputs: this.#inputs() })
     const feeding = this.#feed(

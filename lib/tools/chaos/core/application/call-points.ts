@@ -1,7 +1,7 @@
 /** Crash points at the requests that an application sends to a dependency, such as a database or an HTTP endpoint. */
 import type { Phase } from '../../../../common/request-steps.ts'
 
-/** The fault at a request to a dependency. An HTTP status replaces the dependency's response, so it exists only `before`. */
+/** The fault at a request to a dependency. An HTTP status exists only `before` a request. */
 export type CallAction = 'kill' | 'stop' | 'drop' | 'outage' | 'delay' | '429' | '500'
 
 /** A crash point such as `after-DATABASE_URL.2:kill`. Requests are numbered from the arrival of new input. */

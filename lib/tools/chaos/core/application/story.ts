@@ -67,7 +67,7 @@ export function nodeFaultsDuring(seen: Observation, from: Millis, to: Millis): r
   )
 }
 
-/** Returns the faults in a period that can make a send fail: node faults, client faults, and failed Produce requests. */
+/** Returns the faults in a period that can make a send fail: node and client faults, and failed Produce requests. */
 export function sendFaultsDuring(seen: Observation, from: Millis, to: Millis): readonly SeenFault[] {
   const atProduce = seen.faults.filter(
     ({ t, healedAt, kind }) =>
