@@ -85,7 +85,7 @@ t.test('a silent connection loses its later requests too, and is closed when the
 t.test('refusing every request does not affect the request that heals it', async (t) => {
   const { node, send, command, inject } = await setUp(t)
   await inject('refuse')
-  await assertRejects(t, send(), /closed/)
+  await assertRejects(t, send(), /ECONNRESET/)
   await command(true)
   t.equal(await send('orders', await node.wire()), 0)
 })

@@ -105,6 +105,11 @@ const paces = { aiming: 5, lagging: 0.1 } as const
  */
 const batchFactors = { min: 2, max: 24, quickMs: 700 } as const
 
+/** Returns the lag that does not indicate a backlog. A long latency without faults is often a backlog itself. */
+function usualLagMs({ latencyMs }: Profile): Millis {
+  return Math.min(latencyMs, 400)
+}
+
 function needsBacklog(point: CrashPoint): boolean {
   return provocationOf(point) === undefined && ['kill', 'stop', 'rebalance'].includes(actionOf(point))
 }
@@ -153,7 +158,7 @@ export class FaultPhase {
     if (this.#hasOnlyState && isInjecting) return this.#isRebalance && requests.joinedAt <= this.#armedAt ? 1 : 0
     if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
     const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
-    if (isExhaustive === true && Math.max(lagMs, this.#backlogAgeMs()) > exhaustive.lagMs + 2 * profile.latencyMs)
+    if (isExhaustive === true && Math.max(lagMs, this.#backlogAgeMs()) > exhaustive.lagMs + 2 * usualLagMs(profile))
       return paces.lagging
     if (lagMs <= backlogMs + profile.latencyMs) return this.#armedPace
     return only === undefined ? 1 : paces.lagging
@@ -301,7 +306,7 @@ export class FaultPhase {
     const fetchedAt = [...recorder.seen.deliveries.values()].map(
       (all) => all.find(({ t }) => t > startedAt)?.t ?? Infinity,
     )
-    const workMs = recorder.now() - Math.min(...fetchedAt) - this.#plan.profile.latencyMs
+    const workMs = recorder.now() - Math.min(...fetchedAt) - usualLagMs(this.#plan.profile)
     if (workMs < batchFactors.quickMs) this.#batchFactor = Math.min(batchFactors.max, 2 * this.#batchFactor)
   }
 
