@@ -34,6 +34,7 @@ const sqlite = (query: string): string => `sqlite3 -cmd ".timeout 5000" shop.db 
 const words = (text: string): readonly string[] => text.split(' ')
 const copies = words('--in orders --out invoices')
 const atLeastOnce = words('--expect at-least-once')
+const slowStart = words('--start 60')
 const database = words('--dependency DATABASE_URL')
 const webhook = [...words('--in orders --dependency WEBHOOK_URL'), '--result', 'cat received.log', ...atLeastOnce]
 
@@ -74,6 +75,6 @@ export const services: readonly Service[] = [
     ],
   },
   { name: 'caller', language: 'python', options: webhook },
-  { name: 'invoicer', language: 'java', options: copies },
-  { name: 'relay', language: 'java', options: [...copies, ...atLeastOnce] },
+  { name: 'invoicer', language: 'java', options: [...copies, ...slowStart] },
+  { name: 'relay', language: 'java', options: [...copies, ...atLeastOnce, ...slowStart] },
 ]
