@@ -40,8 +40,8 @@ function lostLeader(role: Role): Voter | undefined {
     case 'follower':
       return role.leader
     case 'prospective':
-      return role.lostLeader
     case 'unattached':
+      return role.lostLeader
     case 'candidate':
     case 'leader':
     case 'resigned':

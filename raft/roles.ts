@@ -14,7 +14,7 @@ export interface Unattached {
   electionTicks: Ticks
   /** Remaining time until another replica is asked for the leader. */
   findLeaderTicks: Ticks
-  /** The leader of this epoch, if it has stopped responding to this observer. */
+  /** The leader of this epoch, if it has stopped responding to this replica. */
   lostLeader?: Voter
 }
 

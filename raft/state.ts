@@ -148,8 +148,11 @@ function rejectPendingFetches(state: State, replicas: readonly Progress[]): void
 
 /** Waits in `epoch` for a leader or an election. */
 export function becomeUnattached(state: State, epoch: Epoch, electionTicks: Ticks = randomElectionTicks(state)): void {
+  const { role } = state
+  // A replica that yields to another voter must not return to the lost leader on the word of a third one.
+  const lostLeader = epoch === state.epoch && 'lostLeader' in role ? role.lostLeader : undefined
   if (epoch > state.epoch) enterEpoch(state, epoch)
-  enterRole(state, { kind: 'unattached', electionTicks, findLeaderTicks: 0 })
+  enterRole(state, { kind: 'unattached', electionTicks, findLeaderTicks: 0, ...(lostLeader && { lostLeader }) })
 }
 
 /** Follows the leader of `epoch`. */

@@ -16,7 +16,7 @@ import { whyNotWhole } from '../progress.ts'
 import { limitOf, linkKinds, type PartialCase, replicasOf } from './cases.ts'
 import { inject } from './inject.ts'
 import { makeNoise } from './noise.ts'
-import { isEnough, Observer } from './observer.ts'
+import { type Change, isEnough, Observer } from './observer.ts'
 
 /** The probation, the time to reconnect and restart, and the time to copy. */
 const recoveryMs: Millis = 12_000
@@ -53,14 +53,24 @@ export async function playPartialFault(partial: PartialCase, scene: Scene, deps:
   else await outlast(partial, observer, acksAll, scene, deps)
   for (const { all, one } of writers) for (const writer of [all, one]) writer.stop()
   // A leader that is replaced loses the records with acks=1 that it has not replicated.
-  const mayBeLost = ({ acks, sentAt }: Write) =>
-    acks === 1 && partial.mode === 'faults' && sentAt > faultAt - 500 && sentAt < faultAt + limitOf(partial)
+  const mayBeLost = (partition: number, { acks, sentAt }: Write) =>
+    acks === 1 &&
+    partial.mode === 'faults' &&
+    observer.changes.some(
+      (change) =>
+        change.kind === 'leader' &&
+        change.partition === partition &&
+        sentAt <= change.at &&
+        change.at - sentAt < limitOf(partial),
+    )
   for (const [partition, { all, one }] of writers.entries())
     await eventually(deps, 10_000, async () => {
       const { records } = await readTopic(admin, topic, 'readUncommitted', partition)
       const lost = [...all.writes, ...one.writes].find(
         (write) =>
-          write.offset !== undefined && String(records[write.offset]?.value) !== write.value && !mayBeLost(write),
+          write.offset !== undefined &&
+          String(records[write.offset]?.value) !== write.value &&
+          !mayBeLost(partition, write),
       )
       return lost && `partition ${partition} has lost ${JSON.stringify(lost)}; the fault began at ${faultAt}`
     })
@@ -129,7 +139,10 @@ function timingProblem(writes: readonly Write[], faultAt: Millis, limitMs: Milli
 
 function churnProblem(partition: number, { changes }: Observer): string | undefined {
   const own = changes.filter((change) => change.partition === partition)
-  const removed = own.filter(({ kind }) => kind === 'removed').map(({ node }) => node)
+  // A broker with a bad link to the controller may be fenced repeatedly. It rejoins other leaders, but delays no write.
+  const isFencing = ({ at, node }: Change) =>
+    changes.some((change) => change.kind === 'fenced' && change.node === node && change.at === at)
+  const removed = own.filter((change) => change.kind === 'removed' && !isFencing(change)).map(({ node }) => node)
   const isCalm = own.filter(({ kind }) => kind === 'leader').length <= 2 && new Set(removed).size === removed.length
   return isCalm ? undefined : `a constant fault caused ${JSON.stringify(own)}`
 }
