@@ -173,7 +173,9 @@ t.test('invalid options and arguments are rejected with an explanation', async (
   await assertRejects(t, cluster.chaos('kill', 'leader:none/0'), {
     message: /"leader:none\/0" does not match any node/,
   })
-  assertThrows(t, () => cluster.fail({ api: 'produce', error: 'NOT_CONTROLLER' }), { message: /Did you mean "Produce"/ })
+  assertThrows(t, () => cluster.fail({ api: 'produce', error: 'NOT_CONTROLLER' }), {
+    message: /Did you mean "Produce"/,
+  })
   assertThrows(t, () => cluster.fail({ api: 'Produce', error: 'NO_LEADER' }), {
     message: /^"NO_LEADER" is not the name of an error/,
   })
