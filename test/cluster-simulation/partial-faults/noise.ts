@@ -17,7 +17,6 @@ const pauseIntervalMs: Millis = 5000
 export async function makeNoise(partial: PartialCase, observer: Observer, scene: Scene, deps: JobDeps): Promise<void> {
   const { cluster, world } = scene
   const { choice, clock } = deps
-  if (choice.below(3) > 0) addDistance(scene)
   const epochOf = () => Math.max(...cluster.nodes.map(({ running }) => running?.quorum.epoch ?? 0))
   const epoch = epochOf()
   const moved = choice.below(2) === 0 ? await reassign(partial, deps) : undefined
@@ -49,7 +48,7 @@ function skip(process: SimulatedNode['process'], pauseMs: Millis): void {
 }
 
 /** Adds a round trip of 80 ms, with 40 ms of jitter and 1% loss. */
-function addDistance(scene: Scene): void {
+export function addDistance(scene: Scene): void {
   const { network, random } = scene.world
   for (const node of scene.cluster.nodes)
     for (const { machine } of othersOf(node, scene))

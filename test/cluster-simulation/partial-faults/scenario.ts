@@ -15,7 +15,7 @@ import { eventually, type JobDeps, readTopic } from '../jobs/job.ts'
 import { whyNotWhole } from '../progress.ts'
 import { limitOf, linkKinds, type PartialCase, replicasOf } from './cases.ts'
 import { inject } from './inject.ts'
-import { makeNoise } from './noise.ts'
+import { addDistance, makeNoise } from './noise.ts'
 import { type Change, isEnough, Observer } from './observer.ts'
 
 /** The probation, the time to reconnect and restart, and the time to copy. */
@@ -35,6 +35,7 @@ export async function playPartialFault(partial: PartialCase, scene: Scene, deps:
   const { clock, topic, choice } = deps
   const assignments = deps.brokerIds.map((id) => replicasOf(id, partial))
   const newTopic = { name: topic, partitions: -1, replicationFactor: -1, configs: {}, assignments }
+  if (partial.mode === 'noise' && choice.below(3) > 0) addDistance(scene)
   const admin = deps.newClient()
   throwError(await createTopics(admin, [newTopic], 10_000))
   const observer = new Observer(scene, topic, partial, deps.fail)

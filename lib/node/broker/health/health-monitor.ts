@@ -44,12 +44,16 @@ interface Peer {
   own: Standing
   roundTripMs: Millis
   pingedAt: Millis
+  /** The usual round trip, which does not count as waiting. It falls at once, and rises slowly. */
+  distanceMs: Millis
 }
 
 /** The interval between checks while something is late. */
 const checkIntervalMs: Millis = 100
 /** One pause counts for at most this long, so that a machine that was suspended is not slow. */
 const maxPauseMs: Millis = 500
+const maxDistanceMs: Millis = 100
+const distanceStepMs: Millis = 25
 const maxPendingPings = 16
 
 /** The verdicts of one broker. */
@@ -137,7 +141,8 @@ export class HealthMonitor {
 
   /** Records that an in-sync follower has not acknowledged a record that was stored at `since`. */
   awaits(nodeId: NodeId, since: Millis): void {
-    this.#peerOf(nodeId)?.lateness.waited(since, this.#deps.clock.monotonic())
+    const peer = this.#peerOf(nodeId)
+    if (peer !== undefined) this.#waitedFor(peer, since)
     this.#checkSoon()
   }
 
@@ -183,6 +188,7 @@ export class HealthMonitor {
       own: 'good',
       roundTripMs: -1,
       pingedAt: -Infinity,
+      distanceMs: 0,
     }
   }
 
@@ -211,13 +217,20 @@ export class HealthMonitor {
     void ping(nodeId, limits.windowMs, this.#slow.includes(self) ? self : undefined).then((own) => {
       const [oldest = Infinity] = peer.pings
       if (own === undefined || oldest > sentAt) return
-      peer.lateness.waited(oldest, clock.monotonic())
+      this.#waitedFor(peer, oldest)
       peer.pings = peer.pings.filter((at) => at > sentAt)
       const isNews = peer.own !== own
       peer.own = own
       peer.roundTripMs = Math.round(clock.monotonic() - sentAt)
+      if (peer.roundTripMs <= lateAfterMs)
+        peer.distanceMs = Math.min(peer.roundTripMs, peer.distanceMs + distanceStepMs, maxDistanceMs)
       if (isNews || clock.monotonic() - oldest > lateAfterMs) this.#checkSoon()
     })
+  }
+
+  #waitedFor({ lateness, distanceMs }: Peer, since: Millis): void {
+    const now = this.#deps.clock.monotonic()
+    lateness.late(since + lateAfterMs + distanceMs, now, now - since)
   }
 
   #updatePeers(): void {
@@ -250,7 +263,7 @@ export class HealthMonitor {
     this.#own.disk.waited(oldest, now)
     for (const [nodeId, peer] of this.#peers) {
       const [sentAt = Infinity] = peer.pings
-      peer.lateness.waited(sentAt, now)
+      this.#waitedFor(peer, sentAt)
       oldest = Math.min(oldest, sentAt)
       // Rare pings would miss most of the delays on a link that loses packets.
       const { standing, waitMs } = peer.lateness.verdict(now)
