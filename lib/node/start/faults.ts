@@ -4,6 +4,7 @@
  * exist only if chaos.enabled is true.
  */
 import { unreachable } from '../../common/assert.ts'
+import { type ClientFault, clientFaultKey } from '../../common/client-faults.ts'
 import type { Fault, FaultDirection, FaultPeers } from '../../common/faults.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import type { Clock, Random } from '../../common/deps.ts'
@@ -41,6 +42,8 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
   #disk: DiskFault = 'pass'
   /** The skew that is added to the wall clock. */
   skewMs: Millis = 0
+  /** Receives the active client faults after every change. */
+  onClientFaults: ((faults: readonly ClientFault[]) => void) | undefined
   /** Called when faults are healed. */
   onHeal: (() => void) | undefined
   readonly #cpu: CpuFault
@@ -69,6 +72,12 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
     else for (const [key, fault] of [...this.#inForce]) this.#healLinks(key, fault, peers)
     this.#update()
     this.onHeal?.()
+  }
+
+  /** Removes a client fault whose time is over. */
+  expire(fault: ClientFault): void {
+    this.#inForce.delete(keyOf(fault))
+    this.#update()
   }
 
   outgoing(to: NodeId | undefined): FaultDecision {
@@ -107,6 +116,7 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
 
   #update(): void {
     const all = this.faults
+    this.onClientFaults?.(all.filter((fault) => fault.kind === 'client'))
     this.#links.clear()
     this.hasLinkFaults = all.some(isLinkFault)
     const slow = all.find((fault) => fault.kind === 'diskSlow')
@@ -141,6 +151,8 @@ function keyOf(fault: Fault): string {
     case 'cut':
     case 'slow':
       return `${fault.kind} ${fault.direction} ${fault.peers === 'all' ? 'all' : [...fault.peers].sort((a, b) => a - b).join()}`
+    case 'client':
+      return clientFaultKey(fault)
     case 'diskFull':
     case 'diskSlow':
     case 'cpuSlow':

@@ -68,7 +68,7 @@ export async function chaosLink(from: string, to: string, flags: LinkFlags): Pro
 }
 
 /** Prints the outcomes of nodes that succeeded, then throws the first failure. */
-async function printSettled(
+export async function printSettled(
   action: string,
   pending: readonly Promise<FaultOutcome>[],
   startedAt: number,
