@@ -290,12 +290,8 @@ t.test('runs reassignment and election commands on a single node', async (t) => 
   for (const [command, code, stderr, input] of said)
     assertMatch(t, await run(command, input), { code, stdout: '', stderr }, command)
   assertMatch(t, await run('reassign execute - --json', plan('moved', [1])), { code: 0, stdout: /"state":"done"/ })
-  t.strictSame(await json('reassign status --json'), {
-    reassignments: [],
-    throttle: null,
-    throttleRemoved: null,
-    obstacle: null,
-  })
+  const idle = { reassignments: [], throttle: null, throttleRemoved: null, obstacle: null }
+  t.strictSame(await json('reassign status --json'), idle)
   await output('config set cluster leader.replication.throttled.rate=1000')
   await output('config set topic moved leader.replication.throttled.replicas=0:1')
   t.equal(((await json('reassign status --keep-throttle --json')) as { throttle: number }).throttle, 1000)

@@ -1,10 +1,11 @@
 /** Collects this node's part of a debug bundle. */
-import { availableParallelism, machine, release, totalmem, type } from 'node:os'
+import { availableParallelism, totalmem } from 'node:os'
 import { metricsText } from '../../../common/metric-families.ts'
 import { type NodeReport, withoutUrlSecrets } from '../../../common/node-report.ts'
 import { forEachStep, mapSteps } from '../../../common/steps.ts'
 import { version } from '../../../common/version.ts'
 import { brokerLayers, effectiveBrokerConfigs } from '../../../config/effective.ts'
+import { systemVersion } from '../../../platform/system-version.ts'
 import type { MetadataRecord } from '../../metadata/records.ts'
 import type { Quorum } from '../../quorum/types.ts'
 import type { NodeContext } from '../context.ts'
@@ -43,7 +44,7 @@ function describeNode({ config, settings, view, clock, logger }: NodeContext, qu
     versions: {
       samsa: version,
       node: process.versions.node,
-      system: `${type()} ${release()} ${machine()}`,
+      system: systemVersion(),
     },
     uptimeSeconds: Math.round(process.uptime()),
     cpus: availableParallelism(),

@@ -19,7 +19,11 @@ t.test('no broker sends or receives more partitions at a time than the limit', a
   const pending = [move(0, [1], [4]), move(1, [2], [4]), move(2, [1], [5]), move(3, [1], [6]), move(4, [1, 2], [2, 1])]
   t.strictSame(numbers(nextMoves({ pending, running: [] }, new Map(), 2)), [0, 1, 2, 4])
   t.strictSame(numbers(nextMoves({ pending, running: [move(9, [3], [4])] }, new Map(), 1)), [2, 4])
-  t.strictSame(numbers(nextMoves({ pending, running: [move(0, [1], [4])] }, new Map(), 1)), [0, 4], 'a repeated move counts once')
+  t.strictSame(
+    numbers(nextMoves({ pending, running: [move(0, [1], [4])] }, new Map(), 1)),
+    [0, 4],
+    'a repeated move counts once',
+  )
   const resumed = { pending: [move(0, [1, 4], [4, 1]), move(1, [2], [4])], running: [move(0, [1, 2], [1, 4])] }
   t.strictSame(numbers(nextMoves(resumed, new Map(), 1)), [0], 'a copy still counts while its replicas are reordered')
   const empty = Array.from({ length: 50 }, (_, partition) => move(partition, [1], [4], 0))
