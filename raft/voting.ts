@@ -11,6 +11,7 @@ export function handleVoteRequest(state: State, from: ReplicaKey, request: VoteR
   const granted = request.epoch === state.epoch && canGrantVote(state, from, request)
   if (granted && !request.preVote) grantVote(state, from)
   if (granted && request.preVote) yieldTo(state, from, request.position)
+  if (request.epoch === state.epoch && !request.preVote) shortenSplitVote(state, from, request.position)
   send(state, from, {
     type: 'voteResponse',
     epoch: state.epoch,
@@ -61,19 +62,33 @@ export function isUpToDate(candidate: Position, own: Position): boolean {
   return candidate.epoch > own.epoch || (candidate.epoch === own.epoch && candidate.offset >= own.offset)
 }
 
+/** Whether `other` should stand for election before this replica: its log is longer, or its id breaks the tie. */
+function goesFirst(state: State, other: ReplicaKey, position: Position): boolean {
+  return (
+    isUpToDate(position, state.log.position) && (other.id < state.self.id || !isUpToDate(state.log.position, position))
+  )
+}
+
 /**
- * Lets another prospective voter stand for election first if its log is longer, or its id lower when the logs are
- * equal: two concurrent candidates would split the votes. A replica yields only once per epoch, so that a replica that
- * can send but not receive does not keep the others from standing.
+ * Lets another prospective voter stand for election first, because two concurrent candidates would split the votes.
+ * A replica yields only once per epoch, so that a replica that can send but not receive does not keep the others from
+ * standing.
  */
 function yieldTo(state: State, other: ReplicaKey, position: Position): void {
   if (state.role.kind !== 'prospective' || state.yieldedInEpoch === state.epoch || !isVoter(state.log.voters, other))
     return
-  const { position: own } = state.log
-  const isEqual = position.epoch === own.epoch && position.offset === own.offset
-  if (isEqual && other.id > state.self.id) return
+  if (!goesFirst(state, other, position)) return
   state.yieldedInEpoch = state.epoch
   becomeUnattached(state, state.epoch)
+}
+
+/**
+ * Handles a rival candidate. If the remaining voters are down, neither candidate can win, or learn that it has lost.
+ * The one that goes first therefore waits only as long as their responses may take, and then stands again.
+ */
+function shortenSplitVote(state: State, rival: ReplicaKey, position: Position): void {
+  if (state.role.kind !== 'candidate' || goesFirst(state, rival, position)) return
+  state.role.electionTicks = Math.min(state.role.electionTicks, state.options.retryTicks)
 }
 
 function grantVote(state: State, to: ReplicaKey): void {

@@ -51,6 +51,18 @@ t.test('a higher epoch is adopted, except from fetches and from non-voters that 
   )
 })
 
+t.test('of two candidates in one epoch, the one with the longer log or the lower id stands again early', async (t) => {
+  const ticksAfterRival = (rivalPosition) => {
+    const replica = replicaIn('candidate')
+    replica.receive(3, 'voteRequest', { position: rivalPosition, preVote: false })
+    return replica.ticksInRole()
+  }
+  const usualTicks = replicaIn('candidate').ticksInRole()
+  t.ok(ticksAfterRival(position) < usualTicks / 2, 'the rival has an equal log and a higher id')
+  t.ok(ticksAfterRival({ ...position, offset: 2 }) < usualTicks / 2, 'the rival has a shorter log')
+  t.equal(ticksAfterRival({ ...position, offset: 4 }), usualTicks, 'the rival has a longer log')
+})
+
 t.test(
   'the first successor stands immediately, unless it has stood in this epoch or follows another leader',
   async (t) => {
