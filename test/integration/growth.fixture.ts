@@ -33,7 +33,6 @@ const cluster = new ClusterProcesses(folder, nodes, () => ({
   // A write that waits for one of these timeouts fails the test, but a busy machine fences nothing.
   'broker.session.timeout.ms': '60000',
   'controller.quorum.fetch.timeout.ms': '10000',
-  'samsa.slow.broker.handling.enable': 'false',
 }))
 for (const [id, size] of diskMb) {
   mkdirSync(cluster.node(id).dataDir)
@@ -61,7 +60,7 @@ async function leaderCounts(): Promise<number[]> {
 }
 
 for (const name of ['stored', 'live']) await admin.createTopic(name, { partitions, replicationFactor: 3 })
-const value = randomBytes(100_000)
+const value = randomBytes(75_000).toString('base64')
 for (let n = 0; n < 30; n++)
   await producer.send(
     'stored',
@@ -123,7 +122,7 @@ await loading
 
 const client = openCluster({ bootstrapServers })
 const read = (await recordsOf(client, 'live')).map((record) => record.value)
-const stored = (await recordsOf(client, 'stored')).filter((record) => record.value === value.toString()).length
+const stored = (await recordsOf(client, 'stored')).filter((record) => record.value === value).length
 const isIntact = read.sort().join() === acknowledged.sort().join() && stored === 30 * partitions
 const sizes = grown.map(({ sizeBytes }: { sizeBytes: number }) => sizeBytes)
 console.log(
