@@ -73,6 +73,17 @@ t.test('reports each stall once, but not a partition that is idle or slow', asyn
     texts(() => sample(5, 5, 5, false)),
     ['the replica on node 2 had caught up, but stayed out of the ISR for 10 s'],
   )
+  const onProbation = (end) => ({ ...sample(5, end), replicas: [{ id: 2, end, isInSync: false, isOnProbation: true }] })
+  t.strictSame(
+    texts(() => onProbation(5)),
+    [],
+    'a replica on probation stays out of the ISR',
+  )
+  t.strictSame(
+    texts(() => onProbation(3)),
+    ['the replica on node 2 stayed behind its leader at offset 3 for 10 s'],
+    'a replica on probation must still copy records',
+  )
   t.strictSame(
     texts(() => sample(-1, 5)),
     ['no leader served the partition for 10 s'],

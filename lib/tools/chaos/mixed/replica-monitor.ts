@@ -1,4 +1,5 @@
 /** Polls every replica of the tenants' topics between faults, to find stalls and to measure catch-up times. */
+import { collectHealth, reportTimeoutMs } from '../../../client/admin/health.ts'
 import { highWatermarks, replicaEnds } from '../../../client/admin/replica-ends.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { partitionKey } from '../../../client/topic-partition.ts'
@@ -13,7 +14,7 @@ const pollMs: Millis = 1000
 
 /** Returns the state of all partitions. Throws if a broker does not respond. */
 async function samplePartitions(client: Cluster, names: readonly string[]): Promise<readonly PartitionSample[]> {
-  const { topics } = await client.metadata(names)
+  const { topics, brokers: running } = await client.metadata(names)
   const missing = topics.find(({ error }) => error !== 'NONE')
   if (missing !== undefined) throw new Error(`cannot describe topic "${missing.name}": ${missing.error}`)
   const partitions = topics.flatMap((info) => info.partitions.map((partition) => ({ ...partition, topic: info.name })))
@@ -23,14 +24,23 @@ async function samplePartitions(client: Cluster, names: readonly string[]): Prom
     return [id, { ends: await replicaEnds(client, id, hosted), marks: await highWatermarks(client, id, led) }] as const
   })
   const brokers = new Map(await Promise.all(polls))
+  const isWhole = partitions.every(({ replicas, isr }) => isr.length === replicas.length)
+  const queried = isWhole ? [] : running.map((broker) => ({ ...broker, fenced: false }))
+  const reports = await collectHealth(client, queried, reportTimeoutMs)
   return partitions.map(({ topic, partition, leader, replicas, isr }) => {
     const key = partitionKey({ topic, partition })
+    const verdicts = reports.find(({ nodeId }) => nodeId === leader)?.peers ?? []
     return {
       topic,
       partition,
       leaderEnd: brokers.get(leader)?.ends.get(key) ?? -1,
       highWatermark: brokers.get(leader)?.marks.get(key) ?? -1,
-      replicas: replicas.map((id) => ({ id, end: brokers.get(id)?.ends.get(key) ?? -1, isInSync: isr.includes(id) })),
+      replicas: replicas.map((id) => ({
+        id,
+        end: brokers.get(id)?.ends.get(key) ?? -1,
+        isInSync: isr.includes(id),
+        isOnProbation: verdicts.some(({ nodeId, standing }) => nodeId === id && standing === 'slow'),
+      })),
     }
   })
 }

@@ -11,15 +11,24 @@ export interface PartitionSample {
   readonly partition: number
   readonly leaderEnd: Offset
   readonly highWatermark: Offset
-  readonly replicas: readonly { readonly id: NodeId; readonly end: Offset; readonly isInSync: boolean }[]
+  readonly replicas: readonly ReplicaSample[]
+}
+
+/** The state of a replica. */
+export interface ReplicaSample {
+  readonly id: NodeId
+  readonly end: Offset
+  readonly isInSync: boolean
+  /** Whether the leader deliberately keeps the replica out of the ISR, because its broker was slow. */
+  readonly isOnProbation: boolean
 }
 
 /** Describes all pending work of a partition. A description changes exactly if that work makes progress. */
 function pendingWork({ leaderEnd, highWatermark, replicas }: PartitionSample): readonly string[] {
   if (leaderEnd < 0) return ['no leader served the partition']
-  const ofReplicas = replicas.flatMap(({ id, end, isInSync }) => {
+  const ofReplicas = replicas.flatMap(({ id, end, isInSync, isOnProbation }) => {
     if (end < leaderEnd) return `the replica on node ${id} stayed behind its leader at offset ${end}`
-    return isInSync ? [] : `the replica on node ${id} had caught up, but stayed out of the ISR`
+    return isInSync || isOnProbation ? [] : `the replica on node ${id} had caught up, but stayed out of the ISR`
   })
   const mayAdvance = replicas.every(({ end, isInSync }) => isInSync && end > highWatermark)
   return mayAdvance ? [...ofReplicas, `the high watermark stayed at ${highWatermark}`] : ofReplicas
