@@ -10,6 +10,7 @@ import { keyValue, names, positiveNumber, variableNames } from '../shared/parser
 /** The time limit of `chaos app` without `--seconds`, for all faults and for `--only`. */
 export const defaultSeconds = { exhaustive: 600, only: 60 } as const
 
+// The other groups are indented under "Options:", where programs that read the help look for all flags.
 const declareCommon = (chaos: CliCommand) =>
   chaos
     .command('app')
@@ -18,7 +19,7 @@ const declareCommon = (chaos: CliCommand) =>
       'send records to your application, inject faults into it and the cluster, and report lost or duplicate results',
     )
     .argument('<command...>', 'the command that runs the application, after "--"')
-    .optionsGroup('Common options:')
+    .optionsGroup('Options:')
     .option('--in <topics>', 'input topics of the application', names)
     .option('--out <topics>', 'output topics of the application', names)
     .option(
@@ -41,7 +42,7 @@ const declareCommon = (chaos: CliCommand) =>
     )
     .option('--json', 'print JSON')
     .option('--verbose', 'list the crash points that were tried, and on failure show details')
-    .optionsGroup('State and order:')
+    .optionsGroup('  State and order:')
     .option('--state <command>', 'a command that prints the final state, which must be the same as without faults')
     .option('--check <command>', 'a command that reads all input records, and fails if the final state is wrong')
     .option('--reset <command>', "a command that resets the application's own data between runs")
@@ -52,7 +53,7 @@ const declareCommon = (chaos: CliCommand) =>
 
 const declareInputAndFaults = (chaos: CliCommand) =>
   declareCommon(chaos)
-    .optionsGroup('Input:')
+    .optionsGroup('  Input:')
     .option('--send <target>', 'instead of --in: a URL to POST each record to, or a command that reads one record')
     .option('--key-field <field>', 'field of the sample to use as the record key')
     .option('--key-separator <text>', 'text between the key and the value in each line of the sample (\\t is a tab)')
@@ -66,7 +67,7 @@ const declareInputAndFaults = (chaos: CliCommand) =>
       'records to write to another topic before the application starts; can be repeated',
       keyValue,
     )
-    .optionsGroup('Faults:')
+    .optionsGroup('  Faults:')
     .option('--poison [value]', 'also send a record that the application cannot parse (default: truncated JSON)')
     .option(
       '--faults <kinds>',
@@ -94,7 +95,7 @@ const declareInputAndFaults = (chaos: CliCommand) =>
 
 export const declareChaosApp = (chaos: CliCommand) =>
   declareInputAndFaults(chaos)
-    .optionsGroup('Application and cluster:')
+    .optionsGroup('  Application and cluster:')
     .option('--processes <count>', 'number of application processes', integer(1, 100), 1)
     .option(
       '--env <name>',
@@ -114,7 +115,7 @@ export const declareChaosApp = (chaos: CliCommand) =>
     .addOption(
       new Option('--dir <path>', 'use the running local cluster in this directory').default('', 'a new cluster'),
     )
-    .optionsGroup('Tuning:')
+    .optionsGroup('  Tuning:')
     .option('--rate <count>', 'records per second', integer(1, 100_000), 50)
     .option(
       '--keys <count>',
