@@ -247,6 +247,20 @@ t.test('a follower that leaves the ISR sends its waiting consumers back to the l
   t.equal(await Promise.race([waiting, turns(5).then(() => 'waits')]), 'waits')
   quorum.put(topicImage('a', 1, { ...following, isr: [2, 3], partitionEpoch: 8 }))
   t.strictSame([(await waiting).error, (await wait()).error], ['NOT_LEADER_OR_FOLLOWER', 'NOT_LEADER_OR_FOLLOWER'])
+  for (const offset of [0, 5]) {
+    const response = await fetch(a, offset, { fromFollower: true, rack: 'a', maxWaitMs: 1_000_000 })
+    assertMatch(t, response, { error: 'NONE', preferredReadReplica: 2 }, `a consumer with a rack at offset ${offset}`)
+  }
+})
+
+t.test('a leader without contact with the controller does not redirect consumers', async (t) => {
+  const { topic, quorum, fetch, broker } = await heldBroker({ rackAware: true })
+  quorum.putBrokers(liveBroker(1, { rack: 'a' }), liveBroker(2, { rack: 'b' }))
+  const a = await topic('a', 1, {}, all)
+  const send = () => fetch(a, 0, { rack: 'b', fromFollower: true })
+  assertMatch(t, await send(), { preferredReadReplica: 2 })
+  broker.leadership.contactChanged(true)
+  assertMatch(t, await send(), { error: 'NOT_LEADER_OR_FOLLOWER', preferredReadReplica: -1 })
 })
 
 t.test('committed records can be read without contact with the controller', async (t) => {
