@@ -44,7 +44,7 @@ interface Peer {
   own: Standing
   roundTripMs: Millis
   pingedAt: Millis
-  /** The usual round trip, which does not count as waiting. It falls at once, and rises slowly. */
+  /** The usual round trip, which does not count as waiting. It falls immediately, and rises slowly. */
   distanceMs: Millis
 }
 
@@ -105,7 +105,7 @@ export class HealthMonitor {
     return this.standingOf(this.#options.nodeId)
   }
 
-  /** Records that a peer considers itself slow, until its response to a ping says otherwise. */
+  /** Records that a peer considers itself slow, until its response to a ping reports otherwise. */
   reportedSlow(nodeId: NodeId): void {
     const peer = this.#peerOf(nodeId)
     if (peer !== undefined) peer.own = 'slow'

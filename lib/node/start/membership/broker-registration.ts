@@ -286,7 +286,7 @@ export class BrokerRegistration {
       )
       this.#reportedFull = isDiskFull
       const isReplaced = quorum.image.endOffset < (response.handoverEndOffset ?? 0)
-      // The next heartbeat tells a slow broker of a handover, or restores its contact after it has replayed one.
+      // The next heartbeat notifies a slow broker of a handover, or restores its contact after it has replayed one.
       this.#hasNews ||= isReplaced || (verdicts?.own === 'slow' && !this.#reportedSlow)
       this.#reportedSlow = verdicts?.own === 'slow'
       if (!response.isFenced) this.#renewSession(sentAt, isDiskFull || isReplaced)
