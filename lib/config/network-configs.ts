@@ -212,9 +212,12 @@ export const networkConfigs = {
     'Maximum size of a request. A connection is closed if its request declares a larger size.',
     { min: 1, importance: 'high' },
   ),
-  'socket.listen.backlog.size': define('int', '50', 'Maximum number of connections that can wait to be accepted.', {
-    min: 1,
-  }),
+  'socket.listen.backlog.size': define(
+    'int',
+    '4096',
+    "Maximum number of connections that can wait to be accepted. The operating system may apply a lower limit, such as net.core.somaxconn. It drops further attempts, which clients retry only after seconds. Kafka's default is 50.",
+    { min: 1 },
+  ),
   'max.connections': define(
     'int',
     maxIntText,

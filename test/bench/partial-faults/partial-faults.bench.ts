@@ -118,6 +118,12 @@ async function problemsAfter(afterMs: number): Promise<string> {
         'healthy'
 }
 
+/** Removes the faults and the probations. Messages that are still delayed can start another probation. */
+async function heal(): Promise<boolean> {
+  const results = await Promise.allSettled(ids.map((id) => command(id, { heal: 'all' })))
+  return results.every(({ status }) => status === 'fulfilled') && (await problemsAfter(2000)) === 'healthy'
+}
+
 async function measure(row: Row, topic: string, nodes: Nodes, isSamsa: boolean): Promise<string> {
   const controller = await prepare(topic)
   const [b = 0, c = 0] = ids.filter((id) => id !== controller)
@@ -134,17 +140,7 @@ async function measure(row: Row, topic: string, nodes: Nodes, isSamsa: boolean):
   const partitions = await stop()
   hosts.heal()
   if (typeof end === 'function') await end()
-  // Healing a node also ends its probations.
-  for (const id of isSamsa ? [...ids, ...ids] : [])
-    await until(
-      `node ${id} is healed`,
-      () =>
-        command(id, { heal: 'all' }).then(
-          () => true,
-          () => false,
-        ),
-      30_000,
-    )
+  if (isSamsa) await until('the cluster is healthy', heal, 60_000)
   const worstP50 = (from: number, to: number) =>
     Math.max(
       ...partitions.map((writes) =>
