@@ -71,7 +71,7 @@ export class Lateness {
     this.#waitMs = Math.max(...this.#late.map((time) => time.waitMs))
     const isSlow = now < this.#slowUntil
     // A slow peer gets no records to acknowledge, so less evidence must suffice to show that its fault lasts.
-    if (isSlow ? now - (this.#late[0]?.from ?? now) < lateAfterMs : this.#lateMs(now) < slowMs) return
+    if (this.#lateMs(now) < (isSlow ? lateAfterMs : slowMs)) return
     if (!isSlow) {
       const isRelapse = now - this.#slowUntil < relapseMs
       this.#probationMs = isRelapse ? Math.min(maxProbationMs, 2 * this.#probationMs) : firstProbationMs

@@ -124,6 +124,8 @@ async function outlast(
   }
   end()
   for (const writer of writers) writer.intervalMs = 500
+  // A slow link is healthy only once the messages that it has delayed have arrived.
+  if (partial.kind.startsWith('slow link')) await delay(clock, partial.delayMs)
   await eventually({ ...deps, fail }, recoveryMs, async () => whyNotWhole(scene))
 }
 

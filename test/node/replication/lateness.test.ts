@@ -50,10 +50,12 @@ t.test('the probation doubles with each relapse up to 40 s, and starts over afte
   t.strictSame([0, 0, 0, 0, 0, 60_000].map(probationAfter), [5, 10, 20, 40, 40, 5])
 })
 
-t.test('repeated short delays keep a source slow, but a single one does not', async (t) => {
-  const [repeated, single] = [fresh(), fresh()]
-  for (const lateness of [repeated, single]) stall(lateness, 0, 2000)
-  for (let now = 3000; now <= 20_000; now += 1000) repeated.waited(now - 300, now)
-  single.waited(5700, 6000)
-  t.strictSame([repeated.standing(21_000), single.standing(7000)], ['slow', 'good'])
+t.test('frequent short delays keep a source slow, but rare ones do not', async (t) => {
+  const standingAfterDelaysEvery = (intervalMs: number) => {
+    const lateness = fresh()
+    stall(lateness, 0, 2000)
+    for (let now = 3000; now <= 20_000; now += intervalMs) lateness.waited(now - 300, now)
+    return lateness.standing(21_000)
+  }
+  t.strictSame([300, 1000].map(standingAfterDelaysEvery), ['slow', 'good'])
 })

@@ -44,12 +44,16 @@ interface Peer {
   own: Standing
   roundTripMs: Millis
   pingedAt: Millis
+  /** The last time at which a wait for the peer was unusually long, even if it was not late. */
+  delayedAt: Millis
   /** The usual round trip, which does not count as waiting. It falls immediately, and rises slowly. */
   distanceMs: Millis
 }
 
-/** The interval between checks while something is late. */
+/** The interval between checks and pings while something is delayed. */
 const checkIntervalMs: Millis = 100
+/** A wait is unusual after this time, which is shorter than one retransmission by TCP. */
+const unusualAfterMs: Millis = 150
 /** One pause counts for at most this long, so that a machine that was suspended is not slow. */
 const maxPauseMs: Millis = 500
 const maxDistanceMs: Millis = 100
@@ -188,6 +192,7 @@ export class HealthMonitor {
       own: 'good',
       roundTripMs: -1,
       pingedAt: -Infinity,
+      delayedAt: -Infinity,
       distanceMs: 0,
     }
   }
@@ -224,13 +229,15 @@ export class HealthMonitor {
       peer.roundTripMs = Math.round(clock.monotonic() - sentAt)
       if (peer.roundTripMs <= lateAfterMs)
         peer.distanceMs = Math.min(peer.roundTripMs, peer.distanceMs + distanceStepMs, maxDistanceMs)
-      if (isNews || clock.monotonic() - oldest > lateAfterMs) this.#checkSoon()
+      if (isNews || peer.delayedAt >= sentAt) this.#checkSoon()
     })
   }
 
-  #waitedFor({ lateness, distanceMs }: Peer, since: Millis): void {
+  #waitedFor(peer: Peer, since: Millis): void {
     const now = this.#deps.clock.monotonic()
-    lateness.late(since + lateAfterMs + distanceMs, now, now - since)
+    const dueAt = since + peer.distanceMs
+    if (now > dueAt + unusualAfterMs) peer.delayedAt = now
+    peer.lateness.late(dueAt + lateAfterMs, now, now - since)
   }
 
   #updatePeers(): void {
@@ -266,8 +273,7 @@ export class HealthMonitor {
       this.#waitedFor(peer, sentAt)
       oldest = Math.min(oldest, sentAt)
       // Rare pings would miss most of the delays on a link that loses packets.
-      const { standing, waitMs } = peer.lateness.verdict(now)
-      if (standing === 'slow' || waitMs === 0) continue
+      if (peer.lateness.standing(now) !== 'slow' && now - peer.delayedAt >= this.#options.limits.windowMs) continue
       if (now - peer.pingedAt >= checkIntervalMs) this.#ping(nodeId, peer)
       this.#checkSoon()
     }
