@@ -35,15 +35,17 @@ try {
   await cluster.createAcls()
   await cluster.createTopics(sizes)
   await cluster.createGroups()
-  console.log('| round | killed | last client, s | failover, s | p50, ms | p99, ms | others that lost a leadership |')
-  console.log('|---|---:|---:|---:|---:|---:|---:|')
+  console.log('| round | killed | last client, s | failover, s | last slow write, s | p50, ms | p99, ms | deposed |')
+  console.log('|---|---:|---:|---:|---:|---:|---:|---:|')
   for (const round of range(Number(options['warm-up']) + Number(options.rounds))) {
     await movingSteps.ElectLeaders(cluster)
     await settledCpuSeconds(nodes.pids)
     await sleep(2000)
     const victim = 1 + (round % 3)
     const before = new Map(cluster.topics.map(({ name, partitions }) => [name, partitions]))
-    const { slowestClientMs, failoverMs, latenciesMs } = await storm(cluster, victim, () => nodes.kill(victim))
+    const { slowestClientMs, failoverMs, slowUntilMs, latenciesMs } = await storm(cluster, victim, () =>
+      nodes.kill(victim),
+    )
     // A broker that was fenced has lost its leaderships, so their epochs have changed.
     const deposed = cluster.topics.flatMap(({ name, partitions }) =>
       partitions.flatMap(({ partitionIndex, leaderEpoch }) => {
@@ -51,7 +53,7 @@ try {
         return earlier.leaderId !== victim && earlier.leaderEpoch !== leaderEpoch ? [earlier.leaderId] : []
       }),
     )
-    const seconds = [slowestClientMs, failoverMs].map((ms) => (ms / 1000).toFixed(1))
+    const seconds = [slowestClientMs, failoverMs, slowUntilMs].map((ms) => (ms / 1000).toFixed(1))
     const latencies = [0.5, 0.99].map((share) => quantile(latenciesMs, share).toFixed(0))
     const label = round < Number(options['warm-up']) ? 'warm-up' : 'measured'
     console.log(`| ${[label, victim, ...seconds, ...latencies, new Set(deposed).size].join(' | ')} |`)

@@ -21,6 +21,8 @@ export interface StormResult {
   readonly failoverMs: number
   /** The latencies of the writes that were sent after the failover, for two seconds or until the storm ended. */
   readonly latenciesMs: readonly number[]
+  /** The time from the kill until the last write that took over 100 ms was acknowledged. */
+  readonly slowUntilMs: number
 }
 
 /** Kills `victim` as the storm begins. Returns once the other brokers have taken over all its partitions. */
@@ -57,9 +59,15 @@ export async function storm(cluster: LargeCluster, victim: number, kill: () => P
       writes.push(write())
       await sleep(writeIntervalMs)
     }
-    const latenciesMs = (await Promise.all(writes)).map(({ sentAt, ackedAt }) => ackedAt - sentAt)
+    const acknowledged = await Promise.all(writes)
     await cluster.settled()
-    return { slowestClientMs: Math.max(...durations), failoverMs: recoveredAt - killedAt, latenciesMs }
+    const lastSlow = acknowledged.findLast(({ sentAt, ackedAt }) => ackedAt - sentAt > 100)
+    return {
+      slowestClientMs: Math.max(...durations),
+      failoverMs: recoveredAt - killedAt,
+      latenciesMs: acknowledged.map(({ sentAt, ackedAt }) => ackedAt - sentAt),
+      slowUntilMs: (lastSlow?.ackedAt ?? recoveredAt) - killedAt,
+    }
   } finally {
     wire.close()
     await worker.terminate()

@@ -61,6 +61,9 @@ export async function listOffsets(
   return queries.map((query) => results.get(partitionKey(query)) ?? { ...query, offset: -1 })
 }
 
+/** The number of partitions in one request. A node runs this code for its metrics, and must not block on a large one. */
+const pageSize = 500
+
 /**
  * Like `listOffsets`, for partitions that share a leader. It times out even if that leader hangs, so that the caller
  * can still show the offsets from other leaders.
@@ -73,7 +76,13 @@ export function offsetsOfLeader(
 ): Promise<readonly OffsetResult[]> {
   const [{ topic, partition } = { topic: '', partition: 0 }] = queries
   const message = `The leader of ${topic}/${partition} did not respond within ${timeoutMs} ms.`
-  return withTimeLimit(cluster.deps.clock, timeoutMs, message, listOffsets(cluster, queries, timeoutMs, isolation))
+  const listInPages = async (): Promise<readonly OffsetResult[]> => {
+    const results: OffsetResult[] = []
+    for (let start = 0; start < queries.length; start += pageSize)
+      results.push(...(await listOffsets(cluster, queries.slice(start, start + pageSize), timeoutMs, isolation)))
+    return results
+  }
+  return withTimeLimit(cluster.deps.clock, timeoutMs, message, listInPages())
 }
 
 async function queryLeader(

@@ -377,8 +377,10 @@ function clientRequests(
     deleteRecords: (topicPartition, offset, timeoutMs) => deleteRecords(replicas, topicPartition, offset, timeoutMs),
     restoreRecords: (request) => restoreRecords({ replicas, logs, clock }, request),
     nextProducerId: () => producerIds.next(),
-    replicaSizes: () =>
-      [...replicas.all()].map(({ topicPartition, sizeBytes, offsetLag }) => ({ topicPartition, sizeBytes, offsetLag })),
+    *replicaSizes() {
+      for (const { topicPartition, sizeBytes, offsetLag } of replicas.all())
+        yield { topicPartition, sizeBytes, offsetLag }
+    },
   }
 }
 

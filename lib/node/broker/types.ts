@@ -181,7 +181,8 @@ export interface Broker {
   ): Promise<{ readonly error: ErrorName; readonly logStartOffset: Offset }>
   nextProducerId(): Promise<ProducerId>
   readonly writeMarkers: WriteMarkers
-  replicaSizes(): readonly ReplicaSize[]
+  /** Reads each size only when it is requested, so that the caller can work in slices. */
+  replicaSizes(): Iterable<ReplicaSize>
   readonly groups: LocalGroupCoordinator
   readonly transactions: LocalTransactionCoordinator
   readonly share: LocalShareGroups

@@ -1,6 +1,8 @@
 /** Samples the growth of this broker's replicas and the absence of other brokers, from which warnings are derived. */
 import type { Clock, Timer } from '../../../common/deps.ts'
 import { type Millis, type NodeId, partitionKey, type TopicId } from '../../../common/ids.ts'
+import type { Steps } from '../../../common/steps.ts'
+import type { Turns } from '../../../io/turns.ts'
 import type { Broker } from '../../broker/types.ts'
 import type { Quorum } from '../../quorum/types.ts'
 
@@ -29,6 +31,7 @@ interface TrendsDeps {
   readonly quorum: Pick<Quorum, 'image' | 'subscribe'>
   readonly broker: Pick<Broker, 'replicaSizes'>
   readonly clock: Clock
+  readonly turns: Turns
 }
 
 /** The observations of one broker. They are kept only in memory. */
@@ -48,7 +51,7 @@ export class Trends {
     this.#deps = deps
     this.#noteFencing(deps.quorum.image.brokers.keys())
     this.#unsubscribe = deps.quorum.subscribe((delta) => this.#noteFencing(delta.brokers))
-    this.#timer = deps.clock.after(sampleMs, () => this.#sample())
+    this.#timer = this.#scheduleSample()
   }
 
   /** Returns the recent growth of the topics that still exist. */
@@ -89,11 +92,20 @@ export class Trends {
     }
   }
 
-  #sample(): void {
+  #scheduleSample(): Timer {
+    const { clock, turns } = this.#deps
+    return clock.after(sampleMs, () => {
+      this.#timer = this.#scheduleSample()
+      void turns.complete('disk growth', this.#sample())
+    })
+  }
+
+  *#sample(): Steps {
     const { quorum, broker, clock } = this.#deps
     const sizes = new Map<string, number>()
     const growth = new Map<TopicId, number>()
     for (const { topicPartition, sizeBytes } of broker.replicaSizes()) {
+      yield
       const { topicId, partition } = topicPartition
       // A replica that is catching up grows quickly, but only once.
       if (quorum.image.topicsById.get(topicId)?.partitions[partition]?.isr.includes(this.#nodeId) !== true) continue
@@ -106,7 +118,6 @@ export class Trends {
     if (this.#sampledAt !== undefined) this.#addInterval(now - this.#sampledAt, growth)
     this.#sizes = sizes
     this.#sampledAt = now
-    this.#timer = clock.after(sampleMs, () => this.#sample())
   }
 
   #addInterval(durationMs: Millis, growth: ReadonlyMap<TopicId, number>): void {

@@ -137,7 +137,7 @@ t.test('the broker reports the size of each replica', async (t) => {
   const { topic, produce, broker } = await heldBroker()
   const a = await topic('a', 2)
   await produce(a, batchOf(2))
-  t.strictSame(broker.replicaSizes(), [
+  t.strictSame(Array.from(broker.replicaSizes()), [
     { topicPartition: { ...a, partition: 0 }, sizeBytes: batchOf(2).length, offsetLag: 0 },
     { topicPartition: { ...a, partition: 1 }, sizeBytes: 0, offsetLag: 0 },
   ])

@@ -1,5 +1,6 @@
 /** Tests the samples from which `samsa status` predicts full disks and finds absent nodes. */
 import t from 'tap'
+import { Turns } from '../../../../lib/io/turns.ts'
 import { Trends } from '../../../../lib/node/server/monitoring/trends.ts'
 import { Cluster } from '../../controller/cluster.ts'
 import { SimulatedClock } from '../../quorum/simulated-time.ts'
@@ -24,7 +25,7 @@ function observed() {
     },
     subscribe: (listener) => (listeners.push(listener), () => undefined),
   }
-  const trends = new Trends(1, { quorum, broker: { replicaSizes }, clock })
+  const trends = new Trends(1, { quorum, broker: { replicaSizes }, clock, turns: new Turns(clock) })
   return { cluster, clock, trends, changed: (id: number) => listeners[0]({ brokers: new Set([id]) }) }
 }
 
