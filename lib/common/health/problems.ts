@@ -75,12 +75,12 @@ function missingFilesText({ broker, missingFiles, firstMissingFile }: MissingFil
 }
 
 function partitionProblems({ partitions }: HealthFacts): readonly Problem[] {
-  const texts = [
+  const states = [
     ['offline', 'offline'],
     ['underMinIsr', 'below "min.insync.replicas"'],
     ['underReplicated', 'under-replicated'],
   ] as const
-  return texts.flatMap(([kind, state]) => {
+  return states.flatMap(([kind, state]) => {
     const count = partitions?.[kind] ?? 0
     const phrase = `${plural(count, 'partition is', 'partitions are')} ${state}`
     const summary = kind === 'offline' ? plural(count, 'partition has no leader', 'partitions have no leader') : phrase

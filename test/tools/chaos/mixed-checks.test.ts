@@ -48,44 +48,44 @@ function stallsIn(sampleAt: (step: number) => PartitionSample, steps = 10) {
 }
 
 t.test('reports each stall once, but not a partition that is idle or slow', async (t) => {
-  const texts = (...given: Parameters<typeof stallsIn>) => stallsIn(...given).map(({ text }) => text)
+  const messages = (...given: Parameters<typeof stallsIn>) => stallsIn(...given).map(({ text }) => text)
   t.strictSame(
-    texts(() => sample(5, 5)),
+    messages(() => sample(5, 5)),
     [],
   )
   t.strictSame(
-    texts((step) => sample(100, step)),
+    messages((step) => sample(100, step)),
     [],
   )
   t.strictSame(
-    texts(() => sample(5, 3), 2),
+    messages(() => sample(5, 3), 2),
     [],
   )
   t.strictSame(
-    texts((step) => sample(5 + step, 3)),
+    messages((step) => sample(5 + step, 3)),
     ['the replica on node 2 stayed behind its leader at offset 3 for 10 s'],
   )
   t.strictSame(
-    texts(() => sample(5, 5, 3)),
+    messages(() => sample(5, 5, 3)),
     ['the high watermark stayed at 3 for 10 s'],
   )
   t.strictSame(
-    texts(() => sample(5, 5, 5, false)),
+    messages(() => sample(5, 5, 5, false)),
     ['the replica on node 2 had caught up, but stayed out of the ISR for 10 s'],
   )
   const onProbation = (end) => ({ ...sample(5, end), replicas: [{ id: 2, end, isInSync: false, isOnProbation: true }] })
   t.strictSame(
-    texts(() => onProbation(5)),
+    messages(() => onProbation(5)),
     [],
     'a replica on probation stays out of the ISR',
   )
   t.strictSame(
-    texts(() => onProbation(3)),
+    messages(() => onProbation(3)),
     ['the replica on node 2 stayed behind its leader at offset 3 for 10 s'],
     'a replica on probation must still copy records',
   )
   t.strictSame(
-    texts(() => sample(-1, 5)),
+    messages(() => sample(-1, 5)),
     ['no leader served the partition for 10 s'],
   )
 })

@@ -64,25 +64,25 @@ t.test('a bundle has every node that responds, and no secrets or records', async
     missing: [{ part: `node ${stopped}` }],
   })
   const files = Object.entries(unzipSync(await readFile(join(folder, 'b.zip'))))
-  const texts = Object.fromEntries(files.map(([name, bytes]) => [name, Buffer.from(bytes).toString()]))
+  const contents = Object.fromEntries(files.map(([name, bytes]) => [name, Buffer.from(bytes).toString()]))
   for (const id of [broker, controller]) {
-    assertMatch(t, JSON.parse(texts[`node-${id}/node.json`]), { id, versions: { node: process.versions.node } })
+    assertMatch(t, JSON.parse(contents[`node-${id}/node.json`]), { id, versions: { node: process.versions.node } })
     assertMatch(
       t,
-      texts[`node-${id}/configs.json`],
+      contents[`node-${id}/configs.json`],
       /ssl\.truststore\.password[^]*plugin\.api\.token|plugin\.api\.token[^]*ssl\.truststore\.password/,
     )
-    assertMatch(t, texts[`node-${id}/metrics.txt`], /^process_cpu_seconds_total /m)
-    assertMatch(t, texts[`node-${id}/log.jsonl`], /"level":20,[^]*node is ready/)
-    const elections = JSON.parse(texts[`node-${id}/elections.json`])
+    assertMatch(t, contents[`node-${id}/metrics.txt`], /^process_cpu_seconds_total /m)
+    assertMatch(t, contents[`node-${id}/log.jsonl`], /"level":20,[^]*node is ready/)
+    const elections = JSON.parse(contents[`node-${id}/elections.json`])
     t.ok(elections.some(({ topic, leader, because }) => topic === 'orders' && leader === broker && because === stopped))
   }
-  assertMatch(t, JSON.parse(texts['status.json']), { healthy: false })
+  assertMatch(t, JSON.parse(contents['status.json']), { healthy: false })
 
   const secrets = { planted: ['PLANTED', Buffer.from('PLANTED').toString('hex')], ...(await generatedSecrets(dir)) }
   for (const [kind, values] of Object.entries(secrets)) {
     t.ok(values.length > 0, `there are ${kind} to search for`)
-    const leaks = Object.keys(texts).filter((name) => values.some((secret) => texts[name].includes(secret)))
+    const leaks = Object.keys(contents).filter((name) => values.some((secret) => contents[name].includes(secret)))
     t.strictSame(leaks, [], `no file contains ${kind}`)
   }
 
