@@ -89,8 +89,16 @@ export interface ReplicaDeps {
   readonly onFailure: (error: Error) => void
 }
 
-/** The length of a tick: the precision of all timeouts, and how often an idle replica wakes up. */
+/** The length of a tick, which is the precision of the timeouts in an election. */
 export const tickMs = 20
+
+/**
+ * Returns how often a replica wakes up while it knows a leader. These wakeups are the largest cost of an idle node, and
+ * the timeouts that apply then are long enough to be checked less often.
+ */
+export function steadyWakeupMs({ fetchTimeoutMs, stallMs }: ReplicaTimes): Millis {
+  return tickMs * Math.min(3, Math.max(1, Math.floor(Math.min(fetchTimeoutMs, stallMs) / (16 * tickMs))))
+}
 
 /** Limits the size of the fetch response header, which lists the length of each entry. */
 const maxFetchEntries = 10_000

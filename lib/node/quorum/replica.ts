@@ -21,7 +21,14 @@ import { type LogView, PendingCommits } from './pending-commits.ts'
 import { type Delivery, RaftReceiver } from './raft-receiver.ts'
 import { RaftSender } from './raft-sender.ts'
 import { encodeRecords } from './record-codec.ts'
-import { defaultReplicaTimes, raftOptions, type ReplicaOptions, type ReplicaDeps, tickMs } from './replica-options.ts'
+import {
+  defaultReplicaTimes,
+  raftOptions,
+  type ReplicaOptions,
+  type ReplicaDeps,
+  steadyWakeupMs,
+  tickMs,
+} from './replica-options.ts'
 import { LeadershipLostError, type MetadataReplica, type ProposedEntry, type ProposeResult } from './replica-types.ts'
 import { restoreReplica, type RestoredReplica } from './restore.ts'
 import { Snapshots } from './snapshots.ts'
@@ -67,6 +74,7 @@ class Replica implements MetadataReplica {
   #drainState: 'idle' | 'scheduled' | 'running' | 'again' = 'idle'
   /** The last epoch and the last voter set offset for which `#encodeOwnEntries` has created the bytes. */
   #encoded = { epoch: -1, voterSet: -1 }
+  readonly #steadyWakeupMs: number
   #tickedMs: number
   #timer: Timer | undefined
 
@@ -118,6 +126,7 @@ class Replica implements MetadataReplica {
       send: (envelope) => this.#sender.send(envelope),
       onFork: (proof, leader) => this.#forked(proof, leader),
     })
+    this.#steadyWakeupMs = steadyWakeupMs(times)
     this.#tickedMs = clock.monotonic()
     // A single voter elects itself immediately.
     if (raft.log.voters.length === 1) this.#do(() => raft.tick())
@@ -159,7 +168,10 @@ class Replica implements MetadataReplica {
 
   status(): RaftStatus {
     const status = this.#raft.status()
-    return status.isActive && !this.#isActive ? { ...status, isActive: false } : status
+    // A replica that has stopped fetching must not look alive until the next wakeup.
+    const due = this.#dueTicks
+    const replicas = status.replicas.map((replica) => ({ ...replica, silentTicks: replica.silentTicks + due }))
+    return { ...status, replicas, isActive: status.isActive && this.#isActive }
   }
 
   subscribe(listener: MetadataListener): () => void {
@@ -444,11 +456,18 @@ class Replica implements MetadataReplica {
   }
 
   #scheduleTick(): void {
-    if (this.#state === 'open') this.#timer = this.#deps.clock.after(tickMs, () => this.#tick())
+    if (this.#state !== 'open') return
+    const { kind } = this.#raft.role
+    const delayMs = kind === 'leader' || kind === 'follower' ? this.#steadyWakeupMs : tickMs
+    this.#timer = this.#deps.clock.after(delayMs, () => this.#tick())
+  }
+
+  get #dueTicks(): number {
+    return Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / tickMs)
   }
 
   #tick(): void {
-    const ticks = Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / tickMs)
+    const ticks = this.#dueTicks
     this.#tickedMs += ticks * tickMs
     this.#do(() => {
       for (let i = 0; i < (this.#isStarting ? ticks * startupTickFactor : ticks); i++) this.#raft.tick()

@@ -249,7 +249,7 @@ t.test('an exception in a proposal or in a tick stops the replica', async (t) =>
 t.test('a snapshot is taken after the configured interval', async (t) => {
   const { clock, store } = await openActive({ snapshotIntervalMs: 100 })
   await clock.until('a snapshot', () => store.disk.snapshot, 1000)
-  t.equal(clock.monotonic(), 101)
+  t.ok(clock.monotonic() >= 100 && clock.monotonic() < 200, `the snapshot is taken after ${clock.monotonic()} ms`)
 })
 
 t.test('followers adopt the lineage of the leader, from its entries or with its snapshot', async (t) => {
@@ -278,7 +278,7 @@ t.test('followers adopt the lineage of the leader, from its entries or with its 
 t.test('a snapshot that cannot be saved stops the replica', async (t) => {
   const { clock, store, failures } = await openActive({ snapshotIntervalMs: 100 })
   store.failures.push(bug)
-  await clock.pass(101)
+  await clock.until('the replica stops', () => failures.length > 0, 1000)
   t.strictSame(failures, [bug])
 })
 
