@@ -26,8 +26,10 @@ const { values: options } = parseArgs({
 const half = Number(options.partitions) / 2
 const sizes = new Map([['large', half], ...range(half / 5).map((index) => [`small-${index}`, 5])])
 
+// Kafka's quorum cannot elect a leader unless its nodes are super users, so Kafka skips the ACLs for the clients too.
+const kafkaConfigs = { ...largeClusterConfigs, 'super.users': 'User:ANONYMOUS' }
 const nodes = options.kafka
-  ? await startKafka(options['kafka-libs'] ?? (await installKafka()), 3, largeClusterConfigs)
+  ? await startKafka(options['kafka-libs'] ?? (await installKafka()), 3, kafkaConfigs)
   : await startSamsa({ name: 'Samsa', nodes: 3, program: options.program, set: largeClusterConfigs })
 const ports = new Map(nodes.addresses.map((address, index) => [index + 1, Number(address.split(':')[1])]))
 const cluster = new LargeCluster(ports)

@@ -61,7 +61,7 @@ export async function listOffsets(
   return queries.map((query) => results.get(partitionKey(query)) ?? { ...query, offset: -1 })
 }
 
-/** The number of partitions in one request. A node runs this code for its metrics, and must not block on a large one. */
+/** The number of partitions in one request. A node runs this code for its metrics, and must not block on it. */
 const pageSize = 500
 
 /**
