@@ -10,12 +10,11 @@
  */
 import { ApiError, errorCode, type ErrorName } from '../../../common/errors.ts'
 import { batchHeaderBytes, codecOf, currentMagic, magic } from '../../../common/record-batch.ts'
-import type { MetadataImage } from '../../metadata/image.ts'
 import type { ProducePartition, ProduceResult } from '../../broker/types.ts'
 import { produce } from '../../../protocol/schemas/00-produce.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
-import { currentLeader, nodeEndpoints } from './shared/topics.ts'
+import { LeaderHints, type Responder } from './shared/leader-hints.ts'
 import { mayUseTransaction } from './shared/transactions.ts'
 import { WritableTopics } from './shared/writable-topics.ts'
 
@@ -41,7 +40,8 @@ interface Plan {
   readonly topics: { readonly name: string; readonly topicId: string; readonly slots: Slot[] }[]
 }
 
-export function produceApi({ broker, quorum }: Services): ApiHandler {
+export function produceApi(services: Services): ApiHandler {
+  const { broker, quorum } = services
   const topics = new WritableTopics(quorum)
   return defineApi({
     schema: produce,
@@ -64,7 +64,7 @@ export function produceApi({ broker, quorum }: Services): ApiHandler {
         connection: context.signal,
         partitions: plan.partitions,
       })
-      return pending.map(buildResponse.bind(undefined, request, plan, quorum, context))
+      return pending.map(buildResponse.bind(undefined, request, plan, services, context))
     },
     errorResponse(request, error) {
       return {
@@ -120,7 +120,7 @@ function isZstd(records: Buffer): boolean {
 function buildResponse(
   request: Request,
   plan: Plan,
-  quorum: Services['quorum'],
+  responder: Responder,
   context: RequestContext,
   results: readonly ProduceResult[],
 ): Response | 'none' | 'close' {
@@ -129,7 +129,7 @@ function buildResponse(
       results.some(({ error }) => error !== 'NONE') || plan.topics.some(({ slots }) => slots.some(({ at }) => at < 0))
     return failed ? 'close' : 'none'
   }
-  let leaders: Set<number> | undefined
+  let hints: LeaderHints | undefined
   const responses: Response['responses'][number][] = []
   for (const { name, topicId, slots } of plan.topics) {
     const partitionResponses: PartitionResponse[] = []
@@ -137,7 +137,7 @@ function buildResponse(
       const result = results[at]
       if (result === undefined) partitionResponses.push(failure(index, error))
       else if (result.error !== 'NONE')
-        partitionResponses.push(rejection(result, quorum.image, (leaders ??= new Set())))
+        partitionResponses.push(rejection(result, (hints ??= new LeaderHints(responder))))
       else {
         const { baseOffset, logAppendTimeMs, logStartOffset } = result
         partitionResponses.push({
@@ -152,11 +152,10 @@ function buildResponse(
     }
     responses.push({ name, topicId, partitionResponses })
   }
-  if (leaders === undefined) return { responses, nodeEndpoints: none }
-  return { responses, nodeEndpoints: nodeEndpoints(quorum.image, leaders, context.listener) }
+  return { responses, nodeEndpoints: hints?.endpoints(context.listener) ?? none }
 }
 
-function rejection(result: ProduceResult, image: MetadataImage, leaders: Set<number>): PartitionResponse {
+function rejection(result: ProduceResult, hints: LeaderHints): PartitionResponse {
   const { topicPartition, error, message, baseOffset, logAppendTimeMs, logStartOffset, recordErrors } = result
   const response: PartitionResponse = {
     index: topicPartition.partition,
@@ -167,7 +166,7 @@ function rejection(result: ProduceResult, image: MetadataImage, leaders: Set<num
     recordErrors: recordErrors.map(({ batchIndex, message: text }) => ({ batchIndex, batchIndexErrorMessage: text })),
     errorMessage: message,
   }
-  const leader = currentLeader(image, topicPartition, error, leaders)
+  const leader = hints.leaderOf(topicPartition, error)
   return leader === undefined ? response : { ...response, currentLeader: leader }
 }
 

@@ -17,7 +17,8 @@ import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { fetch } from '../../../protocol/schemas/01-fetch.ts'
 import { type ApiHandler, defineApi, type RequestContext, type Services } from '../handler.ts'
 import type { FetchContext, ForgottenPartition, RequestedPartition } from './shared/fetch-sessions.ts'
-import { currentLeader, findPartition, findTopic, nodeEndpoints } from './shared/topics.ts'
+import { LeaderHints } from './shared/leader-hints.ts'
+import { findPartition, findTopic } from './shared/topics.ts'
 import { partitionsPerSlice } from '../../broker/fetch/fetch.ts'
 
 type Request = RequestOf<typeof fetch>
@@ -69,14 +70,14 @@ export function fetchApi(services: Services): ApiHandler {
         const partitionResponses = scope.partitions.map((requestedPartition) =>
           failure(requestedPartition, error, null),
         )
-        return buildResponse(scope, partitionResponses, new Set<number>(), quorum.image, context)
+        return buildResponse(scope, partitionResponses, new LeaderHints(services), context)
       }
       // A request that lists partitions replaces the session's list, so a cached plan would rarely be reused.
       const plan =
         request.topics.length > 0
           ? planFetch(scope.partitions, quorum.image, context)
           : planOf(scope.partitions, context)
-      if (plan.partitions.length === 0) return merge(scope, plan, [], quorum.image, context)
+      if (plan.partitions.length === 0) return merge(scope, plan, [], new LeaderHints(services), context)
       const pending = broker.fetch(
         {
           maxWaitMs: Math.max(0, request.maxWaitMs),
@@ -90,7 +91,8 @@ export function fetchApi(services: Services): ApiHandler {
         },
         context.signal,
       )
-      const respond = (results: readonly FetchResult[]): Response => merge(scope, plan, results, quorum.image, context)
+      const respond = (results: readonly FetchResult[]): Response =>
+        merge(scope, plan, results, new LeaderHints(services), context)
       if (plan.partitions.length <= partitionsPerSlice) return pending.map(respond)
       // The dispatcher encodes the result of a promise in slices.
       return pending.then(async (results) => turns.next(fetch.name).then(() => respond(results)))
@@ -181,10 +183,9 @@ function merge(
   scope: Exclude<FetchContext, { kind: 'error' }>,
   plan: Plan,
   results: readonly FetchResult[],
-  image: MetadataImage,
+  hints: LeaderHints,
   context: RequestContext,
 ): Response {
-  const leaders = new Set<number>()
   const batches: Buffer[] = []
   for (const { records } of results) for (const batch of records) batches.push(batch)
   if (batches.length > 0) context.releaseWhenSent?.(batches)
@@ -192,19 +193,16 @@ function merge(
   const partitionResponses = scope.partitions.map((requestedPartition, i) => {
     const error = plan.errors[i] ?? 'UNKNOWN_SERVER_ERROR'
     const result = error === 'NONE' ? results[resultIndex++] : undefined
-    return result === undefined
-      ? failure(requestedPartition, error, [])
-      : partitionResponse(result, image, leaders, context)
+    return result === undefined ? failure(requestedPartition, error, []) : partitionResponse(result, hints, context)
   })
-  return buildResponse(scope, partitionResponses, leaders, image, context)
+  return buildResponse(scope, partitionResponses, hints, context)
 }
 
 /** Groups the partitions by topic, keeping their order. An incremental response includes only changed partitions. */
 function buildResponse(
   scope: Exclude<FetchContext, { kind: 'error' }>,
   partitionResponses: readonly PartitionResponse[],
-  leaders: ReadonlySet<number>,
-  image: MetadataImage,
+  hints: LeaderHints,
   context: RequestContext,
 ): Response {
   const { session, kind, partitions } = scope
@@ -226,7 +224,7 @@ function buildResponse(
     errorCode: 0,
     sessionId: session?.id ?? 0,
     responses,
-    nodeEndpoints: nodeEndpoints(image, leaders, context.listener),
+    nodeEndpoints: hints.endpoints(context.listener),
   }
 }
 
@@ -242,12 +240,7 @@ function toPartitionUpdate(response: PartitionResponse) {
   }
 }
 
-function partitionResponse(
-  result: FetchResult,
-  image: MetadataImage,
-  leaders: Set<number>,
-  context: RequestContext,
-): PartitionResponse {
+function partitionResponse(result: FetchResult, hints: LeaderHints, context: RequestContext): PartitionResponse {
   const { topicPartition, abortedTransactions, divergingEpoch } = result
   const isTooNew = result.error === 'KAFKA_STORAGE_ERROR' && context.apiVersion < firstVersionWithStorageError
   const error = isTooNew ? 'NOT_LEADER_OR_FOLLOWER' : result.error
@@ -263,7 +256,7 @@ function partitionResponse(
     records: result.records,
   }
   if (context.apiVersion < firstVersionWithLeaders) return response
-  const leader = currentLeader(image, topicPartition, error, leaders)
+  const leader = hints.leaderOf(topicPartition, error)
   return leader === undefined ? response : { ...response, currentLeader: leader }
 }
 

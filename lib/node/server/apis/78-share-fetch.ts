@@ -7,21 +7,20 @@
  * v2: the record-limit acquire mode (KIP-1206), and the renewal of locks (KIP-1222).
  */
 import { ApiError, errorCode } from '../../../common/errors.ts'
-import { type NodeId, partitionKey, type TopicPartition } from '../../../common/ids.ts'
+import { partitionKey, type TopicPartition } from '../../../common/ids.ts'
 import { acquireModes, fetchConcurrency, shareSessionEpochs } from '../../../common/share-groups.ts'
 import type { SessionResponse } from '../../broker/share/types.ts'
-import type { MetadataImage } from '../../metadata/image.ts'
 import type { RequestOf, ResponseInput } from '../../../protocol/schema.ts'
 import { shareFetch } from '../../../protocol/schemas/78-share-fetch.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { accessError, byTopic, noLeader, sessionFailure, sessionRequestOf } from './shared/share-sessions.ts'
-import { currentLeader, nodeEndpoints } from './shared/topics.ts'
+import { LeaderHints } from './shared/leader-hints.ts'
 
 type Response = ResponseInput<typeof shareFetch>
 type PartitionResponse = Response['responses'][number]['partitions'][number]
 
 export function shareFetchApi(services: Services): ApiHandler {
-  const { broker, quorum, config } = services
+  const { broker, config } = services
   const brokerMaxBytes = Math.min(config['fetch.max.bytes'], config['samsa.fetch.response.bytes'])
   return defineApi({
     schema: shareFetch,
@@ -53,7 +52,7 @@ export function shareFetchApi(services: Services): ApiHandler {
       return buildResponse(
         result,
         session.sessionEpoch === shareSessionEpochs.open ? added : [],
-        quorum.image,
+        new LeaderHints(services),
         context.listener,
       )
     },
@@ -82,10 +81,9 @@ function validate({
 function buildResponse(
   result: SessionResponse,
   listed: readonly TopicPartition[],
-  image: MetadataImage,
+  hints: LeaderHints,
   listener: string,
 ): Response {
-  const leaders = new Set<NodeId>()
   const responses = new Map<string, readonly [TopicPartition, PartitionResponse]>()
   const responseOf = (topicPartition: TopicPartition): PartitionResponse => {
     const key = partitionKey(topicPartition)
@@ -104,7 +102,7 @@ function buildResponse(
   for (const { topicPartition, error, records, acquired } of result.fetched) {
     const response = responseOf(topicPartition)
     response.errorCode = errorCode(error)
-    response.currentLeader = currentLeader(image, topicPartition, error, leaders) ?? noLeader
+    response.currentLeader = hints.leaderOf(topicPartition, error) ?? noLeader
     response.records = records
     response.acquiredRecords = acquired
   }
@@ -118,6 +116,6 @@ function buildResponse(
     acquisitionLockTimeoutMs: result.lockDurationMs,
     hasSuspect: result.hasSuspect,
     responses: byTopic(responses.values()),
-    nodeEndpoints: nodeEndpoints(image, leaders, listener),
+    nodeEndpoints: hints.endpoints(listener),
   }
 }

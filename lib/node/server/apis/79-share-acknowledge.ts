@@ -5,25 +5,24 @@
  *
  * v2: the renewal of locks (KIP-1222).
  */
-import type { NodeId } from '../../../common/ids.ts'
 import { shareAcknowledge } from '../../../protocol/schemas/79-share-acknowledge.ts'
 import { type ApiHandler, defineApi, type Services } from '../handler.ts'
 import { errorFields } from './shared/share-groups.ts'
 import { byTopic, noLeader, sessionFailure, sessionRequestOf } from './shared/share-sessions.ts'
-import { currentLeader, nodeEndpoints } from './shared/topics.ts'
+import { LeaderHints } from './shared/leader-hints.ts'
 
 export function shareAcknowledgeApi(services: Services): ApiHandler {
-  const { broker, quorum } = services
+  const { broker } = services
   return defineApi({
     schema: shareAcknowledge,
     async handle(request, context) {
       const { lockDurationMs, acknowledged } = await broker.share.acknowledge(
         sessionRequestOf(services, request, context),
       )
-      const leaders = new Set<NodeId>()
+      const hints = new LeaderHints(services)
       const partitions = acknowledged.map(({ topicPartition, refusal }) => {
         const error = refusal?.error ?? 'NONE'
-        const leader = currentLeader(quorum.image, topicPartition, error, leaders) ?? noLeader
+        const leader = hints.leaderOf(topicPartition, error) ?? noLeader
         return [
           topicPartition,
           { partitionIndex: topicPartition.partition, ...errorFields(error, refusal?.message), currentLeader: leader },
@@ -33,7 +32,7 @@ export function shareAcknowledgeApi(services: Services): ApiHandler {
         errorCode: 0,
         acquisitionLockTimeoutMs: lockDurationMs,
         responses: byTopic(partitions),
-        nodeEndpoints: nodeEndpoints(quorum.image, leaders, context.listener),
+        nodeEndpoints: hints.endpoints(context.listener),
       }
     },
     errorResponse: (_request, error, message) => sessionFailure(error, message),

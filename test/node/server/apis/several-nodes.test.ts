@@ -16,7 +16,7 @@ import { electLeaders } from '../../../../lib/protocol/schemas/43-elect-leaders.
 import { describeCluster } from '../../../../lib/protocol/schemas/60-describe-cluster.ts'
 import { describeTopicPartitions } from '../../../../lib/protocol/schemas/75-describe-topic-partitions.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { damagedCluster, topicId } from '../several-nodes.ts'
+import { damagedCluster, NodeOfSeveral, topicId } from '../several-nodes.ts'
 
 type Asked<Kind extends ControllerRequest['kind']> = Extract<ControllerRequest, { kind: Kind }>
 
@@ -228,6 +228,17 @@ t.test('Produce and Fetch return the new leader with NOT_LEADER_OR_FOLLOWER (KIP
     { partitions: [{ errorCode: 6, currentLeader: { leaderId: -1, leaderEpoch: 4 } }] },
   ])
   t.strictSame(leaderless.nodeEndpoints, [])
+})
+
+t.test('a leader that rejects a write as NOT_LEADER_OR_FOLLOWER does not name itself as the new leader', async (t) => {
+  const node = new NodeOfSeveral()
+  node.register([1, 2])
+  node.topic('t', topicId, '1 1,2/1,2')
+  const records = buildBatch([{ timestamp: 1, key: null, value: Buffer.from('v'), headers: [] }])
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }]
+  const { responses, nodeEndpoints } = await node.request(produce, 10, { acks: -1, timeoutMs: 1, topicData })
+  const [{ errorCode: code, currentLeader }] = responses[0].partitionResponses
+  t.strictSame([code, currentLeader.leaderId, nodeEndpoints], [errorCode('NOT_LEADER_OR_FOLLOWER'), -1, []])
 })
 
 t.test('ElectLeaders returns a result for each partition', async (t) => {

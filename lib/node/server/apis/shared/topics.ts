@@ -4,7 +4,7 @@
  */
 import type { AclOperation } from '../../../../common/acls.ts'
 import type { ErrorName } from '../../../../common/errors.ts'
-import { type LeaderEpoch, type NodeId, type TopicId, type TopicPartition, zeroUuid } from '../../../../common/ids.ts'
+import { type TopicId, zeroUuid } from '../../../../common/ids.ts'
 import type { BrokerImage, MetadataImage, PartitionImage, TopicImage } from '../../../metadata/image.ts'
 import type { Endpoint } from '../../../metadata/records.ts'
 import type { RequestContext, Services } from '../../handler.ts'
@@ -78,39 +78,6 @@ export function endpointOf(broker: BrokerImage, listener: string): Endpoint | un
 export function isOffline(image: MetadataImage, brokerId: number): boolean {
   const broker = image.brokers.get(brokerId)
   return broker === undefined || broker.fenced
-}
-
-/**
- * Returns the current leader for a Produce or Fetch response if a leader change explains the error (KIP-951). Also adds
- * it to `leaders`, whose endpoints the response includes.
- */
-export function currentLeader(
-  image: MetadataImage,
-  { topicId, partition }: TopicPartition,
-  error: ErrorName,
-  leaders: Set<NodeId>,
-): { readonly leaderId: NodeId; readonly leaderEpoch: LeaderEpoch } | undefined {
-  if (error !== 'NOT_LEADER_OR_FOLLOWER' && error !== 'FENCED_LEADER_EPOCH') return undefined
-  const partitionImage = image.topicsById.get(topicId)?.partitions[partition]
-  if (partitionImage === undefined) return undefined
-  leaders.add(partitionImage.leader)
-  return { leaderId: partitionImage.leader, leaderEpoch: partitionImage.leaderEpoch }
-}
-
-/** Endpoints of new leaders for Produce and Fetch responses (KIP-951), without brokers that lack the listener. */
-export function nodeEndpoints(
-  image: MetadataImage,
-  nodeIds: Iterable<number>,
-  listener: string,
-): { readonly nodeId: number; readonly host: string; readonly port: number; readonly rack: string | null }[] {
-  const endpoints = []
-  for (const nodeId of nodeIds) {
-    const broker = image.brokers.get(nodeId)
-    const endpoint = broker === undefined ? undefined : endpointOf(broker, listener)
-    if (endpoint !== undefined)
-      endpoints.push({ nodeId, host: endpoint.host, port: endpoint.port, rack: broker?.rack ?? null })
-  }
-  return endpoints
 }
 
 /**
