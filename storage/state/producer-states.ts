@@ -100,8 +100,8 @@ export class ProducerStates {
   /** The first offset of each open transaction, keyed by producer id. The map is created on demand. */
   #open: Map<ProducerId, Offset> | undefined
   /**
-   * The first sequence number of the unbroken run that this process has appended, for each producer whose oldest batches
-   * are no longer cached. The log may lack earlier batches, because an unknown producer may start with any number.
+   * The first sequence number of the unbroken run that this process has appended, for each producer whose oldest
+   * batches are no longer cached. The log may lack earlier batches, because a new producer may start with any number.
    */
   #completeFrom: Map<ProducerId, number> | undefined
   /** Whether the first entry of `#open` is known to be the oldest transaction. */

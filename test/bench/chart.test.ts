@@ -17,7 +17,7 @@ function readWorkloads() {
   for (const line of table.split('\n').slice(2)) {
     const [, title, result, , , cell] = line.split('|').map((text) => text.trim())
     const ratios = cell.match(/[\d.]+/g).map((ratio) => Number(ratio) ** (result.endsWith('/s') ? 1 : -1))
-    if (title !== '') workloads.push({ title, speed: ratios })
+    if (title !== '') workloads.push({ title: title.replace(/\*$/, ''), speed: ratios })
     else if (result.startsWith('CPU')) workloads.at(-1).efficiency = ratios
   }
   return workloads

@@ -123,18 +123,19 @@ t.test('deletes all records of a topic, and explains why an offset has no record
 
 t.test('streams topic and partition changes as server-sent events', async (t) => {
   const ends = await eventsUntil(`${url}/api/live?topics=&partitions=orders:0`, (event, data) => {
-    if (event === 'topics' && data['all'] === true) void ask('POST', '/api/topics', { name: 'new' })
     if (event !== 'partitions') return undefined
     const [first] = data['partitions'] as { highWatermark: number | null; ends: Record<string, number> }[]
     return first?.highWatermark === 1 ? first.ends : undefined
   })
   t.strictSame(ends, { 1: 1 })
-  const added = eventsUntil(`${url}/api/live?topics=`, (event, { all, topics }) => {
-    if (event !== 'topics') return undefined
-    if (all === true) void ask('DELETE', '/api/topics/new')
-    return all === false ? topics : undefined
-  })
-  t.strictSame(await added, [], 'the second event contains only the deletion')
+  const namesAddedBy = (change: () => Promise<unknown>) =>
+    eventsUntil(`${url}/api/live?topics=`, (event, { all, topics }) => {
+      if (event !== 'topics') return undefined
+      if (all === true) void change()
+      return all === false ? topics.map(({ name }) => name) : undefined
+    })
+  t.strictSame(await namesAddedBy(() => ask('POST', '/api/topics', { name: 'new' })), ['new'])
+  t.strictSame(await namesAddedBy(() => ask('DELETE', '/api/topics/new')), [], 'a deletion adds nothing')
 })
 
 t.test("reports a group's lag, and resets its offsets after a preview", async (t) => {
