@@ -9,7 +9,8 @@ import type { Quorum } from '../../quorum/types.ts'
 import { PeerError, type Peers } from '../../rpc/types.ts'
 import type { QuorumSettings } from '../settings.ts'
 
-const requestMs: Millis = 5000
+/** An overloaded node needs seconds for its report. The command's default timeout is 15 s, and must not end first. */
+const requestMs: Millis = 13_000
 
 interface ReportDeps {
   readonly quorum: Pick<Quorum, 'image'>
