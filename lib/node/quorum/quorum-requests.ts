@@ -103,7 +103,7 @@ export class QuorumRequests {
       // Nothing is known about a replica before its first fetch in this epoch.
       if (replicaProgress === undefined || replicaProgress.fetchOffset <= 0)
         return { id, directoryId, logEndOffset: -1, lastFetchTimestamp: -1, lastCaughtUpTimestamp: -1 }
-      const lastFetchTimestamp = Math.round(now - replicaProgress.silentTicks * this.#replica.tickMs)
+      const lastFetchTimestamp = Math.round(now - this.#replica.silentMs(replicaProgress))
       // Compare with the high watermark, because under continuous writes no follower ever has the leader's last entry.
       if (replicaProgress.fetchOffset >= status.highWatermark) this.#caughtUp.set(replicaName(key), lastFetchTimestamp)
       const lastCaughtUpTimestamp = this.#caughtUp.get(replicaName(key)) ?? -1
@@ -141,7 +141,7 @@ export class QuorumRequests {
         const replicaProgress = replicas.find(({ key }) => sameReplica(key, voter))
         return (
           voter.id !== this.#nodeId &&
-          (replicaProgress === undefined || (replicaProgress.silentTicks + 2) * this.#replica.tickMs > now - since)
+          (replicaProgress === undefined || this.#replica.silentMs(replicaProgress) > now - since)
         )
       })
       if (left.length - silent.length > left.length / 2) return undefined

@@ -454,7 +454,7 @@ export class ClusterQuorum implements NodeQuorum {
     // only if the old voter has stopped fetching.
     const { replica } = this.#deps
     const voter = replica.status().replicas.find(({ key }) => sameReplica(key, request))
-    return voter === undefined || voter.silentTicks * replica.tickMs >= deadVoterMs
+    return voter === undefined || replica.silentMs(voter) >= deadVoterMs
       ? undefined
       : refused(
           'DUPLICATE_VOTER',

@@ -1,5 +1,5 @@
 /** The interface of a replica of the metadata log. */
-import type { Epoch, NodeId, Offset } from '../../common/ids.ts'
+import type { Epoch, Millis, NodeId, Offset, Ticks } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { ReplayResult } from '../metadata/replay.ts'
 import type { VoterChangeResult } from '../../../raft/membership.ts'
@@ -34,8 +34,8 @@ export interface MetadataReplica {
   readonly stall: 'full' | 'slow' | undefined
   readonly lineage: Pick<LogLineage, 'stored' | 'recent'>
   readonly isDiskFull: boolean
-  /** The length of a tick, for `silentTicks`. */
-  readonly tickMs: number
+  /** Returns an upper bound for the time since the last fetch of a replica in `status`. */
+  silentMs(replica: { readonly silentTicks: Ticks }): Millis
   /** Calls `listener` after committed entries are replayed, in order. One call may cover several entries. */
   subscribe(listener: MetadataListener): () => void
   /** See `Quorum.history`. */

@@ -5,7 +5,7 @@
  */
 import { assert } from '../../common/assert.ts'
 import type { EpochId } from '../../common/epoch-ids.ts'
-import type { Epoch, NodeId, Offset, Timestamp } from '../../common/ids.ts'
+import type { Epoch, Millis, NodeId, Offset, Ticks, Timestamp } from '../../common/ids.ts'
 import type { Timer } from '../../common/deps.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Payload, PeerIdentity } from '../rpc/types.ts'
@@ -54,7 +54,6 @@ export async function openReplica(options: ReplicaOptions, deps: ReplicaDeps): P
 }
 
 class Replica implements MetadataReplica {
-  readonly tickMs = tickMs
   readonly #self: Voter
   readonly #epochId: EpochId
   readonly #deps: ReplicaDeps
@@ -168,10 +167,11 @@ class Replica implements MetadataReplica {
 
   status(): RaftStatus {
     const status = this.#raft.status()
-    // A replica that has stopped fetching must not look alive until the next wakeup.
-    const due = this.#dueTicks
-    const replicas = status.replicas.map((replica) => ({ ...replica, silentTicks: replica.silentTicks + due }))
-    return { ...status, replicas, isActive: status.isActive && this.#isActive }
+    return status.isActive && !this.#isActive ? { ...status, isActive: false } : status
+  }
+
+  silentMs({ silentTicks }: { readonly silentTicks: Ticks }): Millis {
+    return silentTicks * tickMs + this.#deps.clock.monotonic() - this.#tickedMs
   }
 
   subscribe(listener: MetadataListener): () => void {
@@ -462,12 +462,8 @@ class Replica implements MetadataReplica {
     this.#timer = this.#deps.clock.after(delayMs, () => this.#tick())
   }
 
-  get #dueTicks(): number {
-    return Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / tickMs)
-  }
-
   #tick(): void {
-    const ticks = this.#dueTicks
+    const ticks = Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / tickMs)
     this.#tickedMs += ticks * tickMs
     this.#do(() => {
       for (let i = 0; i < (this.#isStarting ? ticks * startupTickFactor : ticks); i++) this.#raft.tick()

@@ -6,7 +6,7 @@ export const voters = [1, 2, 3].map((id) => ({ id, directoryId: `directory-${id}
 
 /** The replica of node 1, which by default is the active leader of epoch 5. */
 export class FakeReplica {
-  readonly tickMs = 20
+  readonly silentMs = ({ silentTicks }) => 20 * silentTicks
   readonly lineage = { stored: { epochs: [], committedEnd: 0, endOffset: 0 }, recent: { epochs: [], committedEnd: 0 } }
   readonly listeners = new Set()
   stall = undefined

@@ -40,7 +40,7 @@ function nodeWith(initial, decide = async () => answered) {
   }
   const replica = {
     image: emptyImage,
-    tickMs: 10,
+    silentMs: ({ silentTicks }) => 10 * silentTicks,
     lineage: { stored: { epochs: [], endOffset: 5 } },
     status: () => status,
     onStatus: subscribeTo(listeners),
@@ -252,7 +252,7 @@ t.test('a voter is removed only after a majority of the others has fetched since
   await checkCombinations(t, choices, async ({ count, alive, leaving, knowsDead }) => {
     const all = Array.from({ length: count }, (_, i) => voterOf(i + 1))
     const known = all.filter(({ id }) => id > 1 && (knowsDead || id <= alive))
-    const replicas = known.map((key) => ({ key, silentTicks: key.id <= alive ? 2 : 9 }))
+    const replicas = known.map((key) => ({ key, silentTicks: key.id <= alive ? 4 : 11 }))
     const methods = { removeVoter: () => ({ kind: 'appended' }), committed() {} }
     const { send } = leaderWith({ voters: all, replicas }, methods)
     const hasMajority = 2 * all.filter(({ id }) => id <= alive && id !== leaving).length > count - 1
