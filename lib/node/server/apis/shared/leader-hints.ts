@@ -1,4 +1,4 @@
-/** Tells clients about new leaders in the responses to Produce and Fetch requests (KIP-951). */
+/** Reports new leaders in the responses to Produce and Fetch requests (KIP-951). */
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { LeaderEpoch, NodeId, TopicPartition } from '../../../../common/ids.ts'
 import type { MetadataImage } from '../../../metadata/image.ts'
