@@ -14,6 +14,7 @@ import { leaveGroup } from '../../lib/protocol/schemas/13-leave-group.ts'
 import { consumerGroupHeartbeat } from '../../lib/protocol/schemas/68-consumer-group-heartbeat.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { range } from '../support/range.ts'
 import { seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
 
@@ -39,7 +40,6 @@ await admin.describeCluster()
 const hasConsumerProtocol = await client.anyBroker().then((broker) => broker.supports(consumerGroupHeartbeat, 1))
 const protocols = hasConsumerProtocol ? (['classic', 'consumer'] as const) : (['classic'] as const)
 
-const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index)
 const numbered = (count: number, partitions = 1) =>
   range(count).map((index) => ({ value: String(index), partition: index % partitions }))
 

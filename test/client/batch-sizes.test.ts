@@ -11,14 +11,13 @@ import { codecNumber } from '../../lib/protocol/records/codecs.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertRejects } from '../support/assertions.ts'
+import { range } from '../support/range.ts'
 import { chooseSeed, rounds, type Seeded, seeded } from '../support/seed.ts'
 import { after, numbers, setup } from './producer-setup.ts'
 
 /** Returns an incompressible value that starts with its number. */
 const numbered = (random: Seeded, id: number, bytes: number): Buffer =>
   Buffer.concat([Buffer.from(`${id} `), random.bytes(bytes)])
-
-const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index)
 
 /** Sends records of random sizes to a topic with a random limit. Throws if an outcome or the log is wrong. */
 async function sendRandomSizes(seed: number) {

@@ -11,8 +11,9 @@ import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { describeCluster } from '../../lib/protocol/schemas/60-describe-cluster.ts'
 import { assertMatch, assertRejects, assertThrows } from '../support/assertions.ts'
+import { VirtualClock } from '../support/clock.ts'
 import { FakeCluster } from './fake-cluster.ts'
-import { randomOf, type Server, VirtualClock, VirtualNetwork } from './virtual-time.ts'
+import { randomOf, type Server, VirtualNetwork } from './virtual-time.ts'
 
 const options = { clientId: 'test', clientVersion: '1', connectTimeoutMs: 1000, requestTimeoutMs: 2000 }
 

@@ -16,6 +16,7 @@ import { describeConfigs as describeConfigsApi } from '../../lib/protocol/schema
 import { incrementalAlterConfigs } from '../../lib/protocol/schemas/44-incremental-alter-configs.ts'
 import { describeCluster as describeClusterApi } from '../../lib/protocol/schemas/60-describe-cluster.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { range } from '../support/range.ts'
 import { FakeCluster, type FakePartition } from './fake-cluster.ts'
 
 function setup(brokers: number, partitions: number, options: Partial<ConsumerOptions> = {}) {
@@ -68,8 +69,6 @@ async function take(consumer: Fetcher, count: number): Promise<Map<number, numbe
   }
   return byPartition
 }
-
-const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index)
 
 t.test('the consumer reads partitions from several leaders, starting at the given offsets', async (t) => {
   const { logs, consumer } = setup(2, 3)

@@ -25,7 +25,8 @@ import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
 import { Cluster, type ClusterOptions } from '../../lib/client/cluster.ts'
-import { randomOf, type ServerSide, VirtualClock, VirtualNetwork } from './virtual-time.ts'
+import { VirtualClock } from '../support/clock.ts'
+import { randomOf, type ServerSide, VirtualNetwork } from './virtual-time.ts'
 
 /** One partition. */
 export interface FakePartition {

@@ -4,7 +4,7 @@ import { warningsFor } from '../../lib/client/api/warnings.ts'
 import { Admin, Consumer, Producer } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
-import { VirtualClock } from './virtual-time.ts'
+import { VirtualClock } from '../support/clock.ts'
 
 t.test('error messages include the topic, partition or group', async (t) => {
   const cluster = await createCluster({

@@ -9,6 +9,7 @@ import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { range } from '../support/range.ts'
 import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 
 t.test('a lost response does not cause duplicates', async (t) => {
@@ -21,7 +22,7 @@ t.test('a lost response does not cause duplicates', async (t) => {
   t.equal(fake.records('t', 0).length, 30)
   t.strictSame(
     deliveries.map(({ offset }) => offset),
-    Array.from({ length: 30 }, (_, index) => index),
+    range(30),
   )
 })
 
@@ -82,7 +83,7 @@ t.test('batches in flight to a hung leader are resent to the new leader before l
   )
   t.strictSame(
     numbers(fake, 0),
-    Array.from({ length: 30 }, (_, index) => index),
+    range(30),
   )
   t.strictSame([...new Set(logs[0]?.batches.map(producerEpoch))], [0])
 })
@@ -112,7 +113,7 @@ t.test('only one batch is in flight until the leader has state for the producer 
   await producer.flush()
   t.strictSame(
     numbers(fake, 0),
-    Array.from({ length: 30 }, (_, index) => index),
+    range(30),
   )
 })
 

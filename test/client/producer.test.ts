@@ -5,6 +5,7 @@ import { partitionForKey } from '../../lib/protocol/murmur2.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { range } from '../support/range.ts'
 import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 
 t.test("send resolves with the record's partition and offset", async (t) => {
@@ -183,7 +184,7 @@ t.test(
     await producer.flush()
     t.strictSame(
       numbers(fake, 0),
-      Array.from({ length: 40 }, (_, index) => index),
+      range(40),
     )
     t.notOk(outcomes.some(({ error }) => error !== undefined))
     t.ok(pauses.length > 3 && pauses.every((ms) => ms === 20_000))
@@ -253,6 +254,6 @@ t.test('acks=0 does not wait for responses; acks=1 preserves ordering without id
   await one.producer.flush()
   t.strictSame(
     one.fake.records('t', 0).map((record) => Number.parseInt(record.value?.toString() ?? '', 10)),
-    Array.from({ length: 40 }, (_, index) => index),
+    range(40),
   )
 })

@@ -1,55 +1,11 @@
-/** Virtual clock and network for client tests: fast, and deterministic for a seed. */
+/** A virtual network for client tests, which is fast, and deterministic for a seed. */
 import { type Address, formatAddress } from '../../lib/common/address.ts'
 import { FrameSplitter } from '../../lib/common/frame-splitter.ts'
-import type { Clock, Random } from '../../lib/common/deps.ts'
+import type { Random } from '../../lib/common/deps.ts'
 import type { Channel, ChannelListener, Connect } from '../../lib/client/deps.ts'
 import { correlationIdOf } from '../../lib/protocol/frames.ts'
+import type { VirtualClock } from '../support/clock.ts'
 import { seeded } from '../support/seed.ts'
-
-interface Event {
-  readonly at: number
-  readonly order: number
-  readonly run: () => void
-}
-
-/** A clock that jumps to the next event as soon as no other work is pending. */
-export class VirtualClock implements Clock {
-  #now = 0
-  #order = 0
-  #events: Event[] = []
-  #running = false
-
-  now(): number {
-    return 1_700_000_000_000 + this.#now
-  }
-
-  monotonic(): number {
-    return this.#now
-  }
-
-  after(delayMs: number, callback: () => void): { cancel(): void } {
-    const event = { at: this.#now + Math.max(0, delayMs), order: this.#order++, run: callback }
-    this.#events.push(event)
-    this.#start()
-    return { cancel: () => void (this.#events = this.#events.filter((other) => other !== event)) }
-  }
-
-  #start(): void {
-    if (this.#running) return
-    this.#running = true
-    setImmediate(() => this.#step())
-  }
-
-  #step(): void {
-    this.#running = false
-    this.#events.sort((a, b) => a.at - b.at || a.order - b.order)
-    const event = this.#events.shift()
-    if (event === undefined) return
-    this.#now = Math.max(this.#now, event.at)
-    event.run()
-    if (this.#events.length > 0) this.#start()
-  }
-}
 
 /** Reproducible randomness. */
 export function randomOf(seed: number): Random {

@@ -20,7 +20,7 @@ function bitwise(data: Uint8Array): number {
 }
 
 t.test('the checksums match the test vectors of RFC 3720 and the standard check value', async (t) => {
-  const ascending = Uint8Array.from({ length: 32 }, (_, i) => i)
+  const ascending = Uint8range(32)
   const vectors: readonly [string, Uint8Array, number][] = [
     ['check', Buffer.from('123456789'), 0xe3069283],
     ['empty', Buffer.alloc(0), 0],

@@ -18,6 +18,7 @@ import { errorName } from '../../lib/common/errors.ts'
 import type { Offset } from '../../lib/common/ids.ts'
 import { nextOffset } from '../../lib/common/record-batch.ts'
 import { type NodeProcess, removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
+import { range } from '../support/range.ts'
 import { until } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
 
@@ -237,7 +238,7 @@ t.test('compaction frees the space of removed records, and keeps the last value 
   t.ok(kept < written / 2, `${kept} of ${written} records are left`)
   const found = new Map(logs.flatMap(({ last }) => [...last]))
   const first = written - 1000
-  const wrong = Array.from({ length: 1000 }, (_, i) => i).filter(
+  const wrong = range(1000).filter(
     (i) => found.get(`k${(first + i) % 1000}`) !== String(first + i),
   )
   t.strictSame(wrong.slice(0, 5), [], 'the last value of each of 1,000 keys')

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events'
 import t from 'tap'
 import { delay } from '../../lib/io/delay.ts'
-import { SimulatedClock } from '../node/quorum/simulated-time.ts'
+import { SimulatedClock } from '../support/clock.ts'
 
 t.test('resolves after the delay, and leaves no listener on the signal', async (t) => {
   const clock = new SimulatedClock()

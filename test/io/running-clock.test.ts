@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net'
 import t from 'tap'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import { RunningClock } from '../../lib/io/running-clock.ts'
-import { SimulatedClock } from '../node/quorum/simulated-time.ts'
+import { SimulatedClock } from '../support/clock.ts'
 
 t.test('idle time counts in full, and a suspension for at most a tenth of a second', async (t) => {
   const real = new SimulatedClock()

@@ -5,8 +5,7 @@ import { Turns } from '../../lib/io/turns.ts'
 import { AppendTurns } from '../../lib/node/broker/produce/append-turns.ts'
 import { forEachStep } from '../../lib/common/steps.ts'
 import { SerialJobs } from '../../lib/io/serial-jobs.ts'
-
-const range = (length) => Array.from({ length }, (_, index) => index)
+import { range } from '../support/range.ts'
 
 class Loop {
   nowMs = 0

@@ -87,32 +87,6 @@ export async function settle(): Promise<void> {
   for (let i = 0; i < 10; i++) await turn()
 }
 
-/** A clock whose timers the test can list and fire. */
-export class ManualClock {
-  readonly #timers = new Set<{ readonly delayMs: number; readonly call: () => void }>()
-  readonly now = (): number => 0
-  readonly monotonic = (): number => 0
-
-  after(delayMs: number, call: () => void): { cancel(): void } {
-    const timer = { delayMs, call }
-    this.#timers.add(timer)
-    return { cancel: () => void this.#timers.delete(timer) }
-  }
-
-  /** The delays of the pending timers. */
-  get delays(): number[] {
-    return [...this.#timers].map(({ delayMs }) => delayMs)
-  }
-
-  /** Fires the pending timers that have this delay. */
-  fire(delayMs: number): void {
-    for (const timer of [...this.#timers].filter((pending) => pending.delayMs === delayMs)) {
-      this.#timers.delete(timer)
-      timer.call()
-    }
-  }
-}
-
 /** Creates an error as the operating system reports it. */
 export function systemError(code: string, message = code): Error {
   return Object.assign(new Error(message), { code })
@@ -120,8 +94,3 @@ export function systemError(code: string, message = code): Error {
 
 export const ioError = systemError('EIO', 'EIO: i/o error')
 export const fullError = systemError('ENOSPC', 'ENOSPC: no space left on device')
-
-/** Returns the integers from 0 to `length` (exclusive). */
-export function range(length: number): number[] {
-  return Array.from({ length }, (_, i) => i)
-}

@@ -4,7 +4,8 @@ import { entryKind, headerBytes } from '../../storage/journal/entry.ts'
 import { table, tableKey } from '../../storage/leveldb/keys.ts'
 import { encodeJson } from '../../storage/leveldb/value-codec.ts'
 import type { StoreOptions } from '../../storage/open.ts'
-import { CallTrace, ManualClock } from './call-trace.ts'
+import { SimulatedClock } from '../support/clock.ts'
+import { CallTrace } from './call-trace.ts'
 import { MapDatabase } from './map-database.ts'
 import { immortal, keepingLogger, openTestStore } from './stores.ts'
 
@@ -18,14 +19,14 @@ export class TracedDisk {
   segments = new MemoryFolder()
   readonly logger = keepingLogger()
   /** The clock of the latest store. */
-  clock = new ManualClock()
+  clock = new SimulatedClock()
   /** The error with which the next write to the journal fails. */
   journalError: Error | undefined
 
   open(options: Partial<StoreOptions> = {}) {
     const { trace, index, segments } = this
     return openTestStore(options.directory, {
-      clock: (this.clock = new ManualClock()),
+      clock: (this.clock = new SimulatedClock()),
       logger: this.logger,
       bootId: async () => 'boot',
       onFailure: ({ kind }) => trace.note(`fatal ${kind}`),

@@ -5,6 +5,7 @@ import { GroupObserver } from '../../../lib/client/explain/group-observer.ts'
 import { Admin, Consumer, Producer } from '../../../lib/client/index.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { range } from '../../support/range.ts'
 import { until } from '../../support/waiting.ts'
 
 const cluster = await createCluster({ topics: { wide: { partitions: 120 }, input: {}, pair: { partitions: 2 } } })
@@ -21,7 +22,7 @@ t.teardown(async () => {
 const observer = (groupId: string) => new GroupObserver(connection, groupId, 60_000)
 
 t.test('finds the next record of every partition, even in batches that exceed the fetch size', async (t) => {
-  const numbers = Array.from({ length: 120 }, (_, partition) => partition)
+  const numbers = range(120)
   const valueOf = (partition: number): string => 'x'.repeat(partition % 40 === 7 ? 200_000 : 1)
   await producer.send(
     'wide',

@@ -13,6 +13,7 @@ import { readRanges, wholeRanges } from '../../../lib/client/consumer/ranges.ts'
 import { type Child, startChild } from '../../support/children.ts'
 import { runCommand } from '../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { range } from '../../support/range.ts'
 import { chooseSeed, repeatRoundCommand, rounds, type Seeded, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 import { lockMs, startQueues } from './queue-fixture.ts'
@@ -292,7 +293,7 @@ class History {
         new Set([...jobs].filter((job) => job.includes(`@${partition}:`)).map((job) => Number(job.split(':')[1])))
       const { deadLettered, discarded, expired } = unaccepted
       const known = offsetsOf([...processed, ...dead])
-      const missing = Array.from({ length: end }, (_, offset) => offset).filter((offset) => !known.has(offset))
+      const missing = range(end).filter((offset) => !known.has(offset))
       const about = `partition ${partition} (${start}-${end}) counts ${JSON.stringify(unaccepted)}`
       ok(missing.length <= discarded + expired, `the jobs ${missing.join()} are lost, but ${about}`)
       ok(

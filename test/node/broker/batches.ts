@@ -2,7 +2,7 @@
 import { rewriteCrc } from '../../../lib/common/record-batch.ts'
 import { type BatchOptions, buildBatch, type RecordInput } from '../../../lib/protocol/records/batch-builder.ts'
 
-/** The start time of `HeldClock`. */
+/** The start time of `SimulatedClock`. */
 export const someTime = 1_700_000_000_000
 
 /** A batch of `count` small records. */

@@ -10,6 +10,7 @@ import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
 import type { IsrResponse, IsrProposal, MetadataQuorum } from '../../../lib/node/broker/metadata-quorum.ts'
 import type { RecoveryQuorum } from '../../../lib/node/broker/recovery/recovery-quorum.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { noChange } from '../controller/cluster.ts'
 import type { FetchRequest, FetchResult, ProduceResult } from '../../../lib/node/broker/types.ts'
 import {
@@ -20,17 +21,7 @@ import {
   type TopicImage,
 } from '../../../lib/node/metadata/image.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
-import {
-  groupsOptions,
-  HeldClock,
-  liveBroker,
-  plainConfig,
-  raise,
-  silent,
-  topicImage,
-  transactionsOptions,
-  turns,
-} from './fixture.ts'
+import { groupsOptions, liveBroker, plainConfig, raise, silent, topicImage, transactionsOptions, turns } from './fixture.ts'
 import { type HeldLog, HeldLogs } from './held-logs.ts'
 import { type MemoryNetwork, MemoryReplicator } from './replication/memory-replicator.ts'
 import { Turns } from '../../../lib/io/turns.ts'
@@ -41,7 +32,7 @@ type Listener = (delta: MetadataDelta, image: MetadataImage) => void
 
 /** The simulated cluster. Broker ids start at 1. */
 export class World implements MemoryNetwork {
-  readonly clock = new HeldClock()
+  readonly clock = new SimulatedClock()
   readonly logs = new Map<NodeId, HeldLogs>()
   readonly brokers = new Map<NodeId, NodeBroker>()
   readonly replicators = new Map<NodeId, MemoryReplicator>()

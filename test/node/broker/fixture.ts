@@ -1,6 +1,6 @@
 /** A single broker on `HeldLogs`, with metadata and a clock that the test controls. */
-import type { Millis, NodeId, TopicPartition } from '../../../lib/common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../lib/common/deps.ts'
+import type { NodeId, TopicPartition } from '../../../lib/common/ids.ts'
+import type { Clock, Logger } from '../../../lib/common/deps.ts'
 import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.ts'
 import type {
   AskNode,
@@ -36,46 +36,9 @@ import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from '../../../lib/node/quorum/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { HeldLogs } from './held-logs.ts'
 import { Turns } from '../../../lib/io/turns.ts'
-
-/** A clock that advances only when the test calls `advance`. */
-export class HeldClock implements Clock {
-  #now = 1_700_000_000_000
-  #pending: { readonly at: number; readonly callback: () => void }[] = []
-
-  now(): number {
-    return this.#now
-  }
-
-  monotonic(): number {
-    return this.#now
-  }
-
-  after(delayMs: Millis, callback: () => void): Timer {
-    const entry = { at: this.#now + delayMs, callback }
-    this.#pending.push(entry)
-    return { cancel: () => void (this.#pending = this.#pending.filter((each) => each !== entry)) }
-  }
-
-  get timers(): number {
-    return this.#pending.length
-  }
-
-  /**
-   * Advances the time without running timers, as if the process were hung. The next `advance` runs the expired timers.
-   */
-  stall(ms: Millis): void {
-    this.#now += ms
-  }
-
-  advance(ms: Millis): void {
-    this.#now += ms
-    const due = this.#pending.filter((each) => each.at <= this.#now)
-    this.#pending = this.#pending.filter((each) => each.at > this.#now)
-    for (const { callback } of due) callback()
-  }
-}
 
 /** Metadata that the test changes. Producer ids come in blocks of ten. */
 export class TestQuorum implements Quorum {
@@ -300,7 +263,7 @@ export const plainConfig: LogConfig = {
 export interface Fixture<Logs extends LogStore> {
   readonly broker: NodeBroker
   readonly logs: Logs
-  readonly clock: HeldClock
+  readonly clock: SimulatedClock
   readonly quorum: TestQuorum
   /** The topic configs, keyed by topic name. The broker reads them after `configChanged`. */
   readonly configs: Map<string, LogConfig>
@@ -378,7 +341,7 @@ export async function brokerOver<Logs extends LogStore>(
   options: FixtureOptions = {},
 ): Promise<Fixture<Logs>> {
   await loadCodecs()
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const configs = new Map<string, LogConfig>()
   const broker = await createBroker(
     {

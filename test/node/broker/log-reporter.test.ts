@@ -3,8 +3,8 @@ import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { ApiError } from '../../../lib/common/errors.ts'
 import { LogReporter } from '../../../lib/node/broker/recovery/log-reporter.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { SimulatedClock } from '../quorum/simulated-time.ts'
 
 const topicPartition = { topicId: 'orders', partition: 0 }
 const broker = { brokerId: 1, brokerEpoch: 2 }

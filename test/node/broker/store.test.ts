@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
 import type { TopicPartition } from '../../../lib/common/ids.ts'
-import type { Clock } from '../../../lib/common/deps.ts'
 import { baseOffset, nextOffset, setBaseOffset } from '../../../lib/common/record-batch.ts'
+import { systemClock } from '../../../lib/common/system-deps.ts'
 import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
 import { openStore } from '../../../storage/open.ts'
 import type { LogStore, Store } from '../../../storage/types.ts'
@@ -13,20 +13,10 @@ import { assertMatch } from '../../support/assertions.ts'
 import { batchOf, batchWith, someTime, edited, withSection } from './batches.ts'
 import { brokerOver, type Fixture, silent, TestQuorum } from './fixture.ts'
 
-const wallClock: Clock = {
-  now: () => Date.now(),
-  monotonic: () => performance.now(),
-  after(delayMs, callback) {
-    const timer = setTimeout(callback, delayMs)
-    timer.unref()
-    return { cancel: () => clearTimeout(timer) }
-  },
-}
-
 function open(directory: string | undefined): Promise<Store> {
   return openStore({
     directory,
-    clock: wallClock,
+    clock: systemClock,
     logger: silent,
     tailCacheBytes: 64 * 1024,
     onFailure: (error) => {

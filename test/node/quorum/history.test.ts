@@ -7,11 +7,11 @@ import { readHistory } from '../../../lib/node/quorum/history.ts'
 import { decodeEntry, encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import type { MetadataReplica } from '../../../lib/node/quorum/replica-types.ts'
 import type { HistoryEntry } from '../../../lib/node/quorum/types.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { checkCombinations } from '../../support/combinations.ts'
 import { create, QuorumWorld } from './quorum-world.ts'
 import { ReplicaWorld, set, setting } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
-import { SimulatedClock } from './simulated-time.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 
 async function historyOf(world: ReplicaWorld, replica: MetadataReplica, from = 0): Promise<readonly HistoryEntry[]> {

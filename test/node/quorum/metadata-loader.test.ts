@@ -8,11 +8,10 @@ import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
 import { MetadataLoader } from '../../../lib/node/quorum/metadata-loader.ts'
 import { encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { watch } from './fake-replica.ts'
-import { setting } from './replica-world.ts'
-import { SimulatedClock } from './simulated-time.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 
 const noOp = encodeRecords([{ type: 'noOp' }])

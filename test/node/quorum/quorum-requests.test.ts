@@ -1,11 +1,9 @@
 /** Tests the requests that the leader of the quorum handles itself, against a fake replica. */
-import { deepStrictEqual } from 'node:assert'
-import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { QuorumRequests } from '../../../lib/node/quorum/quorum-requests.ts'
-import { checkCombinations } from '../../support/combinations.ts'
-import { FakeReplica, voters, watch } from './fake-replica.ts'
-import { SimulatedClock } from './simulated-time.ts'
+import { SimulatedClock } from '../../support/clock.ts'
+import { range } from '../../support/range.ts'
+import { FakeReplica, voters } from './fake-replica.ts'
 
 const removal = { kind: 'removeVoter', ...voters[2] }
 
@@ -31,7 +29,7 @@ t.test('a node that has lost its leadership does not wait for the remaining vote
 
 t.test('the leader keeps the newest fork report and the 100 before it', async (t) => {
   const requests = new QuorumRequests(1, new FakeReplica(), new SimulatedClock())
-  const ids = Array.from({ length: 103 }, (_, id) => id)
+  const ids = range(103)
   for (const brokerId of ids) await requests.request({ kind: 'reportFork', brokerId, message: '' }, 0)
   const { response } = await requests.request({ kind: 'listForks' }, 0)
   t.strictSame(

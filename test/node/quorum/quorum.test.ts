@@ -16,10 +16,10 @@ import { ClusterQuorum } from '../../../lib/node/quorum/quorum.ts'
 import { PeerError } from '../../../lib/node/rpc/types.ts'
 import { deferred } from '../../../storage/deferred.ts'
 import { assertRejects, assertThrows } from '../../support/assertions.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { FakeReplica, voters, watch } from './fake-replica.ts'
 import { refusal } from './quorum-world.ts'
-import { SimulatedClock } from './simulated-time.ts'
 
 const change = { kind: 'unregisterBroker', brokerId: 3 }
 const answered = { kind: 'answered', response: {}, endOffset: 0 }

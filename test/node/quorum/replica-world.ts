@@ -10,9 +10,9 @@ import type { ReplicaOptions } from '../../../lib/node/quorum/replica-options.ts
 import type { MetadataReplica } from '../../../lib/node/quorum/replica-types.ts'
 import type { Payload, PeerIdentity, Peers, PeerTarget } from '../../../lib/node/rpc/types.ts'
 import type { Voter } from '../../../raft/replica.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import { emptyDisk, type SimulatedDisk, SimulatedStore } from './simulated-store.ts'
-import { SimulatedClock } from './simulated-time.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 import { RunningClock } from '../../../lib/io/running-clock.ts'
 

@@ -14,8 +14,8 @@ import { voterAddressProblem } from '../../../lib/node/quorum/voter-address.ts'
 import { VoterJoin } from '../../../lib/node/quorum/voter-join.ts'
 import { PeerError } from '../../../lib/node/rpc/types.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { SimulatedClock } from './simulated-time.ts'
 
 const voterOf = (id, disk = id) => ({ id, directoryId: `${disk}`.padEnd(22, 'A'), address: `n${id}:1` })
 const voters = [1, 2, 3].map((id) => voterOf(id))

@@ -7,11 +7,11 @@ import type { RequestOutcome } from '../../../lib/node/quorum/controller-codec.t
 import { outcomeOfRetry, requestWithRetries } from '../../../lib/node/quorum/retried-requests.ts'
 import { deferred } from '../../../storage/deferred.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { Cluster } from '../controller/cluster.ts'
 import { watch } from './fake-replica.ts'
 import { create } from './quorum-world.ts'
-import { SimulatedClock } from './simulated-time.ts'
 
 function outcomeOf(cluster: Cluster, request: DecidedRequest): RequestOutcome {
   const { endOffset } = cluster.image

@@ -10,11 +10,11 @@ import { encodeMessage, noAttachment } from '../../../lib/node/quorum/raft-codec
 import { VoterJoin } from '../../../lib/node/quorum/voter-join.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { deferred } from '../../../storage/deferred.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { recordingLogger, voters } from './fake-replica.ts'
 import { QuorumWorld } from './quorum-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
-import { SimulatedClock } from './simulated-time.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 
 const [self, ...others] = voters

@@ -5,9 +5,9 @@ import type { PeerError, PeerTarget } from '../../../lib/node/rpc/types.ts'
 import { HostLookup } from '../../../lib/node/rpc/host-lookup.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { assertRejects } from '../../support/assertions.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { replaceLookup } from '../../support/two-addresses.ts'
 import { until } from '../../support/waiting.ts'
-import { SimulatedClock } from '../quorum/simulated-time.ts'
 import { type PeerNodeOptions, startPeer, type TestPeer, text, textOf } from './peer-nodes.ts'
 
 const start = (t: Test, nodeId: number, options: PeerNodeOptions = {}): Promise<TestPeer> =>

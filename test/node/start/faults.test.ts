@@ -14,6 +14,7 @@ import { listOffsets } from '../../../lib/protocol/schemas/02-list-offsets.ts'
 import { apiVersions } from '../../../lib/protocol/schemas/18-api-versions.ts'
 import { injectFaults } from '../../../lib/protocol/schemas/10001-inject-faults.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { range } from '../../support/range.ts'
 import { testNode } from '../server/node.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { ResponseError, createTopic, writeBatches } from '../../support/topics.ts'
@@ -196,7 +197,7 @@ t.test('one invalid fault rejects the whole request', async (t) => {
     { kind: 'fire' },
     { kind: 'cut', direction: 'sideways' },
     { kind: 'cut', peers: [] },
-    { kind: 'cut', peers: Array.from({ length: 1001 }, (_, i) => i) },
+    { kind: 'cut', peers: range(1001) },
     { kind: '__proto__' },
   ]
   for (const fault of wrong) {

@@ -6,7 +6,7 @@ import t from 'tap'
 import type { Clock } from '../../../lib/common/deps.ts'
 import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../../storage/disk/folder.ts'
 import type { PartitionLog, Store } from '../../../storage/types.ts'
-import { SimulatedClock } from '../../node/quorum/simulated-time.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { appendOne, drain, openTestStore, partition } from '../stores.ts'
 
 /** Counts syncs, and records which writes may block the event loop. Each write or sync takes `takesMs`. */

@@ -1,10 +1,9 @@
 /** Tests that a store reports a stall while a read, a write or a client-requested flush has taken over five seconds. */
 import t, { type Test } from 'tap'
 import { changedFile, wrapFolder } from '../../../storage/disk/folder.ts'
-import { StallDetector } from '../../../storage/disk/stall-detector.ts'
 import type { DiskFault } from '../../../storage/types.ts'
-import { SimulatedClock } from '../../node/quorum/simulated-time.ts'
-import { appendOne, keepingLogger, openTestStore, partition } from '../stores.ts'
+import { SimulatedClock } from '../../support/clock.ts'
+import { appendOne, openTestStore, partition } from '../stores.ts'
 
 async function slowStore(t: Test) {
   const clock = new SimulatedClock()

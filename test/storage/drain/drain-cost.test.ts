@@ -9,9 +9,10 @@ import { MemoryDisk } from '../../../storage/memory-disk.ts'
 import type { StoreOptions } from '../../../storage/open.ts'
 import { DrainThrottle } from '../../../storage/log/drain-throttle.ts'
 import type { PartitionLog } from '../../../storage/types.ts'
+import { SimulatedClock } from '../../support/clock.ts'
+import { range } from '../../support/range.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
-import { ManualClock, range } from '../call-trace.ts'
 import { noSpace } from '../failing-disk.ts'
 import { appendOne, drain, openTestStore, partition, readAll, topicId } from '../stores.ts'
 
@@ -146,7 +147,7 @@ t.test('a full disk keeps its reserve of inodes if they are too few to empty the
 
 t.test('while the drain is behind, only the topic that fills the journal is throttled', async (t) => {
   const limits = { drainBytes: 50_000, copyBytes: 20_000 }
-  const { store, log, io } = await open(t, { limits, clock: new ManualClock(), checkpointBytes: 10_000 })
+  const { store, log, io } = await open(t, { limits, clock: new SimulatedClock(), checkpointBytes: 10_000 })
   const [quiet, disk] = [await store.logs.open(partition(1)), deferred()]
   io.beforeWrite = () => disk.promise
   const { throttledTopics } = store.logs
@@ -162,7 +163,7 @@ t.test('while the drain is behind, only the topic that fills the journal is thro
 })
 
 t.test('a large journal still starts a round after records were deleted during the previous one', async (t) => {
-  const clock = new ManualClock()
+  const clock = new SimulatedClock()
   const limits = { drainBytes: 50_000, drainDelayMs: 1e9 }
   const { store, log, io } = await open(t, { limits, clock, journalFileBytes: 10_000, checkpointBytes: 10_000 })
   const [deleted, disk] = [await store.logs.open(partition(1)), deferred()]
@@ -180,7 +181,7 @@ t.test('a large journal still starts a round after records were deleted during t
 })
 
 t.test('a topic pays for its flushes, and waiting topics share the progress of the drain equally', async (t) => {
-  const throttle = new DrainThrottle(new ManualClock(), 1 << 20)
+  const throttle = new DrainThrottle(new SimulatedClock(), 1 << 20)
   const admitted = { wide: 0, narrow: 0 }
   for (const _ of range(1000)) {
     // Each topic causes the same work, but the bytes of the wide topic are spread over many more files.
@@ -197,7 +198,7 @@ t.test('a topic pays for its flushes, and waiting topics share the progress of t
 })
 
 t.test('a wait ends even if the drain makes no progress', async (t) => {
-  const clock = new ManualClock()
+  const clock = new SimulatedClock()
   const throttle = new DrainThrottle(clock, 100)
   throttle.charge('a', 1000)
   const wait = throttle.waiting.get('a')

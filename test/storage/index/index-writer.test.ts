@@ -8,8 +8,9 @@ import { encodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { StorageError } from '../../../storage/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { CallTrace, fullError, settle } from '../call-trace.ts'
-import { corruptRecord, range } from '../leveldb/databases.ts'
+import { corruptRecord } from '../leveldb/databases.ts'
 
 const closed = new StorageError('closed', 'closed')
 const nameOf = ({ key }: Operation) => key.toString('latin1', 0, 1) + (key.length > 1 ? keyPart(key, 0) : '')

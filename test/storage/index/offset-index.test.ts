@@ -5,8 +5,8 @@ import { addressOf, fileOffsetOf, IndexPage, unpackPage } from '../../../storage
 import { packSummaries, summarize, unpackSummaries } from '../../../storage/index/summary.ts'
 import { lastPosition } from '../../../storage/journal/entry.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { chooseSeed, rounds, type Seeded, seeded } from '../../support/seed.ts'
-import { range } from '../leveldb/databases.ts'
 import { savedIndex } from './saved-index.ts'
 
 type Batch = readonly [base: number, end: number, address: number, size: number, epoch: number, timestamp: number]

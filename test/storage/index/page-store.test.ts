@@ -7,8 +7,8 @@ import type { Summary } from '../../../storage/index/summary.ts'
 import { encodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { assertRejects, assertThrows } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { ioError, settle } from '../call-trace.ts'
-import { range } from '../leveldb/databases.ts'
 import { savedIndex } from './saved-index.ts'
 
 /** Returns a saved log with one batch per page. The last page, which stays in memory, is at offset 12. */

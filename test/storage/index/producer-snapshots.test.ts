@@ -9,11 +9,11 @@ import { decodeJson } from '../../../storage/leveldb/value-codec.ts'
 import { type ProducerState, ProducerStates } from '../../../storage/state/producer-states.ts'
 import { assertThrows } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { ioError } from '../call-trace.ts'
 import { savedIndex } from './saved-index.ts'
-import { range } from '../leveldb/databases.ts'
 
 const textOf = (producers: ProducerStates) =>
   JSON.stringify([...producers.all()].sort((a, b) => a.producerId - b.producerId))

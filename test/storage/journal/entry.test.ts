@@ -14,8 +14,8 @@ import {
 } from '../../../storage/journal/entry.ts'
 import { fileName, readFileHeader, writeFileHeader } from '../../../storage/journal/journal-file.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
-import { range } from '../leveldb/databases.ts'
 
 const header = Buffer.alloc(headerBytes)
 const entry = { kind: entryKind.create, log: 1, offset: 0, epoch: 0, value: Buffer.alloc(100) }
@@ -30,7 +30,7 @@ t.test(
 )
 
 t.test('a truncated header is rejected', async (t) => {
-  const lengths = Array.from({ length: headerBytes }, (_, length) => length)
+  const lengths = range(headerBytes)
   t.strictSame(
     lengths.filter((length) => valueBytesAt(header.subarray(0, length), 0, firstPosition) !== undefined),
     [],

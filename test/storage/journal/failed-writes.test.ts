@@ -7,8 +7,8 @@ import { fileName } from '../../../storage/journal/journal-file.ts'
 import type { Journal } from '../../../storage/journal/journal.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { fullError, ioError } from '../call-trace.ts'
-import { range } from '../leveldb/databases.ts'
 import { at, entryOf, Machine, rangesOf } from './journals.ts'
 
 const copying = (original: number, first: number, ...chunks: readonly number[]): string[] => [

@@ -6,7 +6,7 @@ import { type Entry, entryKind, firstPosition } from '../../../storage/journal/e
 import { changedFile, type FileFolder, wrapFolder } from '../../../storage/disk/folder.ts'
 import { Journal } from '../../../storage/journal/journal.ts'
 import type { NodeLogStore } from '../../../storage/store/log-store.ts'
-import { SimulatedClock } from '../../node/quorum/simulated-time.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { CachedDisk } from '../../support/page-cache.ts'
 import { seeded } from '../../support/seed.ts'
 import { appendOne, openTestStore, partition } from '../stores.ts'

@@ -6,8 +6,8 @@ import type { Journal } from '../../../storage/journal/journal.ts'
 import type { OlderBatches } from '../../../storage/journal/reading.ts'
 import { assertRejects, assertThrows } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { fullError, ioError, settle } from '../call-trace.ts'
-import { range } from '../leveldb/databases.ts'
 import { at, entryOf, Machine, rangesOf } from './journals.ts'
 
 const locationOf = (position: number, size = 52) => ({ position, size, log: 1, base: 0, epoch: 0 })

@@ -15,9 +15,10 @@ import { splitKeys } from '../../../storage/leveldb/split-keys.ts'
 import { decodeValue } from '../../../storage/leveldb/value-codec.ts'
 import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { CallTrace, fullError, ioError, settle } from '../call-trace.ts'
 import { immortal } from '../stores.ts'
-import { pairsOf, range } from './databases.ts'
+import { pairsOf } from './databases.ts'
 
 const [key, value] = [tableKey('A', 1), Buffer.from('value')]
 const put = { type: 'put', key, value } as const

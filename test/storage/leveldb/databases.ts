@@ -14,11 +14,6 @@ export async function numbersIn(database: Database, letter: string): Promise<num
   return (await pairsOf(database, tableRange(letter))).map(([key]) => keyPart(key, (key.length - 9) / 8))
 }
 
-/** Returns the integers in [from, to). */
-export function range(from: number, to: number): number[] {
-  return Array.from({ length: Math.max(0, to - from) }, (_, i) => from + i)
-}
-
 /** Deletes a record, or changes its first byte. */
 export async function corruptRecord(database: Database, key: Buffer, how: 'missing' | 'corrupt'): Promise<void> {
   const value = Buffer.from((await database.get(key)) ?? [0])

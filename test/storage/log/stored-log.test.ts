@@ -9,7 +9,7 @@ import { storedCrc } from '../../../lib/common/record-batch.ts'
 import { StorageError } from '../../../storage/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { range } from '../call-trace.ts'
+import { range } from '../../support/range.ts'
 import { hostedLog, pairAt } from './hosted-log.ts'
 
 const pairs = (count, fields = {}) => range(count).map((i) => pairAt(2 * i, fields))

@@ -9,9 +9,10 @@ import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
 import { type MetadataWrite, StorageError } from '../../../storage/types.ts'
 import { assertRejects } from '../../support/assertions.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { CallTrace, settle } from '../call-trace.ts'
-import { corruptRecord, numbersIn, range } from '../leveldb/databases.ts'
+import { corruptRecord, numbersIn } from '../leveldb/databases.ts'
 import { immortal, keepingLogger } from '../stores.ts'
 
 const nothing: MetadataWrite = { quorumState: undefined, install: undefined, truncateTo: undefined, append: [] }

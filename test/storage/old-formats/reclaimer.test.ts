@@ -6,10 +6,11 @@ import { IndexPage } from '../../../storage/index/index-page.ts'
 import { LiveBytes } from '../../../storage/old-formats/format-3/live-bytes.ts'
 import { moveBatches } from '../../../storage/old-formats/format-3/move-batches.ts'
 import { Reclaimer } from '../../../storage/old-formats/format-3/reclaimer.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
-import { ManualClock, range } from '../call-trace.ts'
 import { batchAt, Layouts } from '../drain/layouts.ts'
 import { keepingLogger } from '../stores.ts'
 
@@ -137,7 +138,7 @@ t.test('the reclaimer stops after the current step if it is closed or cannot wri
     deepStrictEqual([await checkpointed(), await checkpointed()], ['remove 0', ''])
   })
   const { checkpointed, reclaimer, world } = reclaiming([10])
-  world.clock = new ManualClock()
+  world.clock = new SimulatedClock()
   await checkpointed()
   await reclaimer.close()
   t.strictSame(world.clock.delays, [], 'closing ends a pause')

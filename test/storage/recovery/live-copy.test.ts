@@ -22,9 +22,10 @@ import {
   inspectFiles,
   recordJournalFiles,
 } from '../../../storage/recovery/live-copy.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { until } from '../../support/waiting.ts'
-import { CallTrace, ManualClock } from '../call-trace.ts'
+import { CallTrace } from '../call-trace.ts'
 import { copyStore, openTestStore, temporaryDirectory } from '../stores.ts'
 
 const root = temporaryDirectory()
@@ -154,7 +155,7 @@ t.test(
   'the active journal file is recorded immediately, and a second after a roll, until that is stopped',
   async (t) => {
     const { directory, a, b } = directoryWithFiles()
-    const [writer, clock, journal] = [writerOf({ applied: 1 }), new ManualClock(), { files: [b, b, a] }]
+    const [writer, clock, journal] = [writerOf({ applied: 1 }), new SimulatedClock(), { files: [b, b, a] }]
     const stop = await recordJournalFiles(directory, journal, writer, clock)
     t.strictSame([writer.manifest, clock.delays], [{ applied: 1, journalFile: a }, []])
     for (const file of [b, a]) {

@@ -19,17 +19,17 @@ import { ReferencedBatches } from '../../../storage/recovery/referenced-batches.
 import { replay } from '../../../storage/recovery/replay.ts'
 import { encodeReference } from '../../../storage/segment-files/reference.ts'
 import { StorageError } from '../../../storage/types.ts'
-import { SimulatedClock } from '../../node/quorum/simulated-time.ts'
 import { oldEntries } from '../../../storage/old-formats/format-2/old-entries.ts'
 import { assertRejects } from '../../support/assertions.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { CachedDisk } from '../../support/page-cache.ts'
+import { range } from '../../support/range.ts'
 import { seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { emptyPages, keepingLogger, partition, temporaryDirectory } from '../stores.ts'
 
 const pages = await emptyPages()
-const range = (length) => Array.from({ length }, (_, i) => i)
 
 /** Creates a log with `batches` batches of `count` records, which is saved up to journal position 100. */
 function logOf(number, batches, count = 1) {

@@ -18,11 +18,11 @@ import { fileHeaderBytes } from '../../../storage/journal/journal-file.ts'
 import { scan } from '../../../storage/journal/scan.ts'
 import { LogState, unknownEnd } from '../../../storage/log/log-state.ts'
 import { verifyLog } from '../../../storage/log/verification.ts'
+import { range } from '../../support/range.ts'
 import { emptyPages, partition, temporaryDirectory } from '../stores.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 
-const range = (length) => Array.from({ length }, (_, i) => i)
 const logWith = (...list) => ({ files: { list }, endOffset: 10, segments: { activeBase: 0 }, lostRanges: [] })
 
 /** Creates a policy for which a busy log has at least 300 bytes, in batches of at least 100 bytes on average. */

@@ -9,7 +9,8 @@ import { DirectFiles } from '../../../storage/segment-files/direct-files.ts'
 import { folderName, parsePath } from '../../../storage/segment-files/names.ts'
 import { SegmentFolder } from '../../../storage/segment-files/segment-folder.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
-import { CallTrace, range, systemError } from '../call-trace.ts'
+import { range } from '../../support/range.ts'
+import { CallTrace, systemError } from '../call-trace.ts'
 import { compact, Layouts } from '../drain/layouts.ts'
 
 const owner = (number) => ({ number, topicPartition: { topicId: 't', partition: 0 } })

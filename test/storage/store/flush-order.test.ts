@@ -2,8 +2,8 @@
 import t from 'tap'
 import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import type { PartitionLog, Store } from '../../../storage/types.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { seeded } from '../../support/seed.ts'
-import { ManualClock } from '../call-trace.ts'
 import { FragileDisk } from '../crash-points/fragile-disk.ts'
 import { appendOne, drain, openTestStore, partition } from '../stores.ts'
 
@@ -82,7 +82,7 @@ const rules: Readonly<Record<string, Rule>> = {
 async function operationsOf({ batches, action }: Pick<Rule, 'batches' | 'action'>): Promise<string[]> {
   const [disk, operations] = [new FragileDisk(seeded(1)), [] as string[]]
   const limits = { directBatchBytes: 1000, directAfterBytes: 0 }
-  const store = await openTestStore(undefined, { ...disk.start(), clock: new ManualClock(), limits })
+  const store = await openTestStore(undefined, { ...disk.start(), clock: new SimulatedClock(), limits })
   const log = await store.logs.open(partition(1))
   for (let i = 0; i < 3; i++) await appendOne(log)
   if (batches === 'file') await drain(store)

@@ -3,7 +3,7 @@ import t from 'tap'
 import { type ClientWatchers, WatchedProcesses } from '../../../lib/tools/chaos/application/processes.ts'
 import { ApplicationRecorder } from '../../../lib/tools/chaos/application/recorder.ts'
 import { delay } from '../../../lib/io/delay.ts'
-import { VirtualClock } from '../../client/virtual-time.ts'
+import { VirtualClock } from '../../support/clock.ts'
 
 /** Supervises one process, which takes 100 ms to start and 2 s to stop. */
 async function supervise() {

@@ -10,6 +10,7 @@ import { type Database, openDatabase } from '../../../lib/tools/connect/connecto
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
 import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import { type Data, type Field, OrderError, type Schema, type SinkRecord } from '../../../lib/tools/connect/types.ts'
+import { range } from '../../support/range.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 
 interface Row {
@@ -140,7 +141,7 @@ class Run {
     )
     const actual = rows.map((row) => lineOf(String(row['id']), row as unknown as Row)).sort()
     const expected = Array.from(this.#rows, ([id, row]) => lineOf(id, row)).sort()
-    const mismatch = Array.from({ length: Math.max(actual.length, expected.length) }, (_, index) => index).find(
+    const mismatch = range(Math.max(actual.length, expected.length)).find(
       (index) => actual[index] !== expected[index],
     )
     if (mismatch !== undefined) return `expected ${expected[mismatch]}\n   found ${actual[mismatch]}`

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { TaskRunner } from '../../../lib/tools/connect/task-runner.ts'
-import { SimulatedClock } from '../../node/quorum/simulated-time.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 
 t.test('restarts a failing task with exponential backoff', async (t) => {
   const clock = new SimulatedClock()

@@ -4,6 +4,7 @@ import { json } from '../../../lib/client/api/codecs.ts'
 import { program } from '../../../lib/tools/streams/program.ts'
 import { trial } from '../../../lib/tools/streams/trial.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
+import { range } from '../../support/range.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../support/seed.ts'
 import { findMismatch } from './history.ts'
 
@@ -180,7 +181,7 @@ t.test('the random programs detect every planted bug', async (t) => {
     const { findMismatch: findMutantMismatch } = (await loadMutant(title, [edit], 'test/tools/streams/history.ts')) as {
       readonly findMismatch: typeof findMismatch
     }
-    const isFound = Array.from({ length: 400 }, (_, seed) => seed).some((seed) => {
+    const isFound = range(400).some((seed) => {
       try {
         return findMutantMismatch(seed) !== undefined
       } catch {

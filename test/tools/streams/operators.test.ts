@@ -6,6 +6,7 @@ import { program, type ProgramOptions, type Program } from '../../../lib/tools/s
 import { type Trial, trial, type TrialOptions } from '../../../lib/tools/streams/trial.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
+import { range } from '../../support/range.ts'
 
 interface Order {
   readonly id: number
@@ -151,7 +152,7 @@ t.test('finds all join matches for a key that has many buffered records', (t) =>
     const orders = streams.stream('orders', json<number>())
     orders.leftJoin(streams.stream('views', json<number>()), '1m', (order, view) => [order, view]).to('out', json())
   })
-  const numbers = Array.from({ length: 170 }, (_, index) => index)
+  const numbers = range(170)
   for (const number of numbers) run.send('orders', number, { key: 'a.b' })
   run.send('views', 1, { key: 'a.b' })
   run.send('orders', 170, { key: 'a.c' })

@@ -18,6 +18,7 @@ import { TableEnds } from '../../../lib/tools/streams/worker/table-ends.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { range } from '../../support/range.ts'
 
 t.test('loads a table up to its end offset before the first join', async (t) => {
   await using cluster = await createCluster({ topics: { orders: { partitions: 3 }, customers: {}, enriched: {} } })
@@ -25,7 +26,7 @@ t.test('loads a table up to its end offset before the first join', async (t) => 
   const folder = await temporaryFolder()
   t.teardown(() => removeFolder(folder))
   await using producer = new Producer({ ...client, key: text, value: json<string>() })
-  const numbers = Array.from({ length: 500 }, (_, index) => index)
+  const numbers = range(500)
   await producer.send(
     'orders',
     numbers.map((index) => ({ key: `${index}`, value: `c${index % 100}` })),

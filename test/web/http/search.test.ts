@@ -2,13 +2,14 @@
 import t from 'tap'
 import { Producer } from '../../../lib/client/index.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { range } from '../../support/range.ts'
 import { eventsUntil, nodeWithHttp } from './node-http.ts'
 
 t.test('finds the newest matches first, finds each match once, and continues with new records', async (t) => {
   const { url, ask, cluster } = await nodeWithHttp(t)
   await ask('POST', '/api/topics', { name: 'orders', partitions: 2 })
   await using producer = new Producer({ bootstrapServers: cluster.bootstrap })
-  const numbers = Array.from({ length: 3000 }, (_, n) => n)
+  const numbers = range(3000)
   await producer.send(
     'orders',
     numbers.map((n) => ({ value: `{"n":${n}}`, partition: n < 10 ? 1 : 0 })),

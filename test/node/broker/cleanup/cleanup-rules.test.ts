@@ -14,6 +14,7 @@ import { type BatchOptions, buildBatch } from '../../../../lib/protocol/records/
 import { readRecords, recordsSection } from '../../../../lib/protocol/records/batch-reader.ts'
 import { compress, loadCodecs } from '../../../../lib/protocol/records/codecs.ts'
 import type { LogSegment } from '../../../../storage/types.ts'
+import { range } from '../../../support/range.ts'
 import { seeded } from '../../../support/seed.ts'
 
 const now = 1_700_000_000_000
@@ -142,7 +143,7 @@ t.test('the offset map returns the last offset of each key within its memory lim
   t.ok(map.sizeBytes <= minMapBytes, 'the memory limit holds')
   t.ok(refused > 0 && map.size > (minMapBytes / 24) * 0.3, `${map.size} keys fit`)
   t.equal(map.size, model.size)
-  const wrong = Array.from({ length: 60_000 }, (_, i) => i).filter(
+  const wrong = range(60_000).filter(
     (i) => map.get(key(i), 0, key(i).length) !== (model.get(i) ?? -1),
   )
   t.strictSame(wrong, [])

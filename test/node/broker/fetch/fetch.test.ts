@@ -4,19 +4,11 @@ import { baseOffset } from '../../../../lib/common/record-batch.ts'
 import type { FetchRequest, FetchResult } from '../../../../lib/node/broker/types.ts'
 import type { TopicPartition } from '../../../../lib/common/ids.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { batchOf, batchOfSize } from '../batches.ts'
 import { FetchWaits } from '../../../../lib/node/broker/fetch/fetch-wait.ts'
 import { Partition } from '../../../../lib/node/broker/partition.ts'
-import {
-  type FetchOptions,
-  type Fixture,
-  HeldClock,
-  heldBroker,
-  loneDeps,
-  plainConfig,
-  turns,
-  watched,
-} from '../fixture.ts'
+import { type FetchOptions, type Fixture, heldBroker, loneDeps, plainConfig, turns, watched } from '../fixture.ts'
 import { HeldLogs } from '../held-logs.ts'
 
 const bases = (result: FetchResult): number[] => result.records.map((batch) => baseOffset(batch))
@@ -380,7 +372,7 @@ t.test('a sequential consumer gets records that were read ahead, if it fetches o
 })
 
 t.test('a completed delayed fetch removes its callbacks', async (t) => {
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const logs = new HeldLogs()
   const partition = new Partition({ topicId: 'id', partition: 0 }, 'a', plainConfig, loneDeps(clock, logs))
   partition.online(await logs.open(partition.topicPartition))

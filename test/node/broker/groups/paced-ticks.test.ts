@@ -44,12 +44,12 @@ t.test('groups that expire together are deleted over several event loop turns, w
   // From now on each reading of the clock takes 3 ms.
   const read = f.clock.monotonic.bind(f.clock)
   f.clock.monotonic = (): number => {
-    f.clock.stall(3)
+    f.clock.suspend(3)
     return read()
   }
   const taken: number[] = []
   let left = partitions
-  f.clock.stall(plainGroups.offsetsRetentionMs + day)
+  f.clock.suspend(plainGroups.offsetsRetentionMs + day)
   for (let turn = 0; turn < 200 && left > 0; turn++) {
     f.clock.advance(1)
     const now = (await groupsOf(f)).length

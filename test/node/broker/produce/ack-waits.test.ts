@@ -2,11 +2,11 @@
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
 import { AckWaits } from '../../../../lib/node/broker/produce/ack-waits.ts'
-import { HeldClock } from '../fixture.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { chooseSeed, rounds, seeded } from '../../../support/seed.ts'
 
 t.test('a delayed produce completes exactly once: on replication, on timeout or on an error', async (t) => {
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const waits = new AckWaits(clock)
   const answers: string[] = []
   const add = (name: string, endOffset: number, timeoutMs: number): void =>
@@ -34,7 +34,7 @@ t.test('a delayed produce completes exactly once: on replication, on timeout or 
 
 t.test('waits end like the entries of a sorted list, in which each has its own deadline', async (t) => {
   const random = seeded(chooseSeed())
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const waits = new AckWaits(clock)
   const [ended, expected] = [[], []]
   let pending = []

@@ -14,9 +14,9 @@ import { decodeAcks, encodePushHeader, noHandle } from '../../../../lib/node/bro
 import { silentLogger as logger } from '../../../../lib/node/start/process/logger.ts'
 import { LeaderEpochs } from '../../../../storage/state/leader-epochs.ts'
 import { StorageError } from '../../../../storage/types.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
 import { HeldLogs } from '../held-logs.ts'
 
 const topicPartition = { topicId: 'a', partition: 0 }

@@ -2,24 +2,16 @@
 import t from 'tap'
 import { ApiError } from '../../../../lib/common/errors.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import type { SimulatedClock } from '../../../support/clock.ts'
 import { batchOf } from '../batches.ts'
-import {
-  brokerOver,
-  type HeldClock,
-  heldBroker,
-  liveBroker,
-  plainConfig,
-  TestQuorum,
-  topicImage,
-  turns,
-} from '../fixture.ts'
+import { brokerOver, heldBroker, liveBroker, plainConfig, TestQuorum, topicImage, turns } from '../fixture.ts'
 import { HeldLogs } from '../held-logs.ts'
 
 const all = { replicas: [1, 2, 3], isr: [1, 2, 3], partitionEpoch: 7 }
 const lagMs = 30_000
 
 /** Advances the clock in small steps. */
-async function advance(clock: HeldClock, ms: number): Promise<void> {
+async function advance(clock: SimulatedClock, ms: number): Promise<void> {
   for (let i = 0; i < ms; i += 200) {
     clock.advance(200)
     await turns(2)

@@ -15,12 +15,12 @@ import { ReplicaWrites } from '../../../../lib/node/broker/replication/replica-w
 import { TransactionJoins } from '../../../../lib/node/broker/transactions/joins.ts'
 import { PeerError } from '../../../../lib/node/rpc/types.ts'
 import { StorageError } from '../../../../storage/types.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
+import { range } from '../../../support/range.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
 import { Turns } from '../../../../lib/io/turns.ts'
 
-const range = (length) => Array.from({ length }, (_, i) => i)
 const sleep = (clock, ms) => new Promise((resolve) => clock.after(ms, resolve))
 
 t.test('a commit waits for at most one pause, and is in flight until it succeeds or fails', async (t) => {

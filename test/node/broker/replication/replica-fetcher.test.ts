@@ -5,8 +5,8 @@ import { decodeRequest, encodeResponse } from '../../../../lib/node/broker/repli
 import { ReplicaFetcher } from '../../../../lib/node/broker/replication/replica-fetcher.ts'
 import { UnstoredBytes } from '../../../../lib/node/broker/replication/unstored-bytes.ts'
 import { PeerError } from '../../../../lib/node/rpc/types.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { checkCombinations } from '../../../support/combinations.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
 
 t.test('fetched bytes are counted until they are stored or truncated, or the replica stops fetching', async (t) => {
   const unstored = new UnstoredBytes<string>()

@@ -15,7 +15,7 @@ import type { FetchResponse, FetchPosition, FetchResult } from '../../../../lib/
 import { frameKinds } from '../../../../lib/node/rpc/peer-frames.ts'
 import { PeerError, type Payload, type Peers } from '../../../../lib/node/rpc/types.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { ModelLink } from './model-link.ts'
 
 /** The name of the only topic. */

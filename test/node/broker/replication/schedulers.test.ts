@@ -5,8 +5,8 @@ import { FlushScheduler } from '../../../../lib/node/broker/replication/flush-sc
 import { HighWatermarkCheckpoint } from '../../../../lib/node/broker/replication/high-watermark-checkpoint.ts'
 import { ReplicaTicks } from '../../../../lib/node/broker/replication/replica-ticks.ts'
 import { StorageError } from '../../../../storage/types.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
 import { Turns } from '../../../../lib/io/turns.ts'
 
 const sleep = (clock, ms) => new Promise((resolve) => clock.after(ms, resolve))

@@ -1,7 +1,7 @@
 /** Tests which followers count as stalled, and how often that is logged. */
 import t from 'tap'
 import { StalledReplicas } from '../../../../lib/node/broker/replication/stalled-replicas.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 
 /** Watches two partitions that end at offset 100, and whose follower is at offset 10. */
 function watching(sendState = 'backoff') {

@@ -5,9 +5,9 @@ import t from 'tap'
 import { partitionKey } from '../../../../lib/common/ids.ts'
 import { MarkerSender } from '../../../../lib/node/broker/transactions/marker-sender.ts'
 import { keepingLogger } from '../../../storage/stores.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { checkCombinations } from '../../../support/combinations.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../../support/seed.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
 
 /** Creates a sender for a topic with three partitions. Requests stay in flight until the test responds to them. */
 function senderWithHeldRequests() {

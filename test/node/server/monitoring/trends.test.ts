@@ -1,8 +1,8 @@
 /** Tests the samples from which `samsa status` predicts full disks and finds absent nodes. */
 import t from 'tap'
 import { Trends } from '../../../../lib/node/server/monitoring/trends.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { Cluster } from '../../controller/cluster.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
 
 const minute = 60_000
 

@@ -9,6 +9,7 @@ import { decodeResponse, encodeRequest } from '../../../../lib/protocol/frames.t
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
 import { apiVersions } from '../../../../lib/protocol/schemas/18-api-versions.ts'
 import { describeCluster } from '../../../../lib/protocol/schemas/60-describe-cluster.ts'
+import { range } from '../../../support/range.ts'
 import { until } from '../../../support/waiting.ts'
 import {
   type Client,
@@ -238,7 +239,7 @@ t.test('request processing pauses while a client is not reading its responses', 
   await until('the remaining responses arrive once the client reads', () => client.frames.length === total)
   t.strictSame(
     client.correlations,
-    Array.from({ length: total }, (_, i) => i),
+    range(total),
   )
   t.equal(fixture.memory.heldBytes, 0)
 })

@@ -12,11 +12,12 @@ import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import type { Quorum } from '../../../../lib/node/quorum/types.ts'
 import { StorageError, type StoreState } from '../../../../storage/types.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { HeldClock, turns } from '../../broker/fixture.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
+import { turns } from '../../broker/fixture.ts'
 
 /** A broker whose controller responds as the test specifies. */
 function testBroker() {
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const contactLost: boolean[] = []
   const requests: ControllerRequest[] = []
   let onFull = (): void => undefined
@@ -169,7 +170,7 @@ t.test('session expiry is detected from the clock, before the timer fires', asyn
   controller.answers = false
   await advance(600)
   t.equal(broker.isSessionExpired, false)
-  clock.stall(10_000)
+  clock.suspend(10_000)
   t.strictSame([contactLost, broker.isSessionExpired], [[], true])
   controller.answers = true
   await advance(4000)

@@ -20,8 +20,8 @@ import { defaultPeerLimits } from '../../../../lib/node/rpc/deps.ts'
 import type { Introduction } from '../../../../lib/node/rpc/introduction.ts'
 import { openStore } from '../../../../storage/open.ts'
 import type { Identity, Store } from '../../../../storage/types.ts'
-import { VirtualClock } from '../../../client/virtual-time.ts'
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
+import { VirtualClock } from '../../../support/clock.ts'
 
 const clusterId = systemRandom.uuid()
 const voters = [1, 2, 3].map((id) => ({ id, directoryId: systemRandom.uuid(), address: `127.0.0.1:${9090 + id}` }))

@@ -5,12 +5,13 @@ import { MetadataBarrier } from '../../../../lib/node/start/membership/metadata-
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
 import { metadata } from '../../../../lib/protocol/schemas/03-metadata.ts'
-import { HeldClock, turns } from '../../broker/fixture.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
+import { turns } from '../../broker/fixture.ts'
 import { Turns } from '../../../../lib/io/turns.ts'
 
 /** Broker 1, whose Metadata handler responds with the end offset of its image. */
 function broker() {
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const listeners = new Set()
   const requests = []
   const quorum = {

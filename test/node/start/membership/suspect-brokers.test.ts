@@ -5,7 +5,8 @@
 import t from 'tap'
 import { type BrokerImage, emptyImage, type MetadataImage } from '../../../../lib/node/metadata/image.ts'
 import { SuspectBrokers } from '../../../../lib/node/start/membership/suspect-brokers.ts'
-import { HeldClock, turns } from '../../broker/fixture.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
+import { turns } from '../../broker/fixture.ts'
 
 function imageWith(fenced: Readonly<Record<number, boolean>>): MetadataImage {
   const broker = (brokerId: number): BrokerImage => ({
@@ -24,7 +25,7 @@ function imageWith(fenced: Readonly<Record<number, boolean>>): MetadataImage {
 
 /** Broker 1 of three, connected to the others. */
 function suspectBrokers() {
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const image = imageWith({ 1: false, 2: false, 3: false })
   const suspects = new SuspectBrokers(clock, image)
   suspects.connected(2)
@@ -105,7 +106,7 @@ t.test('does not wait for a broker that is already fenced or was never connected
 })
 
 t.test('a broker that is fenced while it is still connected is treated as hung for up to 8 seconds', async (t) => {
-  const ends: readonly ((suspects: SuspectBrokers, clock: HeldClock) => void)[] = [
+  const ends: readonly ((suspects: SuspectBrokers, clock: SimulatedClock) => void)[] = [
     (suspects) => suspects.disconnected(2),
     (suspects) => suspects.apply(imageWith({ 1: false, 2: false })),
     (suspects) => suspects.apply(imageWith({ 1: false })),
@@ -113,7 +114,7 @@ t.test('a broker that is fenced while it is still connected is treated as hung f
     (suspects) => suspects.close(),
   ]
   for (const end of ends) {
-    const clock = new HeldClock()
+    const clock = new SimulatedClock()
     const suspects = new SuspectBrokers(clock, imageWith({ 1: false, 2: false }))
     suspects.connected(2)
     t.strictSame([...suspects.hung], [])
@@ -127,11 +128,11 @@ t.test('a broker that is fenced while it is still connected is treated as hung f
 })
 
 t.test('a broker that disconnects or completes a controlled shutdown is not considered hung', async (t) => {
-  const dead = new SuspectBrokers(new HeldClock(), imageWith({ 1: false, 2: false }))
+  const dead = new SuspectBrokers(new SimulatedClock(), imageWith({ 1: false, 2: false }))
   dead.apply(imageWith({ 1: false, 2: true }))
   t.strictSame([...dead.hung], [])
   const stopping = imageWith({ 1: false, 2: false })
-  const suspects = new SuspectBrokers(new HeldClock(), stopping)
+  const suspects = new SuspectBrokers(new SimulatedClock(), stopping)
   suspects.connected(2)
   const two = stopping.brokers.get(2)
   if (two === undefined) throw new Error('no broker 2')

@@ -1,12 +1,12 @@
 /** A node without a quorum leader keeps connecting to every voter. */
 import t from 'tap'
 import { callIntervalMs, callVotersWhileLeaderless } from '../../../../lib/node/start/membership/voter-calls.ts'
-import { HeldClock } from '../../broker/fixture.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 
 t.test('connects to every voter by its id, only while there is no leader', (t) => {
   const voters = [2, 3].map((id) => ({ id, address: `host:${id}` }))
   const everyVoter = voters.map(({ id, address }) => ({ nodeId: id, address }))
-  const [clock, listeners, calls] = [new HeldClock(), new Set(), []]
+  const [clock, listeners, calls] = [new SimulatedClock(), new Set(), []]
   let leader
   const setLeader = (next) => {
     leader = next

@@ -3,25 +3,20 @@ import { execFileSync } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import type { Clock } from '../../../../lib/common/deps.ts'
 import { configOf } from '../../../../lib/config/resolve.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import { CertificateExpiry } from '../../../../lib/node/start/security/certificate-expiry.ts'
 import { tlsListeners } from '../../../../lib/node/start/security/listener-security.ts'
 import { Authority, withoutOpenssl } from '../../../support/certificates.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 
 const dayMs = 24 * 60 * 60 * 1000
 
 /** Watches the certificates of a node from the given date, with a clock that advances one daily check at a time. */
 function watch(date: string, settings: Parameters<typeof configOf>[0]) {
-  let now = Date.parse(date)
-  let nextCheck = (): void => undefined
-  const clock: Clock = {
-    now: () => now,
-    monotonic: () => now,
-    after: (_, callback) => ((nextCheck = callback), { cancel: () => undefined }),
-  }
+  const clock = new SimulatedClock()
+  clock.suspend(Date.parse(date) - clock.now())
   const lines: string[] = []
   const log = (level: string) => (fields: object) => void lines.push(`${level} ${Object.values(fields).join(' ')}`)
   const config = configOf({ listeners: 'SSL://127.0.0.1:9092,PLAINTEXT://127.0.0.1:9093', ...settings })
@@ -30,10 +25,7 @@ function watch(date: string, settings: Parameters<typeof configOf>[0]) {
   return {
     takeLines: () => lines.splice(0),
     samples: () => [...expiry.metric().samples],
-    pass(days: number): void {
-      now += days * dayMs
-      nextCheck()
-    },
+    pass: (days: number) => clock.advance(days * dayMs),
   }
 }
 

@@ -7,6 +7,7 @@ import { type Child, startChild } from '../../../support/children.ts'
 import { type ClusterProcesses, startCluster } from '../../../support/cluster-processes.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { program } from '../../../support/node-process.ts'
+import { range } from '../../../support/range.ts'
 import { until, within } from '../../../support/waiting.ts'
 
 t.setTimeout(480_000)
@@ -50,7 +51,6 @@ const numbers = (from: number, to: number): string =>
   Array.from({ length: to - from }, (_, index) => `${from + index}\n`).join('')
 const linesOf = (text: string): number[] => text.split('\n').slice(0, -1).map(Number)
 const sorted = (values: readonly number[]): number[] => [...new Set(values)].sort((a, b) => a - b)
-const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index)
 
 interface Groups {
   readonly groups: readonly {

@@ -1,0 +1,127 @@
+/** The fake clocks of the tests. */
+import { setImmediate as turn } from 'node:timers/promises'
+import type { Clock, Timer } from '../../lib/common/deps.ts'
+
+interface Alarm {
+  readonly atMs: number
+  readonly delayMs: number
+  readonly call: () => void
+}
+
+/** A clock that only the test advances. It fires timers in the order of their deadlines. */
+export class SimulatedClock implements Clock {
+  #nowMs = 0
+  #alarms: Alarm[] = []
+
+  now(): number {
+    return 1_700_000_000_000 + this.#nowMs
+  }
+
+  monotonic(): number {
+    return this.#nowMs
+  }
+
+  after(delayMs: number, call: () => void): Timer {
+    const alarm = { atMs: this.#nowMs + Math.max(0, delayMs), delayMs, call }
+    let at = this.#alarms.length
+    while (at > 0 && (this.#alarms[at - 1] as Alarm).atMs > alarm.atMs) at--
+    this.#alarms.splice(at, 0, alarm)
+    return { cancel: () => void (this.#alarms = this.#alarms.filter((one) => one !== alarm)) }
+  }
+
+  /** Resolves once the test has advanced the clock by `ms`. */
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.after(ms, resolve))
+  }
+
+  /** The number of timers that have neither fired nor been cancelled. */
+  get timers(): number {
+    return this.#alarms.length
+  }
+
+  /** The delays with which the pending timers were started. */
+  get delays(): number[] {
+    return this.#alarms.map(({ delayMs }) => delayMs)
+  }
+
+  /** Fires the pending timers that were started with this delay, without advancing time. */
+  fire(delayMs: number): void {
+    this.#fireAll(this.#alarms.filter((alarm) => alarm.delayMs === delayMs))
+  }
+
+  /** Jumps ahead by `ms`, and fires the timers that are due by then. Promises do not settle in between. */
+  advance(ms: number): void {
+    this.#nowMs += ms
+    this.#fireAll(this.#alarms.filter(({ atMs }) => atMs <= this.#nowMs))
+  }
+
+  /** Fires the next timer and lets promises settle. */
+  async step(): Promise<void> {
+    // Promises settle within one turn of the event loop. Reads of a real store take longer.
+    if (this.fireNext()) await turn()
+  }
+
+  /** Advances time without firing timers, as for a suspended process. The next step fires those that are overdue. */
+  suspend(ms: number): void {
+    this.#nowMs += ms
+  }
+
+  /** Advances time by `ms`. */
+  async pass(ms: number): Promise<void> {
+    const end = this.#nowMs + ms
+    await turn()
+    while (this.#alarms.length > 0 && (this.#alarms[0] as Alarm).atMs <= end) await this.step()
+    this.#nowMs = end
+    await turn()
+  }
+
+  /** Advances time until `condition` returns a value. Throws after `limitMs`. */
+  async until<T>(what: string, condition: () => T | undefined | false, limitMs = 60_000): Promise<T> {
+    const end = this.#nowMs + limitMs
+    await turn()
+    for (;;) {
+      const found = condition()
+      if (found !== undefined && found !== false) return found
+      if (this.#nowMs > end || this.#alarms.length === 0)
+        throw new Error(`timeout after ${limitMs} simulated ms: ${what}`)
+      await this.step()
+    }
+  }
+
+  /** Advances time to the next timer and fires it. Returns false if there is no timer. */
+  protected fireNext(): boolean {
+    const alarm = this.#alarms.shift()
+    if (alarm === undefined) return false
+    this.#nowMs = Math.max(this.#nowMs, alarm.atMs)
+    alarm.call()
+    return true
+  }
+
+  #fireAll(alarms: readonly Alarm[]): void {
+    for (const alarm of alarms) {
+      // An earlier callback may have cancelled this timer.
+      const index = this.#alarms.indexOf(alarm)
+      if (index >= 0) this.#alarms.splice(index, 1)[0]?.call()
+    }
+  }
+}
+
+/** A clock that advances by itself: it jumps to the next timer in every turn of the event loop. */
+export class VirtualClock extends SimulatedClock {
+  #isScheduled = false
+
+  override after(delayMs: number, call: () => void): Timer {
+    this.#schedule()
+    return super.after(delayMs, call)
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return
+    this.#isScheduled = true
+    setImmediate(() => {
+      this.#isScheduled = false
+      this.fireNext()
+      if (this.timers > 0) this.#schedule()
+    })
+  }
+}
