@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { assertExcludes, assertMatch, assertRejects, assertThrows, containing, findMismatches } from './assertions.ts'
+import { assertExcludes, assertMatch, assertRejects, assertThrows, between, containing, findMismatches } from './assertions.ts'
 
 /** A fake test object, so that a failed assertion only returns false. */
 const silent = { pass: () => true, fail: () => false } as unknown as Test
@@ -12,6 +12,7 @@ const cases: readonly (readonly [pattern: unknown, accepted: unknown, ...rejecte
   [/undefined|1/g, 'a 1', 'b', undefined, 1, ['1']],
   [containing('a.(b)'), '-a.(b)-', 'a-b'],
   [1, 1, '1', 1n, true],
+  [between(1, 2), 2, 0.5, 3, '2', NaN, undefined],
   [null, null, undefined, 0],
   [NaN, NaN, 0],
   [{ a: undefined }, {}, { a: null }, { a: 0 }, undefined],

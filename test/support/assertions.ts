@@ -17,6 +17,16 @@ const typeChecks = new Map<unknown, (value: unknown) => boolean>([
   [Object, isObject],
 ])
 
+class Bounds {
+  min = -Infinity
+  max = Infinity
+}
+
+/** Returns a pattern for the numbers from `min` to `max`. Use it for a value that depends on a tuning constant. */
+export function between(min: number, max: number): object {
+  return Object.assign(new Bounds(), { min, max })
+}
+
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null
 }
@@ -31,6 +41,7 @@ function format(value: unknown): string {
  * - An object may have more keys than its pattern, but `{}` only matches an object without keys.
  * - An array or a map must have the size of its pattern, and its elements are matched recursively.
  * - A RegExp matches a string that contains a match.
+ * - `between(min, max)` matches the numbers in that range.
  * - A class matches its instances. `String`, `Number`, `BigInt`, `Boolean` and `Object` match any value of that type.
  * - An error matches an error with the same class and message.
  * - Every other pattern must be strictly equal to the value.
@@ -40,6 +51,7 @@ export function findMismatches(actual: unknown, pattern: unknown, path = 'value'
     isMatch ? [] : [`${path}: expected ${format(pattern)}, found ${format(actual)}`]
   if (actual === pattern) return []
   if (pattern instanceof RegExp) return expect(typeof actual === 'string' && actual.search(pattern) !== -1)
+  if (pattern instanceof Bounds) return expect(typeof actual === 'number' && actual >= pattern.min && actual <= pattern.max)
   if (typeof pattern === 'function') return expect(typeChecks.get(pattern)?.(actual) ?? isInstance(actual, pattern))
   if (!isObject(pattern) || !isObject(actual)) return expect(Object.is(actual, pattern))
   if (pattern instanceof Uint8Array)
@@ -85,6 +97,12 @@ export function assertMatch(
 ): boolean {
   t.currentAssert = assertMatch
   return report(t, findMismatches(actual, pattern), message, diagnostics)
+}
+
+/** Throws unless a value matches a pattern. This is the form of `assertMatch` for the rows of a table. */
+export function checkMatch(actual: unknown, pattern: unknown, label?: string): void {
+  const mismatches = findMismatches(actual, pattern, label)
+  if (mismatches.length > 0) throw new Error(mismatches.join('\n'))
 }
 
 /** Asserts that a value is a string that contains neither the given substring nor a match of the given RegExp. */

@@ -88,6 +88,16 @@ export class SimulatedClock implements Clock {
     }
   }
 
+  /** Advances time until the promise settles. Returns its value or its error, and the time at which it settled. */
+  timed<T>(promise: PromiseLike<T>): Promise<{ readonly value?: T; readonly error?: unknown; readonly at: number }> {
+    let result
+    promise.then(
+      (value) => (result = { value, at: this.#nowMs }),
+      (error: unknown) => (result = { error, at: this.#nowMs }),
+    )
+    return this.until('a result', () => result)
+  }
+
   /** Advances time to the next timer and fires it. Returns false if there is no timer. */
   protected fireNext(): boolean {
     const alarm = this.#alarms.shift()

@@ -29,3 +29,8 @@ export async function checkCombinations<const C extends Choices>(
   }
   t.ok(rows.length > 0, `the rule holds for ${rows.length} combinations`)
 }
+
+/** Calls `check` with each row of a table, and reports the name of the first row for which it throws. */
+export function checkCases<Row>(t: Test, cases: Record<string, Row>, check: (row: Row) => unknown): Promise<void> {
+  return checkCombinations(t, { case: Object.keys(cases) }, (row) => check(cases[row.case] as Row))
+}

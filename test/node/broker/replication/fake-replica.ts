@@ -30,7 +30,8 @@ export class FakeReplica {
   readonly batches = []
   readonly reads = []
   readonly applied = []
-  updates = 0
+  /** The position that the follower has last reported. */
+  reported = undefined
   isCached = true
   allowsStreams = true
   acceptsPushes = true
@@ -53,7 +54,7 @@ export class FakeReplica {
     return batch
   }
 
-  updateFollower = () => void this.updates++
+  updateFollower = (_from, _brokerEpoch, position) => void (this.reported = position)
   mayStream = () => this.allowsStreams
   followerHolds = () => undefined
   maxBytesFrom = () => Infinity

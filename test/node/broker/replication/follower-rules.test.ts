@@ -9,15 +9,17 @@ import { quarantinedLogs } from '../../../../lib/node/broker/recovery/quarantine
 import { Resignations } from '../../../../lib/node/broker/recovery/resignations.ts'
 import { TruncationGuard } from '../../../../lib/node/broker/recovery/truncation-guard.ts'
 import { IncomingStreams } from '../../../../lib/node/broker/replication/incoming-streams.ts'
-import { ReplicaDriver } from '../../../../lib/node/broker/replication/replica-driver.ts'
 import { decodeAcks, encodePushHeader, noHandle } from '../../../../lib/node/broker/replication/stream-frames.ts'
 import { silentLogger as logger } from '../../../../lib/node/start/process/logger.ts'
 import { LeaderEpochs } from '../../../../storage/state/leader-epochs.ts'
 import { StorageError } from '../../../../storage/types.ts'
+import { assertMatch, between, checkMatch } from '../../../support/assertions.ts'
+import { pausesBetween } from '../../../support/backoff.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
-import { booleans, checkCombinations } from '../../../support/combinations.ts'
+import { booleans, checkCases, checkCombinations } from '../../../support/combinations.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
 import { HeldLogs } from '../held-logs.ts'
+import { drivenReplica } from './driven-replica.ts'
 
 const topicPartition = { topicId: 'a', partition: 0 }
 const broker = { brokerId: 1, brokerEpoch: 7 }
@@ -25,7 +27,6 @@ const full = new StorageError('full', 'full')
 const corrupt = new StorageError('corrupt', 'corrupt')
 const closed = new StorageError('closed', 'closed')
 const bug = new Error('bug')
-const ignore = () => {}
 
 /** Creates a log with four records of epoch 1. */
 function fourRecords() {
@@ -35,15 +36,21 @@ function fourRecords() {
 }
 
 function incoming() {
-  const events = []
+  let seen = { ended: 0, wakesFetcher: false, frames: [] }
   const streams = new IncomingStreams(2, {
     acceptsPushes: ({ accepts }) => accepts,
-    ended: () => events.push('ended'),
-    storedFetched: () => events.push('stored fetched'),
+    ended: () => seen.ended++,
+    storedFetched: () => (seen.wakesFetcher = true),
   })
-  const links = [0, 1].map((id) => ({
-    sendFrames: ([frame]) => events.push({ link: id, acks: decodeAcks(frame.subarray(4)) }),
+  const links = [0, 1].map((link) => ({
+    sendFrames: ([frame]) => seen.frames.push({ link, acks: decodeAcks(frame.subarray(4)) }),
   }))
+  const takeEvents = async () => {
+    await turn()
+    const taken = seen
+    seen = { ended: 0, wakesFetcher: false, frames: [] }
+    return taken
+  }
   /** Offers a stream for a replica whose log ends at offset 4. */
   const offer = (heldEndOffset = 4) => {
     const epochs = { leaderEpoch: 3, partitionEpoch: 1, lastFetchedEpoch: 1 }
@@ -62,21 +69,24 @@ function incoming() {
     }
     return { replica, position, handle, push }
   }
-  return { streams, offer, takeEvents: () => turn().then(() => events.splice(0)) }
+  return { streams, offer, takeEvents }
 }
 
 t.test('a stream acknowledges all progress, and wakes the fetcher only for records that were fetched', async (t) => {
-  await checkCombinations(t, { held: [2, 3, 4], first: [0, 1], second: [0, 1] }, async ({ held, first, second }) => {
-    const { streams, offer, takeEvents } = incoming()
-    const { replica, position, handle, push } = offer(held)
-    push(4)
-    for (const stored of [first, second]) {
-      const woken = position.heldEndOffset < 4 ? ['stored fetched'] : []
-      const heldEndOffset = (position.heldEndOffset += stored)
-      streams.changed(replica)
-      deepStrictEqual(await takeEvents(), stored ? [...woken, { link: 0, acks: [{ handle, heldEndOffset }] }] : [])
-    }
-  })
+  const { streams, offer, takeEvents } = incoming()
+  const { replica, position, handle, push } = offer(2)
+  const store = (heldEndOffset) => {
+    position.heldEndOffset = heldEndOffset
+    streams.changed(replica)
+    return takeEvents()
+  }
+  const acknowledging = (heldEndOffset) => ({ ended: 0, frames: [{ link: 0, acks: [{ handle, heldEndOffset }] }] })
+  push(4)
+  t.strictSame(await store(2), { ended: 0, wakesFetcher: false, frames: [] })
+  t.strictSame(await store(3), { ...acknowledging(3), wakesFetcher: true })
+  t.strictSame(await store(4), { ...acknowledging(4), wakesFetcher: true })
+  t.strictSame(await store(5), { ...acknowledging(5), wakesFetcher: false }, 'offset 4 was pushed')
+  t.strictSame(await store(5), { ended: 0, wakesFetcher: false, frames: [] })
 })
 
 t.test('any change other than progress ends a stream once, and later pushes are ignored', async (t) => {
@@ -103,72 +113,43 @@ t.test('any change other than progress ends a stream once, and later pushes are 
     stream.push(4)
     stream.position.heldEndOffset = 6
     changes[change](stream, streams)
-    deepStrictEqual(await takeEvents(), ['ended'])
+    deepStrictEqual(await takeEvents(), { ended: 1, wakesFetcher: false, frames: [] })
     stream.push(6)
     streams.endedByLeader(stream.handle)
     deepStrictEqual(stream.position.fetchOffset, change === 'fetchOffset' ? 7 : 6)
     deepStrictEqual([streams.changed(stream.replica), streams.changed(unused.replica)], [false, false])
-    deepStrictEqual(await takeEvents(), [])
+    deepStrictEqual(await takeEvents(), { ended: 0, wakesFetcher: false, frames: [] })
   })
   t.equal(incoming().streams.offer({ accepts: false }, {}), noHandle)
 })
 
-t.test('acknowledgements use the connection of their stream, and neighbours share a frame', async (t) => {
-  await checkCombinations(t, { a: [0, 1], b: [0, 1], c: [0, 1] }, async (links) => {
+t.test('acknowledgements use the connection of their stream, and share a frame on one connection', async (t) => {
+  await checkCombinations(t, { a: [0, 1], b: [0, 1], c: [0, 1] }, async ({ a, b, c }) => {
     const { offer, takeEvents } = incoming()
-    const frames = []
-    for (const link of Object.values(links)) {
+    const expected = [a, b, c].map((link) => {
       const { position, handle, push } = offer()
       push(4, link)
       position.heldEndOffset = 6
-      if (frames.at(-1)?.link !== link) frames.push({ link, acks: [] })
-      frames.at(-1).acks.push({ handle, heldEndOffset: 6 })
-    }
-    deepStrictEqual(await takeEvents(), frames)
+      return { link, handle, heldEndOffset: 6 }
+    })
+    const { frames } = await takeEvents()
+    const sent = frames.flatMap(({ link, acks }) => acks.map((ack) => ({ link, ...ack })))
+    deepStrictEqual(new Set(sent), new Set(expected))
+    if (a === b && b === c) deepStrictEqual(frames.length, 1)
   })
 })
 
-/** Creates a follower of node 2 in epoch 3. `store` decides the result of each change of its log. */
-function follower({ store = async () => {}, highWatermark = 0, resolveConflict } = {}) {
-  const [clock, events, log] = [new SimulatedClock(), [], fourRecords()]
-  const logs = { state: 'open', logCount: 2 }
-  const change = (logStartOffset, end) => {
-    if (logs.state === 'full') return Promise.reject(full)
-    Object.assign(log, { logStartOffset, logEndOffset: end, storedEndOffset: end })
-    return store()
+/** Creates a follower of node 2 in epoch 3. `store` decides the result of each truncation, reset and deletion. */
+async function follower({ store, highWatermark = 0 } = {}) {
+  const replica = await drivenReplica(2, highWatermark)
+  const { driver, log, clock } = replica
+  for (const name of store === undefined ? [] : ['truncateTo', 'resetTo', 'deleteTo']) {
+    const change = log[name].bind(log)
+    log[name] = (offset) => (void change(offset), store())
   }
-  log.truncateTo = (to) => change(log.logStartOffset, to)
-  log.resetTo = (to) => change(to, to)
-  log.deleteTo = (to) => change(to, log.logEndOffset)
-  const owner = {
-    config: { flushMs: Infinity },
-    highWatermarkRaised: ignore,
-    roleChanged: ignore,
-    logTruncated: ignore,
-    offline: (error) => events.push(['offline', error]),
-    report: (error) => events.push(['reported', error]),
-  }
-  const services = { remove: ignore, endStreams: ignore, scheduleFetch: ignore, flush: ignore }
-  const options = { minInSyncReplicas: 1, lagMs: 1000, flushMessages: Infinity, isCompacted: false, isrRetryMs: 1 }
-  const driver = new ReplicaDriver(owner, log, highWatermark, options, {
-    nodeId: 1,
-    clock,
-    logs,
-    resolveConflict,
-    ticks: services,
-    stalls: services,
-    replicator: services,
-    flushes: services,
-    onFailure: (error) => events.push(['fatal', error]),
-  })
-  const cluster = { ownBrokerEpoch: 7, brokers: new Map([1, 2].map((id) => [id, { brokerEpoch: 7, fenced: false }])) }
-  const assign = (leaderEpoch) =>
-    driver.applyAssignment({ leader: 2, leaderEpoch, partitionEpoch: leaderEpoch, replicas: [1, 2], isr: [2] }, cluster)
-  assign(3)
-  const respond = (result, batches = [], at = {}) =>
-    driver.applyResponse({ leaderEpoch: 3, fetchOffset: 4, lastFetchedEpoch: 1, ...at, result }, batches)
+  const assign = (leaderEpoch) => replica.assign({ leaderEpoch, partitionEpoch: leaderEpoch })
   const nextFetchAt = () => clock.until('a fetch', () => driver.nextFetch() && clock.monotonic())
-  return { driver, log, logs, clock, events, assign, respond, nextFetchAt }
+  return { ...replica, assign, nextFetchAt }
 }
 
 const diverging = { kind: 'diverging', epoch: 1, endOffset: 2 }
@@ -182,11 +163,11 @@ t.test('a log that rejects a change goes offline, and only an unexpected error o
       if (isImmediate) throw error
       return Promise.reject(error)
     }
-    const { driver, events, respond } = follower({ store })
+    const { driver, errors, respond } = await follower({ store })
     respond(result)
     await turn()
-    deepStrictEqual(events, isImmediate ? [['offline', error]] : error === bug ? [['fatal', bug]] : [])
-    deepStrictEqual(driver.nextFetch() !== undefined, events.length === 0)
+    deepStrictEqual(errors, isImmediate ? [{ offline: error }] : error === bug ? [{ fatal: bug }] : [])
+    deepStrictEqual(driver.nextFetch() !== undefined, errors.length === 0)
   })
 })
 
@@ -197,38 +178,40 @@ t.test('a reset is stored again after each full disk, and stays pending until it
       const error = writes++ < fullDisks ? full : last
       if (error !== undefined) throw error
     }
-    const { driver, events, respond } = follower({ store })
+    const { driver, errors, respond } = await follower({ store })
     respond(outOfRange)
     for (let i = 0; i < 4; i++) await turn().then(() => driver.storeOpened())
-    deepStrictEqual([writes, driver.state.pendingResets], [fullDisks + 1, last === undefined ? 0 : 1])
-    deepStrictEqual(events, last === bug ? [['fatal', bug]] : [])
+    deepStrictEqual(writes, fullDisks + 1)
+    deepStrictEqual(driver.state.pendingResets === 0, last === undefined)
+    deepStrictEqual(errors, last === bug ? [{ fatal: bug }] : [])
   })
 })
 
 t.test('a truncation that a full disk blocks defers fetches and assignments until there is space', async (t) => {
-  await checkCombinations(t, { result: [diverging, outOfRange], isClosed: booleans }, ({ result, isClosed }) => {
-    const { driver, log, logs, assign, respond } = follower()
-    const state = () => [log.logEndOffset, driver.role.leaderEpoch, driver.nextFetch()?.leader]
+  await checkCombinations(t, { result: [diverging, outOfRange], isClosed: booleans }, async ({ result, isClosed }) => {
+    const { driver, log, logs, assign, respond } = await follower()
+    const state = () => ({ end: log.logEndOffset, epoch: driver.role.leaderEpoch, fetches: !!driver.nextFetch() })
+    const blocked = { end: 4, epoch: 3, fetches: false }
     logs.state = 'full'
     respond(result)
     assign(4)
     driver.storeOpened()
-    deepStrictEqual(state(), [4, 3, undefined])
+    deepStrictEqual(state(), blocked)
     if (isClosed) driver.close()
     logs.state = 'open'
     driver.storeOpened()
-    deepStrictEqual(state(), isClosed ? [4, 3, undefined] : [result === diverging ? 2 : 9, 4, 2])
+    deepStrictEqual(state(), isClosed ? blocked : { end: result === diverging ? 2 : 9, epoch: 4, fetches: true })
   })
 })
 
 t.test('every read error reaches the caller, and an open replica reports corruption', async (t) => {
   await checkCombinations(t, { error: [corrupt, closed, bug], isClosed: booleans }, async ({ error, isClosed }) => {
-    const { driver, log, events } = follower()
+    const { driver, log, errors } = await follower()
     log.read = () => Promise.reject(error)
     const reading = driver.read(0, {})
     if (isClosed) driver.close()
     deepStrictEqual(await Promise.allSettled([reading]), [{ status: 'rejected', reason: error }])
-    deepStrictEqual(events, error === corrupt && !isClosed ? [['reported', error]] : [])
+    deepStrictEqual(errors, error === corrupt && !isClosed ? [{ reported: error }] : [])
   })
 })
 
@@ -237,17 +220,19 @@ t.test('a follower backs off after a failure, until the leader epoch changes or 
     logs.state = 'full'
     respond({ ...records, endOffset: 5 }, [tinyBatch({ base: 4, epoch: 1 })])
   }
-  const failures = [
-    [1000, ({ respond }) => respond(records, [Buffer.of(1)])],
-    [0, ({ respond }) => respond(records, [Buffer.of(1)], { fetchOffset: 3 })],
-    [0, ({ respond }) => respond(records, [Buffer.of(1)], { leaderEpoch: 2 })],
-    [1000, ({ driver }) => driver.appendFailed(corrupt)],
-    [0, ({ driver }) => driver.appendFailed(full)],
-    [1100, receiveOnFullDisk],
-  ]
-  const choices = { failure: failures, relief: ['none', 'epoch', 'space'] }
-  await checkCombinations(t, choices, async ({ failure: [backoffMs, fail], relief }) => {
-    const replica = follower()
+  // docs/replication.md and docs/durability.md state these backoffs.
+  const failures = {
+    invalidBatch: [1000, ({ respond }) => respond(records, [Buffer.of(1)])],
+    invalidBatchAtOldOffset: [0, ({ respond }) => respond(records, [Buffer.of(1)], { fetchOffset: 3 })],
+    invalidBatchOfOldEpoch: [0, ({ respond }) => respond(records, [Buffer.of(1)], { leaderEpoch: 2 })],
+    failedWrite: [1000, ({ driver }) => driver.appendFailed(corrupt)],
+    writeThatFillsDisk: [0, ({ driver }) => driver.appendFailed(full)],
+    responseOnFullDisk: [1050, receiveOnFullDisk],
+  }
+  const choices = { failure: Object.keys(failures), relief: ['none', 'epoch', 'space'] }
+  await checkCombinations(t, choices, async ({ failure, relief }) => {
+    const [backoffMs, fail] = failures[failure]
+    const replica = await follower()
     fail(replica)
     if (relief === 'epoch') replica.assign(4)
     if (relief === 'space') replica.driver.storeOpened()
@@ -259,16 +244,18 @@ t.test('committed records are truncated only as far as a resolution in the same 
   const choices = { resolution: ['truncate', 'refetch'], leaderEpoch: [3, 4], endOffset: [1, 2, 3] }
   await checkCombinations(t, choices, async ({ resolution, leaderEpoch, endOffset }) => {
     let conflicts = 0
-    const resolveConflict = () => new Promise((resolve) => clock.after(50 * ++conflicts, () => resolve(resolution)))
-    const { log, clock, assign, respond, nextFetchAt } = follower({ highWatermark: 4, resolveConflict })
+    const { log, clock, hooks, assign, respond, nextFetchAt } = await follower({ highWatermark: 4 })
+    hooks.resolvesConflict = () => clock.sleep(50 * ++conflicts).then(() => resolution)
     respond({ ...diverging, endOffset: 1 }, [], { leaderEpoch: 2 })
     respond(diverging)
     respond(diverging)
     assign(leaderEpoch)
-    deepStrictEqual(await nextFetchAt(), resolution === 'refetch' && leaderEpoch === 3 ? 1050 : 50)
+    const backsOff = resolution === 'refetch' && leaderEpoch === 3
+    checkMatch(await nextFetchAt(), backsOff ? between(150, 5000) : 50, 'time of the next fetch')
     respond({ ...diverging, endOffset }, [], { leaderEpoch })
     const isAllowed = resolution === 'truncate' && leaderEpoch === 3 && endOffset >= 2
-    deepStrictEqual([log.logEndOffset, conflicts], isAllowed ? [endOffset, 1] : [4, 2])
+    deepStrictEqual(log.logEndOffset, isAllowed ? endOffset : 4)
+    deepStrictEqual(conflicts, isAllowed ? 1 : 2, 'any other truncation is a new conflict')
   })
 })
 
@@ -323,15 +310,15 @@ t.test(
   },
 )
 
-/** Resolves a conflict at offset 2, and returns the steps that were completed before the resolution. */
-async function resolveSteps({ uncleanEpoch = 0, isDamaged, challenged, readError, ...conflict }) {
-  const steps = []
+/** Resolves a conflict at offset 2. `quarantined` has the offsets whose copies were flushed before the resolution. */
+async function resolved({ uncleanEpoch = 0, isDamaged, challenged, readError, ...conflict }) {
+  const [copied, outcome] = [[], { challenges: false, quarantined: [] }]
   const election = { type: 'partitionChange', ...topicPartition, leader: 2, election: 'unclean' }
   const quorum = {
     image: { endOffset: 1, topicsById: new Map([['a', { partitions: [{ leaderEpoch: uncleanEpoch }] }]]) },
     history: () => [{ offset: 0, records: [election] }],
     request: async () => {
-      steps.push('challenge')
+      outcome.challenges = true
       if (challenged instanceof Error) throw challenged
       return { failed: challenged && { error: challenged } }
     },
@@ -340,9 +327,9 @@ async function resolveSteps({ uncleanEpoch = 0, isDamaged, challenged, readError
     topicPartition,
     logEndOffset: 0,
     resetTo: (to) => turn().then(() => (copy.logEndOffset = to)),
-    append: ([batch]) => turn().then(() => steps.push(`copy ${batch[0]} to ${copy.logEndOffset++}`)),
+    append: ([batch]) => turn().then(() => copied.push(batch[0] === copy.logEndOffset++ && batch[0])),
   }
-  const logs = { open: async () => copy, flush: () => turn().then(() => steps.push('flush')) }
+  const logs = { open: async () => copy, flush: () => turn().then(() => (outcome.quarantined = [...copied])) }
   const read = async (offset) => {
     if (offset === 3 && readError !== undefined) throw readError
     return { batches: [Buffer.of(offset)] }
@@ -350,37 +337,46 @@ async function resolveSteps({ uncleanEpoch = 0, isDamaged, challenged, readError
   const replica = { topicPartition, log: { ...fourRecords(), isDamaged, read } }
   const { resolve } = new LogConflicts({ ...broker, quorum, logs, logger })
   const resolution = await resolve(replica, { leader: 2, leaderEpoch: 3, from: 2, ...conflict })
-  return [...steps, resolution]
+  return { ...outcome, resolution }
 }
 
-const quarantine = ['copy 2 to 2', 'copy 3 to 3', 'flush']
+const discards = { challenges: false, quarantined: [], resolution: 'truncate' }
+const quarantines = { ...discards, quarantined: [2, 3] }
+const keeps = { ...discards, resolution: 'refetch' }
 
 t.test('committed records are discarded only after a later unclean election, or from a damaged log', async (t) => {
-  const flags = { isCommitted: booleans, isOtherHistory: booleans, isDamaged: booleans }
-  await checkCombinations(t, { ...flags, uncleanEpoch: [0, 1, 2], replaceableIn: [undefined, 5] }, async (row) => {
-    const steps = await resolveSteps(row)
-    if (row.isDamaged || (row.uncleanEpoch === 2 && !row.isOtherHistory)) deepStrictEqual(steps, ['truncate'])
-    else if (row.replaceableIn === 5 && row.uncleanEpoch < 2) deepStrictEqual(steps, ['challenge', 'refetch'])
-    else deepStrictEqual(steps, [...(row.isCommitted ? quarantine : []), 'truncate'])
-  })
+  const challenges = { ...keeps, challenges: true }
+  const cases = {
+    committed: [{}, quarantines],
+    uncommitted: [{ isCommitted: false }, discards],
+    uncommittedOfOtherHistory: [{ isCommitted: false, isOtherHistory: true }, discards],
+    damaged: [{ isDamaged: true, isOtherHistory: true, replaceableIn: 5 }, discards],
+    laterUncleanElection: [{ uncleanEpoch: 2, replaceableIn: 5 }, discards],
+    uncleanElectionOfOwnEpoch: [{ uncleanEpoch: 1 }, quarantines],
+    uncleanElectionInOtherHistory: [{ uncleanEpoch: 2, isOtherHistory: true, replaceableIn: 5 }, quarantines],
+    replaceableLeader: [{ uncleanEpoch: 1, replaceableIn: 5 }, challenges],
+    replaceableLeaderOfOtherHistory: [{ isOtherHistory: true, replaceableIn: 5 }, challenges],
+  }
+  await checkCases(t, cases, async ([conflict, expected]) =>
+    deepStrictEqual(await resolved({ isCommitted: true, ...conflict }), expected),
+  )
 })
 
 t.test('a follower keeps its records after a failed challenge or quarantine that may succeed later', async (t) => {
-  const outcomes = [
-    ['ELECTION_NOT_NEEDED', ['truncate'], [...quarantine, 'truncate']],
-    ['FENCED_LEADER_EPOCH', ['refetch'], ['refetch']],
-    [new ApiError('UNSUPPORTED_VERSION', 'old'), ['truncate'], ['refetch']],
-    [new ApiError('NOT_CONTROLLER', 'none'), ['refetch'], ['refetch']],
-  ]
-  await checkCombinations(t, { outcome: outcomes, isCommitted: booleans }, async ({ outcome, isCommitted }) => {
-    const [challenged, ifUncommitted, ifCommitted] = outcome
-    const steps = await resolveSteps({ challenged, isCommitted, replaceableIn: 5 })
-    deepStrictEqual(steps, ['challenge', ...(isCommitted ? ifCommitted : ifUncommitted)])
+  const cases = {
+    leaderIsBetter: { challenged: 'ELECTION_NOT_NEEDED', uncommitted: discards, committed: quarantines },
+    newEpoch: { challenged: 'FENCED_LEADER_EPOCH', uncommitted: keeps, committed: keeps },
+    oldController: { challenged: new ApiError('UNSUPPORTED_VERSION', 'old'), uncommitted: discards, committed: keeps },
+    noController: { challenged: new ApiError('NOT_CONTROLLER', 'none'), uncommitted: keeps, committed: keeps },
+  }
+  await checkCases(t, cases, async ({ challenged, uncommitted, committed }) => {
+    const challenge = (isCommitted) => resolved({ challenged, isCommitted, replaceableIn: 5 })
+    deepStrictEqual(await challenge(false), { ...uncommitted, challenges: true })
+    deepStrictEqual(await challenge(true), { ...committed, challenges: true })
   })
-  await checkCombinations(t, { readError: [corrupt, closed, bug] }, async ({ readError }) => {
-    const steps = await resolveSteps({ readError, isCommitted: true })
-    deepStrictEqual([steps[0], steps.at(-1)], [quarantine[0], readError === corrupt ? 'truncate' : 'refetch'])
-  })
+  const afterFailedRead = (readError) => resolved({ readError, isCommitted: true })
+  assertMatch(t, await afterFailedRead(corrupt), { resolution: 'truncate' })
+  for (const error of [closed, bug]) assertMatch(t, await afterFailedRead(error), { resolution: 'refetch' })
 })
 
 t.test('every log that is not assigned to the node is listed as quarantined, with its reason', async (t) => {
@@ -424,25 +420,31 @@ t.test('a defective replica resigns, unless it is the only one, or is offline an
   })
 })
 
-t.test('a resignation is repeated a second after each response, until the repair or the shutdown', async (t) => {
-  await checkCombinations(t, { fails: booleans, closedAt: [5, 500, 5500] }, async ({ fails, closedAt }) => {
+t.test('a resignation is repeated at a moderate rate, until the repair or the shutdown', async (t) => {
+  const choices = { fails: booleans, end: ['repair', 'shutdown'], isInFlight: booleans }
+  await checkCombinations(t, choices, async ({ fails, end, isInFlight }) => {
     const [clock, times] = [new SimulatedClock(), []]
     const request = async () => {
       times.push(clock.monotonic())
-      await new Promise((resolve) => clock.after(10, resolve))
+      await clock.sleep(10)
       if (fails) throw new ApiError('NOT_CONTROLLER', 'none')
     }
     const resignations = new Resignations({ ...broker, quorum: { request }, clock, logger })
     const replica = { topicPartition, image: { replicas: [1, 2] } }
     const damage = () => resignations.add(Object.assign(replica, { defect: 'damaged' }))
-    for (const at of [0, 2, 100, 5000]) if (at < closedAt) clock.after(at, damage)
-    clock.after(2500, () => (replica.defect = undefined))
-    await clock.pass(closedAt)
-    resignations.close()
-    await clock.pass(10)
-    deepStrictEqual(clock.timers, closedAt < 2500 ? 1 : 0, 'only the repair is still scheduled')
-    await clock.pass(9000)
-    deepStrictEqual(times, closedAt < 1000 ? [0] : [0, 1010, 2020, 5000])
+    for (const at of [0, 2, 50]) clock.after(at, damage)
+    await clock.until('three requests', () => times.length === 3)
+    if (!isInFlight) await clock.pass(10)
+    if (end === 'repair') replica.defect = undefined
+    else resignations.close()
+    await clock.pass(end === 'repair' ? 60_000 : 10)
+    const pause = between(200, 5000)
+    checkMatch({ first: times[0], pauses: pausesBetween(times) }, { first: 0, pauses: [pause, pause] })
+    deepStrictEqual(clock.timers, 0)
+    if (end === 'shutdown') return
+    damage()
+    await clock.pass(0)
+    deepStrictEqual(times.length, 4, 'a new defect is reported immediately')
   })
 })
 

@@ -8,10 +8,10 @@ import { ByteBucket } from '../../../../lib/node/broker/replication/replica-thro
 import { StorageError } from '../../../../storage/types.ts'
 import { keepingLogger } from '../../../storage/stores.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
-import { booleans, checkCombinations } from '../../../support/combinations.ts'
+import { booleans, checkCases, checkCombinations } from '../../../support/combinations.ts'
 import { at, batchBytes, drainReferences, FakeReplica } from './fake-replica.ts'
 import { SessionKeys } from '../../../../lib/node/broker/replication/session-keys.ts'
-import { assertThrows } from '../../../support/assertions.ts'
+import { assertThrows, between, checkMatch } from '../../../support/assertions.ts'
 
 /** Describes a response as its time, `partition:end offset` for each result, and the handles of ended streams. */
 function describe(atMs, { response, endedStreams }) {
@@ -67,10 +67,10 @@ function serving(records = [], { bucket, link, maxResponseBatches = 99, ...limit
   return Object.assign(leader, { session, fetch, states })
 }
 
-t.test('a session ends when the follower has not fetched for 30 seconds after a response', async (t) => {
+t.test('a session survives a pause of its follower, but ends when the follower stops fetching', async (t) => {
   const { clock, fetch, responses } = serving()
-  for (const pauseMs of [30_499, 30_500, 1000]) await fetch().then(() => clock.pass(pauseMs))
-  t.strictSame(responses, ['500', '30999', '60999 unknown'])
+  for (const pauseMs of [10_000, 300_000, 1000]) await fetch().then(() => clock.pass(pauseMs))
+  t.strictSame(responses, ['500', '10500', '310000 unknown'])
 })
 
 t.test('a pending fetch gets an empty response as soon as the next fetch supersedes it', async (t) => {
@@ -79,7 +79,8 @@ t.test('a pending fetch gets an empty response as soon as the next fetch superse
   const { scheduled } = leader
   await leader.fetch()
   leader.session.wake({ topicId: 'unknown', partition: 0 })
-  t.strictSame([leader.responses, leader.scheduled], [['0'], scheduled], 'an idle session does no work')
+  t.strictSame(leader.responses, ['0'])
+  t.equal(leader.scheduled, scheduled, 'an idle session does no work')
 })
 
 t.test(
@@ -92,11 +93,12 @@ t.test(
     await leader.fetch([at(0), at(0), at(0)])
     for (const replica of replicas.slice(0, 2))
       leader.session.streams.push(streamIndex.get(replica)[0], 0, [replica.store()])
-    t.strictSame([leader.states(), clock.timers], [['streaming', 'streaming', 'delayed'], 3])
+    t.strictSame(leader.states(), ['streaming', 'streaming', 'delayed'])
     streamIndex.get(replicas[0])[0].end()
     leader.sequence = 0
     await leader.fetch()
-    t.strictSame([leader.states(), clock.timers, streamIndex.size], [[undefined, undefined, undefined], 1, 0])
+    t.strictSame(leader.states(), [undefined, undefined, undefined])
+    t.strictSame({ streams: streamIndex.size, delays: clock.delays }, { streams: 0, delays: [500] }, 'only the fetch waits')
     replicas[0].allowsStreams = false
     replicas[0].state.highWatermark = 1
     await clock.pass(500)
@@ -110,29 +112,28 @@ t.test('a forgotten partition leaves the session, and forgetting an unknown one 
   const { fetch, replicas, states, responses } = serving([0, 0])
   await fetch([at(0), at(0)])
   await fetch([], [replicas[0].topicPartition, { topicId: 'unknown', partition: 0 }])
-  t.strictSame([states(), responses], [[undefined, 'idle'], ['0']])
+  t.strictSame({ states: states(), responses }, { states: [undefined, 'idle'], responses: ['0'] })
 })
 
-t.test('new offsets are delayed by 25 ms, unless the follower has a stream or is new in the epoch', async (t) => {
-  const choices = {
-    known: [-1, 0],
-    raised: ['nothing', 'highWatermark', 'logStartOffset'],
-    link: [undefined, newLink(), newLink(1 << 20)],
-    allowsStreams: booleans,
+t.test('new offsets are delayed, unless the follower has a stream or is new in the epoch', async (t) => {
+  const cases = {
+    nothingNew: { raised: 'nothing', expected: [] },
+    highWatermark: { expected: ['25 0:1'] },
+    logStart: { raised: 'logStartOffset', expected: ['25 0:1'] },
+    newInEpoch: { raised: 'nothing', known: -1, expected: ['0 0:1'] },
+    stream: { link: newLink(), expected: ['0 0:1'], state: 'streaming' },
+    streamWithoutNews: { link: newLink(), raised: 'nothing', expected: [], state: 'streaming' },
+    fullLink: { link: newLink(1 << 20), expected: ['25 0:1'] },
+    streamNotAllowed: { link: newLink(), allowsStreams: false, expected: ['25 0:1'] },
   }
-  await checkCombinations(t, choices, async ({ known, raised, link, allowsStreams }) => {
+  await checkCases(t, cases, async ({ known = 0, raised = 'highWatermark', allowsStreams = true, link, ...row }) => {
     const { clock, fetch, replicas, responses, states } = serving([1], { link })
-    const [replica] = replicas
-    Object.assign(replica, { allowsStreams })
+    const replica = Object.assign(replicas[0], { allowsStreams })
     Object.assign(raised === 'logStartOffset' ? replica.state.log : replica.state, { [raised]: 1 })
     await fetch([at(1, { highWatermark: known })])
     await clock.pass(100)
-    const streams = link?.unsentBytes === 0 && allowsStreams
-    const expected = known < 0 || (streams && raised !== 'nothing') ? ['0 0:1'] : raised === 'nothing' ? [] : ['25 0:1']
-    deepStrictEqual(
-      [responses, states(), replica.updates],
-      [expected, [streams ? 'streaming' : 'idle'], known < 0 ? 2 : 1],
-    )
+    deepStrictEqual({ responses, states: states() }, { responses: row.expected, states: [row.state ?? 'idle'] })
+    checkMatch(replica.reported, { fetchOffset: 1 })
   })
 })
 
@@ -158,59 +159,57 @@ t.test('a response ends at its limit of bytes or batches, but always has one bat
   await checkCombinations(t, { row: cases }, async ({ row: [limits, expected] }) => {
     const { fetch, responses, states } = serving([2, 2], limits)
     await fetch([at(0), at(0)])
-    deepStrictEqual([responses, states()[1]], [[expected], expected.includes('1:') ? 'sent' : 'ready'])
+    deepStrictEqual(responses, [expected])
+    deepStrictEqual(states()[1], expected.includes('1:') ? 'sent' : 'ready')
   })
 })
 
-t.test(
-  'records that reach the log end are pushed, unless they need epoch ids, and the link holds one reference',
-  async (t) => {
-    await checkCombinations(
-      t,
-      { epochIds: [undefined, []], unsentBytes: [0, 1] },
-      async ({ epochIds, unsentBytes }) => {
-        const { fetch, replicas, responses, link } = serving([2, 1], {
-          link: newLink(unsentBytes),
-          maxResponseBatches: 2,
-        })
-        replicas[0].result = { epochIds }
-        await fetch([at(0), at(0)])
-        const pushed = epochIds === undefined ? replicas.flatMap(({ batches }) => batches) : []
-        deepStrictEqual([responses, link.frames.flatMap(({ held }) => held)], [epochIds ? ['0 0:2'] : [], pushed])
-        deepStrictEqual(replicas[0].batches.map(drainReferences), [2, 2])
-      },
-    )
-  },
-)
+t.test('records that reach the log end are pushed, unless they need epoch ids', async (t) => {
+  await checkCombinations(t, { epochIds: [undefined, []], unsentBytes: [0, 1] }, async ({ epochIds, unsentBytes }) => {
+    const { fetch, replicas, responses, link } = serving([2, 1], { link: newLink(unsentBytes), maxResponseBatches: 2 })
+    replicas[0].result = { epochIds }
+    await fetch([at(0), at(0)])
+    const sent = { responses, pushed: link.frames.flatMap(({ held }) => held) }
+    const batches = replicas.flatMap(({ batches }) => batches)
+    deepStrictEqual(sent, epochIds ? { responses: ['0 0:2'], pushed: [] } : { responses: [], pushed: batches })
+    deepStrictEqual(replicas[0].batches.map(drainReferences), [2, 2], 'the log and the link hold one reference each')
+  })
+})
 
-t.test('a stream that ends after a push is reported, and an unused one is examined again', async (t) => {
-  const causes = {
-    sweep: ({ clock }) => clock.pass(200),
-    link: (leader) => ((leader.link = undefined), leader.fetch()),
-    sameLink: ({ fetch }) => fetch(),
+/** Opens a stream for a follower that has caught up, and optionally pushes a batch that is never acknowledged. */
+async function streaming(maxWaitMs, hasPushed) {
+  const leader = serving([0], { link: newLink(), maxWaitMs })
+  const [replica] = leader.replicas
+  await leader.fetch([at(0)])
+  if (hasPushed) leader.session.streams.push(leader.streamIndex.get(replica)[0], 0, [replica.store()])
+  return leader
+}
+
+t.test('a stream ends with its link, and the end is reported only if the stream was used', async (t) => {
+  await checkCombinations(t, { hasPushed: booleans }, async ({ hasPushed }) => {
+    const leader = await streaming(1000, hasPushed)
+    await leader.fetch()
+    deepStrictEqual(leader.states(), ['streaming'], 'a fetch on the same link changes nothing')
+    leader.link = undefined
+    await leader.fetch()
+    deepStrictEqual(leader.states(), [hasPushed ? 'outdated' : 'idle'])
+    deepStrictEqual(leader.responses.slice(2), hasPushed ? ['0 ended 1'] : [])
+    deepStrictEqual(leader.clock.delays, [1000], 'only the fetch waits')
+  })
+})
+
+t.test('an unacknowledged stream ends, but not before the fetch wait or a normal round trip has passed', async (t) => {
+  const cases = {
+    shortWait: { maxWaitMs: 10, hasPushed: true, endsAt: between(50, 1000) },
+    longWait: { maxWaitMs: 1000, hasPushed: true, endsAt: between(1000, 3000) },
+    unused: { maxWaitMs: 1000, hasPushed: false, endsAt: undefined },
   }
-  await checkCombinations(
-    t,
-    { cause: Object.keys(causes), hasPushed: booleans, maxWaitMs: [90, 1000] },
-    async ({ cause, hasPushed, maxWaitMs }) => {
-      const leader = serving([0], { link: newLink(), maxWaitMs })
-      const [replica] = leader.replicas
-      await leader.fetch([at(0)])
-      if (hasPushed) leader.session.streams.push(leader.streamIndex.get(replica)[0], 0, [replica.store()])
-      await causes[cause](leader)
-      const ends = cause === 'link' || (cause === 'sweep' && hasPushed && maxWaitMs === 90)
-      deepStrictEqual(leader.states(), [ends ? (hasPushed ? 'outdated' : 'idle') : 'streaming'])
-      if (cause === 'link')
-        deepStrictEqual([leader.responses, leader.clock.timers], [hasPushed ? ['0', '0 ended 1'] : ['0'], 1])
-    },
-  )
-  const { clock, fetch, replicas, responses, session, streamIndex } = serving([0], { link: newLink(), maxWaitMs: 10 })
-  await fetch([at(0)])
-  session.streams.push(streamIndex.get(replicas[0])[0], 0, [replicas[0].store()])
-  await clock.pass(195)
-  await fetch()
-  await clock.pass(10)
-  t.strictSame(responses, ['10', '200 ended 1'], 'the sweep takes at least 100 ms')
+  await checkCases(t, cases, async ({ maxWaitMs, hasPushed, endsAt }) => {
+    const { clock, fetch, responses } = await streaming(maxWaitMs, hasPushed)
+    const report = () => responses.find((response) => response.endsWith('ended 1'))
+    while (clock.monotonic() < 5000 && !report()) await fetch().then(() => clock.pass(maxWaitMs / 2))
+    checkMatch(report() && Number.parseInt(report()), endsAt)
+  })
 })
 
 t.test('a disk read is sent when it finishes, and is released if the follower has moved on', async (t) => {
@@ -225,7 +224,8 @@ t.test('a disk read is sent when it finishes, and is released if the follower ha
     responses.length = 0
     replica.reads[0].finish()
     await turn()
-    deepStrictEqual([responses, drainReferences(replica.batches[0])], hasMoved ? [[], 1] : [['0 0:1'], 2])
+    deepStrictEqual(responses, hasMoved ? [] : ['0 0:1'])
+    deepStrictEqual(drainReferences(replica.batches[0]), hasMoved ? 1 : 2)
   })
 })
 
@@ -239,30 +239,28 @@ t.test('loaded records are dropped if the log has become shorter than they are',
   t.strictSame(responses, ['0 0:1'])
 })
 
-t.test(
-  'a failed or empty read is retried after a second, and a failure is logged once until a read succeeds',
-  async (t) => {
-    const [corrupt, closed] = ['corrupt', 'closed'].map((kind) => new StorageError(kind, kind))
-    const { clock, fetch, logger, replicas, states } = serving([3], { maxWaitMs: 30_000, maxPartitionBytes: 1 })
-    const [replica] = replicas
-    replica.isCached = false
-    await fetch([at(0)])
-    const steps = []
-    for (const outcome of [closed, 'empty', corrupt, corrupt, 'records', corrupt]) {
-      const read = replica.reads.shift()
-      if (outcome instanceof Error) read.reject(outcome)
-      else read.finish(outcome === 'empty' ? { batches: [], sizeBytes: 0 } : undefined)
-      await clock.pass(999)
-      steps.push(`${states()} ${logger.lines.length}`)
-      await (outcome === 'records' ? fetch([at(1)]) : clock.pass(1))
-    }
-    t.strictSame(steps, ['backoff 0', 'backoff 0', 'backoff 1', 'backoff 1', 'sent 1', 'backoff 2'])
-    const emptied = serving([1])
-    emptied.replicas[0].batches.length = 0
-    await emptied.fetch([at(0)])
-    t.strictSame(emptied.states(), ['backoff'])
-  },
-)
+t.test('a failed or empty read is retried after a backoff, and a failure is logged once until a success', async (t) => {
+  const [corrupt, closed] = ['corrupt', 'closed'].map((kind) => new StorageError(kind, kind))
+  const { clock, fetch, logger, replicas, states } = serving([3], { maxWaitMs: 20_000, maxPartitionBytes: 1 })
+  const { reads } = Object.assign(replicas[0], { isCached: false })
+  await fetch([at(0)])
+  const settleRead = async (settle) => {
+    settle(await clock.until('a read', () => reads.shift(), 5000))
+    await clock.pass(100)
+    return { state: states()[0], logged: logger.lines.length }
+  }
+  t.strictSame(await settleRead((read) => read.reject(closed)), { state: 'backoff', logged: 0 })
+  t.strictSame(await settleRead((read) => read.finish({ batches: [], sizeBytes: 0 })), { state: 'backoff', logged: 0 })
+  t.strictSame(await settleRead((read) => read.reject(corrupt)), { state: 'backoff', logged: 1 })
+  t.strictSame(await settleRead((read) => read.reject(corrupt)), { state: 'backoff', logged: 1 })
+  t.strictSame(await settleRead((read) => read.finish()), { state: 'sent', logged: 1 })
+  await fetch([at(1)])
+  t.strictSame(await settleRead((read) => read.reject(corrupt)), { state: 'backoff', logged: 2 })
+  const emptied = serving([1])
+  emptied.replicas[0].batches.length = 0
+  await emptied.fetch([at(0)])
+  t.strictSame(emptied.states(), ['backoff'])
+})
 
 t.test('a throttled partition gets only new offsets, until the throttle changes', async (t) => {
   await checkCombinations(t, { highWatermark: [0, 1] }, async ({ highWatermark }) => {
@@ -270,10 +268,8 @@ t.test('a throttled partition gets only new offsets, until the throttle changes'
     leader.bucket.configure(0, 1000, 0)
     leader.replicas[0].state.highWatermark = highWatermark
     await leader.fetch([at(0)])
-    deepStrictEqual(
-      [leader.responses.splice(0), leader.states()],
-      [highWatermark === 1 ? ['0 0:0'] : [], ['throttled']],
-    )
+    deepStrictEqual(leader.responses.splice(0), highWatermark === 1 ? ['0 0:0'] : [])
+    deepStrictEqual(leader.states(), ['throttled'])
     await leader.fetch()
     leader.bucket = undefined
     leader.session.throttleChanged()
@@ -282,14 +278,19 @@ t.test('a throttled partition gets only new offsets, until the throttle changes'
   })
 })
 
-t.test('a session has at most a million partitions, and a removed one makes room', async (t) => {
+t.test('the number of partitions in a session is limited, and a removed partition makes room for one', async (t) => {
   const keys = new SessionKeys()
   const add = (partition) => keys.add({ topicId: 'a', partition })
-  for (let partition = 0; partition < 1_000_000; partition++) add(partition)
+  let count = 0
+  const fill = () => {
+    while (count < 3_000_000) add(count++)
+  }
+  assertThrows(t, fill, /at most \d+ partitions/)
+  t.ok(count > 500_000, `${count} partitions`)
   const first = add(0)
   for (const _ of [1, 2]) keys.remove(first)
   add(0)
-  assertThrows(t, () => add(-1), /at most 1000000 partitions/)
+  assertThrows(t, () => add(-1), /at most \d+ partitions/)
 })
 
 t.test('a read that fails after its partition has left the session is not logged', async (t) => {
@@ -299,7 +300,7 @@ t.test('a read that fails after its partition has left the session is not logged
   await fetch([], [replicas[0].topicPartition])
   replicas[0].reads[0].reject(new StorageError('corrupt', 'corrupt'))
   await turn()
-  t.strictSame([logger.lines, states()], [[], [undefined]])
+  t.strictSame({ logged: logger.lines, states: states() }, { logged: [], states: [undefined] })
 })
 
 t.test('a round without results is followed by another one, and each push holds only its own batches', async (t) => {

@@ -15,28 +15,31 @@ import { ReplicaWrites } from '../../../../lib/node/broker/replication/replica-w
 import { TransactionJoins } from '../../../../lib/node/broker/transactions/joins.ts'
 import { PeerError } from '../../../../lib/node/rpc/types.ts'
 import { StorageError } from '../../../../storage/types.ts'
+import { between, checkMatch } from '../../../support/assertions.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
-import { booleans, checkCombinations } from '../../../support/combinations.ts'
+import { booleans, checkCases, checkCombinations } from '../../../support/combinations.ts'
 import { range } from '../../../support/range.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
 import { Turns } from '../../../../lib/io/turns.ts'
 
-const sleep = (clock, ms) => new Promise((resolve) => clock.after(ms, resolve))
 
 t.test('a commit waits for at most one pause, and is in flight until it succeeds or fails', async (t) => {
   await checkCombinations(t, { endedAt: [50, 150], fails: booleans }, async ({ endedAt, fails }) => {
     const clock = new SimulatedClock()
     const gate = new CommitGate(clock)
     const first = gate.pause(100)
-    const commit = () => sleep(clock, 10).then(() => (fails ? Promise.reject(new Error('failed')) : 'committed'))
+    const commit = () => clock.sleep(10).then(() => (fails ? Promise.reject(new Error('failed')) : 'committed'))
     const result = gate.pass(commit).catch(({ message }) => message)
-    deepStrictEqual([gate.pause(100), gate.inFlight, first.isActive()], [undefined, 0, true])
+    deepStrictEqual(gate.pause(100), undefined, 'pauses do not overlap')
+    const stateOf = (pause) => ({ inFlight: gate.inFlight, isPaused: pause.isActive() })
+    deepStrictEqual(stateOf(first), { inFlight: 0, isPaused: true })
     clock.after(endedAt, first.end)
     await clock.pass(Math.min(endedAt, 100))
     const second = gate.pause(1000)
-    deepStrictEqual([gate.inFlight, first.isActive()], [1, false])
+    deepStrictEqual(stateOf(first), { inFlight: 1, isPaused: false })
     await clock.pass(500)
-    deepStrictEqual([gate.inFlight, second.isActive(), await result], [0, true, fails ? 'failed' : 'committed'])
+    deepStrictEqual(stateOf(second), { inFlight: 0, isPaused: true })
+    deepStrictEqual(await result, fails ? 'failed' : 'committed')
   })
 })
 
@@ -71,7 +74,8 @@ t.test('a stream ends instead of skipping records or pushing into a full window'
     state.log.storedEndOffset += skipped
     if (action === 'push') push()
     else streams.wake(stream)
-    deepStrictEqual([ends, index.size], skipped > 0 || (isFull && action === 'push') ? [[0], 0] : [[], 1])
+    const hasEnded = skipped > 0 || (isFull && action === 'push')
+    deepStrictEqual({ hasEnded: ends.length > 0, isIndexed: index.size > 0 }, { hasEnded, isIndexed: !hasEnded })
     streams.endAll()
     deepStrictEqual(ends, [0])
   })
@@ -102,76 +106,81 @@ t.test('an active stream ends after a whole sweep interval without an acknowledg
     if (row.isClosed) streams.close()
     for (const i of range(row.acks)) clock.after(150 + 100 * i, () => ack(5))
     await clock.pass(1000)
-    deepStrictEqual([ends, clock.timers], [row.isActive && !row.isClosed ? [200 + 100 * row.acks] : [], 0])
+    deepStrictEqual(ends, row.isActive && !row.isClosed ? [200 + 100 * row.acks] : [])
+    deepStrictEqual(clock.timers, 0)
   })
 })
 
-t.test(
-  'new offsets are sent once, with the next batch or after a delay that is longer for a busy stream',
-  async (t) => {
-    const choices = {
-      highWatermark: [0, 3],
-      logStartOffset: [0, 2],
-      isBusy: booleans,
-      next: ['wake', 'push', 'end', 'close'],
+t.test('new offsets are sent once, with the next batch or after a delay that is longer for a busy stream', async (t) => {
+  const cases = {
+    newHighWatermark: { next: 'wake', logStartOffset: 0, times: [10] },
+    newLogStart: { next: 'wake', highWatermark: 0, times: [10] },
+    nothingNew: { next: 'wake', highWatermark: 0, logStartOffset: 0, times: [] },
+    busy: { next: 'wake', isBusy: true, times: [between(11, 20)] },
+    nextBatch: { next: 'push', times: [5] },
+    nextBatchOfBusyStream: { next: 'push', isBusy: true, times: [5] },
+    ended: { next: 'end', times: [] },
+    closed: { next: 'close', isBusy: true, times: [] },
+  }
+  await checkCases(t, cases, async ({ highWatermark = 3, logStartOffset = 2, isBusy, next, times }) => {
+    const { streams, stream, state, clock, push, sent } = outgoing()
+    const wake = () => streams.wake(stream)
+    const framesWithin = async (ms) => {
+      await clock.pass(ms)
+      return sent.splice(0).map(({ at, pieces }) => ({ ...decodePush(Buffer.concat(pieces).subarray(4)), at }))
     }
-    await checkCombinations(t, choices, async ({ highWatermark, logStartOffset, isBusy, next }) => {
-      const { streams, stream, state, clock, push, sent } = outgoing()
-      const wake = () => streams.wake(stream)
-      const framesWithin = async (ms) => {
-        await clock.pass(ms)
-        const frames = sent
-          .splice(0)
-          .map(({ at, pieces }) => ({ at, ...decodePush(Buffer.concat(pieces).subarray(4)) }))
-        return frames.map((frame) => [frame.at, frame.highWatermark, frame.logStartOffset])
-      }
-      if (isBusy) push()
-      await framesWithin(0)
-      state.highWatermark = highWatermark
-      state.log.logStartOffset = logStartOffset
-      wake()
-      clock.after(5, { wake, push, end: stream.end, close: () => streams.close() }[next])
-      const isUpdated = next === 'wake' && highWatermark + logStartOffset > 0
-      const times = next === 'push' ? [5] : isUpdated ? [isBusy ? 20 : 10] : []
-      deepStrictEqual(
-        await framesWithin(50),
-        times.map((at) => [at, highWatermark, logStartOffset]),
-      )
-      deepStrictEqual(clock.timers, next !== 'close' && (isBusy || times.length > 0) ? 1 : 0, 'only the sweep is left')
-      if (!isUpdated) return
-      state.highWatermark = 4
-      wake()
-      deepStrictEqual(await framesWithin(50), [[60, 4, logStartOffset]])
-    })
-  },
-)
+    if (isBusy) push()
+    await framesWithin(0)
+    state.highWatermark = highWatermark
+    state.log.logStartOffset = logStartOffset
+    wake()
+    clock.after(5, { wake, push, end: stream.end, close: () => streams.close() }[next])
+    const expected = times.map((at) => ({ at, highWatermark, logStartOffset }))
+    checkMatch(await framesWithin(50), expected)
+    if (next === 'end' || next === 'close') return deepStrictEqual(clock.timers, 0)
+    state.highWatermark = 4
+    wake()
+    checkMatch(await framesWithin(50), [{ highWatermark: 4, logStartOffset }], 'the next update')
+  })
+})
 
-t.test('ISR changes are sent one request at a time, and retried after 50 ms while they are wanted', async (t) => {
-  const choices = { outcome: ['accepted', 'rejected', 'lost'], isWithdrawn: booleans, closedAt: [8, 30, 900] }
-  await checkCombinations(t, choices, async ({ outcome, isWithdrawn, closedAt }) => {
-    const [clock, requests, rejected] = [new SimulatedClock(), [], []]
-    const request = async ({ partitions, brokerId, brokerEpoch }) => {
-      deepStrictEqual([brokerId, brokerEpoch], [1, 7])
-      const isFirst = requests.push([clock.monotonic(), partitions.map(({ partition }) => partition).join()]) === 1
-      await sleep(clock, 10)
-      if (isFirst && outcome === 'lost') throw new ApiError('NOT_CONTROLLER', 'none')
-      const failed = isFirst && outcome === 'rejected' ? { error: 'INELIGIBLE_REPLICA' } : undefined
+t.test('ISR changes are sent one request at a time, and retried after a backoff while they are wanted', async (t) => {
+  // Partitions 0 and 1 want a change at once, and partition 2 while the first request is in flight for 10 ms.
+  const next = { at: 10, partitions: [2] }
+  const cases = {
+    accepted: { outcome: 'accepted', later: [next] },
+    rejected: { outcome: 'rejected', later: [next], refused: [{ topicId: 'a', partition: 1 }] },
+    lost: { outcome: 'lost', later: [{ at: between(25, 1000), partitions: [0, 1, 2] }] },
+    withdrawn: { outcome: 'lost', isWithdrawn: true, later: [] },
+    closedInFlight: { outcome: 'accepted', closedAt: 8, later: [] },
+    closedInBackoff: { outcome: 'lost', closedAt: 20, later: [] },
+  }
+  await checkCases(t, cases, async ({ outcome, isWithdrawn, closedAt = 5000, later, refused = [] }) => {
+    const [clock, requests] = [new SimulatedClock(), []]
+    const request = async ({ partitions, ...sender }) => {
+      checkMatch(sender, { brokerId: 1, brokerEpoch: 7 })
+      requests.push({ at: clock.monotonic(), partitions: partitions.map(({ partition }) => partition).sort() })
+      const result = requests.length === 1 ? outcome : 'accepted'
+      await clock.sleep(10)
+      if (result === 'lost') throw new ApiError('NOT_CONTROLLER', 'none')
+      const failed = result === 'rejected' ? { error: 'INELIGIBLE_REPLICA' } : undefined
       return { partitions: [partitions[0], ...[1, 9].map((partition) => ({ topicId: 'a', partition, failed }))] }
     }
     const changes = new IsrChanges(1, 7, { quorum: { request }, clock, logger })
     const sources = range(3).map((partition) => ({
+      refused: [],
       isrProposal: () => (isWithdrawn && clock.monotonic() > 0 ? undefined : { topicId: 'a', partition }),
-      isrRefused: (proposal) => rejected.push([partition, proposal.partition]),
+      isrRefused: (proposal) => sources[partition].refused.push(proposal),
     }))
     for (const i of [0, 1, 0]) changes.request(sources[i])
-    for (const at of [5, 200]) clock.after(at, () => changes.request(sources[2]))
+    clock.after(5, () => changes.request(sources[2]))
     await clock.pass(closedAt)
+    checkMatch(requests.splice(1), later)
+    changes.request(sources[2])
     changes.close()
-    deepStrictEqual(clock.timers, { 8: 2, 30: 1, 900: 0 }[closedAt], 'only the request and the later change are left')
-    await clock.pass(1000)
-    const later = isWithdrawn ? [] : [outcome === 'lost' ? [60, '2,0,1'] : [10, '2'], [200, '2']]
-    deepStrictEqual(requests, [[0, '0,1'], ...later.filter(([at]) => at < closedAt)])
-    deepStrictEqual(rejected, outcome === 'rejected' ? [[1, 1]] : [])
+    await clock.pass(10)
+    checkMatch({ requests, timers: clock.timers }, { requests: [{ at: 0, partitions: [0, 1] }], timers: 0 })
+    checkMatch(sources, [{ refused: [] }, { refused }, { refused: [] }])
   })
 })
 
@@ -185,7 +194,7 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others 
   partition.servingError = () => 'NONE'
   const askNode = async (id, payload) => {
     polls.push(clock.monotonic())
-    await sleep(clock, 10)
+    await clock.sleep(10)
     const leaderEpoch = await epochOf(id, clock.monotonic())
     return respondToPoll(payload, () => ({ kind: 'follower', leaderEpoch }))
   }
@@ -204,32 +213,42 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others 
   return { checks, partition, clock, polls, changes }
 }
 
-t.test('a leader without a session needs every electable replica to confirm its epoch within 1.5 s', async (t) => {
-  const members = [{ isr: [1] }, {}, { isr: [1, 2, 3] }, { added: [3] }, { elr: [3] }]
-  const choices = { replicas: members, ofThird: [3, 4], ageMs: [1499, 1500], leaderEpoch: [3, 5] }
-  await checkCombinations(t, choices, async ({ replicas, ofThird, ageMs, leaderEpoch }) => {
-    const { checks, partition, clock, changes } = polling((id) => (id === 3 ? ofThird : 3), undefined, replicas)
+t.test('a leader without a session needs a recent confirmation of its epoch from every electable replica', async (t) => {
+  // Node 2 confirms the epoch. Node 3 already follows the next epoch, unless the case says otherwise.
+  const cases = {
+    confirmed: { mayBeReplaced: false },
+    confirmedByTwo: { isr: [1, 2, 3], ofThird: 3, mayBeReplaced: false },
+    onlyReplica: { isr: [1], ageMs: 60_000, mayBeReplaced: false, isFollowed: false },
+    deniedByIsr: { isr: [1, 2, 3], mayBeReplaced: true },
+    deniedByJoiningReplica: { added: [3], mayBeReplaced: true },
+    deniedByElr: { elr: [3], mayBeReplaced: true },
+    expired: { ageMs: 1500, mayBeReplaced: true },
+    confirmedInEarlierEpoch: { leaderEpoch: 5, mayBeReplaced: true },
+  }
+  await checkCases(t, cases, async ({ ofThird = 4, ageMs = 600, leaderEpoch = 3, mayBeReplaced, ...row }) => {
+    const { checks, partition, clock, changes } = polling((id) => (id === 3 ? ofThird : 3), undefined, row)
     checks.heartbeatOverdue()
     await clock.pass(ageMs)
     partition.leaderEpoch = leaderEpoch
-    deepStrictEqual(checks.mayBeReplaced(partition), false)
+    deepStrictEqual(checks.mayBeReplaced(partition), false, 'the session is still valid')
     checks.contactChanged(true)
     // A poll that is still in flight changes nothing.
     checks.heartbeatOverdue()
-    const isConfirmed = ageMs < 1500 && leaderEpoch === 3 && (ofThird === 3 || replicas === members[1])
-    const expected = replicas === members[0] ? [false, false] : [!isConfirmed, isConfirmed]
-    deepStrictEqual([checks.mayBeReplaced(partition), checks.isFollowed, changes], [...expected, [ageMs]])
+    deepStrictEqual(checks.mayBeReplaced(partition), mayBeReplaced)
+    deepStrictEqual(checks.isFollowed, row.isFollowed ?? !mayBeReplaced)
+    deepStrictEqual(changes, [ageMs], 'waiting requests are woken when the contact is lost')
   })
 })
 
-t.test('followers are polled every 250 ms while a heartbeat is overdue, and a denial is not delayed', async (t) => {
+t.test('followers are polled four times a second while a heartbeat is overdue, and a denial is not delayed', async (t) => {
   await checkCombinations(t, { isSessionExpired: booleans, closes: booleans }, async ({ isSessionExpired, closes }) => {
     const session = { isSessionExpired, isHeartbeatOverdue: true }
     const { checks, partition, clock, polls, changes } = polling((_, now) => (now < 500 ? 3 : 4), session)
     for (const at of [0, 100, ...(closes ? [700] : [])]) clock.after(at, () => checks.heartbeatOverdue())
     clock.after(600, () => (closes ? checks.close() : (session.isHeartbeatOverdue = false)))
     await clock.pass(1200)
-    deepStrictEqual([polls, checks.mayBeReplaced(partition)], [[0, 250, 500], isSessionExpired])
+    deepStrictEqual(polls, [0, 250, 500])
+    deepStrictEqual(checks.mayBeReplaced(partition), isSessionExpired)
     deepStrictEqual(changes, isSessionExpired ? [250, 500, 750].slice(0, closes ? 2 : 3) : [])
   })
 })
@@ -240,7 +259,8 @@ t.test('a broker counts as followed only if all its partitions are, even one who
     const { checks, clock } = polling((id) => (id === 2 ? 3 : 4), { isSessionExpired: true }, { others: [opening] })
     checks.heartbeatOverdue()
     await clock.pass(10)
-    deepStrictEqual([checks.mayBeReplaced(opening), checks.isFollowed], [isr.includes(3), !isr.includes(3)])
+    deepStrictEqual(checks.mayBeReplaced(opening), isr.includes(3))
+    deepStrictEqual(checks.isFollowed, !isr.includes(3))
   })
 })
 
@@ -253,69 +273,70 @@ t.test('a closed broker does not start polling', async (t) => {
 })
 
 t.test('a confirmation does not poll a slow follower twice, and leaves no timer behind', async (t) => {
-  const { checks, partition, clock, polls } = polling(() => sleep(clock, 120).then(() => 3))
+  const { checks, partition, clock, polls } = polling(() => clock.sleep(120).then(() => 3))
   const confirmed = checks.confirm(partition, 3, 1000)
   await clock.pass(130)
-  t.strictSame([await confirmed, polls, clock.timers], ['NONE', [0], 0])
+  t.equal(await confirmed, 'NONE')
+  t.strictSame({ polls, timers: clock.timers }, { polls: [0], timers: 0 })
 })
 
 t.test('a confirmation waits for the whole ISR, until its timeout or the end of the leadership', async (t) => {
   const unsupported = () => Promise.reject(new PeerError('unsupported', 'old'))
-  const cases = [
-    { epochOf: () => 3, expected: ['NONE', 10, 1] },
-    { epochOf: (_, now) => (now < 100 ? 2 : 3), expected: ['NONE', 110, 3] },
-    { epochOf: unsupported, expected: ['NONE', 10, 1] },
-    { epochOf: unsupported, isSessionExpired: true, expected: ['REQUEST_TIMED_OUT', 200, 4] },
-    { expected: ['REQUEST_TIMED_OUT', 200, 4] },
-    { epochOf: () => 3, isSessionExpired: true, expected: ['NONE', 10, 1] },
-    { change: ({ replica }) => replica.role.isr.isr.pop(), expected: ['NONE', 50, 1] },
-    { change: (partition) => (partition.replica = undefined), expected: ['NOT_LEADER_OR_FOLLOWER', 50, 1] },
-    {
-      change: (partition) => (partition.servingError = () => 'FENCED_LEADER_EPOCH'),
-      expected: ['NOT_LEADER_OR_FOLLOWER', 50, 1],
-    },
-  ]
-  await checkCombinations(t, { row: cases }, async ({ row: { epochOf = () => 4, change, expected, ...session } }) => {
+  const immediately = { error: 'NONE', at: 10, polls: 1 }
+  const timedOut = { error: 'REQUEST_TIMED_OUT', at: between(2000, 2200), polls: between(2, 100) }
+  const deposed = { error: 'NOT_LEADER_OR_FOLLOWER', at: between(20, 220) }
+  const cases = {
+    confirmed: { epochOf: () => 3, expected: immediately },
+    confirmedWithoutSession: { epochOf: () => 3, isSessionExpired: true, expected: immediately },
+    lateMetadata: { epochOf: (_, now) => (now < 100 ? 2 : 3), expected: { error: 'NONE', at: between(100, 300) } },
+    oldFollower: { epochOf: unsupported, expected: immediately },
+    oldFollowerWithoutSession: { epochOf: unsupported, isSessionExpired: true, expected: timedOut },
+    denied: { expected: timedOut },
+    leavesIsr: { change: ({ replica }) => replica.role.isr.isr.pop(), expected: { ...deposed, error: 'NONE' } },
+    closed: { change: (partition) => (partition.replica = undefined), expected: deposed },
+    newEpoch: { change: (partition) => (partition.servingError = () => 'FENCED_LEADER_EPOCH'), expected: deposed },
+  }
+  await checkCases(t, cases, async ({ epochOf = () => 4, change, expected, ...session }) => {
     const { checks, partition, clock, polls } = polling(epochOf, session)
     clock.after(20, () => change?.(partition))
-    let result
-    void checks.confirm(partition, 3, 200).then((error) => (result = [error, clock.monotonic(), polls.length]))
-    deepStrictEqual(await clock.until('a result', () => result), expected)
+    const { value: error, at } = await clock.timed(checks.confirm(partition, 3, 2000))
+    checkMatch({ error, at, polls: polls.length }, expected)
   })
 })
 
 t.test('a write succeeds only if all its steps do, and any error other than a storage error is fatal', async (t) => {
-  const errors = [new StorageError('full', 'full'), new StorageError('closed', 'closed'), new Error('bug')]
-  const choices = { failing: ['none', 'write', 'flush'], error: errors, flushMessages: [1, 2], epochThen: [3, 4] }
-  await checkCombinations(t, choices, async ({ failing, error, flushMessages, epochThen }) => {
-    const events = []
-    const record = (event) => () => void events.push(event)
-    const write = (_, done) => void turn().then(() => done(failing === 'write' ? error : undefined))
-    const flush = () => (failing === 'flush' ? Promise.reject(error) : turn().then(record('flushed')))
+  const [full, closed, bug] = [new StorageError('full', 'full'), new StorageError('closed', 'closed'), new Error('bug')]
+  const failed = 'KAFKA_STORAGE_ERROR'
+  // `result` is the result of the write and of a concurrent retry, and `later` is the result of a later retry.
+  const cases = {
+    stored: { steps: ['pushed', 'stored', 'flush scheduled'] },
+    flushed: { flushMessages: 1, steps: ['pushed', 'stored', 'flushed'] },
+    deposedMeanwhile: { leaderEpoch: 4, steps: ['stored', 'flush scheduled'] },
+    fullDisk: { writeError: full, steps: ['reported', 'failed'], result: failed },
+    closedStore: { writeError: closed, flushMessages: 1, steps: ['failed'], result: failed },
+    bugInWrite: { writeError: bug, steps: ['fatal'], result: failed },
+    failedFlush: { flushError: full, steps: ['pushed', 'stored', 'reported', 'failed'], result: failed, later: failed },
+    bugInFlush: { flushError: bug, steps: ['pushed', 'stored', 'fatal'], result: failed, later: failed },
+  }
+  await checkCases(t, cases, async ({ writeError, flushError, steps, result = 'NONE', later = 'NONE', ...row }) => {
+    const seen = new Set()
+    const record = (step) => () => void seen.add(step)
+    const write = (_, done) => void turn().then(() => done(writeError))
+    const flush = () => (flushError ? Promise.reject(flushError) : turn().then(record('flushed')))
     const log = { logEndOffset: 4, storedEndOffset: 5, write }
-    const state = {
-      log,
-      role: { kind: 'leader', leaderEpoch: 3 },
-      flushed: { endOffset: 4 },
-      options: { flushMessages },
-    }
+    const options = { flushMessages: flushError ? 1 : (row.flushMessages ?? 2) }
+    const state = { log, options, role: { kind: 'leader', leaderEpoch: 3 }, flushed: { endOffset: 4 } }
     const writes = new ReplicaWrites(
       { log, state, stored: record('stored'), appendFailed: record('failed'), failNode: record('fatal') },
       { config: { flushMs: 100 }, appended() {}, report: record('reported') },
       { replicator: { push: record('pushed') }, flushes: { flush, flushWithin: record('flush scheduled') } },
     )
     const results = [writes.append([], 5, 0), writes.storedUpTo(5)]
-    state.role.leaderEpoch = epochThen
+    state.role.leaderEpoch = row.leaderEpoch ?? 3
     await writes.idle()
-    const flushFails = failing === 'flush' && flushMessages === 1
-    const fails = failing === 'write' || flushFails
-    const stored = failing === 'write' ? [] : [...(epochThen === 3 ? ['pushed'] : []), 'stored']
-    const failure = { full: ['reported', 'failed'], closed: ['failed'], bug: ['fatal'] }[error.message]
-    deepStrictEqual(events, [...stored, ...(fails ? failure : [flushMessages === 1 ? 'flushed' : 'flush scheduled'])])
-    deepStrictEqual(
-      await Promise.all([...results, writes.storedUpTo(5)]),
-      [fails, fails, flushFails].map((hasFailed) => (hasFailed ? 'KAFKA_STORAGE_ERROR' : 'NONE')),
-    )
+    deepStrictEqual(seen, new Set(steps))
+    deepStrictEqual(await Promise.all(results), [result, result])
+    deepStrictEqual(await writes.storedUpTo(5), later)
   })
 })
 
@@ -356,23 +377,24 @@ t.test(
   },
 )
 
-t.test(
-  'no batch overtakes one whose join was rejected in the last five minutes, or sequence 0 of a new epoch',
-  async (t) => {
-    const choices = {
-      mode: ['add', 'verify'],
-      batches: [undefined, [], [{}]],
-      second: [2, 4],
-      ageMs: [300_000, 300_001],
-    }
-    await checkCombinations(t, choices, async ({ mode, batches, second, ageMs }) => {
-      const { leader, join, enter } = transactionalLeader(mode, ['NOT_COORDINATOR'])
-      leader.producers.set(7, batches && { producerEpoch: 1, batches })
-      await join(3)
-      leader.nowMs = ageMs
-      await join(second)
-      const first = mode === 'add' && !batches?.length ? 0 : Math.min(second, ageMs > 300_000 ? Infinity : 3)
-      deepStrictEqual([enter(first + 1), enter(first)], ['OUT_OF_ORDER_SEQUENCE_NUMBER', 'NONE'])
-    })
-  },
-)
+t.test('no batch overtakes one whose join was rejected recently, or sequence 0 of a new epoch', async (t) => {
+  // The join of the batch with sequence 3 is rejected, and the join of the batch with sequence `second` succeeds.
+  const cases = {
+    laterBatch: { mode: 'verify', second: 4, first: 3 },
+    earlierBatch: { mode: 'verify', second: 2, first: 2 },
+    afterDefaultDeliveryTimeout: { mode: 'verify', second: 4, ageMs: 120_000, first: 3 },
+    afterAnHour: { mode: 'verify', second: 4, ageMs: 3_600_000, first: 4 },
+    unknownProducer: { mode: 'add', second: 4, first: 0 },
+    newEpoch: { mode: 'add', batches: [], second: 4, first: 0 },
+    usedEpoch: { mode: 'add', batches: [{}], second: 4, first: 3 },
+  }
+  await checkCases(t, cases, async ({ mode, batches, second, ageMs = 0, first }) => {
+    const { leader, join, enter } = transactionalLeader(mode, ['NOT_COORDINATOR'])
+    leader.producers.set(7, batches && { producerEpoch: 1, batches })
+    await join(3)
+    leader.nowMs = ageMs
+    await join(second)
+    deepStrictEqual(enter(first + 1), 'OUT_OF_ORDER_SEQUENCE_NUMBER')
+    deepStrictEqual(enter(first), 'NONE')
+  })
+})

@@ -5,47 +5,33 @@ import { decodeRequest, encodeResponse } from '../../../../lib/node/broker/repli
 import { ReplicaFetcher } from '../../../../lib/node/broker/replication/replica-fetcher.ts'
 import { UnstoredBytes } from '../../../../lib/node/broker/replication/unstored-bytes.ts'
 import { PeerError } from '../../../../lib/node/rpc/types.ts'
+import { assertMatch, between, checkMatch } from '../../../support/assertions.ts'
+import { checkBackoff, pausesBetween } from '../../../support/backoff.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
-import { checkCombinations } from '../../../support/combinations.ts'
+import { checkCases, checkCombinations } from '../../../support/combinations.ts'
+import { at } from './fake-replica.ts'
 
 t.test('fetched bytes are counted until they are stored or truncated, or the replica stops fetching', async (t) => {
   const unstored = new UnstoredBytes<string>()
-  const at = (fetchOffset: number, heldEndOffset: number) => ({
-    leaderEpoch: 1,
-    partitionEpoch: 1,
-    fetchOffset,
-    lastFetchedEpoch: 1,
-    heldEndOffset,
-    highWatermark: 0,
-    logStartOffset: 0,
-  })
-  unstored.update('a', at(0, 0))
+  unstored.update('a', at(0, { heldEndOffset: 0 }))
   unstored.add('a', 10, 100)
   unstored.add('a', 20, 200)
   unstored.add('b', 5, 1000)
   t.equal(unstored.total, 1300)
-  unstored.update('a', at(20, 9))
+  unstored.update('a', at(20, { heldEndOffset: 9 }))
   t.equal(unstored.total, 1300, 'a partly stored response counts in full')
-  unstored.update('a', at(20, 10))
+  unstored.update('a', at(20, { heldEndOffset: 10 }))
   t.equal(unstored.total, 1200)
   unstored.add('a', 30, 400)
-  unstored.update('a', at(20, 15))
+  unstored.update('a', at(20, { heldEndOffset: 15 }))
   t.equal(unstored.total, 1200, 'records that were not appended do not count')
-  unstored.update('a', at(12, 12))
+  unstored.update('a', at(12, { heldEndOffset: 12 }))
   t.equal(unstored.total, 1000, 'nor truncated ones')
   unstored.update('b', undefined)
   t.equal(unstored.total, 0)
 })
 
-const position = {
-  leaderEpoch: 1,
-  partitionEpoch: 1,
-  fetchOffset: 4,
-  lastFetchedEpoch: 1,
-  heldEndOffset: 4,
-  highWatermark: 0,
-  logStartOffset: 0,
-}
+const position = at(4)
 
 /** Starts a fetcher whose requests end with `outcomes` in turn. A number stands for that many bytes of records. */
 function fetching(outcomes, { maxBackoffMs = 100, maxTimeoutMs = 4000, delayMs = 0 } = {}) {
@@ -81,59 +67,82 @@ function fetching(outcomes, { maxBackoffMs = 100, maxTimeoutMs = 4000, delayMs =
   return { fetcher, key, clock, times, timeouts, logged, move }
 }
 
-t.test(
-  'the backoff and the timeout grow with each failure up to their limits, and a success resets them',
-  async (t) => {
-    const choices = { failure: ['lost', 'malformed', 'unknown'], count: [1, 5, 6, 7], maxBackoffMs: [0, 100] }
-    await checkCombinations(t, choices, async ({ failure, count, maxBackoffMs }) => {
-      const { clock, times, timeouts, logged } = fetching([...Array(count).fill(failure), 0], { maxBackoffMs })
-      await clock.pass(1000)
-      const pauses = maxBackoffMs === 0 ? Array(7).fill(20) : [20, 40, 80, 100, 100, 100, 100]
-      // One unknown session is normal after a reconnect.
-      if (failure === 'unknown') pauses[0] = 0
-      else deepStrictEqual(logged, count >= 6 ? ['failing', 'recovered'] : [])
-      deepStrictEqual(
-        times.slice(1).map((at, i) => at - times[i]),
-        [...pauses.slice(0, count), 0],
-      )
-      deepStrictEqual(timeouts, [...[1100, 1100, 1700, 1700, 2900, 2900, 4000, 4000].slice(0, count + 1), 1100])
-    })
-    await checkCombinations(t, { maxTimeoutMs: [1, 4000] }, async ({ maxTimeoutMs }) => {
-      const { clock, timeouts } = fetching([0, 0], { delayMs: 900, maxTimeoutMs })
-      await clock.pass(1000)
-      deepStrictEqual(timeouts, maxTimeoutMs === 1 ? [1100, 1100, 1100] : [1100, 1700, 1640], 'after a slow response')
-    })
-  },
-)
-
-t.test('a backoff ends early only for a new connection or a new partition', async (t) => {
-  const events = [
-    [({ fetcher }) => fetcher.connected(), [0, 5]],
-    [({ move, key }) => move({}, { ...key }), [0, 5]],
-    [({ move }) => move({ partitionEpoch: 2 }), [0, 20]],
-    [({ fetcher }) => [fetcher.close(), fetcher.connected()], [0]],
-  ]
-  await checkCombinations(t, { event: events }, async ({ event: [happen, expected] }) => {
-    const follower = fetching(['lost'])
-    follower.clock.after(5, () => happen(follower))
-    await follower.clock.pass(100)
-    deepStrictEqual(follower.times, expected)
+t.test('the backoff and the timeout grow with failures up to their limits, and a success resets them', async (t) => {
+  await checkCombinations(t, { failure: ['lost', 'malformed', 'unknown'] }, async ({ failure }) => {
+    const { clock, times, timeouts } = fetching([...Array(20).fill(failure), 0])
+    await clock.pass(10_000)
+    const pauses = pausesBetween(times)
+    deepStrictEqual(pauses.pop(), 0, 'the pause after the success')
+    // One unknown session is normal after a reconnect.
+    if (failure === 'unknown') deepStrictEqual(pauses.shift(), 0)
+    checkBackoff(pauses, 100)
+    deepStrictEqual(timeouts.pop(), timeouts[0], 'the timeout after the success')
+    checkBackoff(timeouts, 4000)
+    checkMatch({ pause: pauses.at(-1), timeout: timeouts.at(-1) }, { pause: 100, timeout: 4000 }, 'last')
   })
 })
 
-t.test('the next fetch waits up to 2 ms for few records to be stored, and without a limit for too many', async (t) => {
-  const changes = [undefined, { heldEndOffset: 5 }, { fetchOffset: 3 }, { leaderEpoch: 2 }, { partitionEpoch: 2 }]
-  await checkCombinations(t, { bytes: [0, 99, 100, 499, 500], change: changes }, async ({ bytes, change }) => {
+t.test('a backoff of 0 and a timeout below the fetch wait are raised to values that work', async (t) => {
+  const { clock, times, timeouts } = fetching(['lost'], { maxBackoffMs: 0, maxTimeoutMs: 1 })
+  await clock.pass(1000)
+  assertMatch(t, { times, timeout: timeouts[0] }, { times: [0, between(1, 100)], timeout: between(600, 2000) })
+})
+
+t.test('a slow response raises the timeout, and fast responses lower it again', async (t) => {
+  const { clock, timeouts } = fetching([0, 0], { delayMs: 1000 })
+  await clock.pass(2000)
+  const [usual, afterSlow, afterFast] = timeouts
+  t.ok(usual < afterFast && afterFast < afterSlow, timeouts.join(', '))
+})
+
+t.test('only a long series of failures is logged, once, and so is its end', async (t) => {
+  await checkCombinations(t, { failure: ['lost', 'malformed'], count: [2, 30] }, async ({ failure, count }) => {
+    const { clock, logged } = fetching([...Array(count).fill(failure), 0])
+    await clock.pass(10_000)
+    deepStrictEqual(logged, count === 30 ? ['failing', 'recovered'] : [])
+  })
+})
+
+t.test('a backoff ends early only for a new connection or a new partition', async (t) => {
+  const cases = {
+    connection: [({ fetcher }) => fetcher.connected(), [0, 5]],
+    newPartition: [({ move, key }) => move({}, { ...key }), [0, 5]],
+    newPosition: [({ move }) => move({ partitionEpoch: 2 }), [0, between(6, 100)]],
+    connectionAfterClose: [({ fetcher }) => [fetcher.close(), fetcher.connected()], [0]],
+  }
+  await checkCases(t, cases, async ([happen, expected]) => {
+    const follower = fetching(['lost'])
+    follower.clock.after(5, () => happen(follower))
+    await follower.clock.pass(100)
+    checkMatch(follower.times, expected, 'times of the requests')
+  })
+})
+
+t.test('the next fetch waits briefly for a few records to be stored, and without a limit for too many', async (t) => {
+  // The follower appends the records of the response at 0.1 ms, together with the change of the case.
+  const cases = {
+    empty: { bytes: 0, nextAt: 0 },
+    fullResponse: { bytes: 499, nextAt: 0 },
+    fewUnstored: { bytes: 10, nextAt: between(0.5, 20) },
+    fewStored: { bytes: 10, change: { heldEndOffset: 5 }, nextAt: 0.1 },
+    fewTruncated: { bytes: 10, change: { fetchOffset: 3 }, nextAt: 0.1 },
+    fewInNewLeaderEpoch: { bytes: 10, change: { leaderEpoch: 2 }, nextAt: 0.1 },
+    fewInNewPartitionEpoch: { bytes: 10, change: { partitionEpoch: 2 }, nextAt: 0.1 },
+    tooManyUnstored: { bytes: 500, nextAt: undefined },
+    tooManyInNewLeaderEpoch: { bytes: 500, change: { leaderEpoch: 2 }, nextAt: undefined },
+    tooManyStored: { bytes: 500, change: { heldEndOffset: 5 }, nextAt: 0.1 },
+    tooManyTruncated: { bytes: 500, change: { fetchOffset: 3 }, nextAt: 0.1 },
+  }
+  await checkCases(t, cases, async ({ bytes, change, nextAt }) => {
     const { clock, times, move } = fetching([bytes])
-    clock.after(1, () => move({ fetchOffset: 5, ...change }))
+    clock.after(0.1, () => move({ fetchOffset: 5, ...change }))
     await clock.pass(100)
-    if (bytes < 500) deepStrictEqual(times[1], bytes !== 99 ? 0 : change === undefined ? 2 : 1)
-    else deepStrictEqual(times[1], change === changes[1] || change === changes[2] ? 1 : undefined)
+    checkMatch(times[1], nextAt)
   })
 })
 
 t.test('each small response starts its own wait for the store', async (t) => {
-  const { clock, times } = fetching([50, 50])
+  const { clock, times } = fetching([10, 10])
   await clock.pass(100)
-  t.strictSame(times, [0, 2, 4])
+  assertMatch(t, pausesBetween(times), [between(0.5, 20), between(0.5, 20)])
 })

@@ -9,8 +9,6 @@ import { SimulatedClock } from '../../../support/clock.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { Turns } from '../../../../lib/io/turns.ts'
 
-const sleep = (clock, ms) => new Promise((resolve) => clock.after(ms, resolve))
-
 t.test('one flush at the earliest deadline serves all waiting replicas, once', async (t) => {
   await checkCombinations(t, { secondMs: ['now', 20, 90, 200], closes: booleans }, async ({ secondMs, closes }) => {
     const [clock, events] = [new SimulatedClock(), []]
@@ -32,7 +30,7 @@ t.test('one flush at the earliest deadline serves all waiting replicas, once', a
 function checkpointing(errors = []) {
   const [clock, saved] = [new SimulatedClock(), []]
   const saveHighWatermarks = async (entries) => {
-    await sleep(clock, 30)
+    await clock.sleep(30)
     if (errors.length > 0) throw errors.shift() as Error
     saved.push(`${clock.monotonic()} ${entries.map(({ topicPartition }) => topicPartition).join('')}`)
   }
@@ -63,7 +61,7 @@ t.test('closing a checkpoint waits for the running write, and then for a last on
   checkpoint.schedule(b)
   await clock.pass(50)
   await closing
-  t.strictSame([saved, clock.timers], [['130 a', '160 b', '160 closed'], 0])
+  t.strictSame({ saved, timers: clock.timers }, { saved: ['130 a', '160 b', '160 closed'], timers: 0 })
   const failing = checkpointing([new TypeError('a bug')])
   failing.checkpoint.schedule(a)
   await Promise.all([rejects(failing.checkpoint.close(), TypeError), failing.clock.pass(30)])
@@ -79,7 +77,7 @@ t.test('a replica is ticked until it is settled or removed, or the node stops', 
     if (end === 'removed') ticks.remove(replica)
     if (end === 'closed') ticks.close()
     await clock.pass(50)
-    deepStrictEqual([times, clock.timers], [[10, 20], 0])
+    deepStrictEqual({ times, timers: clock.timers }, { times: [10, 20], timers: 0 })
     ticks.close()
     ticks.add(replica)
     deepStrictEqual(clock.timers, 0)

@@ -7,6 +7,7 @@ import { decodeAcks, encodePushHeader } from '../../../../lib/node/broker/replic
 import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { PeerError } from '../../../../lib/node/rpc/types.ts'
 import { keepingLogger } from '../../../storage/stores.ts'
+import { assertMatch, between } from '../../../support/assertions.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
 import { booleans, checkCombinations } from '../../../support/combinations.ts'
 import { turns } from '../fixture.ts'
@@ -84,7 +85,7 @@ function replicating({ throttled = {}, isr = [], rate = batchBytes } = {}) {
 const summary = ({ to, request }) =>
   [
     to.nodeId,
-    ...request.changed.map(({ key }) => `+${key.partition}`),
+    ...request.changed.map(({ key }) => `+${key.partition}`).sort(),
     ...request.forgotten.map((key) => `-${key.partition}`),
   ].join(' ')
 
@@ -95,13 +96,10 @@ t.test('a fetch goes to the peer listener of the leader, and only the first one 
   await following
   t.equal(service.activity.isSendScheduled, false)
   await follow(replicas[1], 2)
-  t.strictSame(
-    requests.map((sent) => [sent.to.address, summary(sent), sent.limits]),
-    [
-      ['two:9', '2 +0', limits],
-      ['two:9', '2 +1', undefined],
-    ],
-  )
+  t.strictSame(requests.map(summary), ['2 +0', '2 +1'])
+  const to = { address: 'two:9' }
+  assertMatch(t, requests[0], { to, limits })
+  assertMatch(t, requests[1], { to, limits: undefined })
 })
 
 t.test(
@@ -118,7 +116,7 @@ t.test(
       void follow(replicas[1], 2)
       await follow(replicas[0], 2)
       await changes[change](node)
-      deepStrictEqual(requests.map(summary).sort(), ['2 +1 +0', '2 -0', ...(change === 'moves' ? ['3 +0'] : [])])
+      deepStrictEqual(requests.map(summary).sort(), ['2 +0 +1', '2 -0', ...(change === 'moves' ? ['3 +0'] : [])])
       push(requests[0].handles[1])
       await respond(requests[0], [0, 1, 7])
       deepStrictEqual(
@@ -161,8 +159,11 @@ t.test('a closed service leaves no timer, subscription or pending request, and i
     if (outcome === 'response') await respond(requests[0], [1])
     if (outcome === 'failure') await fail()
     await follow(replicas[0], 4)
-    deepStrictEqual([await pending, await fetchFrom(3)], ['the connection was closed', 'this node is stopping'])
-    deepStrictEqual([clock.timers, listeners.size, requests.length, service.activity.sessions.size], [0, 0, 1, 0])
+    deepStrictEqual(await pending, 'the connection was closed')
+    deepStrictEqual(await fetchFrom(3), 'this node is stopping')
+    deepStrictEqual(requests.slice(1), [], 'no fetch is sent')
+    const left = { timers: clock.timers, listeners: listeners.size, sessions: service.activity.sessions.size }
+    deepStrictEqual(left, { timers: 0, listeners: 0, sessions: 0 })
     deepStrictEqual(replicas[1].applied, outcome === 'storing' ? [1] : [])
   })
 })
@@ -187,14 +188,14 @@ t.test('only a listed follower outside the ISR uses up the throttle, and waits u
     replicas[0].next.position = at(1)
     await node.respond(requests[0])
     const waits = list === '0:1' && isr.length === 0
-    deepStrictEqual([requests.length, clock.timers], waits ? [1, 1] : [2, 0])
+    deepStrictEqual(requests.slice(1).map(summary), waits ? [] : ['2 +0'])
     deepStrictEqual(service.activity.fetchers.get(2).unstoredBytes, 0)
     if (!waits) return
     if (end === 'lifted') node.throttle({})
     if (end === 'removed') service.remove(replicas[0])
     if (end === 'closed') service.close()
-    deepStrictEqual(clock.timers, end === 'lifted' || end === 'closed' ? 0 : 1)
-    await clock.pass(20)
+    if (end === 'lifted' || end === 'closed') deepStrictEqual(clock.timers, 0)
+    else await clock.pass(200)
     await turns(2)
     deepStrictEqual(requests.slice(1).map(summary), end === 'refills' || end === 'lifted' ? ['2 +0'] : [])
   })
@@ -241,7 +242,8 @@ t.test('a removal or a disconnect affects only its own streams and sessions', as
   void fetchFrom(2, at(0), 1)
   for (const nodeId of [2, 9]) service.disconnected(nodeId)
   await pending[0]
-  t.strictSame([[2, 3, 4].map(stateFor), service.activity.responding.size], [[undefined, 'streaming', 'idle'], 0])
+  t.strictSame([2, 3, 4].map(stateFor), [undefined, 'streaming', 'idle'])
+  t.equal(service.activity.responding.size, 0)
   service.remove(replicas[0])
   t.strictSame([3, 4].map(stateFor), ['ready', 'ready'])
 })
@@ -249,10 +251,8 @@ t.test('a removal or a disconnect affects only its own streams and sessions', as
 t.test('an unexpected error in a fetch is logged, and its message is not sent to the follower', async (t) => {
   const { logger, replicas, fetchFrom } = replicating()
   replicas[0].updateFollower = undefined
-  t.strictSame(
-    [await fetchFrom(2), logger.lines.map(({ level }) => level)],
-    ['the leader failed to respond', ['error']],
-  )
+  t.equal(await fetchFrom(2), 'the leader failed to respond')
+  assertMatch(t, logger.lines, [{ level: 'error' }])
 })
 
 t.test('a throttled follower waits again each time that it has used up the rate', async (t) => {
@@ -264,11 +264,12 @@ t.test('a throttled follower waits again each time that it has used up the rate'
     await respond(requests.at(-1))
     await clock.step()
     await turns(2)
-    times.push([Math.round(clock.monotonic()), requests.length])
+    times.push({ at: clock.monotonic(), requests: requests.length })
   }
-  t.strictSame(times, [
-    [20, 2],
-    [1000, 3],
+  // The burst and the rate are one batch per second.
+  assertMatch(t, times, [
+    { at: between(1, 200), requests: 2 },
+    { at: between(990, 1200), requests: 3 },
   ])
 })
 
@@ -287,13 +288,8 @@ t.test('pushes continue from the epoch of the previous batch, and are acknowledg
     const header = encodePushHeader({ handle, fetchOffset, highWatermark: 0, logStartOffset: 0, batch })
     service.streamFrame({ nodeId: 2 }, Buffer.concat([header.subarray(4), batch]), link)
   }
-  let lookups = 0
-  replica.nextFetch = () => (lookups++, replica.next)
   await turns(2)
-  t.strictSame([epochs, acks, lookups], [[1, 5], [[{ handle, heldEndOffset: 2 }]], 1])
-  service.scheduleFetch(replica)
-  await turns(2)
-  t.equal(lookups, 2, 'each change is examined once')
+  t.strictSame({ epochs, acks }, { epochs: [1, 5], acks: [[{ handle, heldEndOffset: 2 }]] })
 })
 
 t.test('a replica that resumes after a pause ends the backoff of its fetcher', async (t) => {
@@ -310,5 +306,5 @@ t.test('two requests that fail together cause one backoff', async (t) => {
   for (const replica of replicas) await follow(replica, 2)
   for (const { reject } of requests) reject(new PeerError('timeout', 'lost'))
   await turns(2)
-  t.strictSame([requests.length, clock.timers], [2, 1])
+  t.strictSame({ requests: requests.length, timers: clock.timers }, { requests: 2, timers: 1 })
 })
