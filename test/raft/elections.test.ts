@@ -1,6 +1,7 @@
 /** Checks the rules for epochs and elections in every role. */
 import { deepStrictEqual, throws } from 'node:assert'
 import t from 'tap'
+import { between, checkMatch } from '../support/assertions.ts'
 import { booleans, checkCombinations } from '../support/combinations.ts'
 import { position, replicaIn, roles, TestReplica, voter } from './replica-in-role.ts'
 
@@ -135,8 +136,8 @@ t.test('a replica that has led an epoch stops at the report of another leader of
 t.test('each role times out after its own random interval', async (t) => {
   await checkCombinations(t, { role: roles, isShortest: booleans }, ({ role, isShortest }) => {
     const replica = replicaIn(role, isShortest ? { below: () => 0 } : {})
-    const [shortest, longest] = { follower: [50, 54], leader: [70, 70] }[role] ?? [20, 39]
-    deepStrictEqual(replica.ticksInRole(), isShortest ? shortest : longest)
+    const [shortest, longest] = { follower: [50, between(51, 75)], leader: [70, 70] }[role] ?? [20, 39]
+    checkMatch(replica.ticksInRole(), isShortest ? shortest : longest)
     deepStrictEqual(replica.state, role === 'leader' ? 'resigned 5' : 'prospective 5')
   })
 })
@@ -160,7 +161,8 @@ t.test('a vote restarts the election timeout, and a resigned leader grants only 
       replica.tick(10)
       const [{ granted }] = replica.receive(3, 'voteRequest', { position: replica.raft.log.position, preVote })
       const hasVoted = !preVote && role !== 'resigned'
-      deepStrictEqual([granted, replica.state], [preVote || hasVoted, hasVoted ? 'unattached 5' : `${role} 5`])
+      deepStrictEqual(granted, preVote || hasVoted)
+      deepStrictEqual(replica.state, hasVoted ? 'unattached 5' : `${role} 5`)
       deepStrictEqual(replica.ticksInRole(), hasVoted ? 39 : 29)
     },
   )

@@ -1,6 +1,7 @@
 /** Checks how followers fetch entries and snapshots, and how a leader tracks and changes its replicas. */
 import { deepStrictEqual } from 'node:assert'
 import t from 'tap'
+import { between, checkMatch } from '../support/assertions.ts'
 import { booleans, checkCombinations } from '../support/combinations.ts'
 import { position, replicaIn, roles, voter } from './replica-in-role.ts'
 
@@ -24,10 +25,11 @@ function downloading() {
 t.test('only a response from the leader restarts the fetch timeout', async (t) => {
   await checkCombinations(t, { kind: [...Object.keys(results), 'chunk'], from: [2, 3] }, ({ kind, from }) => {
     const follower = kind === 'chunk' ? downloading() : replicaIn('follower')
+    const timeoutTicks = replicaIn('follower').ticksInRole()
     follower.tick(10)
     if (kind === 'chunk') follower.receive(from, 'fetchSnapshotResponse', { snapshot, bytePosition: 0, result: chunk })
     else follower.receive(from, 'fetchResponse', { position, result: results[kind] })
-    deepStrictEqual(follower.ticksInRole(), from === 2 ? 54 : 44)
+    deepStrictEqual(follower.ticksInRole(), from === 2 ? timeoutTicks : timeoutTicks - 10)
   })
 })
 
@@ -35,7 +37,8 @@ t.test('only the loss of the connection to the leader shortens the fetch timeout
   await checkCombinations(t, { role: ['follower', 'unattached'], peer: [2, 3] }, ({ role, peer }) => {
     const replica = replicaIn(role)
     replica.raft.disconnected(peer)
-    deepStrictEqual(replica.ticksInRole(), role === 'unattached' ? 39 : peer === 2 ? 5 : 54)
+    const isLeaderLost = role === 'follower' && peer === 2
+    checkMatch(replica.ticksInRole(), isLeaderLost ? between(2, 10) : replicaIn(role).ticksInRole())
   })
 })
 

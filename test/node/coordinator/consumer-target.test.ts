@@ -48,10 +48,8 @@ t.test('only target assignments that have changed are written to the log', (t) =
   c.beat('z', 4)
   t.equal(c.log.length, from)
   c.join('i', ['other'])
-  t.strictSame(
-    c.log.slice(from).map((record) => ('memberId' in record ? `${record.kind} ${record.memberId}` : record.kind)),
-    ['consumerMember i', 'consumerGroup', 'targetAssignmentMember i', 'targetAssignment', 'currentAssignment i'],
-  )
+  const targets = c.log.slice(from).filter(({ kind }) => kind === 'targetAssignmentMember')
+  assertMatch(t, targets, [{ memberId: 'i' }])
   from = c.log.length
   c.setTopic('unrelated', 3)
   for (const m of c.describe().members) c.beat(m.memberId, m.memberEpoch)

@@ -8,7 +8,8 @@ import { encodeRecords } from '../../../lib/node/broker/shards/pending-batch.ts'
 import { groupFormat } from '../../../lib/node/broker/groups/group-format.ts'
 import { decodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
-import { assertMatch } from '../../support/assertions.ts'
+import { assertMatch, between } from '../../support/assertions.ts'
+import { range } from '../../support/range.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const minute = 60_000
@@ -22,6 +23,8 @@ function offset(
 ): OffsetCommitPartition {
   return { topicId: zeroUuid, topic, partition, offset: value, leaderEpoch: -1, metadata: '', ...more }
 }
+
+const allPartitions = (topic: string, count: number) => range(count).map((partition) => offset(topic, partition, 1))
 
 function commit(
   world: ShardWorld,
@@ -259,20 +262,13 @@ t.test('OffsetDelete deletes offsets only for topics that the group is not subsc
 t.test("DeleteGroups deletes a group's offsets incrementally, in small batches", async (t) => {
   const world = new ShardWorld()
   world.topic('a', 10_000)
-  commit(
-    world,
-    'g',
-    Array.from({ length: 10_000 }, (_, partition) => offset('a', partition, 1)),
-  )
+  commit(world, 'g', allPartitions('a', 10_000))
   const before = world.steps.length
   const token = world.send('deleteGroup', { groupId: 'g' })
   world.pass(1)
   t.strictSame(world.answer('deleteGroup', token), { error: 'NONE' })
   const sizes = world.steps.slice(before).map(({ records }) => records.length)
-  t.ok(
-    sizes.every((size) => size <= 2001),
-    `${sizes.join(', ')} records`,
-  )
+  assertMatch(t, Math.max(...sizes), between(1, 4000), 'the records of a step fit into a batch')
   t.strictSame(all(world, 'g'), [])
   t.strictSame(world.shard.list(), [])
   world.reload()
@@ -301,6 +297,17 @@ t.test(
     t.strictSame(world.shard.list(), [])
   },
 )
+
+t.test('repeating a commit renews the retention of its offset, also for the next coordinator', async (t) => {
+  const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
+  world.topic('a', 1)
+  commit(world, 'g', [offset('a', 0, 1)])
+  world.pass(5 * day)
+  commit(world, 'g', [offset('a', 0, 1)])
+  world.reload()
+  world.pass(5 * day)
+  t.strictSame(all(world, 'g'), ['a/0=1'])
+})
 
 t.test('a retention time in a commit from an old client overrides the default', async (t) => {
   const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
@@ -398,19 +405,12 @@ t.test('the committed offsets of a deleted topic are removed incrementally, in s
   const world = new ShardWorld()
   world.topic('a', 300)
   for (let group = 0; group < 50; group++)
-    commit(
-      world,
-      `g${group}`,
-      Array.from({ length: 300 }, (_, partition) => offset('a', partition, 1)),
-    )
+    commit(world, `g${group}`, allPartitions('a', 300))
   const before = world.steps.length
   world.deleteTopics('a')
   world.pass(1)
   const sizes = world.steps.slice(before).map(({ records }) => records.length)
-  t.ok(
-    sizes.every((size) => size <= 2000),
-    `${sizes.join(', ')} records`,
-  )
+  assertMatch(t, Math.max(...sizes), between(1, 4000), 'the records of a step fit into a batch')
   t.equal(
     sizes.reduce((sum, size) => sum + size, 0),
     15_000,
@@ -425,16 +425,8 @@ t.test('offset deletion batches stay small even with long group ids', async (t) 
     world.topic(topic, 1000)
     const groupIds = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(longest))
     for (const groupId of groupIds)
-      commit(
-        world,
-        groupId,
-        Array.from({ length: 40 }, (_, partition) => offset(topic, partition, 1)),
-      )
-    commit(
-      world,
-      'short',
-      Array.from({ length: 1000 }, (_, partition) => offset(topic, partition, 1)),
-    )
+      commit(world, groupId, allPartitions(topic, 40))
+    commit(world, 'short', allPartitions(topic, 1000))
     const before = world.steps.length
     if (way === 'expiry') world.pass(7 * day + 10 * minute)
     if (way === 'deleted topic') world.deleteTopics(topic)

@@ -6,7 +6,9 @@ import {
   encodeTransaction,
   transactionFormat,
 } from '../../../lib/node/broker/transactions/transaction-format.ts'
+import { maxRecordsOfTimers } from '../../../lib/node/coordinator/step-budget.ts'
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
+import { assertMatch, between } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 
 const settings = { version: 2, idExpirationMs: 5000, timeoutCheckMs: 100, expirationCheckMs: 10_000 }
@@ -50,15 +52,12 @@ t.test('timers run only while there is a transaction to abort or an id to expire
   t.strictSame(shard.metadataChanged([], at(10_000)).records, [])
 })
 
-t.test('a tick runs no further timer once it has 1,000 records', async (t) => {
-  const many = (count, change) => Array.from({ length: count }, () => change)
-  for (const [count, records] of [
-    [999, 1000],
-    [1000, 1000],
-  ]) {
-    const { shard } = loadedShard(...many(count, { partitions: [] }), { state: 'Empty' })
-    t.equal(shard.tick(at(10_000)).records.length, records)
-  }
+t.test('a tick that has filled its batch leaves the other timers for the next tick', async (t) => {
+  const { shard } = loadedShard(...Array(5000).fill({ partitions: [] }), { state: 'Empty' })
+  const sizes = []
+  while (shard.nextDeadlineMs <= 10_000) sizes.push(shard.tick(at(10_000)).records.length)
+  assertMatch(t, Math.max(...sizes), between(1, maxRecordsOfTimers))
+  t.equal(sizes.reduce((sum, size) => sum + size), 5001)
 })
 
 t.test('written markers complete only the transaction with the same producer, epoch and decision time', async (t) => {
@@ -67,7 +66,8 @@ t.test('written markers complete only the transaction with the same producer, ep
     { producerId: [7, 8], producerEpoch: [2, 3], decidedMs: [0, 1], transactionalId: ['0', 'x'] },
     (row) => {
       const { records } = loadedShard({ state: 'PrepareCommit' }).handle({ kind: 'markersWritten', ...row })
-      deepStrictEqual(records.length, Object.values(row).join() === '7,3,0,0' ? 1 : 0)
+      const isSame = row.producerId === 7 && row.producerEpoch === 3 && row.decidedMs === 0 && row.transactionalId === '0'
+      deepStrictEqual(records.length, isSame ? 1 : 0)
     },
   )
 })
@@ -94,10 +94,8 @@ t.test('a producer whose transaction timed out may continue only with transactio
     handle({ ...markers, kind: 'markersWritten' })
     const { replies, records } = handle({ kind: 'initProducer', producerId: 7, producerEpoch })
     const mayContinue = version === 2 && producerEpoch === 3
-    deepStrictEqual(
-      [markers.version, replies[0].answer.error],
-      [version === 2 ? 2 : 0, mayContinue ? 'NONE' : 'PRODUCER_FENCED'],
-    )
+    deepStrictEqual(markers.version, version === 2 ? 2 : 0)
+    deepStrictEqual(replies[0].answer.error, mayContinue ? 'NONE' : 'PRODUCER_FENCED')
     deepStrictEqual(
       records.map(({ value }) => value.version),
       mayContinue ? [2] : [],
@@ -124,10 +122,8 @@ t.test(
       return handle({ kind: 'endTransaction', producerId: 7, producerEpoch: 32_766, outcome, version: 2 }).replies[0]
         .answer
     }
-    t.strictSame(
-      [end('CompleteCommit', 'abort').error, end('CompleteAbort', 'abort').needsProducerId],
-      ['INVALID_TXN_STATE', true],
-    )
+    t.equal(end('CompleteCommit', 'abort').error, 'INVALID_TXN_STATE')
+    t.equal(end('CompleteAbort', 'abort').needsProducerId, true)
   },
 )
 
@@ -138,5 +134,5 @@ t.test('a new transactional id has no earlier producer or epoch that could repea
     producerEpoch: -1,
     newProducerId: 7,
   })
-  t.strictSame([records[0].value.previousProducerId, records[0].value.lastProducerEpoch], [-1, -1])
+  assertMatch(t, records[0].value, { previousProducerId: -1, lastProducerEpoch: -1 })
 })

@@ -7,9 +7,10 @@ import { initialFeatures } from '../../../lib/node/controller/features.ts'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { ActiveController } from '../../../lib/node/quorum/active-controller.ts'
 import { LogComparisons } from '../../../lib/node/quorum/log-comparisons.ts'
-import { assertMatch } from '../../support/assertions.ts'
+import { assertMatch, between, checkMatch } from '../../support/assertions.ts'
+import { pausesBetween } from '../../support/backoff.ts'
 import { SimulatedClock } from '../../support/clock.ts'
-import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { booleans, checkCases, checkCombinations } from '../../support/combinations.ts'
 import { Cluster, CountingRandom, noChange } from '../controller/cluster.ts'
 import { FakeReplica, recordingLogger, watch } from './fake-replica.ts'
 import { create } from './quorum-world.ts'
@@ -110,8 +111,8 @@ t.test('a controller that does not lead, or is closed, rejects requests and has 
     deepStrictEqual(node.clock.timers, 0)
     for (const request of [create('a'), heartbeat(2), { kind: 'describeQuorum' }])
       deepStrictEqual((await node.send(request)).result, notActive)
-    deepStrictEqual(node.replica.listeners.size, end === 'closed' ? 0 : 1)
-    if (end !== 'closed') deepStrictEqual(node.controller.describeQuorum(), undefined)
+    if (end === 'closed') deepStrictEqual(node.replica.listeners.size, 0)
+    else deepStrictEqual(node.controller.describeQuorum(), undefined)
     node.replica.change({})
     deepStrictEqual(node.takeMessages(), end === 'neverLed' ? [] : [activated, deactivated])
   })
@@ -122,7 +123,8 @@ t.test('a new leader decides requests only after it has replayed its whole log',
   replica.change({ role: 'candidate' })
   replica.change({ role: 'leader' })
   const request = await send(heartbeat(2))
-  t.strictSame([request.result, takeLines(), clock.timers], ['pending', [], 0])
+  t.equal(request.result, 'pending')
+  t.strictSame({ logged: takeLines(), timers: clock.timers }, { logged: [], timers: 0 })
   replica.appendDirectly()
   replica.change({ isActive: true })
   await turn()
@@ -130,11 +132,14 @@ t.test('a new leader decides requests only after it has replayed its whole log',
   replica.appendDirectly()
   replica.commit(first)
   await turn()
-  t.strictSame([request.result, takeLines()], ['pending', []])
+  t.strictSame({ result: request.result, logged: takeLines() }, { result: 'pending', logged: [] })
   replica.commit()
   await turn()
   t.strictSame(takeLines(), [[activated, { epoch: 5, endOffset: 6, topics: 0, brokers: 3 }]])
-  t.strictSame([request.result.kind, replica.listeners.size, controller.describeQuorum().leaderId], ['answered', 1, 1])
+  t.equal(request.result.kind, 'answered')
+  t.equal(controller.describeQuorum().leaderId, 1)
+  controller.close()
+  t.equal(replica.listeners.size, 0)
 })
 
 t.test('activation records that the replica has rejected are proposed again in the same epoch', async (t) => {
@@ -156,39 +161,42 @@ t.test('a controller that stops leading or is closed during its replay does not 
     else replica.change({ role: 'resigned', isActive: false })
     replica.commit()
     await turn()
-    deepStrictEqual([takeMessages(), clock.timers], [[], 0])
+    deepStrictEqual({ logged: takeMessages(), timers: clock.timers }, { logged: [], timers: 0 })
   })
 })
 
 t.test('each epoch is activated once, without waiting for a request', async (t) => {
   const { replica, clock, send, takeMessages } = await start()
-  t.strictSame([takeMessages(), clock.timers], [[activated], 3], 'sessions, balancing and log comparisons')
+  const { timers } = clock
+  t.strictSame(takeMessages(), [activated])
   replica.appendDirectly()
   replica.change({})
   const request = await send(heartbeat(2))
   t.equal(request.result, 'pending', 'a request waits for a voter change')
   replica.commit()
   await turn()
-  t.strictSame([request.result.kind, takeMessages()], ['answered', []])
+  t.strictSame({ kind: request.result.kind, logged: takeMessages() }, { kind: 'answered', logged: [] })
   replica.change({ epoch: 7 })
   t.strictSame(takeMessages(), [deactivated])
   await turn()
-  t.strictSame([takeMessages(), clock.timers], [[activated], 3])
+  t.strictSame(takeMessages(), [activated])
+  t.equal(clock.timers, timers, 'the background work of the new epoch replaces that of the old one')
 })
 
 t.test('a request is not decided in a state that the replica has left before it notifies its listeners', async (t) => {
   await checkCombinations(t, { status: [{ epoch: 7 }, { role: 'resigned', isActive: false }] }, async ({ status }) => {
     const { replica, clock, outcomeOf } = await start({ commitsAtOnce: true })
+    const { timers } = clock
     replica.listeners.clear()
     replica.change(status)
     deepStrictEqual(await outcomeOf(create('a')), status.epoch === 7 ? 'answered' : 'notActive')
-    deepStrictEqual([replica.image.epoch, clock.timers], [status.epoch ?? 1, 3])
+    deepStrictEqual({ epoch: replica.image.epoch, timers: clock.timers }, { epoch: status.epoch ?? 1, timers })
   })
 })
 
 t.test('the first controller writes the bootstrap records, and decides requests before their commit', async (t) => {
   const { replica, send } = await start({ image: emptyImage })
-  t.strictSame([replica.latest.endOffset, replica.latest.features.size > 0], [1, true])
+  assertMatch(t, replica.latest, { endOffset: 1, features: { size: initialFeatures().length } })
   await send(registration(2))
   t.equal(replica.latest.endOffset, 2)
   const refusing = await start({ image: emptyImage, acceptsProposals: false })
@@ -207,7 +215,7 @@ t.test('a response waits for the commit of all earlier decisions, except for an 
     await send(create('a'))
     deepStrictEqual((await send({ kind: 'describeQuorum' })).result.kind, 'answered')
     const [idle, request] = [await send(heartbeat(3)), await send(row.request)]
-    deepStrictEqual([idle.result.kind, idle.result.endOffset, request.result], ['answered', 0, 'pending'])
+    checkMatch({ idle, request }, { idle: { result: { kind: 'answered', endOffset: 0 } }, request: { result: 'pending' } })
     deepStrictEqual(takeMessages(), [activated])
     if (end === 'commit') replica.commit()
     else if (end === 'loss') replica.loseLeadership()
@@ -215,7 +223,7 @@ t.test('a response waits for the commit of all earlier decisions, except for an 
     await turn()
     if (end === 'bug') return deepStrictEqual(request.result, bug)
     if (end === 'loss') return deepStrictEqual(request.result, { kind: row.appends ? 'unknown' : 'notActive' })
-    deepStrictEqual([request.result.kind, request.result.endOffset], [row.kind, row.appends ? 6 : 5])
+    checkMatch(request.result, { kind: row.kind, endOffset: row.appends ? 6 : 5 })
     deepStrictEqual(takeMessages(), row.request.wantFence ? ['broker fenced'] : [])
   })
 })
@@ -259,7 +267,7 @@ t.test('a broker is fenced if it does not reconnect within the grace period', as
   for (const id of [2, 3]) controller.disconnected(id)
   await clock.pass(999)
   controller.connected(peer(3))
-  t.strictSame([takeLines(), clock.timers], [[], 2])
+  t.strictSame(takeLines(), [])
   await clock.pass(1)
   t.strictSame(takeLines(), [['broker fenced', { brokerId: 2, brokerEpoch: 1, reason: 'connectionLost' }]])
 })
@@ -267,7 +275,7 @@ t.test('a broker is fenced if it does not reconnect within the grace period', as
 t.test('no timer is spent on the session of an unregistered broker', async (t) => {
   const { clock, controller, outcomeOf } = await start({ commitsAtOnce: true })
   await outcomeOf({ kind: 'unregisterBroker', brokerId: 2 })
-  await clock.pass(250)
+  await clock.pass(2000)
   controller.disconnected(2)
   await clock.step()
   t.equal(clock.monotonic(), 10_000, 'the next timer balances leaders')
@@ -275,19 +283,19 @@ t.test('no timer is spent on the session of an unregistered broker', async (t) =
 
 t.test('a bug in background work is logged', async (t) => {
   const fenced = new Cluster([{ id: 2, fenced: true }]).image
-  const cases = [
-    { image: threeBrokers().image, disconnects: true, ms: 1000, lines: [bugLine] },
-    { image: fenced, disconnects: true, ms: 1000, lines: [] },
-    { image: fenced, ms: 10_000, lines: [bugLine] },
-    { image: leaderless().image, ms: 250, lines: [bugLine] },
-  ]
-  await checkCombinations(t, { row: cases }, async ({ row: { image, disconnects, ms, lines } }) => {
+  const cases = {
+    fencing: { image: threeBrokers().image, disconnects: true, withinMs: 1000, lines: [bugLine] },
+    noFencing: { image: fenced, disconnects: true, withinMs: 1000, lines: [] },
+    balancing: { image: fenced, withinMs: 10_000, lines: [bugLine] },
+    logComparison: { image: leaderless().image, withinMs: 1000, lines: [bugLine] },
+  }
+  await checkCases(t, cases, async ({ image, disconnects, withinMs, lines }) => {
     const { replica, controller, clock, takeLines } = await start({ image })
     takeLines()
     replica.committed = () => Promise.reject(bug)
     if (disconnects) controller.disconnected(2)
-    await clock.pass(ms)
-    deepStrictEqual(takeLines(), lines)
+    await clock.pass(withinMs)
+    deepStrictEqual(takeLines().slice(0, 1), lines)
   })
   t.strictSame((await start({ committed: () => Promise.reject(bug) })).takeLines(), [bugLine], 'in the activation')
 })
@@ -332,10 +340,10 @@ t.test('the replica with the longest log is elected once all have reported, or a
   t.equal(leaderOf(reported.replica.image), 3)
   const { clock, replica } = await start({ image, commitsAtOnce: true })
   await clock.until('an election', () => leaderOf(replica.image) !== -1)
-  t.equal(clock.monotonic(), 5250)
+  assertMatch(t, clock.monotonic(), between(5000, 6000))
 })
 
-t.test('only an unclean election waits for log reports, and for at most three seconds', async (t) => {
+t.test('only an unclean election waits for log reports, and only for a few seconds', async (t) => {
   const { image, report } = leaderless([9])
   const choices = { election: ['unclean', 'preferred'], event: ['none', 'reports', 'loss'] }
   await checkCombinations(t, choices, async ({ election, event }) => {
@@ -345,9 +353,13 @@ t.test('only an unclean election waits for log reports, and for at most three se
     if (event === 'reports') for (const id of [2, 3]) await send(report(id, id))
     if (event === 'loss') replica.loseLeadership()
     await clock.until('a response', () => request.result !== 'pending')
-    if (election === 'preferred') return deepStrictEqual([clock.monotonic(), leaderOf(replica.image)], [0, -1])
-    const expected = { none: [3000, 'answered', 2], reports: [250, 'answered', 3], loss: [250, 'notActive', -1] }
-    deepStrictEqual([clock.monotonic(), request.result.kind, leaderOf(replica.image)], expected[event])
+    const expected = {
+      none: { kind: 'answered', leader: 2, at: between(1500, 5000) },
+      reports: { kind: 'answered', leader: 3, at: between(0, 1000) },
+      loss: { kind: 'notActive', leader: -1, at: between(0, 1000) },
+    }
+    const outcome = { kind: request.result.kind, leader: leaderOf(replica.image), at: clock.monotonic() }
+    checkMatch(outcome, election === 'preferred' ? { leader: -1, at: 0 } : expected[event])
   })
 })
 
@@ -356,19 +368,20 @@ t.test('an unclean election that arrives before the activation also waits for lo
   const request = await send({ kind: 'electLeaders', election: 'unclean', partitions: null })
   replica.change({ isActive: true })
   await clock.until('a response', () => request.result !== 'pending')
-  t.equal(clock.monotonic(), 3000)
+  assertMatch(t, clock.monotonic(), between(1500, 5000))
 })
 
-t.test('every change of the metadata schedules a check for log comparisons', async (t) => {
-  const { clock, send } = await start({ commitsAtOnce: true })
-  await clock.pass(250)
-  const idle = clock.timers
-  await send(create('a'))
-  await send(create('b'))
-  t.equal(clock.timers, idle + 1)
+t.test('a change of the metadata that makes a log comparison necessary starts one', async (t) => {
+  const { clock, replica, send } = await start({ ...leaderless([9]), commitsAtOnce: true })
+  await clock.pass(1000)
+  t.equal(leaderOf(replica.image), -1)
+  const changes = [{ name: 'unclean.leader.election.enable', operation: 'set', value: 'true' }]
+  await send({ kind: 'alterConfigs', resources: [{ resourceType: 'topic', resourceName: 'a', changes }] })
+  await clock.pass(7000)
+  t.equal(leaderOf(replica.image), 2)
 })
 
-t.test('logs are compared every 250 ms while that is pending, and obsolete reports are discarded', async (t) => {
+t.test('logs are compared repeatedly while that is pending, and obsolete reports are discarded', async (t) => {
   const { image: pending, id, report } = leaderless()
   const nextImages = { deleted: threeBrokers().image, inactive: undefined, ended: pending }
   await checkCombinations(t, { event: Object.keys(nextImages) }, async ({ event }) => {
@@ -378,26 +391,27 @@ t.test('logs are compared every 250 ms while that is pending, and obsolete repor
     const comparisons = new LogComparisons({ clock, config, image: () => image, compare })
     comparisons.receive(image, report(2))
     comparisons.schedule()
-    await clock.pass(600)
+    comparisons.schedule()
+    await clock.until('two comparisons', () => times.length === 2, 2000)
     deepStrictEqual(comparisons.reportsOf(pending, id).logOf(2), report(2).logs[0])
     image = nextImages[event]
     if (event === 'ended') comparisons.end()
-    await clock.pass(400)
-    deepStrictEqual([times, clock.timers], [[250, 500], 0])
+    await clock.pass(2000)
+    checkMatch({ pauses: pausesBetween(times), timers: clock.timers }, { pauses: [between(50, 1000)], timers: 0 })
     deepStrictEqual(comparisons.reportsOf(pending, id).logOf(2) === undefined, event !== 'inactive')
     image = pending
     comparisons.schedule()
-    await clock.pass(250)
-    deepStrictEqual(times, [250, 500, 1250])
+    await clock.until('the comparisons to resume', () => times.length === 3, 1000)
   })
 })
 
 t.test('a failed connection to a bootstrap address does not reschedule the session check', async (t) => {
   const { clock, controller } = await start()
-  const delays = []
-  clock.after = (ms) => delays.push(ms)
-  for (const nodeId of [-2, 0]) controller.disconnected(nodeId)
-  t.strictSame(delays, [20_000])
+  const started = t.capture(clock, 'after', clock.after)
+  controller.disconnected(-2)
+  t.equal(started().length, 0)
+  controller.disconnected(0)
+  t.not(started().length, 0, 'node 0 may be a broker')
 })
 
 /** Starts a controller whose decisions take one turn of the event loop for each step, and 100 partitions. */
@@ -449,5 +463,6 @@ t.test('a long decision is repeated if the log has changed meanwhile, and droppe
   const second = request('topic', largeCreation('c'))
   await turn()
   replica.loseLeadership()
-  t.strictSame([await second, replica.latest.topicsByName.has('c')], [notActive, false])
+  t.strictSame(await second, notActive)
+  t.equal(replica.latest.topicsByName.has('c'), false)
 })

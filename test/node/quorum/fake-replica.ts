@@ -25,7 +25,7 @@ export class FakeReplica {
   }
 
   status() {
-    return { ...this.#status, highWatermark: this.image.endOffset, logEndOffset: this.latest.endOffset }
+    return { highWatermark: this.image.endOffset, logEndOffset: this.latest.endOffset, ...this.#status }
   }
 
   onStatus(listener) {
@@ -45,6 +45,9 @@ export class FakeReplica {
     if (endOffset > this.image.endOffset)
       await new Promise((resolve, reject) => this.#waits.push({ endOffset, resolve, reject }))
   }
+
+  resign = () => this.change({ role: 'resigned', leader: undefined })
+  markUnverified = () => this.change({ isUnverified: true })
 
   /** Changes the status and notifies the listeners. */
   change(status) {

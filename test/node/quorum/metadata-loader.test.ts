@@ -78,7 +78,7 @@ t.test('exactly the committed entries are replayed, and each wait ends when its 
         from = endOffset
       }
       end = Math.max(end, offset)
-      deepStrictEqual([from, loader.image.endOffset, failures], [end, end, []])
+      deepStrictEqual({ notified: from, replayed: loader.image.endOffset, failures }, { notified: end, replayed: end, failures: [] })
       for (const one of waits)
         deepStrictEqual(one.watched.result, one.offset <= end && !one.isCancelled ? undefined : 'pending')
     }
@@ -111,14 +111,14 @@ t.test('later entries and waiting requests wait for a listener that needs severa
   loader.commitTo(3)
   const first = watch(loader.whenReplayed(1).done)
   await turn()
-  t.strictSame([loader.image.endOffset, first.result], [1, 'pending'])
+  t.strictSame({ replayed: loader.image.endOffset, wait: first.result }, { replayed: 1, wait: 'pending' })
   listeners[0].resolve()
   await turn()
-  t.strictSame([loader.image.endOffset, first.result], [2, undefined])
+  t.strictSame({ replayed: loader.image.endOffset, wait: first.result }, { replayed: 2, wait: undefined })
   const bug = new Error('bug')
   listeners[1].reject(bug)
   await turn()
-  t.strictSame([loader.image.endOffset, failures], [2, [bug]])
+  t.strictSame({ replayed: loader.image.endOffset, failures }, { replayed: 2, failures: [bug] })
 })
 
 t.test('a snapshot that is installed while an entry is being decoded is not overwritten', async (t) => {
@@ -126,7 +126,7 @@ t.test('a snapshot that is installed while an entry is being decoded is not over
   loader.commitTo(2)
   loader.install(imageAt(9))
   for (let turns = 0; turns < 20; turns++) await turn()
-  t.strictSame([loader.image.endOffset, failures], [9, []])
+  t.strictSame({ replayed: loader.image.endOffset, failures }, { replayed: 9, failures: [] })
 })
 
 t.test('a page of the store is read once, however many commits it serves', async (t) => {
@@ -136,7 +136,7 @@ t.test('a page of the store is read once, however many commits it serves', async
     loader.commitTo(end)
     await turn()
   }
-  t.strictSame([loader.image.endOffset, reads], [9, [0, 4, 8]])
+  t.strictSame({ replayed: loader.image.endOffset, reads }, { replayed: 9, reads: [0, 4, 8] })
 })
 
 t.test('a listener may commit more entries, or close the loader', async (t) => {

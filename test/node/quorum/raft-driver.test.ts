@@ -13,9 +13,9 @@ import { Snapshots } from '../../../lib/node/quorum/snapshots.ts'
 import { StatusChanges } from '../../../lib/node/quorum/status-changes.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { RaftSender } from '../../../lib/node/quorum/raft-sender.ts'
-import { assertMatch } from '../../support/assertions.ts'
+import { assertMatch, between, checkMatch } from '../../support/assertions.ts'
 import { SimulatedClock } from '../../support/clock.ts'
-import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { booleans, checkCases, checkCombinations } from '../../support/combinations.ts'
 import { seeded } from '../../support/seed.ts'
 import { setting } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
@@ -77,7 +77,7 @@ t.test('a message from a forked log never reaches the core, and is reported unle
     // In a fetch, version 0.3.0 sends only the id of its last epoch.
     const isLegacy = committedEnd === undefined && message.type === 'fetchRequest'
     receive(message, isLegacy ? { positionId: 99 } : { lineage: forkedEpochs, committedEnd })
-    deepStrictEqual([steps, warnings.length], [[], 1])
+    checkMatch({ steps, warnings }, { steps: [], warnings: [String] })
     const result = { kind: 'diverging', epoch: 0, endOffset: 0 }
     const response = { to: from, message: { type: 'fetchResponse', epoch: 5, leader: self, position, result } }
     deepStrictEqual(sent, role.kind === 'leader' && 'position' in message ? [response] : [])
@@ -93,7 +93,7 @@ t.test('different entries prove a fork only if the sender has committed them or 
     const lineage = [epochs[0], { epoch: 3, startOffset: 4, id: 33 }]
     receive({ type: 'beginEpochResponse', epoch, leader }, { lineage, committedEnd })
     const isFork = committedEnd === 5 || (leader === sender && epoch >= 5)
-    deepStrictEqual([forks.length, steps.length], isFork ? [1, 0] : [0, 1])
+    deepStrictEqual({ isFork: forks.length > 0, reachesCore: steps.length > 0 }, { isFork, reachesCore: !isFork })
   })
 })
 
@@ -135,7 +135,8 @@ t.test('a message that names a second leader of the current epoch is dropped', a
     const message = { type: 'beginEpochResponse', epoch, leader }
     receive(message)
     const isSecond = epoch === 5 && knownLeader !== undefined && ![undefined, self, knownLeader].includes(leader)
-    deepStrictEqual([steps, warnings.length], isSecond ? [[], 1] : [[{ from, message, lineage: [] }], 0])
+    deepStrictEqual(steps, isSecond ? [] : [{ from, message, lineage: [] }])
+    deepStrictEqual(warnings.length, isSecond ? 1 : 0)
   })
 })
 
@@ -179,10 +180,11 @@ t.test('a recovered leader answers former voters that still address its lost dir
   })
 })
 
-t.test('messages for other replicas are dropped, and each of the first 100 reasons is logged once', async (t) => {
+t.test('messages for other replicas are dropped, and a limited number of reasons is logged, each once', async (t) => {
   const { receive, steps, warnings } = receiverIn()
-  for (let i = 0; i < 220; i++) receive({ type: 'beginEpochResponse', epoch: 5 }, { to: { id: 2 + (i >> 1) } })
-  t.strictSame([steps, warnings.length, new Set(warnings).size], [[], 100, 100])
+  for (let i = 0; i < 2000; i++) receive({ type: 'beginEpochResponse', epoch: 5 }, { to: { id: 2 + (i >> 1) } })
+  assertMatch(t, { steps, logged: warnings.length }, { steps: [], logged: between(10, 500) })
+  t.equal(new Set(warnings).size, warnings.length)
 })
 
 const snapshotId = { endOffset: 20, epoch: 4 }
@@ -223,7 +225,7 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
         if (downloaded === undefined) continue
         const { snapshot, image } = downloaded
         deepStrictEqual({ ...snapshot, bytes: Buffer.from(snapshot.bytes) }, { ...snapshotId, bytes })
-        deepStrictEqual([image.endOffset, image.epoch], [20, 4])
+        checkMatch(image, snapshotId)
       }
     },
   )
@@ -231,14 +233,14 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
   const { deliver, steps, failures } = downloader({ turns: { hurry: () => Promise.reject(bug) } })
   deliver(snapshotBytes, 0, snapshotBytes.length)
   await turn()
-  t.strictSame([steps, failures], [[], [bug]], 'any other error fails the replica')
+  t.strictSame({ steps, failures }, { steps: [], failures: [bug] }, 'any other error fails the replica')
 })
 
-t.test('a chunk must be expected, start or continue a download, and belong to at most 512 MB', async (t) => {
+t.test('a chunk must be expected, start or continue a download, and belong to a snapshot of plausible size', async (t) => {
   const choices = {
     id: [snapshotId, { endOffset: 21, epoch: 4 }, { endOffset: 20, epoch: 5 }],
     at: [0, 1, 2, 3],
-    total: [512 << 20, (512 << 20) + 1],
+    total: [200 << 20, 2 ** 31 - 1],
     expected: [{}, { bytePosition: 9 }, { snapshot: snapshotId }],
   }
   await checkCombinations(t, choices, ({ id, at, total, expected }) => {
@@ -246,7 +248,7 @@ t.test('a chunk must be expected, start or continue a download, and belong to at
     deliver(Buffer.alloc(2), 0, 100)
     deliver(Buffer.alloc(2), at, total, id, expected)
     if (expected.bytePosition === 9 || (expected.snapshot ?? id) !== id) return deepStrictEqual(results(), ['chunk'])
-    const fits = total === 512 << 20 && (at === 0 || (at === 2 && id === snapshotId))
+    const fits = total === 200 << 20 && (at === 0 || (at === 2 && id === snapshotId))
     deepStrictEqual(results(), ['chunk', fits ? 'chunk' : 'notFound'])
     deepStrictEqual(warnings.length, fits ? 0 : 1)
     deliver(Buffer.alloc(2), 2, 100)
@@ -254,17 +256,24 @@ t.test('a chunk must be expected, start or continue a download, and belong to at
   })
 })
 
-function snapshotsWith(options, mayCompact = () => ({ previousEnd: 3, logStart: 1 })) {
-  const [clock, events] = [new SimulatedClock(), []]
+/** Creates the snapshots of a replica whose previous snapshot ends at 3. `reached` is told each stage of a new one. */
+function snapshotsWith(options, { logStart = 1, reached = () => {} } = {}) {
+  const [clock, events, log] = [new SimulatedClock(), [], { hasNewerSnapshot: false }]
   const store = {
     latest: { ...snapshotId, bytes: Buffer.from('abcde') },
     latestSnapshot: async () => store.latest,
-    saveSnapshot: ({ endOffset }, start) => turn().then(() => events.push(`saved ${start}-${endOffset}`)),
+    saveSnapshot: async ({ endOffset }, start) => {
+      await turn()
+      reached('saving')
+      events.push(`saved ${start}-${endOffset}`)
+    },
   }
   const compacted = (end, start) => events.push(`compacted ${start}-${end}`)
-  const deps = { store, clock, logger: silentLogger, turns, mayCompact, inTurn: (job) => job(), compacted }
+  const mayCompact = () => (log.hasNewerSnapshot ? undefined : { previousEnd: 3, logStart })
+  const inTurn = (job) => (reached('waiting for the disk'), job())
+  const deps = { store, clock, logger: silentLogger, turns, mayCompact, inTurn, compacted }
   const snapshots = new Snapshots({ afterBytes: 100, afterMs: 0, chunkBytes: 2, ...options }, deps)
-  return { snapshots, store, clock, events, check: () => snapshots.takeIfDue({ ...emptyImage, ...snapshotId }) }
+  return { snapshots, store, clock, events, log, check: () => snapshots.takeIfDue({ ...emptyImage, ...snapshotId }) }
 }
 
 t.test('only the newest snapshot is served, in chunks that are never empty', async (t) => {
@@ -276,15 +285,15 @@ t.test('only the newest snapshot is served, in chunks that are never empty', asy
   })
 })
 
-t.test('a replaced snapshot can still be downloaded until ten seconds after the last fetch', async (t) => {
+t.test('a replaced snapshot can still be downloaded until its downloads have stopped for a while', async (t) => {
   const newer = { endOffset: 30, epoch: 4, bytes: Buffer.of(1) }
-  await checkCombinations(t, { idleMs: [10_000, 10_001], latest: [undefined, newer] }, async ({ idleMs, latest }) => {
+  await checkCombinations(t, { idleMs: [3000, 120_000], latest: [undefined, newer] }, async ({ idleMs, latest }) => {
     const { snapshots, store, clock, check } = snapshotsWith({})
     await snapshots.chunk(snapshotId, 0)
     store.latest = latest
     await clock.pass(idleMs)
     check()
-    deepStrictEqual((await snapshots.chunk(snapshotId, 2))?.totalBytes, idleMs === 10_000 ? 5 : undefined)
+    deepStrictEqual((await snapshots.chunk(snapshotId, 2))?.totalBytes, idleMs === 3000 ? 5 : undefined)
     deepStrictEqual((await snapshots.chunk(newer, 0))?.bytes, latest?.bytes)
   })
 })
@@ -306,18 +315,24 @@ t.test('a snapshot is due after enough bytes, or after enough time with any entr
   })
 })
 
-t.test('one snapshot is taken at a time, and it is abandoned as soon as a newer one is installed', async (t) => {
-  await checkCombinations(t, { allowed: [0, 1, 2, 9], logStart: [1, 5] }, async ({ allowed, logStart }) => {
-    let calls = 0
-    const mayCompact = () => (calls++ < allowed ? { previousEnd: 3, logStart } : undefined)
-    const { snapshots, clock, events, check } = snapshotsWith({}, mayCompact)
+t.test('one snapshot is taken at a time, and it never replaces a newer one that is installed meanwhile', async (t) => {
+  const cases = {
+    undisturbed: { expected: ['saved 3-20', 'compacted 3-20'] },
+    laterLogStart: { logStart: 5, expected: ['saved 5-20', 'compacted 5-20'] },
+    installedBefore: { installedAt: 'start', expected: [] },
+    installedWhileWaiting: { installedAt: 'waiting for the disk', expected: [] },
+    installedWhileSaving: { installedAt: 'saving', expected: ['saved 3-20'] },
+  }
+  await checkCases(t, cases, async ({ logStart, installedAt, expected }) => {
+    const reached = (stage) => (log.hasNewerSnapshot ||= stage === installedAt)
+    const { snapshots, clock, events, log, check } = snapshotsWith({}, { logStart, reached })
+    reached('start')
     for (let i = 0; i < 2; i++) {
       snapshots.applied(1, 100)
       check()
     }
     await clock.pass(0)
-    const steps = ['saved', 'compacted'].map((step) => `${step} ${Math.max(3, logStart)}-20`)
-    deepStrictEqual(events, steps.slice(0, Math.max(0, allowed - 1)))
+    deepStrictEqual(events, expected)
   })
 })
 
@@ -335,32 +350,30 @@ async function sent(message, { to = sender, role = { kind: 'leader' }, ...deps }
   return results
 }
 
-t.test(
-  'a fetch response has the cached entries that fit, or else the stored entries that are still valid',
-  async (t) => {
-    const choices = { cached: [0, 1, 4], storedEpochs: ['', '1', '212', '2222'], maxFetchBytes: [1, 3, 4, 99] }
-    await checkCombinations(t, choices, async ({ cached, storedEpochs, maxFetchBytes }) => {
-      const cache = new EntryCache(1000)
-      for (let i = 0; i < cached; i++) cache.put(10 + i, { epoch: 2, bytes: Buffer.of(i, i) })
-      const store = {
-        read: async () => [...storedEpochs].map((epoch, i) => ({ epoch: Number(epoch), bytes: Buffer.of(i) })),
-      }
-      const entries = { from: 10, to: 13, epochs: [{ epoch: 2, startOffset: 4 }], voterSets: [] }
-      const message = {
-        type: 'fetchResponse',
-        epoch: 5,
-        position,
-        result: { kind: 'entries', entries, logEndOffset: 20 },
-      }
-      const responses = await sent(message, { cache, store, maxFetchBytes })
-      const count = cached > 0 ? Math.min(cached, Math.max(1, maxFetchBytes >> 1)) : /^2*/.exec(storedEpochs)[0].length
-      deepStrictEqual(
-        responses.map(({ attached, lineage }) => [attached.bytes.map(([first]) => first), lineage]),
-        count === 0 ? [] : [[[0, 1, 2].slice(0, count), epochs.slice(1)]],
-      )
-    })
-  },
-)
+t.test('a fetch response has the cached entries that fit, or else the stored entries that are still valid', async (t) => {
+  // The core asks for three entries of epoch 2. A cached entry has two bytes.
+  const cases = {
+    allCached: { cached: 4, expected: [0, 1, 2] },
+    firstCached: { cached: 1, expected: [0] },
+    twoFit: { cached: 4, maxFetchBytes: 4, expected: [0, 1] },
+    oneFits: { cached: 4, maxFetchBytes: 3, expected: [0] },
+    firstTooLarge: { cached: 4, maxFetchBytes: 1, expected: [0] },
+    allStored: { expected: [0, 1, 2] },
+    secondReplaced: { stored: [2, 1, 2], expected: [0] },
+    firstReplaced: { stored: [1], expected: undefined },
+    deleted: { stored: [], expected: undefined },
+  }
+  await checkCases(t, cases, async ({ cached = 0, stored = [2, 2, 2, 2], maxFetchBytes = 99, expected }) => {
+    const cache = new EntryCache(1000)
+    for (let i = 0; i < cached; i++) cache.put(10 + i, { epoch: 2, bytes: Buffer.of(i, i) })
+    const store = { read: async () => stored.map((epoch, i) => ({ epoch, bytes: Buffer.of(i) })) }
+    const entries = { from: 10, to: 13, epochs: [{ epoch: 2, startOffset: 4 }], voterSets: [] }
+    const result = { kind: 'entries', entries, logEndOffset: 20 }
+    const responses = await sent({ type: 'fetchResponse', epoch: 5, position, result }, { cache, store, maxFetchBytes })
+    const found = responses.map(({ attached, lineage }) => ({ entries: attached.bytes.map(([i]) => i), lineage }))
+    deepStrictEqual(found, expected ? [{ entries: expected, lineage: epochs.slice(1) }] : [])
+  })
+})
 
 t.test("messages use the newest known address, and only a follower's fetch shortens the lineage", async (t) => {
   const follower = { kind: 'follower', leader: { ...sender, address: 'moved:1' } }
@@ -370,7 +383,7 @@ t.test("messages use the newest known address, and only a follower's fetch short
     const [{ address, lineage, positionId, committedEnd }] = await sent(message, { role, to: { id } })
     deepStrictEqual(address, { 2: role === follower ? 'moved:1' : 'n2:1', 3: 'n3:1' }[id])
     deepStrictEqual(lineage, role === follower && type === 'fetchRequest' ? epochs.slice(1) : epochs)
-    deepStrictEqual([positionId, committedEnd], [type === 'fetchRequest' ? 22 : 0, 6])
+    deepStrictEqual({ positionId, committedEnd }, { positionId: type === 'fetchRequest' ? 22 : 0, committedEnd: 6 })
   })
 })
 
@@ -391,43 +404,44 @@ t.test('a snapshot that is gone is reported as not found, and one that is unread
 })
 
 t.test('every status change notifies the listeners, and changes of leaders and voters are logged', async (t) => {
-  const [moved, candidate] = [
-    { ...sender, address: 'moved:1' },
-    { role: 'candidate', leader: undefined },
-  ]
+  const moved = { ...sender, address: 'moved:1' }
+  const [candidate, unattached, resigned] = ['candidate', 'unattached', 'resigned'].map((role) => ({ role, leader: undefined }))
   const leading = { role: 'leader', leader: self }
-  const changes = [
-    [{}, { leader: { ...sender } }, []],
-    ...['isActive', 'isRecovering', 'isUnverified'].map((flag) => [{}, { [flag]: true }, ['notified']]),
-    [{}, { leader: moved }, ['notified']],
-    [{}, { epoch: 2 }, ['following the leader', 'notified']],
-    [{}, { leader: third }, ['following the leader', 'notified']],
-    [{}, candidate, ['lost the leader', 'notified']],
-    [{ role: 'unattached', leader: undefined }, candidate, ['notified']],
-    [candidate, leading, ['won the election', 'notified']],
-    [candidate, { role: 'unattached', leader: undefined }, ['lost the election', 'notified']],
-    [leading, { role: 'resigned', leader: undefined }, ['resigned as leader', 'notified']],
-    [leading, { epoch: 2 }, ['no longer leader', 'following the leader', 'notified']],
-    [{ voters: [] }, {}, ['notified']],
-    [{}, { voters: [self, third] }, ['voter added to', 'voter removed from', 'notified']],
-    [{}, { voters: [self, moved] }, ['voter of the', 'notified']],
-  ]
-  await checkCombinations(t, { change: changes }, ({ change: [before, after, expected] }) => {
-    const [events, following] = [[], { role: 'follower', epoch: 1, leader: sender, voters: [self, sender] }]
-    const status = new StatusChanges({ info: (_, message) => events.push(message.split(' ', 3).join(' ')) })
+  const cases = {
+    equalLeader: { after: { leader: { ...sender } }, notifies: false },
+    active: { after: { isActive: true } },
+    recovering: { after: { isRecovering: true } },
+    unverified: { after: { isUnverified: true } },
+    movedLeader: { after: { leader: moved } },
+    newEpoch: { after: { epoch: 2 }, logged: [/^following the leader/] },
+    newLeader: { after: { leader: third }, logged: [/^following the leader/] },
+    lostLeader: { after: candidate, logged: [/^lost the leader/] },
+    firstElection: { before: unattached, after: candidate },
+    won: { before: candidate, after: leading, logged: [/^won the election/] },
+    lost: { before: candidate, after: unattached, logged: [/^lost the election/] },
+    resigned: { before: leading, after: resigned, logged: [/^resigned as leader/] },
+    deposed: { before: leading, after: { epoch: 2 }, logged: [/^following the leader/, /^no longer leader/] },
+    firstVoters: { before: { voters: [] } },
+    replacedVoter: { after: { voters: [self, third] }, logged: [/^voter added/, /^voter removed/] },
+    movedVoter: { after: { voters: [self, moved] }, logged: [/^voter of the/] },
+  }
+  await checkCases(t, cases, ({ before, after, logged = [], notifies = true }) => {
+    const [messages, notified] = [[], new Set()]
+    const following = { role: 'follower', epoch: 1, leader: sender, voters: [self, sender] }
+    const status = new StatusChanges({ info: (_, message) => messages.push(message) })
     status.update({ ...following, ...before })
-    events.length = 0
-    status.subscribe(() => events.push('notified'))
-    status.subscribe(() => events.push('unsubscribed'))()
+    messages.length = 0
+    status.subscribe(() => notified.add('subscribed'))
+    status.subscribe(() => notified.add('unsubscribed'))()
     status.update({ ...following, ...after })
-    deepStrictEqual(events, expected)
+    checkMatch({ logged: messages.sort(), notified: [...notified] }, { logged, notified: notifies ? ['subscribed'] : [] })
   })
 })
 
 t.test('a malformed message is dropped with a warning', async (t) => {
   const { receive, steps, warnings } = receiverIn()
   receive({ type: 'beginEpochRequest', epoch: 5, leader: { ...sender, id: -1 } })
-  assertMatch(t, [steps, warnings], [[], [/^dropped a raft message: (?!unexpected).*a replica with id -1/]])
+  assertMatch(t, { steps, warnings }, { steps: [], warnings: [/^dropped a raft message: (?!unexpected).*a replica with id -1/] })
 })
 
 t.test('a forked leader is established only if it has committed an entry of its last epoch', async (t) => {

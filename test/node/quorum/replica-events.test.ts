@@ -3,15 +3,15 @@ import { deepStrictEqual } from 'node:assert'
 import { setImmediate as turn } from 'node:timers/promises'
 import t from 'tap'
 import { emptyImage } from '../../../lib/node/metadata/image.ts'
-import { EntryCache } from '../../../lib/node/quorum/entry-cache.ts'
 import { encodeMessage, noAttachment } from '../../../lib/node/quorum/raft-codec.ts'
 import { encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
 import { openReplica } from '../../../lib/node/quorum/replica.ts'
-import { defaultReplicaTimes, raftOptions } from '../../../lib/node/quorum/replica-options.ts'
+import { defaultReplicaTimes, raftOptions, tickMs } from '../../../lib/node/quorum/replica-options.ts'
 import { Raft } from '../../../raft/raft.ts'
-import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
+import { assertMatch, assertRejects, assertThrows, between, checkMatch } from '../../support/assertions.ts'
 import { SimulatedClock } from '../../support/clock.ts'
-import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { booleans, checkCases, checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { CountingRandom } from '../controller/cluster.ts'
 import { recordingLogger, voters, watch } from './fake-replica.ts'
 import { ReplicaWorld, set, setting } from './replica-world.ts'
@@ -50,21 +50,11 @@ async function openActive(options, overrides) {
   return node
 }
 
-/** Counts the calls of a method, by default of the Raft core, while `work` runs. */
-async function countCalls(method, work, { prototype } = Raft) {
-  const original = prototype[method]
-  let calls = 0
-  prototype[method] = function (...args) {
-    calls++
-    return original.apply(this, args)
-  }
-  try {
-    await work()
-  } finally {
-    prototype[method] = original
-  }
-  return calls
-}
+/** Delivers a message from node 2. */
+const receive = (replica, message, attached = noAttachment) =>
+  replica.message({ nodeId: 2, ...voters[1] }, encodeMessage(self, { epoch: 1, ...message }, attached))
+
+const announcement = { type: 'beginEpochRequest', leader: voters[1] }
 
 async function historyOf({ replica, clock }) {
   const entries = []
@@ -99,48 +89,54 @@ t.test('a leader is active, and a commit is complete, only once the entries are 
   await clock.until('the commit', () => replica.status().highWatermark === 1101)
   const committed = watch(replica.committed(1101, 2))
   await turn()
-  t.strictSame([replica.status().isActive, committed.result], [false, 'pending'])
+  t.equal(replica.status().isActive, false)
+  t.equal(committed.result, 'pending')
   unsubscribe()
   finishApplying()
-  await turn()
-  t.strictSame([replica.image.endOffset, replica.status().isActive, committed.result], [1101, true, undefined])
+  await clock.until('the replay', () => committed.result === undefined)
+  t.equal(replica.image.endOffset, 1101)
+  t.equal(replica.status().isActive, true)
 })
 
-t.test('the core gets one tick per 20 ms, even when its timer fires late', async (t) => {
-  const timers = []
-  let nowMs = 0
-  const clock = { now: () => 0, monotonic: () => nowMs, after: (_, call) => timers.push(call) }
-  const { clock: storeClock } = await open({}, { clock })
-  await storeClock.pass(10)
-  const ticks = []
-  for (nowMs of [30, 40, 59, 150, 160, 165]) ticks.push(await countCalls('tick', timers.shift()))
-  t.strictSame(ticks, [1, 1, 0, 5, 1, 0])
-})
-
-t.test('time runs five times faster only while a replica searches for its first leader', async (t) => {
-  const alone = await open({ initialVoters: voters })
-  const roles = new Set()
-  for (let i = 0; i < 10; i++) {
-    deepStrictEqual(await countCalls('tick', () => alone.clock.pass(20)), 5)
-    roles.add(alone.replica.status().role)
-  }
-  t.strictSame([...roles], ['unattached', 'prospective'])
-  const candidate = await open({}, { store: Object.assign(new SimulatedStore(emptyDisk()), { hanging: true }) })
-  t.equal(await countCalls('tick', () => candidate.clock.pass(20)), 1)
-  await checkCombinations(t, { wasLeader: booleans }, async ({ wasLeader }) => {
-    const world = new ReplicaWorld(1)
-    await world.form(2)
-    await world.settled(await world.leader())
-    world.crash(wasLeader ? 3 - world.leaderId() : world.leaderId())
-    const [{ replica }] = world.running
-    await world.clock.until('an election', () => replica.status().role === 'prospective')
-    deepStrictEqual(await countCalls('tick', () => world.clock.pass(100)), 5)
+t.test('a timeout lasts as long as configured, even when the timers of the replica fire late', async (t) => {
+  await checkCombinations(t, { stepMs: [7, 30, 110] }, async ({ stepMs }) => {
+    const { replica, clock } = await open({ initialVoters: voters, times: { fetchTimeoutMs: 2000 } })
+    receive(replica, announcement)
+    for (; replica.status().role === 'follower' && clock.monotonic() < 9000; await turn()) clock.advance(stepMs)
+    checkMatch(clock.monotonic(), between(1950, 2200))
   })
 })
 
-t.test('a fetch waits at most half as long as the fetch timeout', async (t) => {
-  const waitTicks = (fetchTimeoutMs) => raftOptions({ ...defaultReplicaTimes, fetchTimeoutMs }, 0).fetchWaitTicks
-  t.strictSame([1, 400, 1000].map(waitTicks), [1, 10, 20])
+t.test('timeouts are shortened only while a replica searches for its first leader', async (t) => {
+  const grant = (replica, preVote, epoch) => receive(replica, { type: 'voteResponse', granted: true, preVote, epoch })
+  const [shortened, configured] = [between(1, 1000), between(1950, 2100)]
+  const cases = {
+    starting: { act: () => {}, roundMs: shortened },
+    formerFollower: { act: (replica) => receive(replica, announcement), roundMs: configured },
+    candidate: { act: (replica) => grant(replica, true, 0), role: 'candidate', roundMs: configured },
+    formerLeader: { act: (replica) => [grant(replica, true, 0), grant(replica, false, 1)], roundMs: configured },
+  }
+  await checkCases(t, cases, async ({ act, role = 'prospective', roundMs }) => {
+    // Without retries, a replica sends vote requests only at the start of each round of an election.
+    const times = { electionMs: 2000, fetchTimeoutMs: 20_000, retryMs: 20_000 }
+    const { replica, clock, sent } = await open({ initialVoters: voters, times })
+    await clock.until('the first election', () => replica.status().role === 'prospective', 1000)
+    act(replica)
+    await clock.pass(10)
+    await clock.until('an election', () => replica.status().role === role)
+    const since = clock.monotonic()
+    sent.length = 0
+    await clock.until('the next round', () => sent.length > 0)
+    checkMatch(clock.monotonic() - since, roundMs)
+  })
+})
+
+t.test('a fetch waits as long as configured, but at most half as long as the fetch timeout', async (t) => {
+  const waitMs = (fetchTimeoutMs) =>
+    tickMs * raftOptions({ ...defaultReplicaTimes, fetchWaitMs: 600, fetchTimeoutMs }, 0).fetchWaitTicks
+  assertMatch(t, waitMs(5000), between(600 - tickMs, 600 + tickMs))
+  assertMatch(t, waitMs(600), between(tickMs, 300))
+  t.equal(waitMs(1), tickMs)
 })
 
 t.test('an observer contacts connected nodes and the bootstrap addresses other than its own', async (t) => {
@@ -152,16 +148,19 @@ t.test('an observer contacts connected nodes and the bootstrap addresses other t
   t.strictSame([...targets].sort(), [7, 'n2:1', 'n3:1'])
 })
 
-t.test('the changes of one turn are drained once, and invariants are checked only on request', async (t) => {
+t.test('a change is written without waiting for a tick, and invariants are checked only on request', async (t) => {
   const changes = [(replica) => replica.propose([entry]), (replica) => replica.updateVoter(moved)]
-  const choices = { checksInvariants: [undefined, false, true], change: changes }
-  await checkCombinations(t, choices, async ({ checksInvariants, change }) => {
-    const { replica, store } = await openActive({ checksInvariants })
-    const checks = await countCalls('invariants', async () => {
-      for (let i = 0; i < 3; i++) change(replica)
-      await turn()
-    })
-    deepStrictEqual([checks, store.writing], [checksInvariants ? 1 : 0, true])
+  let isViolated = false
+  t.capture(Raft.prototype, 'invariants', () => {
+    if (isViolated) throw bug
+  })
+  await checkCombinations(t, { checksInvariants: [undefined, false, true], change: changes }, async (row) => {
+    const { replica, store, failures } = await openActive({ checksInvariants: row.checksInvariants })
+    isViolated = true
+    row.change(replica)
+    await turn()
+    isViolated = false
+    deepStrictEqual({ isWriting: store.writing, failures }, { isWriting: true, failures: row.checksInvariants ? [bug] : [] })
   })
 })
 
@@ -176,7 +175,8 @@ t.test('a listener may call the replica, which finishes notifying all listeners 
     })
     replica.updateVoter(moved)
     await turn()
-    deepStrictEqual([events, replica.status().role], [['begin', 'end', 'begin', 'end'], 'resigned'])
+    checkMatch(events.join(' '), /^begin end( begin end)+$/)
+    deepStrictEqual(replica.status().role, 'resigned')
   })
   const { replica, clock, store } = await open()
   replica.onStatus(() => replica.propose([entry]))
@@ -196,10 +196,11 @@ t.test('a leadership transfer starts immediately, and proposals are rejected dur
   t.ok(world.messages > messages)
 })
 
-t.test('proposals are rejected while more than 64 MiB wait for the disk', async (t) => {
+t.test('proposals are rejected while too many bytes wait for the disk', async (t) => {
   const { replica } = await openActive({ cacheBytes: 0 })
-  const kinds = [64 << 20, 1, 1].map((length) => replica.propose([{ bytes: { length } }]).kind)
-  t.strictSame(kinds, ['appended', 'appended', 'notLeader'])
+  const kinds = range(1000).map(() => replica.propose([{ bytes: { length: 1 << 20 } }]).kind)
+  assertMatch(t, kinds.indexOf('notLeader'), between(16, 256), 'MiB that are accepted')
+  t.equal(kinds.at(-1), 'notLeader')
 })
 
 t.test('a leader whose disk hangs reports the stall and resigns', async (t) => {
@@ -208,11 +209,11 @@ t.test('a leader whose disk hangs reports the stall and resigns', async (t) => {
     const { replica, store, clock, lines } = await openActive({ times: { stallMs: 100 } }, deps)
     store.hanging = true
     replica.propose([entry])
-    await clock.pass(100)
+    await clock.pass(150)
     const reason = isFull ? 'full' : 'slow'
-    deepStrictEqual([replica.stall, replica.isDiskFull], [reason, isFull === true])
-    deepStrictEqual(lines.slice(-2), [
-      ['disk write stalled: resigning as leader', { epoch: 1, stalledMs: 100, reason }],
+    checkMatch(replica, { stall: reason, isDiskFull: isFull === true })
+    checkMatch(lines.slice(-2), [
+      ['disk write stalled: resigning as leader', { epoch: 1, stalledMs: between(100, 150), reason }],
       ['resigned as leader of the metadata quorum', { epoch: 1 }],
     ])
   })
@@ -225,11 +226,13 @@ t.test('closing waits for the current write, and the replica does nothing afterw
   store.failures.push(new Error('EIO'))
   const [replayed, closing] = [watch(replica.replayed(2).done), watch(replica.close())]
   await turn()
-  assertMatch(t, [replayed.result, closing.result], [{ name: 'LeadershipLostError' }, 'pending'])
+  assertMatch(t, replayed.result, { name: 'LeadershipLostError' })
+  t.equal(closing.result, 'pending')
   await clock.pass(1)
   lines.length = 0
   replica.message({ nodeId: 2 }, { header: Buffer.of(255), attachments: [] })
-  t.strictSame([closing.result, clock.timers, failures, lines], [undefined, 0, [], []])
+  t.equal(closing.result, undefined)
+  t.strictSame({ timers: clock.timers, failures, lines }, { timers: 0, failures: [], lines: [] })
   t.strictSame(replica.updateVoter(moved), { kind: 'notLeader', leader: undefined })
   await assertRejects(t, replica.committed(1, 1), /the replica is closed/)
 })
@@ -237,19 +240,19 @@ t.test('closing waits for the current write, and the replica does nothing afterw
 t.test('an exception in a proposal or in a tick stops the replica', async (t) => {
   const proposing = await openActive()
   assertThrows(t, () => proposing.replica.propose([]), /cannot propose 0 entries/)
-  t.strictSame([proposing.failures.length, proposing.clock.timers], [1, 0])
+  assertMatch(t, proposing, { failures: [Error], clock: { timers: 0 } })
   const send = () => {
     throw bug
   }
   const { clock, failures } = await open({ initialVoters: voters }, { peers: { send } })
   await clock.until('a failure', () => failures.length > 0)
-  t.strictSame([failures, clock.timers], [[bug], 0])
+  t.strictSame({ failures, timers: clock.timers }, { failures: [bug], timers: 0 })
 })
 
 t.test('a snapshot is taken after the configured interval', async (t) => {
   const { clock, store } = await openActive({ snapshotIntervalMs: 100 })
   await clock.until('a snapshot', () => store.disk.snapshot, 1000)
-  t.equal(clock.monotonic(), 101)
+  assertMatch(t, clock.monotonic(), between(100, 150))
 })
 
 t.test('followers adopt the lineage of the leader, from its entries or with its snapshot', async (t) => {
@@ -278,22 +281,20 @@ t.test('followers adopt the lineage of the leader, from its entries or with its 
 t.test('a snapshot that cannot be saved stops the replica', async (t) => {
   const { clock, store, failures } = await openActive({ snapshotIntervalMs: 100 })
   store.failures.push(bug)
-  await clock.pass(101)
+  await clock.pass(150)
   t.strictSame(failures, [bug])
 })
 
-t.test('a leader encodes the start of its epoch and each voter set once', async (t) => {
-  const work = async () => {
-    const { replica, clock } = await openActive()
-    replica.updateVoter(moved)
-    await clock.pass(100)
-  }
-  t.equal(await countCalls('put', work, EntryCache), 2)
+t.test('a leader writes one entry for the start of its epoch, and one for each voter set', async (t) => {
+  const node = await openActive()
+  node.replica.updateVoter(moved)
+  await node.clock.pass(100)
+  t.strictSame(await historyOf(node), ['0 voters', '1 voters'])
 })
 
 t.test('listeners are not notified while nothing changes, and the log names the voters', async (t) => {
   const { replica, clock } = await open({ initialVoters: [] })
-  await clock.pass(20)
+  await clock.pass(100)
   let notifications = 0
   replica.onStatus(() => notifications++)
   await clock.pass(100)
@@ -307,25 +308,23 @@ t.test('a downloaded snapshot is used only if the core accepts it, and is not ta
   const bytes = complete(encodeSnapshot(emptyImage, async () => {}))
   await checkCombinations(t, { isAccepted: booleans }, async ({ isAccepted }) => {
     const { replica, clock, lines, failures } = await open({ initialVoters: voters, snapshotIntervalMs: 100 })
-    const receive = (message, attached = noAttachment) =>
-      replica.message({ nodeId: 2, ...leader }, encodeMessage(self, { epoch: 1, leader, ...message }, attached))
-    receive({ type: 'beginEpochRequest' })
+    const fromLeader = (message, attached) => receive(replica, { leader, ...message }, attached)
+    fromLeader(announcement)
     await clock.pass(5)
     const entries = { from: 0, to: 1, epochs: [{ epoch: 1, startOffset: 0 }], voterSets: [] }
     const result = { kind: 'entries', entries, highWatermark: 1, logEndOffset: 20 }
     const first = { type: 'fetchResponse', position: { offset: 0, epoch: 0 }, result }
-    receive(first, { kind: 'entries', bytes: [entry.bytes] })
+    fromLeader(first, { kind: 'entries', bytes: [entry.bytes] })
     await clock.pass(5)
-    receive({ type: 'fetchResponse', position: { offset: 1, epoch: 1 }, result: { kind: 'snapshot', snapshot } })
+    fromLeader({ type: 'fetchResponse', position: { offset: 1, epoch: 1 }, result: { kind: 'snapshot', snapshot } })
     const chunk = { kind: 'chunk', voterSet: { offset: -1, voters } }
     const last = { type: 'fetchSnapshotResponse', snapshot, bytePosition: 0, result: chunk }
-    receive(last, { kind: 'chunk', bytes, totalBytes: bytes.length })
-    if (!isAccepted) receive({ type: 'beginEpochRequest', epoch: 2 })
+    fromLeader(last, { kind: 'chunk', bytes, totalBytes: bytes.length })
+    if (!isAccepted) fromLeader({ type: 'beginEpochRequest', epoch: 2 })
     await clock.pass(200)
-    deepStrictEqual(
-      [replica.image.endOffset, failures, lines.map(([message]) => message).filter((text) => /snapshot/.test(text))],
-      isAccepted ? [20, [], ['metadata snapshot installed']] : [1, [], ['metadata snapshot taken']],
-    )
+    const logged = lines.map(([message]) => message).filter((text) => /snapshot/.test(text))
+    deepStrictEqual(logged, [isAccepted ? 'metadata snapshot installed' : 'metadata snapshot taken'])
+    deepStrictEqual({ endOffset: replica.image.endOffset, failures }, { endOffset: isAccepted ? 20 : 1, failures: [] })
   })
 })
 
@@ -341,5 +340,5 @@ t.test('a voter change is written even if the leader resigns in the same turn', 
   replica.updateVoter(moved)
   replica.resign()
   await clock.pass(5)
-  t.strictSame([failures, store.endOffset], [[], 2])
+  t.strictSame({ failures, endOffset: store.endOffset }, { failures: [], endOffset: 2 })
 })

@@ -12,7 +12,7 @@ import { tickMs } from '../../../lib/node/quorum/replica-options.ts'
 import { restoreReplica } from '../../../lib/node/quorum/restore.ts'
 import { encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { booleans, checkCases, checkCombinations } from '../../support/combinations.ts'
 import { complete } from '../../../lib/common/steps.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 
@@ -30,10 +30,10 @@ t.test('a write is stalled after the configured time, and after at most two seco
     const raft = { role: { kind }, resign: () => (raft.role.kind = 'resigned') }
     const { writer } = recordingWriter({ raft, stallMs, isDiskFull: () => isFull })
     writer.write({}, {})
-    writer.tick((isFull && stallMs > 2000 ? 2000 : stallMs) / tickMs - ticksLeft)
+    writer.tick(Math.ceil((isFull ? Math.min(stallMs, 2000) : stallMs) / tickMs) - ticksLeft)
     writer.resignIfStalled()
-    const stalled = [isFull ? 'full' : 'slow', kind === 'leader' ? 'resigned' : kind]
-    deepStrictEqual([writer.stall, raft.role.kind], ticksLeft === 0 ? stalled : [undefined, kind])
+    const stalled = { stall: isFull ? 'full' : 'slow', kind: kind === 'leader' ? 'resigned' : kind }
+    deepStrictEqual({ stall: writer.stall, ...raft.role }, ticksLeft === 0 ? stalled : { stall: undefined, kind })
     await writer.close()
     writer.tick(1e6)
     deepStrictEqual(writer.stall, undefined)
@@ -77,15 +77,22 @@ t.test('a downloaded snapshot is kept until it is written, and any other is read
 
 t.test('the cache evicts its oldest entries down to its limit, except those that must still be written', async (t) => {
   const entries = [0, 1, 2].flatMap((offset) => [1, 2].map((epoch) => ({ offset, epoch, bytes: Buffer.of(0) })))
-  const choices = { limit: [0, 2, 3, 4, 5, 6], durableEndOffset: [0, 1, 2], endOffset: [2, 3] }
-  await checkCombinations(t, choices, ({ limit, ...log }) => {
+  // The log has the entries of epoch 2. An entry is named `offset/epoch`, and has one byte.
+  const cases = {
+    withinLimit: { limit: 6, kept: '0/1 0/2 1/1 1/2 2/1 2/2' },
+    oldestFirst: { limit: 4, kept: '1/1 1/2 2/1 2/2' },
+    allDurable: { limit: 0, kept: '' },
+    unwritten: { limit: 0, durableEndOffset: 1, kept: '1/2 2/2' },
+    replacedBeforeUnwritten: { limit: 5, durableEndOffset: 0, kept: '0/2 1/1 1/2 2/1 2/2' },
+    beyondLogEnd: { limit: 0, durableEndOffset: 0, endOffset: 2, kept: '0/2 1/2' },
+  }
+  await checkCases(t, cases, ({ limit, durableEndOffset = 3, endOffset = 3, kept }) => {
     const cache = new EntryCache(limit)
     for (const entry of [...entries, ...entries]) cache.put(entry.offset, entry)
-    cache.trim({ ...log, epochAt: () => 2 })
-    const unwritten = entries.filter(({ epoch }) => epoch === 2).slice(log.durableEndOffset, log.endOffset)
-    const keptFrom = (first) => entries.filter((entry) => entry.offset >= first || unwritten.includes(entry))
-    const kept = [0, 1, 2].map(keptFrom).find(({ length }) => length <= limit) ?? unwritten
-    deepStrictEqual([entries.filter(({ offset, epoch }) => cache.get(offset, epoch)), cache.bytes], [kept, kept.length])
+    cache.trim({ durableEndOffset, endOffset, epochAt: () => 2 })
+    const cached = entries.filter(({ offset, epoch }) => cache.get(offset, epoch))
+    deepStrictEqual(cached.map(({ offset, epoch }) => `${offset}/${epoch}`).join(' '), kept)
+    deepStrictEqual(cache.bytes, cached.length)
   })
 })
 
@@ -95,17 +102,22 @@ t.test('the lineage keeps compacted epochs, unless an earlier release has writte
     { epoch: 2, startOffset: 3 },
     { epoch: 3, startOffset: 4 },
   ]
-  const choices = { endOffset: [6, 7], committedEnd: [0, 4, 7], highWatermark: [3, 5] }
-  await checkCombinations(t, choices, ({ highWatermark, ...saved }) => {
+  const cases = {
+    highWatermarkAhead: { highWatermark: 5, saved: { committedEnd: 4 }, committedEnd: 5, recentFrom: 3 },
+    savedEndAhead: { saved: { committedEnd: 4 }, committedEnd: 4, recentFrom: 2 },
+    savedEndBeyondLog: { saved: { committedEnd: 7 }, committedEnd: 6, recentFrom: 3 },
+    earlierRelease: { saved: { committedEnd: 0, endOffset: 7 }, committedEnd: 3, storedFrom: 2, recentFrom: 2 },
+  }
+  const from = (first) => epochs.filter(({ epoch }) => epoch >= first && epoch <= 3)
+  await checkCases(t, cases, ({ highWatermark = 3, saved, committedEnd, storedFrom = 1, recentFrom }) => {
     const log = { startOffset: 3, endOffset: 6, highWatermark, epochs: { epochAt: () => 2, slice: () => inLog } }
-    const { stored, recent } = new LogLineage(log, { endOffset: 6, lineage: { epochs, ...saved } })
-    const committedEnd = Math.min(6, Math.max(highWatermark, saved.committedEnd))
-    deepStrictEqual(stored, { epochs: epochs.slice(saved.endOffset === 6 ? 0 : 1, 3), committedEnd, endOffset: 6 })
-    deepStrictEqual(recent, { epochs: epochs.slice(committedEnd > 4 ? 2 : 1, 3), committedEnd })
+    const { stored, recent } = new LogLineage(log, { endOffset: 6, lineage: { epochs, endOffset: 6, ...saved } })
+    deepStrictEqual(stored, { epochs: from(storedFrom), committedEnd, endOffset: 6 })
+    deepStrictEqual(recent, { epochs: from(recentFrom), committedEnd })
   })
 })
 
-t.test('the lineage has the last 256 epochs, and is rebuilt only when the last epoch changes', async (t) => {
+t.test('the lineage has the last 256 epochs, and keeps their ids when the log grows', async (t) => {
   const starts = []
   const epochs = { last: 0, epochAt: () => 0, slice: () => starts }
   const lineage = new LogLineage({ startOffset: 0, endOffset: 0, highWatermark: 0, epochs }, {})
@@ -116,7 +128,7 @@ t.test('the lineage has the last 256 epochs, and is rebuilt only when the last e
     const { stored } = lineage
     deepStrictEqual(stored.epochs, expected.slice(-256))
     lineage.logChanged([])
-    t.equal(lineage.stored.epochs, stored.epochs)
+    t.strictSame(lineage.stored.epochs, stored.epochs)
   }
 })
 
@@ -134,7 +146,7 @@ t.test('a vote is restored only if it is complete, and does not make an empty re
     const store = { startOffset: 0, endOffset: 0, quorumState: { epoch: 1, ...vote }, latestSnapshot: async () => {} }
     const { hardState, log } = (await restoreReplica(store, self, [])).restored
     const expected = vote.votedFor && vote.votedForDirectory && { id: 1, directoryId: 'd' }
-    deepStrictEqual([hardState.votedFor, log.bootstrapVoters], [expected, []])
+    deepStrictEqual({ vote: hardState.votedFor, voters: log.bootstrapVoters }, { vote: expected, voters: [] })
   })
 })
 
@@ -159,13 +171,13 @@ t.test('a replica with lost entries starts unless the newest known voters are on
       read: async () => [{ epoch: 1, bytes: encodeRecords([record]) }],
     }
     const result = await restoreReplica(store, self, initial).then(
-      ({ restored: { damaged, log } }) => [damaged, log.bootstrapVoters, log.snapshot.voterSet],
+      ({ restored: { damaged, log } }) => ({ damaged, initial: log.bootstrapVoters, voterSet: log.snapshot.voterSet }),
       (error) => error.kind ?? error,
     )
     // A release that did not record voters ran only single nodes, which voted for themselves.
     const newest = [inLog, inSnapshot, initial, [vote]].find(({ length }) => length > 0)
     const voterSet = inSnapshot.length > 0 ? { offset: 0, voters: inSnapshot } : { offset: -1, voters: initial }
-    deepStrictEqual(result, newest.includes(other) ? [true, initial, voterSet] : 'corrupt')
+    deepStrictEqual(result, newest.includes(other) ? { damaged: true, initial, voterSet } : 'corrupt')
   })
 })
 

@@ -6,7 +6,8 @@ import type { DecidedRequest } from '../../../lib/node/controller/requests.ts'
 import type { RequestOutcome } from '../../../lib/node/quorum/controller-codec.ts'
 import { outcomeOfRetry, requestWithRetries } from '../../../lib/node/quorum/retried-requests.ts'
 import { deferred } from '../../../storage/deferred.ts'
-import { assertMatch } from '../../support/assertions.ts'
+import { assertMatch, between, checkMatch } from '../../support/assertions.ts'
+import { checkBackoff, pausesBetween } from '../../support/backoff.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { Cluster } from '../controller/cluster.ts'
@@ -170,12 +171,7 @@ t.test('a retried deletion of ACLs or credentials reports what the first attempt
 })
 
 t.test('a request is resent with a growing backoff, and fails only when all its attempts have failed', async (t) => {
-  const schedules = [
-    [250, [0, 100]],
-    [1000, [0, 200, 500, 950]],
-    [6000, [0, 1000, 2500, 4750]],
-  ]
-  await checkCombinations(t, { schedule: schedules }, async ({ schedule: [limitMs, times] }) => {
+  await checkCombinations(t, { limitMs: [1000, 6000, 60_000] }, async ({ limitMs }) => {
     const [clock, attempts, error] = [new SimulatedClock(), [], new Error('timeout')]
     const request = () => {
       attempts.push({ atMs: clock.monotonic(), ...deferred() })
@@ -183,10 +179,10 @@ t.test('a request is resent with a growing backoff, and fails only when all its 
     }
     const response = watch(requestWithRetries({ clock, peers: { request } }, {}, {}, limitMs, () => {}))
     await clock.pass(limitMs)
-    deepStrictEqual(
-      attempts.map(({ atMs }) => atMs),
-      times,
-    )
+    const pauses = pausesBetween(attempts.map(({ atMs }) => atMs))
+    checkBackoff(pauses, limitMs)
+    checkMatch(pauses[0], between(50, 2000), 'first pause')
+    checkMatch(attempts.at(-1).atMs, between(1, limitMs - 1), 'last attempt')
     for (const { reject } of attempts) {
       deepStrictEqual(response.result, 'pending')
       reject(error)

@@ -6,7 +6,9 @@ import { FetchSessionHandler } from '../../../lib/node/replication/fetch-session
 import { FlushedEnd } from '../../../lib/node/replication/flushed-end.ts'
 import { PartitionReplica } from '../../../lib/node/replication/partition-replica.ts'
 import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
-import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { between, checkMatch } from '../../support/assertions.ts'
+import { booleans, checkCases, checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 import { PlainSession } from './plain-session.ts'
 
 const position = {
@@ -49,7 +51,8 @@ t.test('a position has the id of the last epoch if that is known, and differs fr
 t.test('a rejected follower ignores responses, and fetches again after the next metadata change', async (t) => {
   const { replica, assign, respond } = following()
   respond({ kind: 'refused', error: 'FENCED_LEADER_EPOCH' })
-  t.strictSame([replica.fetchPosition(), respond(offsetsOnly)], [undefined, []])
+  t.equal(replica.fetchPosition(), undefined)
+  t.strictSame(respond(offsetsOnly), [])
   assign()
   t.strictSame(replica.fetchPosition(), position)
 })
@@ -58,7 +61,7 @@ t.test('a follower truncates to the end of the shared epoch, or resets its log b
   await checkCombinations(t, { epoch: [0, 1], cleanedTo: [3, 4, 6] }, ({ epoch, cleanedTo }) => {
     const [{ kind, to }] = following({ cleanedTo }).respond({ kind: 'diverging', epoch, endOffset: 3 })
     const sharedEnd = epoch === 0 ? 3 : 5
-    deepStrictEqual([kind, to], sharedEnd < cleanedTo ? ['reset', 0] : ['truncate', sharedEnd])
+    deepStrictEqual({ kind, to }, sharedEnd < cleanedTo ? { kind: 'reset', to: 0 } : { kind: 'truncate', to: sharedEnd })
   })
 })
 
@@ -77,13 +80,19 @@ t.test('a truncated log stays flushed, but a reset log counts only after a flush
   })
 })
 
-t.test('a flush is limited by the exact truncations since its start, as long as there are at most eight', async (t) => {
-  await checkCombinations(t, { offsets: ['12345678', '123456789', '122345678'] }, ({ offsets }) => {
+t.test('a flush counts only up to the lowest truncation since its start, however many there are', async (t) => {
+  const cases = {
+    few: { offsets: [1, 2, 3, 4], endOffset: 2 },
+    repeated: { offsets: [1, 3, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 4], endOffset: 2 },
+    // The memory for truncations is limited, so a flush may count for less.
+    many: { offsets: range(1, 200), endOffset: between(1, 2) },
+  }
+  await checkCases(t, cases, ({ offsets, endOffset }) => {
     const flushed = new FlushedEnd(0)
-    flushed.flushed(flushed.mark(20, 20))
-    const marks = [...offsets].map((offset) => (flushed.truncatedTo(Number(offset)), flushed.mark(20)))
+    flushed.flushed(flushed.mark(300, 300))
+    const marks = offsets.map((offset) => (flushed.truncatedTo(offset), flushed.mark(300)))
     flushed.flushed(marks[0])
-    deepStrictEqual([flushed.startOffset, flushed.endOffset], [1, offsets === '123456789' ? 1 : 2])
+    checkMatch(flushed, { startOffset: 1, endOffset })
   })
 })
 
@@ -138,12 +147,13 @@ t.test('a new session lists all partitions, and ignores the requests and respons
     const opening = follower.nextRequest()
     deepStrictEqual(opening, { ...first, sessionId: 1 })
     follower.failed(first)
-    deepStrictEqual([follower.receive(old), follower.nextRequest()], [[], undefined])
+    deepStrictEqual(follower.receive(old), [])
+    deepStrictEqual(follower.nextRequest(), undefined)
     leader.receive(opening)
-    const { accepted, positions } = leader.receive(second)
-    deepStrictEqual([accepted, positions], [false, []])
+    checkMatch(leader.receive(second), { accepted: false, positions: [] })
     leader.close()
-    deepStrictEqual([leader.hasPendingRequest, leader.receive({ ...opening, sequence: 1 }).accepted], [false, false])
+    deepStrictEqual(leader.hasPendingRequest, false)
+    checkMatch(leader.receive({ ...opening, sequence: 1 }), { accepted: false })
   })
 })
 

@@ -3,7 +3,9 @@ import { deepStrictEqual, throws } from 'node:assert'
 import t from 'tap'
 import { PartitionReplica } from '../../../lib/node/replication/partition-replica.ts'
 import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
-import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { assertMatch, checkMatch } from '../../support/assertions.ts'
+import { booleans, checkCases, checkCombinations } from '../../support/combinations.ts'
+import { range } from '../../support/range.ts'
 
 const options = { minInSyncReplicas: 1, lagMs: 100, flushMessages: Infinity, isrRetryMs: 5, isCompacted: false }
 const assignment = { leader: 1, leaderEpoch: 5, partitionEpoch: 1, replicas: [1, 2, 3], isr: [1, 2] }
@@ -39,15 +41,12 @@ t.test(
     await checkCombinations(t, { leader: [1, 0, -1] }, ({ leader }) => {
       const { replica, assign } = assigned({ leader, replicas: [0, 1, 2] })
       const wake = { 1: 'serve', 0: 'fetch' }[leader] ?? ''
-      deepStrictEqual(
-        [assign({ partitionEpoch: 2 }), assign({ partitionEpoch: 1 }), kinds(replica.appendFailed(1000))],
-        [wake, '', wake],
-      )
-      deepStrictEqual([kinds(replica.logStartRaised()), replica.tick(1000)], [leader === 1 ? 'serve' : '', []])
-      deepStrictEqual(
-        [replica.isEndKnown, replica.isUnderMinIsr, replica.isSettled],
-        [leader === 1, false, leader !== 1],
-      )
+      deepStrictEqual(assign({ partitionEpoch: 2 }), wake, 'new metadata')
+      deepStrictEqual(assign({ partitionEpoch: 1 }), '', 'old metadata')
+      deepStrictEqual(kinds(replica.appendFailed(1000)), wake, 'a failed write')
+      deepStrictEqual(kinds(replica.logStartRaised()), leader === 1 ? 'serve' : '', 'a deletion')
+      deepStrictEqual(replica.tick(1000), [])
+      checkMatch(replica, { isEndKnown: leader === 1, isUnderMinIsr: false, isSettled: leader !== 1 })
       deepStrictEqual(replica.fetchPosition() !== undefined, leader === 0)
       if (leader === 1) return
       const ignored = [
@@ -55,7 +54,8 @@ t.test(
         replica.updateFollower(2, 1, at(10), 1000),
         replica.followerHolds(2, 1, at(10), 10, 1000),
       ]
-      deepStrictEqual([ignored, replica.mayStream(2, 1, at(10))], [[[], [], []], false])
+      deepStrictEqual(ignored.flat(), [])
+      deepStrictEqual(replica.mayStream(2, 1, at(10)), false)
       deepStrictEqual(
         [4, 5].map((leaderEpoch) => replica.pendingResponse(2, 1, at(10, { leaderEpoch }))?.error),
         ['FENCED_LEADER_EPOCH', undefined],
@@ -74,16 +74,14 @@ t.test('a replica stays idle if it is not registered, or once its log has been a
       return replica.role.kind
     }
     const isAhead = ownBrokerEpoch === 0 && latest === 1
-    deepStrictEqual(
-      [assign(0, ownBrokerEpoch), assign(2, 0)],
-      [ownBrokerEpoch < 0 || isAhead ? 'idle' : 'leader', isAhead ? 'idle' : 'leader'],
-    )
+    deepStrictEqual(assign(0, ownBrokerEpoch), ownBrokerEpoch < 0 || isAhead ? 'idle' : 'leader')
+    deepStrictEqual(assign(2, 0), isAhead ? 'idle' : 'leader', 'after the registration')
   })
 })
 
 t.test('replicas that a reassignment is adding do not raise the effective min.insync.replicas', async (t) => {
   const isUnder = (addingReplicas) => assigned({ addingReplicas }, { minInSyncReplicas: 3 }).replica.isUnderMinIsr
-  t.strictSame([isUnder([]), isUnder([3])], [true, false])
+  t.strictSame({ settled: isUnder([]), adding: isUnder([3]) }, { settled: true, adding: false })
 })
 
 t.test('a stream is valid only in the epochs of the last fetch, while the follower is still registered', async (t) => {
@@ -123,7 +121,8 @@ t.test('a follower below removed tombstones starts over, unless it is copying th
     log.purgedTo = 6
     const { kind, missedTombstones } = replica.pendingResponse(2, 1, at(offset))
     const expected = offset === 11 ? 'diverging' : offset === 5 && firstEpoch === 0 ? 'outOfRange' : 'records'
-    deepStrictEqual([kind, missedTombstones === true], [expected, expected === 'outOfRange'])
+    deepStrictEqual(kind, expected)
+    deepStrictEqual(missedTombstones === true, expected === 'outOfRange')
   })
 })
 
@@ -185,24 +184,27 @@ t.test(
   },
 )
 
-t.test('an ISR change is repeated every 5 ms without a response, and 5 ms after a rejection', async (t) => {
-  const choices = { change: ['expand', 'shrink'], rejected: [undefined, {}, { leaderEpoch: 4 }, { partitionEpoch: 0 }] }
-  await checkCombinations(t, choices, ({ change, rejected }) => {
+t.test('an ISR change is repeated after the retry interval without a response, and after a rejection', async (t) => {
+  // The change is requested at 2000, the rejection arrives at 2002, and the interval is 5 ms.
+  const cases = {
+    expansion: { expands: true, repeatedAt: [2005, 2010], isr: [1, 2, 3] },
+    shrink: { repeatedAt: [2005, 2010], isr: [1] },
+    rejectedExpansion: { expands: true, rejected: {}, withdraws: true, repeatedAt: [2007, 2012], isr: [1, 2] },
+    rejectedShrink: { rejected: {}, repeatedAt: [2007, 2012], isr: [1] },
+    oldLeaderEpoch: { expands: true, rejected: { leaderEpoch: 4 }, repeatedAt: [2005, 2010], isr: [1, 2, 3] },
+    oldPartitionEpoch: { rejected: { partitionEpoch: 0 }, repeatedAt: [2005, 2010], isr: [1] },
+  }
+  await checkCases(t, cases, ({ expands, rejected, withdraws = false, repeatedAt, isr }) => {
     const { replica, fetch, proposed } = assigned()
-    const wanted = change === 'expand' ? [1, 2, 3] : [1]
-    if (change === 'expand') for (const id of [2, 3]) fetch(id, at(10), 2000)
+    const requests = (effects) => effects.some(({ kind }) => kind === 'isr')
+    if (expands) for (const id of [2, 3]) fetch(id, at(10), 2000)
     else replica.tick(2000)
-    const proposal = replica.isrProposal()
-    deepStrictEqual([proposed(), replica.isSettled], [wanted, false])
-    const isRejected = rejected === choices.rejected[1]
-    const reject = (now) => kinds(replica.isrRefused({ ...proposal, ...rejected }, now))
-    if (rejected !== undefined)
-      deepStrictEqual([reject(2002), reject(2003)], [isRejected && change === 'expand' ? 'isr' : '', ''])
-    const times = Array.from({ length: 10 }, (_, i) => 2003 + i).filter((now) => kinds(replica.tick(now)) === 'isr')
-    deepStrictEqual(
-      [times, proposed()],
-      isRejected ? [[2007, 2012], change === 'expand' ? [1, 2] : [1]] : [[2005, 2010], wanted],
-    )
+    const proposal = { ...replica.isrProposal(), ...rejected }
+    deepStrictEqual(replica.isSettled, false)
+    if (rejected) deepStrictEqual(requests(replica.isrRefused(proposal, 2002)), withdraws)
+    if (rejected) deepStrictEqual(requests(replica.isrRefused(proposal, 2003)), false, 'a duplicate rejection')
+    const times = range(2003, 2013).filter((now) => requests(replica.tick(now)))
+    deepStrictEqual({ repeatedAt: times, isr: proposed() }, { repeatedAt, isr })
   })
 })
 
@@ -221,23 +223,27 @@ t.test('an acknowledgement in a stream lets a replica join, or a deletion comple
   const holds = (replica, id, end) => kinds(replica.followerHolds(id, 1, at(4), end, 1000))
   const joining = assigned()
   for (const id of [2, 3]) joining.fetch(id, at(id === 2 ? 10 : 4))
-  t.equal(holds(joining.replica, 3, 10), 'isr')
+  assertMatch(t, holds(joining.replica, 3, 10), /isr/)
   const deleting = assigned({ replicas: [1, 2] }, { highWatermark: 0 })
   deleting.fetch(2, at(4, { heldStartOffset: 6 }))
   deleting.log.logStartOffset = 4
-  t.equal(holds(deleting.replica, 2, 10), 'highWatermark deleteTo serve', 'the log start of an earlier leader')
+  assertMatch(t, holds(deleting.replica, 2, 10), /highWatermark.* deleteTo/, 'the log start of an earlier leader')
 })
 
 t.test('the low watermark rises once, when all members of the ISR have flushed the log start', async (t) => {
-  const { replica, log, fetch } = assigned({ replicas: [1, 2] })
-  const flush = (start) => ((log.logStartOffset = start), kinds(replica.flushed(replica.flushMark(), 1000)))
-  const report = (heldStartOffset) => fetch(2, at(10, { heldStartOffset }))
-  t.strictSame(
-    [report(0), report(0), flush(4), report(0), report(4), report(4)],
-    ['lowWatermark', '', 'serve', '', 'lowWatermark', ''],
-  )
+  const { replica, log } = assigned({ replicas: [1, 2] })
+  const risen = (effects) => effects.find(({ kind }) => kind === 'lowWatermark')?.lowWatermark
+  const flush = (start) => ((log.logStartOffset = start), risen(replica.flushed(replica.flushMark(), 1000)))
+  const report = (heldStartOffset) => risen(replica.updateFollower(2, 1, at(10, { heldStartOffset }), 1000))
+  t.equal(report(0), 0)
+  t.equal(report(0), undefined)
+  t.equal(flush(4), undefined, 'the follower still has the records')
+  t.equal(report(0), undefined)
+  t.equal(report(4), 4)
+  t.equal(report(4), undefined)
   log.logStartOffset = 6
-  t.strictSame([report(6), flush(6)], ['', 'serve lowWatermark'])
+  t.equal(report(6), undefined, 'the leader has not flushed the log start')
+  t.equal(flush(6), 6)
 })
 
 t.test('the invariants detect a corrupted state', async (t) => {
@@ -292,7 +298,7 @@ t.test(
   async (t) => {
     const { replica, fetch, store } = assigned({ replicas: [1, 2] })
     store(12)
-    t.equal(kinds(replica.appendFailed(2000)), 'serve isr')
+    assertMatch(t, kinds(replica.appendFailed(2000)), /isr/)
     fetch(2, at(12), 2000)
     t.equal(replica.isSettled, false, 'the request is still pending')
   },

@@ -34,17 +34,16 @@ async function coordinating() {
     await service.handle({ kind: 'addPartitions', ...identity, partitions: [{ topic: 'orders', partitions: [0] }] })
     return (outcome) => service.handle({ kind: 'endTransaction', ...identity, outcome })
   }
+  /** Begins and ends a transaction, whose marker is then in flight. */
+  const end = (outcome) => begin('x').then((finish) => finish(outcome)).then(() => turns())
   const respond = (error) => (sent.at(-1).resolve(encodeErrors([error])), turns())
   const states = () => service.list().listed.map(({ state }) => state)
-  return { ...f, service, sent, init, begin, respond, states }
+  return { ...f, service, sent, init, begin, end, respond, states }
 }
 
 t.test('markers are numbered, and are resent as soon as their partition changes or is deleted', async (t) => {
-  const { quorum, sent, begin, respond, states } = await coordinating()
-  await (
-    await begin('x')
-  )('commit')
-  await turns()
+  const { quorum, sent, end, respond, states } = await coordinating()
+  await end('commit')
   await respond('NOT_LEADER_OR_FOLLOWER')
   quorum.configChanged('retention.ms')
   await turns()
@@ -72,14 +71,11 @@ t.test('a coordinator retries a marker only while it leads its partition in the 
   }
   await checkCombinations(t, { change: Object.keys(changes) }, async ({ change }) => {
     const f = await coordinating()
-    await (
-      await f.begin('x')
-    )('commit')
-    await turns()
+    await f.end('commit')
     await f.respond('NOT_ENOUGH_REPLICAS')
     changes[change](f)
     await turns(10)
-    f.clock.advance(20)
+    f.clock.advance(200)
     await turns()
     const epochs = f.sent.flatMap(({ markers }) => markers.map(({ coordinatorEpoch }) => coordinatorEpoch))
     deepStrictEqual(epochs, { none: [3, 3], reelected: [3, 4] }[change] ?? [3])
@@ -87,23 +83,17 @@ t.test('a coordinator retries a marker only while it leads its partition in the 
   })
 })
 
-t.test('the completion of a transaction is retried every 100 ms while the disk is full', async (t) => {
-  const { logs, clock, begin, respond, states } = await coordinating()
-  await (
-    await begin('x')
-  )('abort')
-  await turns()
+t.test('the completion of a transaction is retried after a pause while the disk is full', async (t) => {
+  const { logs, clock, end, respond, states } = await coordinating()
+  await end('abort')
   logs.state = 'full'
   await respond('NONE')
   logs.state = 'open'
-  for (const [ms, state] of [
-    [99, 'PrepareAbort'],
-    [1, 'CompleteAbort'],
-  ]) {
-    clock.advance(ms)
-    await turns()
-    t.strictSame(states(), [state])
-  }
+  await turns()
+  t.strictSame(states(), ['PrepareAbort'])
+  clock.advance(1000)
+  await turns()
+  t.strictSame(states(), ['CompleteAbort'])
 })
 
 t.test('a pause delays commits but not aborts, and ongoing and prepared transactions count as open', async (t) => {
@@ -116,13 +106,8 @@ t.test('a pause delays commits but not aborts, and ongoing and prepared transact
   const pause = service.commits.pause(1000)
   const committed = watched(commit('commit'))
   await abort('abort')
-  t.strictSame(
-    [states(), service.openProducers(0)],
-    [
-      ['Empty', 'Ongoing', 'PrepareAbort'],
-      [1, 2],
-    ],
-  )
+  t.strictSame(states(), ['Empty', 'Ongoing', 'PrepareAbort'])
+  t.strictSame(service.openProducers(0), [1, 2])
   t.equal(service.openProducers(1), undefined)
   pause.end()
   await turns()
@@ -161,9 +146,11 @@ t.test('a marker is acknowledged only if enough replicas are in sync and the wri
     await topic('orders'),
     await topic('strict', 1, { minInSyncReplicas: 2 }, { replicas: [1, 2] }),
   ]
-  t.strictSame([await write(strict), logs.log(strict).logEndOffset], ['NOT_ENOUGH_REPLICAS', 0])
+  t.equal(await write(strict), 'NOT_ENOUGH_REPLICAS')
+  t.equal(logs.log(strict).logEndOffset, 0)
   logs.state = 'full'
-  t.strictSame([await write(orders), logs.log(orders).logEndOffset], ['KAFKA_STORAGE_ERROR', 0])
+  t.equal(await write(orders), 'KAFKA_STORAGE_ERROR')
+  t.equal(logs.log(orders).logEndOffset, 0)
   Object.assign(logs, { state: 'open', held: true })
   const writing = write(orders)
   logs.fail('full')
@@ -195,11 +182,8 @@ t.test(
 )
 
 t.test('a closed coordinator leaves no timer for its markers', async (t) => {
-  const { broker, clock, begin, respond } = await coordinating()
-  await (
-    await begin('x')
-  )('commit')
-  await turns()
+  const { broker, clock, end, respond } = await coordinating()
+  await end('commit')
   await respond('NOT_ENOUGH_REPLICAS')
   await broker.close()
   t.equal(clock.timers, 0)

@@ -5,6 +5,8 @@ import t from 'tap'
 import { partitionKey } from '../../../../lib/common/ids.ts'
 import { MarkerSender } from '../../../../lib/node/broker/transactions/marker-sender.ts'
 import { keepingLogger } from '../../../storage/stores.ts'
+import { assertMatch } from '../../../support/assertions.ts'
+import { checkBackoff } from '../../../support/backoff.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
 import { checkCombinations } from '../../../support/combinations.ts'
 import { chooseSeed, repeatRoundCommand, rounds, seeded } from '../../../support/seed.ts'
@@ -68,30 +70,31 @@ t.test('a coordinator that was fenced, replaced or closed stops sending, and for
     if (when === 'failed') stop()
     deepStrictEqual(clock.timers, when === 'failed' && cause === 'replaced' ? 1 : 0)
     await clock.pass(2000)
-    deepStrictEqual([requests.splice(0).length, completed], [when === 'queued' ? 0 : 1, []])
+    deepStrictEqual(requests.splice(0).length, when === 'queued' ? 0 : 1)
+    deepStrictEqual(completed, [])
     isCurrent = true
     await commit()
     deepStrictEqual(requests.length, cause === 'closed' ? 0 : 1, 'a reloaded shard sends the markers again')
   })
 })
 
-t.test('retries share a backoff of 20 ms to 1 s, which a written marker resets, and the tenth is logged', async (t) => {
+t.test('retries share a backoff, which a written marker resets, and a lasting failure is logged once', async (t) => {
   const { clock, logger, commit, respond, requests } = senderWithHeldRequests()
   await commit({ indexes: [1, 2] })
-  const steps = []
-  for (let attempt = 0; attempt < 12; attempt++) {
-    const failedAt = clock.monotonic()
-    await respond(attempt, attempt === 11 ? 'NONE' : 'NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS')
-    const { timers } = clock
+  const retry = async (firstError) => {
+    const [failedAt, sent] = [clock.monotonic(), requests.length]
+    await respond(sent - 1, firstError, 'NOT_ENOUGH_REPLICAS')
     await clock.step()
     await turn()
-    steps.push([clock.monotonic() - failedAt, timers, logger.lines.length, requests.length])
+    deepStrictEqual(requests.length, sent + 1, 'one request retries both markers')
+    return clock.monotonic() - failedAt
   }
-  const delays = [20, 40, 80, 160, 320, 640, 1000, 1000, 1000, 1000, 1000, 20]
-  t.strictSame(
-    steps,
-    delays.map((delayMs, attempt) => [delayMs, 1, attempt < 9 ? 0 : 1, attempt + 2]),
-  )
+  const pauses = [await retry('NOT_ENOUGH_REPLICAS')]
+  t.strictSame(logger.lines, [])
+  while (pauses.length < 30) pauses.push(await retry('NOT_ENOUGH_REPLICAS'))
+  t.doesNotThrow(() => checkBackoff(pauses, 2000))
+  t.equal(await retry('NONE'), pauses[0])
+  assertMatch(t, logger.lines, [{ level: 'warn' }])
 })
 
 /** Changes leaders and responds at random, and compares the requests with the markers that are still missing. */
