@@ -151,9 +151,12 @@ t.test('a closed quorum rejects requests', async (t) => {
 
 t.test('requests beyond the pending request limit are rejected immediately', async (t) => {
   const { world, quorum } = await singleVoter()
-  const all = Array.from({ length: 2000 }, (_, i) => refusal(quorum.request(create(`t${i}`))))
+  const all = Array.from({ length: 1001 }, (_, i) => refusal(quorum.request(create(`t${i}`))))
   const errors = await world.done('all are answered', Promise.all(all))
-  assertMatch(t, [...new Set(errors)], ['none', /^NOT_CONTROLLER: \d+ requests are already waiting for the active/])
+  t.strictSame(
+    errors.filter((one) => one !== 'none'),
+    ['NOT_CONTROLLER: 1000 requests are already waiting for the active controller'],
+  )
 })
 
 t.test('a node that was suspended does not fence its own broker', async (t) => {

@@ -96,14 +96,15 @@ t.test('a response waits for the local replay, but only briefly for heartbeats a
   })
 })
 
-t.test('requests are rejected while too many others are pending, and after a shutdown', async (t) => {
+// docs/production.md states the limits of 1,000 pending requests and 1,000 cached outcomes.
+t.test('requests are rejected while 1000 others are pending, and after a shutdown', async (t) => {
   const { quorum } = nodeWith({ leader: self })
   const send = async (length) => {
     const results = await Promise.allSettled(Array.from({ length }, () => quorum.request(unregister)))
     return results.flatMap(({ reason }) => reason?.error ?? [])
   }
-  t.strictSame(new Set(await send(3000)), new Set(['NOT_CONTROLLER']))
-  t.strictSame(await send(500), [], 'completed requests no longer count')
+  t.strictSame(await send(1001), ['NOT_CONTROLLER'])
+  t.strictSame(await send(1000), [], 'completed requests no longer count')
   await quorum.close()
   t.strictSame(await send(1), ['NOT_CONTROLLER'])
 })
@@ -148,7 +149,7 @@ t.test('a node cannot remove a live voter with its own id, and an outdated contr
   })
 })
 
-t.test('a duplicate of a recently decided request of a process is not decided again', async (t) => {
+t.test('a duplicate of the last 1000 decided requests of a process is not decided again', async (t) => {
   const peer = { nodeId: 2, incarnationId: 'a' }
   const isDecidedAgain = async ({ kind = 'answered', sender = peer, number, others = 0 }) => {
     const requests = new RepeatedRequests()
@@ -165,8 +166,8 @@ t.test('a duplicate of a recently decided request of a process is not decided ag
     const isDuplicate = row.sender === peer && row.number === 1 && ['answered', 'refused'].includes(row.kind)
     deepStrictEqual(await isDecidedAgain(row), !isDuplicate)
   })
-  t.equal(await isDecidedAgain({ number: 1, others: 500 }), false)
-  t.equal(await isDecidedAgain({ number: 1, others: 10_000 }), true, 'the memory is limited')
+  t.equal(await isDecidedAgain({ number: 1, others: 999 }), false)
+  t.equal(await isDecidedAgain({ number: 1, others: 1000 }), true)
 })
 
 const timedOut = { value: 'REQUEST_TIMED_OUT', at: between(100, 200) }
