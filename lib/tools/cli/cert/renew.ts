@@ -4,7 +4,7 @@ import { exit, Failure } from '../../common/failure.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { print, printJson } from '../shared/output.ts'
-import { renewCertificates } from '../up/prepare-security.ts'
+import { renewCertificates } from '../../local-cluster/prepare-security.ts'
 import { certificateOf } from '../../local-cluster/security-files.ts'
 
 /** Issues new certificates to all nodes from the same CA, so that clients need no changes. */

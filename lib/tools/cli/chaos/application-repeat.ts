@@ -10,7 +10,7 @@ import { possibleKinds } from '../../chaos/core/schedule.ts'
 import { isMissing, readFailure, usageFailure } from '../../common/failure.ts'
 import { canInject } from '../../local-cluster/application-signals.ts'
 import type { ChaosAppFlags } from './application-flags.ts'
-import { eachLine } from './history-file.ts'
+import { eachLine } from '../../local-chaos/history-file.ts'
 
 /** The result of a run without faults. */
 export type Learned = Pick<FaultPlan, 'normal' | 'profile'>

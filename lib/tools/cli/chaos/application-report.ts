@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import type { ApplicationRun } from '../../chaos/application/run.ts'
 import type { ApplicationEndedError, ApplicationRunOptions } from '../../chaos/application/run-types.ts'
 import { runPage } from '../../chaos/core/application/page.ts'
-import type { NamedDependency } from './application-dependencies.ts'
+import type { NamedDependency } from '../../local-chaos/application-dependencies.ts'
 import type { SampleProblem } from '../../chaos/core/application/sample.ts'
 import { coverageLines, findingLines, greenText, totalsText } from '../../chaos/core/application/text.ts'
 import { type ApplicationVerdict, faultToRepeat } from '../../chaos/core/application/verdict.ts'
@@ -14,7 +14,7 @@ import { type Learned, repeatCommand } from './application-repeat.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { bytes } from '../../../common/quantities.ts'
 import { print, say, styled } from '../shared/output.ts'
-import { type CommandProcesses, graceMs, maxLogBytes } from './application-processes.ts'
+import { type CommandProcesses, graceMs, maxLogBytes } from '../../local-chaos/application-processes.ts'
 
 /** The parameters that the runs without and with faults share. */
 export interface Plan {

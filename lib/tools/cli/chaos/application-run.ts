@@ -21,14 +21,15 @@ import { clusterVariables } from '../exec/cluster-variables.ts'
 import { killNodes, removal, startTemporaryCluster } from '../exec/temporary-cluster.ts'
 import { Watchdog } from '../exec/watchdog.ts'
 import { assessmentText } from '../explain/group.ts'
-import { requestSender, runShellCommand, stateCommand } from './application-commands.ts'
-import { withProxies } from './application-dependencies.ts'
-import { CommandProcesses } from './application-processes.ts'
+import { requestSender, runShellCommand, stateCommand } from '../../local-chaos/application-commands.ts'
+import { withProxies } from '../../local-chaos/application-dependencies.ts'
+import { CommandProcesses } from '../../local-chaos/application-processes.ts'
+import { say } from '../shared/output.ts'
 import { showProgress } from './application-progress.ts'
 import { endedFailure, type Outcome, type Plan, rejectedFailure, unreadFailure } from './application-report.ts'
-import { chaosActions } from './fault-injection.ts'
-import { HistoryFile, historiesPath } from './history-file.ts'
-import { processesOf } from './node-processes.ts'
+import { chaosActions } from '../../local-chaos/fault-injection.ts'
+import { HistoryFile, historiesPath } from '../../local-chaos/history-file.ts'
+import { processesOf } from '../../local-chaos/node-processes.ts'
 
 /** The faults of a run, or the input that it replays without faults. */
 export type RunKind = Pick<ApplicationRunOptions, 'faults' | 'replay'>
@@ -90,7 +91,7 @@ export async function runOnce(plan: Plan, cluster: UsedCluster, { faults, replay
     },
     {
       client: localClientDeps(state.dir),
-      actions: chaosActions(state.dir, 30_000),
+      actions: chaosActions(state.dir, 30_000, say),
       controller: () => activeController(state, 1500).catch(() => undefined),
       processes: async () => processesOf(await requireState(state.dir)),
       append: (line) => history.append(line),

@@ -9,7 +9,7 @@ import type { Profile } from '../../chaos/core/application/events.ts'
 import { compareState, diffRows, type Reference, suspectPoints } from '../../chaos/core/application/state.ts'
 import { judge } from '../../chaos/core/application/verdict.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
-import { runShellCommand } from './application-commands.ts'
+import { runShellCommand } from '../../local-chaos/application-commands.ts'
 import { announce, obstacleFailure, type Outcome, type Plan } from './application-report.ts'
 import { type RunKind, runOnce, withCluster } from './application-run.ts'
 

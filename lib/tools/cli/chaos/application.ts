@@ -32,8 +32,8 @@ import { requireCommand } from '../exec/command-process.ts'
 import { print, say } from '../shared/output.ts'
 import { terminationSignals } from '../../../platform/signals.ts'
 import { canInject } from '../../local-cluster/application-signals.ts'
-import { isUrl, runShellCommand } from './application-commands.ts'
-import { parseDependencies, requireReachable } from './application-dependencies.ts'
+import { isUrl, runShellCommand } from '../../local-chaos/application-commands.ts'
+import { parseDependencies, requireReachable } from '../../local-chaos/application-dependencies.ts'
 import { applicationName } from './application-name.ts'
 import { runOnce, withCluster } from './application-run.ts'
 import { isProbed, requireReproducible, runStateBaseline, runStateFaults } from './application-state.ts'
@@ -41,7 +41,7 @@ import { announce, obstacleFailure, type Outcome, type Plan, report } from './ap
 import { readSchemaFile } from '../../common/schema-files.ts'
 import { readLookupFile, readSampleFile } from './application-sample.ts'
 import { faultsOf } from './fault-words.ts'
-import { eachLine, historiesPath } from './history-file.ts'
+import { eachLine, historiesPath } from '../../local-chaos/history-file.ts'
 
 /** Runs the application without and with faults, and prints the verdict. */
 export async function chaosApplication(command: readonly string[], flags: ChaosAppFlags): Promise<number> {

@@ -4,7 +4,7 @@ import { exit, Failure } from '../../common/failure.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
 import { runningBrokers, targetNodes } from '../../local-cluster/node-targets.ts'
 import type { ClientFaultFlags } from './client-flags.ts'
-import { faultNode } from './fault-injection.ts'
+import { faultNode } from '../../local-chaos/fault-injection.ts'
 import { printSettled } from './faults.ts'
 
 /** Injects the fault into the named nodes, or into all running brokers if none is named. */

@@ -34,7 +34,7 @@ export function addChaos(program: CliCommand): void {
 }
 
 function addProcessActions(chaos: CliCommand): void {
-  const load = async () => (await import('./node-actions.ts')).chaosProcesses
+  const load = async () => (await import('./process-commands.ts')).chaosProcesses
   declareSignal(
     chaos,
     'kill',

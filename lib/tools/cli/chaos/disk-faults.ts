@@ -7,8 +7,9 @@ import { requireState } from '../../local-cluster/cluster-state.ts'
 import { targetNodes } from '../../local-cluster/node-targets.ts'
 import type { ChaosFlags, DiskLossFlags } from './flags.ts'
 import { say } from '../shared/output.ts'
-import { actOnNodes, changed, type NodeOutcome, printOutcomes } from './node-actions.ts'
-import { backUpDirectory, backupPath, replaceDirectory, risksOfLosing, unsafeLossFailure } from './node-disks.ts'
+import { actOnNodes, changed, type NodeOutcome } from '../../local-chaos/node-actions.ts'
+import { backUpDirectory, backupPath, replaceDirectory, risksOfLosing, unsafeLossFailure } from '../../local-chaos/node-disks.ts'
+import { printOutcomes } from './process-commands.ts'
 
 /** How long to wait for lagging replicas and voters to catch up before a command is rejected. */
 const catchUpMs = 2000
@@ -53,7 +54,7 @@ export async function chaosDiskLoss(kind: DiskLossKind, words: readonly string[]
   const wereRunning: number[] = []
   for (const id of ids) if (await replaceDirectory(dir, id, backupOf(id))) wereRunning.push(id)
   const toStart = state.nodes.filter(({ id }) => wereRunning.includes(id))
-  const started = toStart.length === 0 ? [] : await actOnNodes('start', state, toStart, flags)
+  const started = toStart.length === 0 ? [] : await actOnNodes('start', state, toStart, { ...flags, warn: say })
   const done = kind === 'wipe' ? 'was wiped' : 'was rolled back to its backup'
   const outcomes = ids.map((id) => {
     const node = started.find((each) => each.id === id)

@@ -3,6 +3,7 @@ import { steps } from '../../../common/request-steps.ts'
 import { commonActions } from '../../chaos/core/application/crash-points.ts'
 import { workloadKinds } from '../../chaos/core/events.ts'
 import { type DiskLossKind, defaultRunKinds, diskLossKinds, runDefaults } from '../../chaos/core/schedule.ts'
+import type { ProcessAction } from '../../local-chaos/node-actions.ts'
 import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { integer } from '../../common/values.ts'
 import { positiveNumber } from '../shared/parsers.ts'
@@ -11,7 +12,6 @@ import { positiveNumber } from '../shared/parsers.ts'
 export type FaultAction = 'isolate' | 'slow' | 'cpu-slow' | 'disk-full' | 'disk-slow'
 
 /** The name of a subcommand that acts on node processes. */
-export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
 
 export const targets = 'node ids, "controller" for the active one, "leader:TOPIC/PARTITION", "random" or "all"'
 export const untilHealed = 'until "samsa chaos heal" or until the node exits'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Verdict } from '../../chaos/core/history-checker.ts'
 import type { ChaosNews } from '../../../web/http/types.ts'
 import { count, plural } from '../../../common/quantities.ts'
-import { historiesPath } from './history-file.ts'
+import { historiesPath } from '../../local-chaos/history-file.ts'
 import type { ScreenView } from './run-screen.ts'
 
 /** A status that is older than this is not shown. */

@@ -11,18 +11,18 @@ import { systemRandom } from '../../../common/system-deps.ts'
 import { localClientDeps, queryNodes } from '../../local-cluster/node-client.ts'
 import { progressNews, tellPages, verdictNews } from './run-news.ts'
 import { ChaosScreen } from './run-screen.ts'
-import { eachLine, HistoryFile } from './history-file.ts'
+import { eachLine, HistoryFile } from '../../local-chaos/history-file.ts'
 import { printVerdict, printVerdictJson, type VerdictPlace } from './verdict-text.ts'
-import { withRunLock } from './run-lock.ts'
+import { withRunLock } from '../../local-chaos/run-lock.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { exit, Failure, readFailure, usageFailure } from '../../common/failure.ts'
-import { chaosActions } from './fault-injection.ts'
+import { chaosActions } from '../../local-chaos/fault-injection.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { plural } from '../../../common/quantities.ts'
 import { say } from '../shared/output.ts'
 import { nodeFaults } from './fault-words.ts'
-import { diskActions, removeRunBackups, risksOfLosing, unsafeLossFailure } from './node-disks.ts'
-import { processesOf, usageOf } from './node-processes.ts'
+import { diskActions, removeRunBackups, risksOfLosing, unsafeLossFailure } from '../../local-chaos/node-disks.ts'
+import { processesOf, usageOf } from '../../local-chaos/node-processes.ts'
 
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
@@ -41,7 +41,7 @@ async function runOn(state: ClusterState, flags: ChaosRunFlags): Promise<number>
     throw new Failure(exit.conflict, 'a chaos run needs all nodes to be running.', {
       advice: down.map((each) => describeDownNode(each, flags.dir)).join('\n'),
     })
-  const actions = chaosActions(flags.dir, 30_000)
+  const actions = chaosActions(flags.dir, 30_000, say)
   if (scheduleOf(options).length === 0)
     throw usageFailure(
       `a run of ${flags.seconds} s is too short to inject a fault.`,

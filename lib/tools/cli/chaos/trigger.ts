@@ -10,7 +10,7 @@ import { exit, Failure, systemCode } from '../../common/failure.ts'
 import { requireState } from '../../local-cluster/cluster-state.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { print, printJson, say } from '../shared/output.ts'
-import { faultFailure } from './fault-injection.ts'
+import { faultFailure } from '../../local-chaos/fault-injection.ts'
 import type { TriggerFlags } from './flags.ts'
 
 /** The environment variable that marks the background process. */

@@ -2,7 +2,7 @@
 import type { DownFlags } from './flags.ts'
 import { rmdir } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { historiesPath } from '../chaos/history-file.ts'
+import { historiesPath } from '../../local-chaos/history-file.ts'
 import { showPreview } from '../shared/dry-run.ts'
 import { plural } from '../../../common/quantities.ts'
 import { print, printJson, say } from '../shared/output.ts'
@@ -16,7 +16,7 @@ import {
   securityPath,
 } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, type NodeState, readState, removeState } from '../../local-cluster/cluster-state.ts'
-import { markStopped } from '../shared/mark-stopped.ts'
+import { markStopped } from '../../local-cluster/mark-stopped.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { removeGitignore } from '../../local-cluster/gitignore.ts'
 import { stopNode, type StopOutcome } from '../../local-cluster/launch.ts'
@@ -51,6 +51,7 @@ export async function down(flags: DownFlags): Promise<void> {
       await markStopped(
         state,
         state.nodes.map(({ id }) => id),
+        say,
       )
     return { state, outcomes }
   })

@@ -14,8 +14,8 @@ import { checkOffset, parsePosition } from '../consume/consume.ts'
 import { jsonLines } from '../shared/record-format.ts'
 import { readTopicStates } from '../../topics-file/topic-states.ts'
 import { topicsFile } from '../../topics-file/write.ts'
-import { type DumpFormat, DumpWriter } from './dump-file.ts'
-import { writeChunks } from './dump-streams.ts'
+import { type DumpFormat, DumpWriter } from '../../dump/dump-file.ts'
+import { writeChunks } from '../../dump/dump-streams.ts'
 import { loadRecordMap } from '../shared/record-map.ts'
 
 /** The range to dump from each partition. */

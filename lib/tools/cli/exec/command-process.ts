@@ -1,6 +1,6 @@
 /** Runs the command of `samsa exec` as if it were started directly, with the same streams, terminal and signals. */
 import { isatty } from 'node:tty'
-import { exit, Failure, systemCode, usageFailure } from '../../common/failure.ts'
+import { usageFailure } from '../../common/failure.ts'
 import {
   findProgram,
   hasProcessGroups,
@@ -9,6 +9,7 @@ import {
   unpassableArgument,
 } from '../../../platform/process-trees.ts'
 import { terminalSignals, userSignals } from '../../../platform/signals.ts'
+import { spawnFailure } from '../../common/spawn-failure.ts'
 
 /** How a command exited. */
 export interface CommandEnding {
@@ -19,10 +20,6 @@ export interface CommandEnding {
 }
 
 const otherSignals: readonly NodeJS.Signals[] = ['SIGTERM', ...userSignals]
-
-/** The exit codes that shells use for commands that cannot be started. */
-const notFound = 127
-const notExecutable = 126
 
 /**
  * Runs a command until it exits. On a terminal, the command stays in this process group, so that it receives the
@@ -47,7 +44,7 @@ export async function runCommand(
   try {
     return await new Promise((resolve, reject) => {
       child.once('spawn', () => onStart(hasOwnGroup ? -(child.pid ?? 0) : (child.pid ?? 0)))
-      child.once('error', (error) => reject(startFailure(command[0] ?? '', error)))
+      child.once('error', (error) => reject(spawnFailure(command[0] ?? '', error)))
       child.once('exit', (code, signal) => resolve({ code, signal, interrupted }))
     })
   } finally {
@@ -59,23 +56,11 @@ export async function runCommand(
 export function requireCommand(command: readonly string[]): void {
   const [program = ''] = command
   if (findProgram(program) === undefined)
-    throw startFailure(program, Object.assign(new Error('not found'), { code: 'ENOENT' }))
+    throw spawnFailure(program, Object.assign(new Error('not found'), { code: 'ENOENT' }))
   const argument = unpassableArgument(command)
   if (argument === undefined) return
   throw usageFailure(
     `"${program}" is a batch file, which cannot receive the argument ${JSON.stringify(argument)} intact.`,
     'Pass that value in an environment variable or in a file.',
   )
-}
-
-/** Creates the failure for a program that could not be started. */
-export function startFailure(program: string, error: Error): Failure {
-  const code = systemCode(error)
-  if (code === 'ENOENT')
-    return new Failure(notFound, `command "${program}" was not found.`, {
-      cause: error,
-      ...(program.includes(' ') ? { advice: `Remove the quotes: samsa exec -- ${program}` } : {}),
-    })
-  if (code === 'EACCES') return new Failure(notExecutable, `"${program}" is not executable.`, { cause: error })
-  return new Failure(exit.failed, `cannot run "${program}": ${error.message}`, { cause: error })
 }

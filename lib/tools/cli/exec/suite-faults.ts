@@ -11,8 +11,9 @@ import { TopicWatch } from '../../chaos/topic-watch.ts'
 import { type ClusterState, requireState } from '../../local-cluster/cluster-state.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { activeController } from '../../local-cluster/node-targets.ts'
-import { chaosActions } from '../chaos/fault-injection.ts'
-import { processesOf } from '../chaos/node-processes.ts'
+import { chaosActions } from '../../local-chaos/fault-injection.ts'
+import { processesOf } from '../../local-chaos/node-processes.ts'
+import { say } from '../shared/output.ts'
 
 /** The length of the fault schedule. No test suite is expected to run longer. */
 const longestMs = 3_600_000
@@ -34,7 +35,7 @@ export class SuiteFaults {
     this.#watch = new TopicWatch(this.#client, null, now)
     const deps = {
       client,
-      actions: chaosActions(state.dir, 30_000),
+      actions: chaosActions(state.dir, 30_000, say),
       controller: () => activeController(state, 1500).catch(() => undefined),
       processes: async () => processesOf(await requireState(state.dir)),
       append: () => undefined,

@@ -1,7 +1,7 @@
 /** The configs that `samsa node start` takes from its container: environment variables and the host name. */
 import { readFileSync } from 'node:fs'
 import type { Logger } from '../../../common/deps.ts'
-import { configVariables, readImageEnvironment, withVariableNames } from './image-environment.ts'
+import { configVariables, readImageEnvironment, withVariableNames } from '../../kafka-env/image-environment.ts'
 import type { ConfigEntry } from '../../../config/parse.ts'
 
 /** The entries of the config file after the environment has been applied. */

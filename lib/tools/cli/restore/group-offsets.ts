@@ -8,7 +8,7 @@ import type { ResponseError } from '../../../client/errors.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
 import type { CopiedRun } from '../../../client/producer/copy-records.ts'
 import { type NamedPartition, partitionKey } from '../../../client/topic-partition.ts'
-import type { DumpedOffset } from '../dump/dump-file.ts'
+import type { DumpedOffset } from '../../dump/dump-file.ts'
 
 interface TranslatedOffset extends NamedPartition {
   readonly groupId: string

@@ -11,7 +11,7 @@ import {
   type DumpFormat,
   type DumpReader,
   parseLine,
-} from '../dump/dump-file.ts'
+} from '../../dump/dump-file.ts'
 
 /** How records are transformed and tracked while they are restored. */
 export interface CopyOptions {

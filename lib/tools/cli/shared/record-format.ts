@@ -1,8 +1,8 @@
 /** Formats records as values, as JSON, or with `--format`. */
 import type { ConsumedRecord } from '../../../client/consumer/fetched-batches.ts'
 import { recordJson, storedRecord } from '../../../client/consumer/record-json.ts'
+import type { ByteOutput } from '../../common/byte-output.ts'
 import { usageFailure } from '../../common/failure.ts'
-import type { ByteOutput } from './output.ts'
 import { isoTime } from './time.ts'
 
 /** Writes one record. Returns false when it is time to flush the output. */

@@ -12,7 +12,7 @@ import { withUser } from '../../../client/acl-denials.ts'
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { readClientConfig } from '../../common/client-config.ts'
 import { describeClientFault } from '../../../common/client-faults.ts'
-import { activeFaults, upToDateFirst } from '../chaos/fault-injection.ts'
+import { activeFaults, upToDateFirst } from '../../local-chaos/fault-injection.ts'
 import type { ClientFlags } from './base-command.ts'
 import {
   exit,

@@ -1,7 +1,8 @@
 /** Prints rows: as a table on a terminal, as lines of JSON elsewhere. */
+import { ByteOutput } from '../../common/byte-output.ts'
 import type { ResultRow } from '../../sql/query-run.ts'
 import { isNumeric, jsonText, textOf } from '../../../sql/values.ts'
-import { ByteOutput, cutOff, styled, terminalWidth } from '../shared/output.ts'
+import { cutOff, styled, terminalWidth } from '../shared/output.ts'
 import { visible } from '../../common/visible-text.ts'
 
 /** The number of rows from which the table's columns and widths are determined. */

@@ -7,7 +7,7 @@ import { readState, requireState, webUiUrl } from '../../local-cluster/cluster-s
 import { exit } from '../../common/failure.ts'
 import { type ClusterView, type Condition, type NodeView, viewCluster } from './cluster-view.ts'
 import type { DurabilityLevel } from '../../local-cluster/durability.ts'
-import { describeFault } from '../chaos/fault-injection.ts'
+import { describeFault } from '../../local-chaos/fault-injection.ts'
 import { isSlowness } from '../../../common/health/problem.ts'
 import { describeFullDisks } from '../../../common/health/problems.ts'
 import { hasDiskFullFault } from '../../local-cluster/full-disks.ts'

@@ -7,7 +7,7 @@ import { requireState } from '../../local-cluster/cluster-state.ts'
 import { bytes, count, duration } from '../../../common/quantities.ts'
 import { fittingTable, print, printJson, redraw } from '../shared/output.ts'
 import { limitWord } from '../quota/syntax.ts'
-import { basicLogin } from '../user/client-settings.ts'
+import { basicLogin } from '../../local-cluster/client-settings.ts'
 import { adminUser } from '../../local-cluster/security-files.ts'
 import { passwordOf } from '../user/settings.ts'
 import {

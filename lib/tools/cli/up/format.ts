@@ -4,7 +4,7 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { hostListeners } from '../../local-cluster/host-listeners.ts'
 import { fittingTable, print, say, styled } from '../shared/output.ts'
 import { plural } from '../../../common/quantities.ts'
-import { settingsFor } from '../user/client-settings.ts'
+import { settingsFor } from '../../local-cluster/client-settings.ts'
 import { adminUser, appUser } from '../../local-cluster/security-files.ts'
 
 interface TextFlags {

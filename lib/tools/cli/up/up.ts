@@ -99,7 +99,7 @@ async function startDownNodes(
   const state = existing === undefined ? await newCluster(dir, flags) : await changedCluster(existing, running, flags)
   if (flags.set !== undefined) await validateConfigs(state)
   if (previous === undefined) await writeGitignore(dir)
-  if (state.secure === true) await (await import('./prepare-security.ts')).prepareSecurity(state)
+  if (state.secure === true) await (await import('../../local-cluster/prepare-security.ts')).prepareSecurity(state)
   const down = state.nodes.filter(({ id }) => !running.has(id)).map(({ id }) => id)
   const after = down.length > 0 ? await startNodes(await withHttpPorts(state, down), down) : state
   return { state: after, started: down.length, isNew: previous === undefined }

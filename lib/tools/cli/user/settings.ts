@@ -11,7 +11,7 @@ import { type ClusterState, webUiUrl, requireState } from '../../local-cluster/c
 import { hostListeners } from '../../local-cluster/host-listeners.ts'
 import { queryNodes } from '../../local-cluster/node-client.ts'
 import { print, printJson, say } from '../shared/output.ts'
-import { settingsFor } from './client-settings.ts'
+import { settingsFor } from '../../local-cluster/client-settings.ts'
 import { authorityPath } from '../../local-cluster/security-files.ts'
 
 /** How long nodes may take to list the users. */

@@ -10,7 +10,7 @@ import { bootstrapOf, withCluster } from '../shared/with-cluster.ts'
 import { exit, Failure, similarName } from '../../common/failure.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { readPassword } from './password.ts'
-import { updateStoredPassword } from '../up/prepare-security.ts'
+import { updateStoredPassword } from '../../local-cluster/prepare-security.ts'
 
 async function findUser(cluster: Cluster, name: string, timeoutMs: Millis): Promise<User | undefined> {
   return (await listUsers(cluster, [name], timeoutMs))[0]

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import t from 'tap'
 import { jaasOptions } from '../../../../lib/config/jaas.ts'
 import { parseProperties } from '../../../../lib/config/parse.ts'
-import { javaSettings, settingsFor } from '../../../../lib/tools/cli/user/client-settings.ts'
+import { javaSettings, settingsFor } from '../../../../lib/tools/local-cluster/client-settings.ts'
 
 const texts = ['O=Ä "x"', 'a\\n\\', "it's $HOME `id`", ' a password=b ', 'line\nbreak', '日本😀']
 const details = { bootstrap: 'host:9092', page: 'http://[::1]:9592' }

@@ -1,12 +1,11 @@
 /** Runs the user's shell commands, and sends the requests of `--send`. */
 import { exec } from 'node:child_process'
-import { messageOf } from '../../../common/errors.ts'
-import type { SendRequest } from '../../chaos/application/request-feeder.ts'
-import type { StateCommand } from '../../chaos/application/state-watch.ts'
-import { parseDocument } from '../../chaos/core/application/json-fields.ts'
-import { idPlaceholder, type MadeRecord } from '../../chaos/core/application/sample.ts'
-import { exit, Failure, systemCode } from '../../common/failure.ts'
-import type { ChaosAppFlags } from './application-flags.ts'
+import { messageOf } from '../../common/errors.ts'
+import type { SendRequest } from '../chaos/application/request-feeder.ts'
+import type { StateCommand } from '../chaos/application/state-watch.ts'
+import { parseDocument } from '../chaos/core/application/json-fields.ts'
+import { idPlaceholder, type MadeRecord } from '../chaos/core/application/sample.ts'
+import { exit, Failure, systemCode } from '../common/failure.ts'
 
 const timeoutsMs = {
   '--result': 10_000,
@@ -49,7 +48,7 @@ export function runShellCommand(
 }
 
 /** Returns the command of `--state` or `--check`, if there is one. */
-export function stateCommand({ state, check }: ChaosAppFlags, env: NodeJS.ProcessEnv): StateCommand | undefined {
+export function stateCommand({ state, check }: { readonly state?: string | undefined; readonly check?: string | undefined }, env: NodeJS.ProcessEnv): StateCommand | undefined {
   if (state !== undefined)
     return { option: '--state', read: async () => (await runShellCommand('--state', state, env)).toSorted() }
   if (check === undefined) return undefined

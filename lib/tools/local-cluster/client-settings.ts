@@ -1,7 +1,7 @@
 /** Generates connection settings for various clients, to be pasted into applications. */
-import { quoteJaas } from '../../../config/jaas.ts'
-import { escapeProperty } from '../../../config/parse.ts'
-import { quoteForShell } from '../../../platform/shell.ts'
+import { quoteJaas } from '../../config/jaas.ts'
+import { escapeProperty } from '../../config/parse.ts'
+import { quoteForShell } from '../../platform/shell.ts'
 
 /** A user's credentials, and the CA to trust. */
 export interface Login {

@@ -2,9 +2,9 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { CommandProcesses } from '../../../../lib/tools/cli/chaos/application-processes.ts'
-import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
-import { until } from '../../../support/waiting.ts'
+import { CommandProcesses } from '../../../lib/tools/local-chaos/application-processes.ts'
+import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { until } from '../../support/waiting.ts'
 
 t.setTimeout(120_000)
 const folder = await temporaryFolder()

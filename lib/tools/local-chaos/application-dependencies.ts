@@ -1,10 +1,10 @@
 /** Parses `--dependency`, and starts its proxies. Messages omit connection strings, which may contain passwords. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { type Address, formatAddress, parseAddress } from '../../../common/address.ts'
-import { messageOf } from '../../../common/errors.ts'
-import { systemCode, usageFailure } from '../../common/failure.ts'
-import { freePort, host } from '../../local-cluster/port-search.ts'
+import { type Address, formatAddress, parseAddress } from '../../common/address.ts'
+import { messageOf } from '../../common/errors.ts'
+import { systemCode, usageFailure } from '../common/failure.ts'
+import { freePort, host } from '../local-cluster/port-search.ts'
 import { parseConnectionString } from './dependency-address.ts'
 import { DependencyProxy } from './dependency-proxy.ts'
 

@@ -2,10 +2,10 @@
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ApplicationProcesses } from '../../chaos/deps.ts'
-import { startFailure } from '../exec/command-process.ts'
-import { hasLiveProcesses, signalTree, spawnCommand } from '../../../platform/process-trees.ts'
-import { signalFor } from '../../../platform/signals.ts'
+import type { ApplicationProcesses } from '../chaos/deps.ts'
+import { hasLiveProcesses, signalTree, spawnCommand } from '../../platform/process-trees.ts'
+import { signalFor } from '../../platform/signals.ts'
+import { spawnFailure } from '../common/spawn-failure.ts'
 
 /** How long a process and its children may take to exit after SIGTERM. */
 export const graceMs = 5000
@@ -63,7 +63,7 @@ export class CommandProcesses implements ApplicationProcesses {
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk: Buffer) => this.#appendOutput(chunk))
     await new Promise<void>((resolve, reject) => {
       child.once('spawn', resolve)
-      child.once('error', (error) => reject(startFailure(this.#command[0] ?? '', error)))
+      child.once('error', (error) => reject(spawnFailure(this.#command[0] ?? '', error)))
     })
     const exited = new Promise<number | null>((resolve) => child.once('exit', resolve))
     const running: Running = {

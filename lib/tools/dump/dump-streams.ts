@@ -3,8 +3,8 @@ import { createReadStream, createWriteStream } from 'node:fs'
 import { PassThrough, type Transform, type Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import * as zlib from 'node:zlib'
-import { readFailure, systemCode, usageFailure, writeFailure } from '../../common/failure.ts'
-import { inputName } from '../../common/input.ts'
+import { readFailure, systemCode, usageFailure, writeFailure } from '../common/failure.ts'
+import { inputName } from '../common/input.ts'
 
 /** The Zstandard functions that node:zlib has had since Node.js 22.15. */
 interface NodeZstd {

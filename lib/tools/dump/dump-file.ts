@@ -3,11 +3,11 @@
  * Records are either JSON lines, as `consume --json` prints them, or Kafka record batches, each preceded by a line with
  * its partition, offset and size.
  */
-import { crc32c } from '../../../common/crc32c.ts'
-import type { NamedPartition } from '../../../client/topic-partition.ts'
-import { exit, Failure, usageFailure } from '../../common/failure.ts'
-import { ByteOutput } from '../shared/output.ts'
-import type { topicsFile } from '../../topics-file/write.ts'
+import { crc32c } from '../../common/crc32c.ts'
+import type { NamedPartition } from '../../client/topic-partition.ts'
+import { ByteOutput } from '../common/byte-output.ts'
+import { exit, Failure, usageFailure } from '../common/failure.ts'
+import type { topicsFile } from '../topics-file/write.ts'
 
 /** The encoding of the records in a dump. */
 export type DumpFormat = 'json' | 'batches'

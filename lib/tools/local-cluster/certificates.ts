@@ -14,7 +14,7 @@ import {
 } from '@peculiar/x509'
 import { randomBytes, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
-import { nodeSubject } from '../../local-cluster/security-files.ts'
+import { nodeSubject } from './security-files.ts'
 
 /** A certificate with its private key, both in PEM. */
 export interface KeyPair {

@@ -4,11 +4,11 @@ import { createServer as createHttpServer } from 'node:http'
 import { connect, createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import t from 'tap'
-import type { HeldCall } from '../../../../lib/tools/chaos/deps.ts'
-import { parseDependencies } from '../../../../lib/tools/cli/chaos/application-dependencies.ts'
-import { parseConnectionString } from '../../../../lib/tools/cli/chaos/dependency-address.ts'
-import { DependencyProxy } from '../../../../lib/tools/cli/chaos/dependency-proxy.ts'
-import { freePort, host } from '../../../../lib/tools/local-cluster/port-search.ts'
+import type { HeldCall } from '../../../lib/tools/chaos/deps.ts'
+import { parseDependencies } from '../../../lib/tools/local-chaos/application-dependencies.ts'
+import { parseConnectionString } from '../../../lib/tools/local-chaos/dependency-address.ts'
+import { DependencyProxy } from '../../../lib/tools/local-chaos/dependency-proxy.ts'
+import { freePort, host } from '../../../lib/tools/local-cluster/port-search.ts'
 
 t.test('replaces only the address in a connection string', async (t) => {
   const cases = [

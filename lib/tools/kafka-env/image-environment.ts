@@ -1,13 +1,13 @@
 /** Builds a node's config from environment variables, with the defaults and derived values of Kafka's images. */
 import { createHash } from 'node:crypto'
-import { parseAddress } from '../../../common/address.ts'
-import { messageOf } from '../../../common/errors.ts'
-import { splitList } from '../../../config/define.ts'
+import { parseAddress } from '../../common/address.ts'
+import { messageOf } from '../../common/errors.ts'
+import { splitList } from '../../config/define.ts'
 import { bitnamiPrefix, classifyVariable } from './image-variables.ts'
-import type { ConfigEntry } from '../../../config/parse.ts'
-import { parseVoters } from '../../../config/quorum-addresses.ts'
-import { ConfigError, isClusterId } from '../../../config/resolve.ts'
-import { standardAuthorizer } from '../../../config/security-configs.ts'
+import type { ConfigEntry } from '../../config/parse.ts'
+import { parseVoters } from '../../config/quorum-addresses.ts'
+import { ConfigError, isClusterId } from '../../config/resolve.ts'
+import { standardAuthorizer } from '../../config/security-configs.ts'
 
 /** Environment variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>

@@ -1,27 +1,27 @@
-/** `samsa chaos kill|pause|resume|stop|start`: signals and restarts node processes. */
-import type { DirFlags } from '../shared/base-command.ts'
-import type { ProcessAction, ProcessFlags } from './flags.ts'
-import { exit, Failure } from '../../common/failure.ts'
-import { dirFlag } from '../../local-cluster/cluster-files.ts'
-import {
-  type ClusterState,
-  type NodeState,
-  readState,
-  requireState,
-  withNodes,
-} from '../../local-cluster/cluster-state.ts'
-import { markStopped } from '../shared/mark-stopped.ts'
-import { updateState, withDirectoryLock } from '../../local-cluster/directory-lock.ts'
-import { killNode, startNodes, stopNode } from '../../local-cluster/launch.ts'
-import { targetNodes } from '../../local-cluster/node-targets.ts'
-import { findProcess, setPaused } from '../../local-cluster/processes.ts'
-import { waitForMajority, waitUntilReady } from '../../local-cluster/readiness.ts'
-import { duration } from '../../../common/quantities.ts'
-import { print, printJson } from '../shared/output.ts'
+/** Signals and restarts the node processes of a local cluster. */
+import { exit, Failure } from '../common/failure.ts'
+import { dirFlag } from '../local-cluster/cluster-files.ts'
+import { type ClusterState, type NodeState, readState, withNodes } from '../local-cluster/cluster-state.ts'
+import { markStopped } from '../local-cluster/mark-stopped.ts'
+import { updateState, withDirectoryLock } from '../local-cluster/directory-lock.ts'
+import { killNode, startNodes, stopNode } from '../local-cluster/launch.ts'
+import { findProcess, setPaused } from '../local-cluster/processes.ts'
+import { waitForMajority, waitUntilReady } from '../local-cluster/readiness.ts'
 
-interface ActionFlags extends Omit<ProcessFlags, keyof DirFlags> {
+/** An action on a node process. */
+export type ProcessAction = 'kill' | 'pause' | 'resume' | 'stop' | 'start'
+
+/** Options of an action. All times are in seconds. */
+interface ActionOptions {
+  /** The time that started nodes have to become ready. */
+  readonly timeout: number
   /** Defaults to `timeout`. */
   readonly majorityTimeout?: number
+  /** The time that a node has to shut down gracefully before it is killed. */
+  readonly grace?: number | undefined
+  /** Whether a start waits until the nodes are ready, which is the default. */
+  readonly wait?: boolean | undefined
+  readonly warn: (message: string) => void
 }
 
 /** The result of an action on one node. */
@@ -43,39 +43,8 @@ export function unchanged({ id, pid }: Pick<NodeState, 'id' | 'pid'>, outcome: s
   return { id, pid, outcome, changed: false }
 }
 
-/** Prints the outcomes; `startedAt` is when the command began, on the monotonic clock. */
-export function printOutcomes(
-  action: string,
-  outcomes: readonly NodeOutcome[],
-  startedAt: number,
-  flags: DirFlags,
-): void {
-  const tookMs = Math.round(performance.now() - startedAt)
-  if (flags.json === true) return printJson({ action, tookMs, nodes: outcomes })
-  for (const { id, pid, outcome } of outcomes)
-    print(
-      `Node ${id}${pid === null ? '' : ` (pid ${pid})`} ${outcome}${outcome === ready ? ` after ${duration(tookMs)}` : ''}.`,
-    )
-}
-
-const ready = 'is ready'
-
-/** How many seconds to wait for concurrent commands to start enough voters for a majority. */
-const majorityTimeout = 1
-
-/** Runs the command. */
-export async function chaosProcesses(
-  action: ProcessAction,
-  words: readonly string[],
-  flags: ProcessFlags,
-): Promise<void> {
-  const startedAt = performance.now()
-  const state = await requireState(flags.dir)
-  const candidates = action === 'start' ? 'down' : action === 'resume' ? 'paused' : 'running'
-  const nodes = await targetNodes(words, state, flags.timeout * 1000, candidates)
-  const outcomes = await actOnNodes(action, state, nodes, { ...flags, majorityTimeout }, words.includes('all'))
-  printOutcomes(action, outcomes, startedAt, flags)
-}
+/** The outcome of a node that has started, and has become ready. */
+export const ready = 'is ready'
 
 /**
  * Applies the action to all nodes concurrently. Throws Failure, for example if a node that should be paused is down.
@@ -85,11 +54,11 @@ export async function actOnNodes(
   action: ProcessAction,
   state: ClusterState,
   nodes: readonly NodeState[],
-  flags: ActionFlags,
+  options: ActionOptions,
   isAll = false,
 ): Promise<readonly NodeOutcome[]> {
-  if (action === 'start') return start(state.dir, nodes, flags)
-  const outcomes = await Promise.all(nodes.map((node) => act(action, state, node, flags, isAll)))
+  if (action === 'start') return start(state.dir, nodes, options)
+  const outcomes = await Promise.all(nodes.map((node) => act(action, state, node, options, isAll)))
   if (action === 'stop') {
     await withDirectoryLock(state.dir, async () => {
       const now = await readState(state.dir)
@@ -97,6 +66,7 @@ export async function actOnNodes(
         await markStopped(
           now,
           nodes.map(({ id }) => id),
+          options.warn,
         )
     })
   }
@@ -107,14 +77,14 @@ async function act(
   action: Exclude<ProcessAction, 'start'>,
   { dir }: ClusterState,
   node: NodeState,
-  flags: ActionFlags,
+  options: ActionOptions,
   isAll: boolean,
 ): Promise<NodeOutcome> {
   switch (action) {
     case 'kill':
       return (await killNode(dir, node)) ? changed(node, 'killed') : unchanged(node, 'was not running')
     case 'stop': {
-      const outcome = await stopNode(dir, node, (flags.grace ?? 15) * 1000)
+      const outcome = await stopNode(dir, node, (options.grace ?? 15) * 1000)
       return outcome === 'was not running'
         ? unchanged(node, outcome)
         : changed(node, outcome === 'killed' ? 'did not stop in time and was killed' : 'stopped')
@@ -148,7 +118,7 @@ export function pausedFailure(id: number, dir: string): Failure {
   })
 }
 
-async function start(dir: string, nodes: readonly NodeState[], flags: ActionFlags): Promise<readonly NodeOutcome[]> {
+async function start(dir: string, nodes: readonly NodeState[], options: ActionOptions): Promise<readonly NodeOutcome[]> {
   const ids = nodes.map(({ id }) => id)
   const { state, started } = await withDirectoryLock(dir, async () => {
     const now = await readState(dir)
@@ -162,10 +132,10 @@ async function start(dir: string, nodes: readonly NodeState[], flags: ActionFlag
     }
     return { state: down.length > 0 ? await startNodes(now, down) : now, started: down }
   })
-  const isWaiting = flags.wait !== false
+  const isWaiting = options.wait !== false
   if (isWaiting) {
-    await waitForMajority(state, ids, (flags.majorityTimeout ?? flags.timeout) * 1000)
-    await waitUntilReady(state, ids, [], flags.timeout * 1000)
+    await waitForMajority(state, ids, (options.majorityTimeout ?? options.timeout) * 1000)
+    await waitUntilReady(state, ids, [], options.timeout * 1000)
     if (state.nodes.some(({ id, wasReady }) => started.includes(id) && !wasReady))
       await updateState(dir, (now) => withNodes(now, started, () => ({ wasReady: true })))
   }

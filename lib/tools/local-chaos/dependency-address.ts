@@ -1,5 +1,5 @@
 /** Finds the address in a connection string, so that it can be replaced with the address of a proxy. */
-import { type Address, formatAddress, parseAddress } from '../../../common/address.ts'
+import { type Address, formatAddress, parseAddress } from '../../common/address.ts'
 
 /** A connection string that contains one TCP address. */
 export interface ConnectionString {

@@ -1,9 +1,9 @@
 /** Reports the state of node processes to chaos runs. */
-import { resourceUsage } from '../../../platform/resource-usage.ts'
-import type { NodeUsage } from '../../chaos/core/mixed/statistics.ts'
-import type { ProcessState } from '../../chaos/deps.ts'
-import type { ClusterState } from '../../local-cluster/cluster-state.ts'
-import { findProcesses } from '../../local-cluster/processes.ts'
+import { resourceUsage } from '../../platform/resource-usage.ts'
+import type { NodeUsage } from '../chaos/core/mixed/statistics.ts'
+import type { ProcessState } from '../chaos/deps.ts'
+import type { ClusterState } from '../local-cluster/cluster-state.ts'
+import { findProcesses } from '../local-cluster/processes.ts'
 
 /** Returns the state of each node's process, keyed by node id. */
 export async function processesOf(state: ClusterState): Promise<ReadonlyMap<number, ProcessState>> {

@@ -4,8 +4,8 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { historiesPath } from './history-file.ts'
-import { exit, Failure, systemCode } from '../../common/failure.ts'
-import { processExists } from '../../../platform/process-table.ts'
+import { exit, Failure, systemCode } from '../common/failure.ts'
+import { processExists } from '../../platform/process-table.ts'
 
 /**
  * Runs `work` while holding the lock. Throws Failure if another run is in progress on the cluster in `dir`, an absolute

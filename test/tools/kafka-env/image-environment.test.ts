@@ -5,10 +5,10 @@ import {
   type Environment,
   readImageEnvironment,
   withVariableNames,
-} from '../../../../lib/tools/cli/node/image-environment.ts'
-import { resolveConfig } from '../../../../lib/config/resolve.ts'
-import { standardAuthorizer } from '../../../../lib/config/security-configs.ts'
-import { assertMatch, assertThrows } from '../../../support/assertions.ts'
+} from '../../../lib/tools/kafka-env/image-environment.ts'
+import { resolveConfig } from '../../../lib/config/resolve.ts'
+import { standardAuthorizer } from '../../../lib/config/security-configs.ts'
+import { assertMatch, assertThrows } from '../../support/assertions.ts'
 
 const secrets = { '/etc/kafka/secrets/password': 'secret \r\n' }
 const read = (environment: Environment, file: Record<string, string> = {}) =>

@@ -2,21 +2,20 @@
  * Injects faults into the nodes of a local cluster: cut or slow links, full or slow disks, and skewed clocks. Requests
  * use a node's client listener, where no fault affects them. A link fault can be injected at either end of the link.
  */
-import { injectFaults, type FaultCommand } from '../../../client/admin/faults.ts'
-import { ResponseError } from '../../../client/errors.ts'
-import { unreachable } from '../../../common/assert.ts'
-import { describeClientFault } from '../../../common/client-faults.ts'
-import { cpuSliceMs, type Fault, type FaultDirection, type LinkFault } from '../../../common/faults.ts'
-import { exit, Failure, protocolError } from '../../common/failure.ts'
-import { dirFlag } from '../../local-cluster/cluster-files.ts'
-import { type ClusterState, type NodeState, requireNode, requireState } from '../../local-cluster/cluster-state.ts'
-import { findProcess } from '../../local-cluster/processes.ts'
-import { runningBrokers } from '../../local-cluster/node-targets.ts'
-import { queryNodes } from '../../local-cluster/node-client.ts'
-import { nodeNames } from '../../../common/enumeration.ts'
-import { duration } from '../../../common/quantities.ts'
-import { actOnNodes, changed, type NodeOutcome, notRunningFailure, pausedFailure, unchanged } from './node-actions.ts'
-import type { ProcessAction } from './flags.ts'
+import { injectFaults, type FaultCommand } from '../../client/admin/faults.ts'
+import { ResponseError } from '../../client/errors.ts'
+import { unreachable } from '../../common/assert.ts'
+import { describeClientFault } from '../../common/client-faults.ts'
+import { cpuSliceMs, type Fault, type FaultDirection, type LinkFault } from '../../common/faults.ts'
+import { exit, Failure, protocolError } from '../common/failure.ts'
+import { dirFlag } from '../local-cluster/cluster-files.ts'
+import { type ClusterState, type NodeState, requireNode, requireState } from '../local-cluster/cluster-state.ts'
+import { findProcess } from '../local-cluster/processes.ts'
+import { runningBrokers } from '../local-cluster/node-targets.ts'
+import { queryNodes } from '../local-cluster/node-client.ts'
+import { nodeNames } from '../../common/enumeration.ts'
+import { duration } from '../../common/quantities.ts'
+import { actOnNodes, changed, type NodeOutcome, notRunningFailure, pausedFailure, type ProcessAction, unchanged } from './node-actions.ts'
 
 /** The outcome for one node, with its faults. */
 export interface FaultOutcome extends NodeOutcome {
@@ -321,7 +320,7 @@ export function faultFailure(error: ResponseError, dir: string): Failure {
  * Returns the actions of a chaos run on the cluster in `dir`. Each action reads the cluster state again, and throws
  * Failure.
  */
-export function chaosActions(dir: string, timeoutMs: number) {
+export function chaosActions(dir: string, timeoutMs: number, warn: (message: string) => void) {
   const on = async <T>(id: number, act: (state: ClusterState, node: NodeState) => Promise<T>): Promise<void> => {
     const state = await requireState(dir)
     await act(state, requireNode(state, id))
@@ -329,7 +328,7 @@ export function chaosActions(dir: string, timeoutMs: number) {
   const processAction =
     (action: ProcessAction) =>
     (id: number): Promise<void> =>
-      on(id, (state, node) => actOnNodes(action, state, [node], { timeout: timeoutMs / 1000 }))
+      on(id, (state, node) => actOnNodes(action, state, [node], { timeout: timeoutMs / 1000, warn }))
   return {
     kill: processAction('kill'),
     pause: processAction('pause'),

@@ -5,9 +5,9 @@
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { Transform } from 'node:stream'
-import type { Address } from '../../../common/address.ts'
-import type { Phase } from '../../../common/request-steps.ts'
-import type { Dependency, HeldCall } from '../../chaos/deps.ts'
+import type { Address } from '../../common/address.ts'
+import type { Phase } from '../../common/request-steps.ts'
+import type { Dependency, HeldCall } from '../chaos/deps.ts'
 
 const socketOptions = { allowHalfOpen: true, noDelay: true } as const
 

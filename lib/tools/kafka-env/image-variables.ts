@@ -1,7 +1,7 @@
 /** Classifies the environment variables of the Apache, Confluent and Bitnami container images of Kafka. */
-import { isBrokerConfig, unlistedKey } from '../../../config/broker-configs.ts'
-import { overriddenConfig } from '../../../config/listener-configs.ts'
-import { suggestBrokerConfig } from '../../../config/suggestion.ts'
+import { isBrokerConfig, unlistedKey } from '../../config/broker-configs.ts'
+import { overriddenConfig } from '../../config/listener-configs.ts'
+import { suggestBrokerConfig } from '../../config/suggestion.ts'
 
 /** The meaning of an environment variable for a node. */
 export type ImageVariable =

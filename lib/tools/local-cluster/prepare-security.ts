@@ -4,16 +4,15 @@ import { mkdir, readFile } from 'node:fs/promises'
 import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { scramCredentials } from '../../../client/admin/users.ts'
-import type { Acl } from '../../../common/acls.ts'
-import { parseAddress } from '../../../common/address.ts'
-import { parseAcls } from '../acl/syntax.ts'
-import { systemCode } from '../../common/failure.ts'
-import { clientConfigPath, securityPath } from '../../local-cluster/cluster-files.ts'
-import { type ClusterState, type NodeState, writeAtomically } from '../../local-cluster/cluster-state.ts'
-import { hostListeners } from '../../local-cluster/host-listeners.ts'
-import type { KeyPair } from '../cert/certificates.ts'
-import { javaSettings } from '../user/client-settings.ts'
+import { scramCredentials } from '../../client/admin/users.ts'
+import { type Acl, anyName } from '../../common/acls.ts'
+import { parseAddress } from '../../common/address.ts'
+import { systemCode } from '../common/failure.ts'
+import { clientConfigPath, securityPath } from './cluster-files.ts'
+import { type ClusterState, type NodeState, writeAtomically } from './cluster-state.ts'
+import { hostListeners } from './host-listeners.ts'
+import type { KeyPair } from './certificates.ts'
+import { javaSettings } from './client-settings.ts'
 import {
   adminUser,
   appUser,
@@ -23,14 +22,16 @@ import {
   initialRecordsPath,
   nodeKeyPath,
   renewalDays,
-} from '../../local-cluster/security-files.ts'
-import { restrictToOwner } from '../../../platform/files.ts'
+} from './security-files.ts'
+import { restrictToOwner } from '../../platform/files.ts'
 
-/** The initial permissions of the user `app`. */
-const appPermissions = [
-  ['read,write,create', '*'],
-  ['read', 'group', '*'],
-  ['write', 'transactional-id', '*'],
+/** The initial permissions of the user `app`, which apply to all resources of their types. */
+const appPermissions: readonly Pick<Acl, 'operation' | 'resourceType'>[] = [
+  { operation: 'read', resourceType: 'topic' },
+  { operation: 'write', resourceType: 'topic' },
+  { operation: 'create', resourceType: 'topic' },
+  { operation: 'read', resourceType: 'group' },
+  { operation: 'write', resourceType: 'transactionalId' },
 ]
 
 const authorityKeyPath = (dir: string): string => join(securityPath(dir), 'ca.key')
@@ -64,7 +65,7 @@ export async function renewCertificates(state: ClusterState): Promise<void> {
 
 async function issue(state: ClusterState, nodes: readonly NodeState[], authority: KeyPair): Promise<void> {
   if (nodes.length === 0) return
-  const { issueNodeCertificate } = await import('../cert/certificates.ts')
+  const { issueNodeCertificate } = await import('./certificates.ts')
   for (const node of nodes) {
     const { certificate, key } = await issueNodeCertificate(authority, hostsOf(state, node))
     await writePrivate(nodeKeyPath(state.dir, node.id), key + certificate)
@@ -77,7 +78,7 @@ async function readAuthority(dir: string): Promise<KeyPair | undefined> {
 }
 
 async function newAuthority({ dir, clusterId }: ClusterState): Promise<KeyPair> {
-  const { createAuthority } = await import('../cert/certificates.ts')
+  const { createAuthority } = await import('./certificates.ts')
   const authority = await createAuthority(`Samsa cluster ${clusterId}`)
   await writePrivate(authorityKeyPath(dir), authority.key)
   await writePrivate(authorityPath(dir), authority.certificate)
@@ -94,10 +95,10 @@ async function createUsers(dir: string, authority: string): Promise<void> {
     await writePrivate(clientConfigPath(dir, name), javaSettings({ user: name, password, authority }))
     credentials.push(...scramCredentials({ name, password, salt: randomBytes(16) }))
   }
-  const acls = appPermissions.flatMap((words) => parseAcls([appUser, 'to', ...words]))
+  const scope = { principal: `User:${appUser}`, host: anyName, patternType: 'literal', resourceName: anyName } as const
   const records = [
     ...credentials.map((credential) => ({ type: 'scramCredential', ...credential })),
-    ...acls.map((acl): Acl & { type: 'acl' } => ({ type: 'acl', permission: 'allow', ...acl })),
+    ...appPermissions.map((acl): Acl & { type: 'acl' } => ({ type: 'acl', permission: 'allow', ...scope, ...acl })),
   ]
   await writePrivate(initialRecordsPath(dir), JSON.stringify(records))
 }
