@@ -400,12 +400,6 @@ export const longestFile = 500
 /** Maximum number of lines in a function. */
 export const longestFunction = { sources: 70, tests: 120 } as const
 
-/**
- * Functions that already exceeded the limit when the rule was introduced, as `path#name` with their line counts. The
- * list can only shrink: the test fails if a function grows, or if it shrinks and its count here is not lowered.
- */
-export const longFunctions: Readonly<Record<string, number>> = {}
-
 /** Index files that list the exports of neighbouring files. No other file may re-export. */
 export const registries: readonly string[] = [
   'lib/protocol/schemas/index.ts',
@@ -425,9 +419,6 @@ export const entries: readonly RegExp[] = [
   publicEntryPoint,
   /^lib\/web\/page\/main\.tsx$/,
 ]
-
-/** Source files and folders (with a trailing slash) that only tests use so far, with the reason for keeping each. */
-export const waiting: Readonly<Record<string, string>> = {}
 
 /** Text that no project file may contain. The patterns are split so that they do not match this file. */
 export const forbiddenWords: readonly { readonly pattern: RegExp; readonly why: string }[] = [

@@ -1,26 +1,6 @@
 /** The rules of the tidy test. Each takes the source files and returns messages with a location and a suggested fix. */
 import ts from 'typescript'
-import {
-  emptyNames,
-  entries,
-  loadedLate,
-  longestFile,
-  longestFunction,
-  longFunctions,
-  mayImport,
-  mayImportTypes,
-  outsideModules,
-  packageHomes,
-  publicEntryPoint,
-  pureExceptions,
-  pureFolders,
-  realWorldFile,
-  realWorldFolders,
-  registries,
-  storageLayers,
-  waiting,
-  widestComment,
-} from './layers.ts'
+import { emptyNames, entries, loadedLate, longestFile, longestFunction, mayImport, mayImportTypes, outsideModules, packageHomes, publicEntryPoint, pureExceptions, pureFolders, realWorldFile, realWorldFolders, registries, storageLayers, widestComment } from './layers.ts'
 import { type Import, lineOf, type SourceFile, walk } from './source-tree.ts'
 
 /** A rule over all sources. */
@@ -284,7 +264,6 @@ export const fileSize: Rule = (files) =>
 /** Functions must not exceed the line limit. */
 export const functionSize: Rule = (files) => {
   const found: string[] = []
-  const seen = new Set<string>()
   for (const file of files) {
     const limit = file.path.startsWith('test/') ? longestFunction.tests : longestFunction.sources
     walk(file.syntax, (node) => {
@@ -292,22 +271,9 @@ export const functionSize: Rule = (files) => {
       const first = lineOf(file.syntax, node)
       const lines = file.syntax.getLineAndCharacterOfPosition(node.getEnd()).line + 2 - first
       if (lines <= limit) return
-      const key = `${file.path}#${functionName(node)}`
-      const allowed = longFunctions[key]
-      seen.add(key)
-      if (allowed === undefined || lines > allowed)
-        found.push(
-          `${file.path}:${first}: ${functionName(node)} has ${lines} lines, but the limit is ${allowed ?? limit}; split it`,
-        )
-      else if (lines < allowed)
-        found.push(
-          `${file.path}:${first}: ${functionName(node)} now has only ${lines} lines; lower its limit in test/tidy/layers.ts`,
-        )
+      found.push(`${file.path}:${first}: ${functionName(node)} has ${lines} lines, but the limit is ${limit}; split it`)
     })
   }
-  for (const key of Object.keys(longFunctions))
-    if (!seen.has(key))
-      found.push(`${key} is within the limit or no longer exists; remove it from longFunctions in test/tidy/layers.ts`)
   return found
 }
 
@@ -375,18 +341,9 @@ export const reachable =
     )
     const byTests = spread(graph, starts)
     const used = (path: string): boolean => byProgram.has(path) || (path.startsWith('test/') && byTests.has(path))
-    const waits = (path: string, place: string): boolean =>
-      place.endsWith('/') ? path.startsWith(place) : path === place
-    const places = Object.keys(waiting)
-    const idle = paths.filter((path) => !used(path) && !places.some((place) => waits(path, place)))
-    const arrived = places.filter((place) => paths.some((path) => waits(path, place) && used(path)))
-    return [
-      ...idle.map(
-        (path) =>
-          `${path}: ${byTests.has(path) ? 'only tests use it' : 'nothing imports it'}; use it, delete it, or add it to "waiting" in test/tidy/layers.ts with a reason`,
-      ),
-      ...arrived.map((place) => `${place}: is now in use; remove it from "waiting" in test/tidy/layers.ts`),
-    ]
+    return paths
+      .filter((path) => !used(path))
+      .map((path) => `${path}: ${byTests.has(path) ? 'only tests use it' : 'nothing imports it'}; use it or delete it`)
   }
 
 /** Code must not bypass the type checker, and must use only erasable syntax. */
