@@ -8,7 +8,7 @@ const topLevel = new Set([
   ...['.ci', '.github', 'bin', 'docs', 'lib', 'raft', 'storage', 'test'].map((folder) => `${folder}/`),
   ...['.gitattributes', '.gitignore', '.npmrc', '.oxfmtrc.json', '.oxlintrc.json'],
   ...['CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'NOTICE', 'README.md', 'llms.txt'],
-  ...['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.source.json'],
+  ...['package.json', 'package-lock.json', 'tsconfig.json'],
 ])
 
 const maxTextBytes = 100_000
