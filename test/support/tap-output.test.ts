@@ -12,6 +12,7 @@ t.test('skipped tests are listed with their reasons and do not count as passed',
     '# { total: 2, pass: 0, skip: 2 }',
   ].join('\n')
   t.strictSame(summarize(output, 0), {
+    cases: 0,
     passed: 0,
     failed: 0,
     skips: [
@@ -23,13 +24,17 @@ t.test('skipped tests are listed with their reasons and do not count as passed',
 })
 
 t.test('a test file fails if its process fails, its output is truncated, or it has no assertions', (t) => {
-  t.strictSame(summarize(passing, 0), { passed: 1, failed: 0, skips: [] })
+  t.strictSame(summarize(passing, 0), { cases: 1, passed: 1, failed: 0, skips: [] })
   t.equal(summarize(passing, 1).failed, 1)
   t.equal(summarize(passing, null).failed, 1)
   t.equal(summarize('ok 1 - a\n', 0).failed, 1)
   t.equal(summarize('1..0\n# { total: 0, pass: 0 }\n', 0).failed, 1)
   t.equal(summarize('1..3\n# { total: 3, pass: 1, fail: 2 }\n', 1).failed, 2)
   t.end()
+})
+
+t.test('a test counts as a case unless it has subtests', async (t) => {
+  t.equal(summarize('# Subtest: a\n# Subtest: b\n    # Subtest: b1\n    # Subtest: b2\n# Subtest: c\n', 0).cases, 4)
 })
 
 t.test('the summary names the first failure', (t) => {

@@ -8,6 +8,8 @@ export interface Skip {
 
 /** The outcome of one test file. */
 export interface TapSummary {
+  /** The number of tests without subtests. A file that only has top-level assertions is one case. */
+  readonly cases: number
   readonly passed: number
   /** At least 1 if the process failed or its output is incomplete. */
   readonly failed: number
@@ -16,7 +18,7 @@ export interface TapSummary {
   readonly firstFailure?: string
 }
 
-/** Counts the assertions of a test file and lists its skips. A file that reports nothing at all has failed. */
+/** Counts the cases and assertions of a file, and lists its skips. A file that reports nothing at all has failed. */
 export function summarize(output: string, exitCode: number | null): TapSummary {
   const counts = /^# \{ total: (\d+)(?:, pass: (\d+))?(?:, fail: (\d+))?/m.exec(output)
   const passed = Number(counts?.[2] ?? 0)
@@ -26,7 +28,9 @@ export function summarize(output: string, exitCode: number | null): TapSummary {
   )
   const isComplete = exitCode === 0 && /^1\.\.\d+/m.test(output) && passed + skips.length > 0
   const firstFailure = /^ *not ok \d+ (?:- )?(.{1,400})/m.exec(output)?.[1]
-  return { passed, failed: isComplete ? failed : Math.max(1, failed), skips, ...(firstFailure && { firstFailure }) }
+  const depths = [...output.matchAll(/^( *)# Subtest\b/gm)].map(([, indent = '']) => indent.length)
+  const cases = depths.filter((depth, index) => (depths[index + 1] ?? 0) <= depth).length || Math.min(1, passed)
+  return { cases, passed, failed: isComplete ? failed : Math.max(1, failed), skips, ...(firstFailure && { firstFailure }) }
 }
 
 /** Returns the failed assertions with their diagnostics, or the end of the output if the process crashed. */

@@ -109,9 +109,10 @@ function printSummary(results: readonly TestResult[]): void {
       (run) =>
         `Failed: ${run.name}\n  ${run.firstFailure ?? 'no assertion failed'}\n  Repeat it with: ${repeatCommand(run)}\n`,
     )
-  const sum = (key: 'passed' | 'failed'): number => results.reduce((total, result) => total + result[key], 0)
+  const sum = (key: 'cases' | 'passed' | 'failed'): number => results.reduce((total, result) => total + result[key], 0)
+  const cases = `${sum('cases')} test cases with ${sum('passed') + sum('failed')} assertions\n`
   const counts = `${results.length} files: ${sum('passed')} passed, ${sum('failed')} failed, ${skips.length} skipped\n`
-  process.stdout.write(`\n${[...new Set(skips), ...failures, counts].join('')}`)
+  process.stdout.write(`\n${[...new Set(skips), ...failures, cases, counts].join('')}`)
 }
 
 /** Executes the runs concurrently, prints a summary, and sets the exit code of this process. */
