@@ -28,6 +28,19 @@ jobs:
       - if: github.event_name == 'schedule'
         run: npm run test:soak -- --minutes 60
 
+  # The container of the job above may not create namespaces, so it skips the image.
+  image:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - run: sudo apt-get update && sudo apt-get install -y buildah mmdebstrap debian-archive-keyring kcat
+      - run: npm ci
+      - run: .ci/image
+
   other-systems:
     strategy:
       fail-fast: false
