@@ -14,8 +14,8 @@ import { createUser, python } from './user.ts'
 const limitMs = 600_000
 t.setTimeout(limitMs)
 
-const example = (page: string, heading: string): string =>
-  /^```\w+\n([^]*?)^```/m.exec(pageSection(`docs/${page}.md`, heading))?.[1] ?? ''
+const example = (heading: string): string =>
+  /^```\w+\n([^]*?)^```/m.exec(pageSection('docs/testing-examples.md', heading))?.[1] ?? ''
 const missing = (name: string) => findProgram(name) === undefined && `there is no ${name}`
 
 if (process.platform !== 'linux') t.plan(0, 'the release workflow tests the executable on other systems')
@@ -129,7 +129,7 @@ async function dataDirectory(t: Test, { folder, user }: Context): Promise<void> 
 async function pytest(t: Test, { user, wheel }: Context): Promise<void> {
   for (const name of ['requirements.txt', 'test_cluster.py'])
     user.write(name, readFileSync(`test/packaging/python/${name}`, 'utf8'))
-  user.write('test_manual.py', example('python', '## The pytest fixture'))
+  user.write('test_manual.py', example('### The pytest fixture'))
   await user.run(`${python} -m venv venv; venv/bin/pip install --no-compile ${wheel} -r requirements.txt`)
   const summary = await user.run(`PATH=${user.withoutSamsa} venv/bin/pytest -n 2 --basetemp base test_*.py`)
   assertMatch(t, summary, containing('= 10 passed'))
@@ -174,13 +174,13 @@ async function runProject({ folder, user }: Context, command: string, files: Rec
 
 async function java(t: Test, context: Context): Promise<void> {
   assertMatch(t, await runChild('mvn', ['--batch-mode', '-f', 'docs/fixtures', 'install']), { code: 0 })
-  const dependency = example('junit-and-go', '## JUnit 5')
+  const dependency = example('### The JUnit 5 fixture')
   const result = await runProject(context, 'mvn --batch-mode test', {
     'pom.xml': readFileSync('test/packaging/pom.xml', 'utf8').replace('</dependencies>', `${dependency}$&`),
-    'src/test/java/OrdersTest.java': example('testing-examples', '## Java'),
+    'src/test/java/OrdersTest.java': example('## Java'),
     'src/test/java/SamsaClusterTest.java': readFileSync('test/packaging/SamsaClusterTest.java', 'utf8'),
-    'src/test/java/FailoverTest.java': example('junit-and-go', '### Test a failover'),
-    'src/test/java/shop/ShopTest.java': example('junit-and-go', '## Replace Testcontainers in Spring Boot'),
+    'src/test/java/FailoverTest.java': example('### Test a failover with JUnit'),
+    'src/test/java/shop/ShopTest.java': example('### Replace Testcontainers in Spring Boot'),
   })
   assertMatch(t, result, { code: 0, stdout: containing('Tests run: 7, Failures: 0, Errors: 0, Skipped: 0') })
 }
@@ -188,8 +188,8 @@ async function java(t: Test, context: Context): Promise<void> {
 async function go(t: Test, context: Context): Promise<void> {
   const result = await runProject(context, 'go test ./...', {
     'go.mod': `module orders\n\nrequire github.com/twmb/franz-go v1.22.2\n\nreplace samsa/samsatest => ${resolve('docs/fixtures')}\n`,
-    'orders_test.go': example('testing-examples', '## Go'),
-    'failover_test.go': example('junit-and-go', '## Go'),
+    'orders_test.go': example('## Go'),
+    'failover_test.go': example('### The Go fixture'),
     'samsatest/samsatest_test.go': readFileSync('test/packaging/samsatest_test.go', 'utf8'),
   })
   assertMatch(t, result, { code: 0, stdout: /^ok\s+orders\s.*\nok\s+orders\/samsatest/ })

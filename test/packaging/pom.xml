@@ -1,4 +1,4 @@
-<!-- The project for the Java examples in docs/testing-examples.md and docs/junit-and-go.md. -->
+<!-- The project for the Java examples in docs/testing-examples.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
