@@ -16,7 +16,7 @@ import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
 import { range } from '../support/range.ts'
 import { seeded } from '../support/seed.ts'
-import { until } from '../support/waiting.ts'
+import { take, until } from '../support/waiting.ts'
 
 const given = process.env['BOOTSTRAP']
 const set = { 'group.consumer.min.heartbeat.interval.ms': 200, 'group.consumer.heartbeat.interval.ms': 200 }
@@ -52,12 +52,6 @@ async function newTopic(partitions = 1, configs: Readonly<Record<string, string>
 function consumerOf(topic: string, options: Partial<ConsumerOptions<string, string, string>> = {}) {
   const reading = { topics: [topic], autoOffsetReset: 'earliest', heartbeatIntervalMs: 200, onRetry: () => undefined }
   return new Consumer<string, string>({ ...common, ...reading, key: text, value: text, ...options })
-}
-
-async function take<T>(records: AsyncIterable<T>, count: number): Promise<T[]> {
-  const taken: T[] = []
-  for await (const record of records) if (taken.push(record) === count) break
-  return taken
 }
 
 /** Returns the committed values of a topic with one partition. */

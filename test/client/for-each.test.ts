@@ -5,7 +5,7 @@ import { Admin, Consumer, type ConsumerRecord, json, Producer, text } from '../.
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertRejects } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
-import { until } from '../support/waiting.ts'
+import { take, until } from '../support/waiting.ts'
 
 const partitions = 6
 const cluster = await createCluster({ topics: { orders: { partitions }, typed: { partitions: 1 } } })
@@ -38,12 +38,6 @@ async function fill(perPartition: number): Promise<void> {
 
 const committed = async (): Promise<number> =>
   (await admin.listGroupOffsets('g')).reduce((sum, { nextOffset }) => sum + nextOffset, 0)
-
-async function take<T>(records: AsyncIterable<T>, count: number): Promise<T[]> {
-  const taken: T[] = []
-  for await (const record of records) if (taken.push(record) === count) break
-  return taken
-}
 
 /** Tracks processed records, and reports records of one partition that overlap or are out of order. */
 class Journal {

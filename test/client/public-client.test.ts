@@ -4,6 +4,7 @@ import t from 'tap'
 import { Admin, Consumer, type ConsumerRecord, json, KafkaError, Producer, text } from '../../lib/client/index.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects, assertThrows } from '../support/assertions.ts'
+import { take } from '../support/waiting.ts'
 
 const cluster = await createCluster({ topics: { orders: { partitions: 2 }, typed: { partitions: 1 } } })
 const bootstrapServers = cluster.bootstrap
@@ -28,12 +29,6 @@ const options = {
   autoOffsetReset: 'earliest',
   value: text,
 } as const
-
-async function take<T>(records: AsyncIterable<T>, count: number): Promise<T[]> {
-  const taken: T[] = []
-  for await (const record of records) if (taken.push(record) === count) break
-  return taken
-}
 
 const placeOf = ({ partition, offset }: ConsumerRecord<unknown, unknown, unknown>): string => `${partition}/${offset}`
 const committed = async (): Promise<number> =>

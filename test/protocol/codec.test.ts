@@ -28,6 +28,7 @@ import { createTopics } from '../../lib/protocol/schemas/19-create-topics.ts'
 import { describeTopicPartitions } from '../../lib/protocol/schemas/75-describe-topic-partitions.ts'
 import { Writer } from '../../lib/protocol/writer.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
+import { hex } from '../support/hex.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 import { arbitraryMessage } from './arbitrary-message.ts'
 import { plainCodec } from './plain-codec.ts'
@@ -57,10 +58,6 @@ function encode(side: AnyCodec, value: unknown): Buffer {
   const writer = new Writer()
   side.encode(writer, value as never)
   return Buffer.concat(writer.finish())
-}
-
-function hex(text: string): Buffer {
-  return Buffer.from(text.replace(/\/\/.*$/gm, '').replace(/\s+/g, ''), 'hex')
 }
 
 t.test('Metadata v1 requests and responses match their golden bytes', async (t) => {

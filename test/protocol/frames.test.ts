@@ -13,10 +13,7 @@ import { fetch } from '../../lib/protocol/schemas/01-fetch.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
-
-function hex(text: string): Buffer {
-  return Buffer.from(text.replace(/\/\/.*$/gm, '').replace(/\s+/g, ''), 'hex')
-}
+import { hex } from '../support/hex.ts'
 
 t.test('requests with both header versions match their golden bytes', async (t) => {
   const old = hex('00000011 0003 0001 00000007 0003 6b6361 00000000')

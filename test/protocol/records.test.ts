@@ -32,6 +32,7 @@ import { splitBatches } from '../../lib/protocol/records/split.ts'
 import { RecordCursor } from '../../lib/protocol/records/record-cursor.ts'
 import { checkStructure } from '../../lib/protocol/records/structure.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
+import { hex } from '../support/hex.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 
 const seed = chooseSeed()
@@ -41,10 +42,6 @@ t.comment(`repeat with: ${repeat}`)
 const codecNames: readonly CodecName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
 await loadCodecs()
-
-function hex(text: string): Buffer {
-  return Buffer.from(text.replace(/\/\/.*$/gm, '').replace(/\s+/g, ''), 'hex')
-}
 
 t.test('a built batch matches its golden bytes', async (t) => {
   const expected = hex(`

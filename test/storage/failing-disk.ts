@@ -1,5 +1,4 @@
 /** An in-memory disk that fails on command and survives the processes that use it. */
-import type { Clock } from '../../lib/common/deps.ts'
 import { systemClock } from '../../lib/common/system-deps.ts'
 import { type Database, openMemory, type Operation } from '../../storage/leveldb/database.ts'
 import { type SpaceReserve, unlimitedReserve } from '../../storage/disk/disk-reserve.ts'
@@ -7,6 +6,7 @@ import { FaultyDatabase } from '../../storage/disk/fault-injection.ts'
 import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../storage/disk/folder.ts'
 import type { StoreOptions } from '../../storage/open.ts'
 import { type Store, StorageError } from '../../storage/types.ts'
+import { hurriedClock } from '../support/clock.ts'
 import { immortal, openTestStore } from './stores.ts'
 
 /** The current faults of the index or the journal. */
@@ -150,7 +150,7 @@ export function reserveOf(hasSpace: () => boolean): SpaceReserve {
 }
 
 /** A clock that shortens all delays. */
-const quick: Clock = { ...systemClock, after: (delayMs, callback) => systemClock.after(Math.min(delayMs, 2), callback) }
+const quick = hurriedClock(2)
 
 /** A store on a disk that may be full, opened by one process after another. */
 export class MortalStore {

@@ -1,6 +1,7 @@
 /** The fake clocks of the tests. */
 import { setImmediate as turn } from 'node:timers/promises'
 import type { Clock, Timer } from '../../lib/common/deps.ts'
+import { systemClock } from '../../lib/common/system-deps.ts'
 
 interface Alarm {
   readonly atMs: number
@@ -134,4 +135,9 @@ export class VirtualClock extends SimulatedClock {
       if (this.timers > 0) this.#schedule()
     })
   }
+}
+
+/** Returns the system clock, but with no timer longer than `maxDelayMs`, so that background work runs often. */
+export function hurriedClock(maxDelayMs: number): Clock {
+  return { ...systemClock, after: (delayMs, call) => systemClock.after(Math.min(delayMs, maxDelayMs), call) }
 }

@@ -16,14 +16,6 @@ export function peakResidentMegabytes(pid: number): number {
 }
 
 /**
- * Returns the file-backed part of the resident memory in MiB, which the system can reclaim at any time. Returns 0 if
- * /proc has no status for the process.
- */
-export function mappedMegabytes(pid: number): number {
-  return existsSync(`/proc/${pid}/status`) ? read(pid, 'RssFile') : 0
-}
-
-/**
  * Returns the proportional set size (PSS) in MiB. Shared pages are divided among the processes that use them, so the
  * values of several processes can be added up. Linux only.
  */

@@ -32,3 +32,10 @@ export async function within<T>(what: string, promise: Promise<T>, limitMs = 60_
     clearTimeout(timer)
   }
 }
+
+/** Waits for the first `count` values of a stream, and then ends the iteration. */
+export async function take<T>(values: AsyncIterable<T>, count: number): Promise<T[]> {
+  const taken: T[] = []
+  for await (const value of values) if (taken.push(value) === count) break
+  return taken
+}

@@ -23,6 +23,7 @@ import {
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import { groupsOptions, liveBroker, plainConfig, raise, silent, topicImage, transactionsOptions, turns } from './fixture.ts'
 import { type HeldLog, HeldLogs } from './held-logs.ts'
+import { plainFetch } from './plain-requests.ts'
 import { type MemoryNetwork, MemoryReplicator } from './replication/memory-replicator.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 import { RunningClock } from '../../../lib/io/running-clock.ts'
@@ -430,15 +431,7 @@ export class World implements MemoryNetwork {
     isolation: FetchRequest['isolation'] = 'readUncommitted',
   ): Promise<FetchResult> {
     const part = { topicPartition, fetchOffset, currentLeaderEpoch: -1, lastFetchedEpoch: -1, maxBytes: 1 << 20 }
-    const request = {
-      maxWaitMs: 0,
-      minBytes: 1,
-      maxBytes: 1 << 20,
-      isolation,
-      rack: '',
-      fromFollower,
-      partitions: [part],
-    } as const
+    const request = { ...plainFetch, isolation, fromFollower, partitions: [part],} as const
     const [result] = (await this.brokers.get(id)?.fetch(request, new AbortController().signal)) ?? []
     if (result === undefined) throw new Error(`node ${id} is down`)
     return result

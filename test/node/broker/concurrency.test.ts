@@ -11,6 +11,7 @@ import { readRecords } from '../../../lib/protocol/records/batch-reader.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { batchWith } from './batches.ts'
 import { heldBroker, turns } from './fixture.ts'
+import { plainFetch } from './plain-requests.ts'
 
 interface Acknowledged {
   readonly partition: number
@@ -188,20 +189,13 @@ t.test('new records complete a delayed fetch, whether the append or the fetch co
     let answered = false
     const fetching = broker
       .fetch(
-        {
-          maxWaitMs: 60_000,
-          minBytes: 1,
-          maxBytes: 1_000_000,
-          isolation: 'readUncommitted',
-          rack: '',
-          partitions: offsets.map((fetchOffset, index) => ({
+        { ...plainFetch, maxWaitMs: 60_000, maxBytes: 1_000_000, partitions: offsets.map((fetchOffset, index) => ({
             topicPartition: { ...tp, partition: index },
             fetchOffset,
             maxBytes: 1_000_000,
             currentLeaderEpoch: -1,
             lastFetchedEpoch: -1,
-          })),
-        },
+          })),},
         new AbortController().signal,
       )
       .then((results) => {

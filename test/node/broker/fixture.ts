@@ -37,8 +37,11 @@ import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from '../../../lib/node/quorum/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
 import { SimulatedClock } from '../../support/clock.ts'
+import { defaultSettings } from '../coordinator/shard-world.ts'
+import { healthyBroker, settledPartition } from '../metadata/plain-records.ts'
 import { HeldLogs } from './held-logs.ts'
 import { Turns } from '../../../lib/io/turns.ts'
+import { plainFetch } from './plain-requests.ts'
 
 /** Metadata that the test changes. Producer ids come in blocks of ten. */
 export class TestQuorum implements Quorum {
@@ -154,18 +157,7 @@ export class TestQuorum implements Quorum {
 
 /** An unfenced broker, whose broker epoch is its id. */
 export function liveBroker(brokerId: NodeId, change: Partial<BrokerImage> = {}): BrokerImage {
-  return {
-    brokerId,
-    brokerEpoch: Number(brokerId),
-    incarnationId: `incarnation-${brokerId}`,
-    directoryId: `directory-${brokerId}`,
-    endpoints: [],
-    rack: undefined,
-    fenced: false,
-    isDiskFull: false,
-    isShuttingDown: false,
-    ...change,
-  }
+  return { ...healthyBroker, brokerId, brokerEpoch: Number(brokerId), incarnationId: `incarnation-${brokerId}`, directoryId: `directory-${brokerId}`, ...change,}
 }
 
 /** Creates the dependencies for a partition on node 1 in a cluster without other nodes. */
@@ -198,22 +190,7 @@ export const raise = (error: Error): never => {
 export const silent: Logger = { debug() {}, info() {}, warn() {}, error() {}, fatal() {}, child: () => silent }
 
 /** Kafka's defaults, except that the first rebalance does not wait for more members. */
-export const plainGroups: GroupSettings = {
-  minSessionTimeoutMs: 6000,
-  maxSessionTimeoutMs: 1_800_000,
-  initialRebalanceDelayMs: 0,
-  maxSize: 0x7fffffff,
-  consumerSessionTimeoutMs: 45_000,
-  consumerHeartbeatIntervalMs: 5000,
-  consumerAssignmentIntervalMs: 1000,
-  consumerMaxSize: 0x7fffffff,
-  consumerAssignors: ['uniform', 'range'],
-  consumerMigrationPolicy: 'bidirectional',
-  offsetMetadataMaxBytes: 4096,
-  offsetsRetentionMs: 604_800_000,
-  offsetsRetentionCheckIntervalMs: 600_000,
-  protocols: ['classic', 'consumer'],
-}
+export const plainGroups: GroupSettings = { ...defaultSettings, initialRebalanceDelayMs: 0 }
 
 /** Options of the group coordinator in tests. */
 export const groupsOptions: GroupCoordinatorOptions = {
@@ -309,19 +286,7 @@ const nodeId: NodeId = 1
 
 /** A topic in the metadata, led by node 1. */
 export function topicImage(name: string, partitions: number, change: Partial<PartitionImage> = {}): TopicImage {
-  const one = (partition: number): PartitionImage => ({
-    partition,
-    replicas: [nodeId],
-    isr: [nodeId],
-    leader: nodeId,
-    leaderEpoch: 3,
-    partitionEpoch: 0,
-    elr: [],
-    lastKnownElr: [],
-    addingReplicas: [],
-    removingReplicas: [],
-    ...change,
-  })
+  const one = (partition: number): PartitionImage => ({ ...settledPartition, partition, replicas: [nodeId], isr: [nodeId], leader: nodeId, leaderEpoch: 3, partitionEpoch: 0, ...change,})
   return {
     topicId: Buffer.from(`id of ${name}`.padEnd(16).slice(0, 16)).toString('base64url'),
     name,
@@ -413,17 +378,9 @@ export async function brokerOver<Logs extends LogStore>(
         ...request
       } = change
       const [result] = await broker.fetch(
-        {
-          maxWaitMs: 0,
-          minBytes: 1,
-          maxBytes: 52_428_800,
-          isolation: 'readUncommitted',
-          rack: '',
-          ...request,
-          partitions: [
+        { ...plainFetch, maxBytes: 52_428_800, ...request, partitions: [
             { topicPartition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes: partitionMaxBytes },
-          ],
-        },
+          ],},
         abandoned,
       )
       return result as FetchResult

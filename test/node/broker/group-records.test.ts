@@ -17,6 +17,7 @@ import type {
 } from '../../../lib/node/coordinator/groups/records.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
+import { plainJoin } from '../coordinator/plain-requests.ts'
 
 const topicId = 'AQIDBAUGBwgJCgsMDQ4PEA'
 const time = 1234567890123
@@ -349,19 +350,7 @@ t.test('mutated bytes are decoded or reported as corrupt, and never throw', asyn
 
 t.test('a request with strings that are too long for a record is detected before encoding', async (t) => {
   const join = (protocolType: string) =>
-    ({
-      kind: 'joinGroup',
-      groupId: 'g',
-      sessionTimeoutMs: 1,
-      rebalanceTimeoutMs: 1,
-      memberId: '',
-      groupInstanceId: null,
-      protocolType,
-      protocols: [{ name: 'range', metadata: Buffer.alloc(100_000) }],
-      reason: null,
-      requiresKnownMemberId: false,
-      supportsSkippingAssignment: false,
-    }) as const
+    ({ ...plainJoin, kind: 'joinGroup', sessionTimeoutMs: 1, rebalanceTimeoutMs: 1, protocolType, protocols: [{ name: 'range', metadata: Buffer.alloc(100_000) }], supportsSkippingAssignment: false,}) as const
   t.equal(hasStorableTexts(join('x'.repeat(32_767))), true)
   t.equal(hasStorableTexts(join('x'.repeat(32_768))), false)
   t.equal(hasStorableTexts(join('\u20ac'.repeat(10_922))), true)

@@ -2,18 +2,9 @@
 import t from 'tap'
 import { BrokerSessions } from '../../../lib/node/controller/broker-sessions.ts'
 import type { BrokerImage } from '../../../lib/node/metadata/image.ts'
+import { healthyBroker } from '../metadata/plain-records.ts'
 
-const broker = (brokerId: number, brokerEpoch = 1, incarnationId = 'first'): BrokerImage => ({
-  brokerId,
-  brokerEpoch,
-  incarnationId,
-  directoryId: 'd',
-  endpoints: [],
-  rack: undefined,
-  fenced: false,
-  isDiskFull: false,
-  isShuttingDown: false,
-})
+const broker = (brokerId: number, brokerEpoch = 1, incarnationId = 'first'): BrokerImage => ({ ...healthyBroker, brokerId, brokerEpoch, incarnationId,})
 
 const limits = { timeoutMs: 3000, graceMs: 150 }
 

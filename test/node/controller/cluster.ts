@@ -14,6 +14,8 @@ import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/me
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
 import { complete } from '../../../lib/common/steps.ts'
+import { healthyBroker } from '../metadata/plain-records.ts'
+import { plainBrokerHeartbeat, plainRegistration, plainTopic } from './plain-requests.ts'
 
 /** A random source that returns sequential values. */
 export class CountingRandom implements Random {
@@ -77,18 +79,7 @@ export class Cluster {
     }
     for (const { id, rack, fenced = false } of brokers) {
       this.replay([
-        {
-          type: 'registerBroker',
-          brokerId: id,
-          brokerEpoch: undefined,
-          incarnationId: `incarnation-${id}`,
-          directoryId: `directory-${id}`,
-          endpoints: [],
-          rack,
-          fenced,
-          isDiskFull: false,
-          isShuttingDown: false,
-        },
+        { ...healthyBroker, type: 'registerBroker', brokerId: id, brokerEpoch: undefined, incarnationId: `incarnation-${id}`, directoryId: `directory-${id}`, rack, fenced,},
       ])
     }
     if (features.length > 0) this.replay(features)
@@ -142,16 +133,7 @@ export class Cluster {
   ): void {
     this.sessions.set(brokerId, 'expired')
     const incarnationId = `incarnation-${brokerId}-${this.image.endOffset}`
-    this.do({
-      kind: 'registerBroker',
-      brokerId,
-      incarnationId,
-      directoryId,
-      endpoints: [],
-      rack: undefined,
-      keptLogs,
-      isOutdated,
-    })
+    this.do({ ...plainRegistration, brokerId, incarnationId, directoryId, keptLogs, isOutdated,})
     this.sessions.delete(brokerId)
   }
 
@@ -161,16 +143,7 @@ export class Cluster {
     wants: HeartbeatFlags = {},
   ): ControllerResponse<Extract<DecidedRequest, { kind: 'brokerHeartbeat' }>> {
     const brokerEpoch = this.image.brokers.get(brokerId)?.brokerEpoch ?? -1
-    return this.do({
-      kind: 'brokerHeartbeat',
-      brokerId,
-      brokerEpoch,
-      metadataEndOffset: this.image.endOffset,
-      wantFence: false,
-      wantShutDown: false,
-      isDiskFull: false,
-      ...wants,
-    })
+    return this.do({ ...plainBrokerHeartbeat, brokerId, brokerEpoch, metadataEndOffset: this.image.endOffset, ...wants,})
   }
 
   found(topic: string, partition = 0): PartitionImage {
@@ -197,14 +170,7 @@ export class Cluster {
 
   /** Creates topics. Returns the error for each topic, or `partitions×replicas`. */
   create(topics: readonly (Partial<TopicToCreate> & { readonly name: string })[], validateOnly = false): string[] {
-    const wanted = topics.map((topic): TopicToCreate => ({
-      topicId: undefined,
-      partitions: -1,
-      replicationFactor: -1,
-      assignments: [],
-      configs: [],
-      ...topic,
-    }))
+    const wanted = topics.map((topic): TopicToCreate => ({ ...plainTopic, ...topic,}))
     return this.do({ kind: 'createTopics', topics: wanted, validateOnly }).topics.map((topic) =>
       topic.failed === undefined
         ? `${topic.partitions}×${topic.replicationFactor}`

@@ -4,6 +4,7 @@ import type { ConfigChange, ConfigOperation } from '../../../lib/node/controller
 import type { ConfigResourceType } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Cluster } from './cluster.ts'
+import { incrementalChange } from './plain-requests.ts'
 
 const change = (name: string, operation: ConfigOperation = 'set', value: string | null = null): ConfigChange => ({
   name,
@@ -130,15 +131,10 @@ t.test("invalid config changes are rejected with Kafka's error messages", (t) =>
 t.test('each config resource succeeds or fails separately, and only changed values are written', (t) => {
   const cluster = withTopic()
   const changes = [change('retention.ms', 'set', '5')]
-  const request = {
-    kind: 'alterConfigs',
-    replace: false,
-    validateOnly: false,
-    resources: [
+  const request = { ...incrementalChange, resources: [
       { resourceType: 'topic', resourceName: 'a', changes },
       { resourceType: 'topic', resourceName: 'nope', changes },
-    ],
-  } as const
+    ],} as const
   assertMatch(t, cluster.do(request).resources, [
     { resourceName: 'a', failed: undefined },
     { resourceName: 'nope', failed: { error: 'UNKNOWN_TOPIC_OR_PARTITION' } },

@@ -5,6 +5,7 @@ import type { PartitionChangeRecord } from '../../../lib/node/metadata/records.t
 import { assertMatch } from '../../support/assertions.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
 import { Cluster } from './cluster.ts'
+import { incrementalChange, plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
 
 /** Three brokers, and a topic on all of them with min.insync.replicas=2. */
 function three(settings: Readonly<Record<string, string>> = {}): Cluster {
@@ -24,12 +25,7 @@ function configure(
     value,
   }))
   const resourceType = resourceName === '' ? 'broker' : 'topic'
-  cluster.do({
-    kind: 'alterConfigs',
-    resources: [{ resourceType, resourceName, changes: texts }],
-    replace: false,
-    validateOnly: false,
-  })
+  cluster.do({ ...incrementalChange, resources: [{ resourceType, resourceName, changes: texts }],})
 }
 
 t.test('if the last ISR member dies and loses its log, an eligible replica leads', (t) => {
@@ -124,18 +120,13 @@ t.test('lowering min.insync.replicas to the ISR size clears the ELR before the n
   t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'])
   configure(cluster, 'a', [['min.insync.replicas', '3']])
   t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'], 'still nothing can be acknowledged')
-  const lower: DecidedRequest = {
-    kind: 'alterConfigs',
-    replace: false,
-    validateOnly: false,
-    resources: [
+  const lower: DecidedRequest = { ...incrementalChange, resources: [
       {
         resourceType: 'topic',
         resourceName: 'own',
         changes: [{ name: 'min.insync.replicas', operation: 'set', value: '1' }],
       },
-    ],
-  }
+    ],}
   assertMatch(
     t,
     cluster.decide(lower).records,
@@ -229,16 +220,7 @@ t.test('every partition change records its reason, the broker that caused it, an
   const { topicId = '' } = cluster.image.topicsByName.get('a') ?? {}
   const beat = (brokerId: number, wants: object = {}): DecidedRequest => {
     const brokerEpoch = cluster.image.brokers.get(brokerId)?.brokerEpoch ?? -1
-    return {
-      kind: 'brokerHeartbeat',
-      brokerId,
-      brokerEpoch,
-      metadataEndOffset: cluster.image.endOffset,
-      wantFence: false,
-      wantShutDown: false,
-      isDiskFull: false,
-      ...wants,
-    }
+    return { ...plainBrokerHeartbeat, brokerId, brokerEpoch, metadataEndOffset: cluster.image.endOffset, ...wants,}
   }
   const fencing = (brokerId: number): DecidedRequest => ({
     kind: 'fenceBroker',
@@ -246,16 +228,7 @@ t.test('every partition change records its reason, the broker that caused it, an
     brokerEpoch: brokerId - 1,
     reason: 'connectionLost',
   })
-  const registration = (keptLogs: boolean): DecidedRequest => ({
-    kind: 'registerBroker',
-    isOutdated: false,
-    brokerId: 1,
-    incarnationId: `next ${keptLogs}`,
-    directoryId: 'directory-1',
-    endpoints: [],
-    rack: undefined,
-    keptLogs,
-  })
+  const registration = (keptLogs: boolean): DecidedRequest => ({ ...plainRegistration, brokerId: 1, incarnationId: `next ${keptLogs}`, directoryId: 'directory-1', keptLogs,})
   const describe = (request: () => DecidedRequest): string => {
     const { records } = cluster.decide(request())
     cluster.replay(records)

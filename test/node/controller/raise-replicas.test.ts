@@ -2,6 +2,7 @@
 import t from 'tap'
 import { isReassigning } from '../../../lib/node/controller/reassignment.ts'
 import { Cluster } from './cluster.ts'
+import { incrementalChange } from './plain-requests.ts'
 
 const topic = '__consumer_offsets'
 
@@ -119,18 +120,13 @@ t.test('a manual reassignment disables the automatic replication factor increase
   reassign(lowered, 0, [2])
   t.equal(raise(lowered), 0)
   const set = (value: string) =>
-    lowered.do({
-      kind: 'alterConfigs',
-      replace: false,
-      validateOnly: false,
-      resources: [
+    lowered.do({ ...incrementalChange, resources: [
         {
           resourceType: 'topic',
           resourceName: topic,
           changes: [{ name: 'samsa.raise.replicas', operation: 'set', value }],
         },
-      ],
-    })
+      ],})
   set('true')
   t.equal(raise(lowered), 1, 'until the increase is enabled again')
 

@@ -3,6 +3,7 @@ import t from 'tap'
 import { maxPartitionsPerRequest } from '../../../lib/node/controller/decision.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Cluster, refusalOf } from './cluster.ts'
+import { plainTopic } from './plain-requests.ts'
 
 const three = (): Cluster =>
   new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'num.partitions': '4', 'default.replication.factor': '2' })
@@ -328,14 +329,7 @@ t.test('CreatePartitions adds partitions', (t) => {
 
 t.test('CreateTopics keeps all metadata records of one topic in the same atomic group', async (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
-  const topic = (name: string, partitions: number) => ({
-    name,
-    topicId: undefined,
-    partitions,
-    replicationFactor: 1,
-    assignments: [],
-    configs: [],
-  })
+  const topic = (name: string, partitions: number) => ({ ...plainTopic, name, partitions, replicationFactor: 1,})
   const { records, atomic, parts } = cluster.decide({
     kind: 'createTopics',
     validateOnly: false,

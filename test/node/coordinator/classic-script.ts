@@ -17,6 +17,7 @@ import type {
 } from '../../../lib/node/coordinator/groups/shard-types.ts'
 import type { Token } from '../../../lib/node/coordinator/shard.ts'
 import { createShard } from '../../../lib/node/coordinator/groups/shard.ts'
+import { plainSubscription } from './plain-requests.ts'
 import { defaultSettings } from './shard-world.ts'
 
 /** Metadata and assignments are plain text; `+t+u` is a subscription. */
@@ -24,14 +25,7 @@ const plainProtocol = {
   readSubscription: (metadata: Buffer) => {
     const text = metadata.toString()
     return text.startsWith('+')
-      ? {
-          version: 0,
-          topics: text.slice(1).split('+'),
-          userData: null,
-          ownedPartitions: [],
-          generationId: -1,
-          rackId: null,
-        }
+      ? { ...plainSubscription, version: 0, topics: text.slice(1).split('+'),}
       : undefined
   },
   readAssignment: () => undefined,

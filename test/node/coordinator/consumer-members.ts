@@ -24,6 +24,7 @@ import type {
   CoordinatorResult,
   ShardContext,
 } from '../../../lib/node/coordinator/groups/shard-types.ts'
+import { plainHeartbeat, plainJoin, plainSubscription, plainSync } from './plain-requests.ts'
 import { defaultSettings } from './shard-world.ts'
 
 const plainSettings: GroupSettings = {
@@ -135,21 +136,7 @@ export class Coordinator {
   }
 
   beat(memberId: string, memberEpoch: number, beat: Beat = {}): ConsumerGroupHeartbeatResponse {
-    return this.request({
-      kind: 'consumerGroupHeartbeat',
-      groupId: 'g',
-      memberId,
-      memberEpoch,
-      instanceId: null,
-      rackId: null,
-      rebalanceTimeoutMs: -1,
-      subscribedTopicNames: null,
-      subscribedTopicRegex: null,
-      serverAssignor: null,
-      topicPartitions: null,
-      bringsMemberId: true,
-      ...beat,
-    })
+    return this.request({ ...plainHeartbeat, kind: 'consumerGroupHeartbeat', memberId, memberEpoch, ...beat,})
   }
 
   /** The heartbeat of a member that joins. */
@@ -176,29 +163,9 @@ export class Coordinator {
     more: Partial<GroupRequest<'joinGroup'>> & { readonly owned?: readonly NamedPartitions[] } = {},
   ): number {
     const { owned = [], ...fields } = more
-    const metadata = consumerProtocol.writeSubscription({
-      version: 1,
-      topics,
-      userData: null,
-      ownedPartitions: owned,
-      generationId: -1,
-      rackId: null,
-    })
+    const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics, ownedPartitions: owned,})
     return this.send(
-      {
-        kind: 'joinGroup',
-        groupId: 'g',
-        memberId,
-        sessionTimeoutMs: 10_000,
-        rebalanceTimeoutMs: 20_000,
-        groupInstanceId: null,
-        protocolType: 'consumer',
-        protocols: [{ name: 'range', metadata }],
-        reason: null,
-        requiresKnownMemberId: false,
-        supportsSkippingAssignment: true,
-        ...fields,
-      },
+      { ...plainJoin, kind: 'joinGroup', memberId, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 20_000, protocols: [{ name: 'range', metadata }], ...fields,},
       'old',
     )
   }
@@ -216,16 +183,7 @@ export class Coordinator {
       memberId: id,
       assignment: consumerProtocol.writeAssignment(named, 1),
     }))
-    return this.send({
-      kind: 'syncGroup',
-      groupId: 'g',
-      memberId,
-      generationId,
-      groupInstanceId: null,
-      protocolType: 'consumer',
-      protocolName: 'range',
-      assignments,
-    })
+    return this.send({ ...plainSync, kind: 'syncGroup', memberId, generationId, assignments,})
   }
 
   /** The assignment in a SyncGroup response, or the error. */

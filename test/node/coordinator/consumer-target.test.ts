@@ -2,6 +2,7 @@
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, heartbeatError, heartbeatResponse, parts } from './consumer-members.ts'
+import { plainHeartbeat } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
 
 t.test('target assignments are computed at most once per interval, and the group is Assigning in between', (t) => {
@@ -79,20 +80,7 @@ t.test('topic changes bump the group epoch, and a full group rejects new members
 t.test('a recreated topic is treated as a new topic', (t) => {
   const world = new ShardWorld({ consumerAssignmentIntervalMs: 0 })
   const beat = (memberEpoch: number, more = {}) =>
-    world.request('consumerGroupHeartbeat', {
-      groupId: 'g',
-      memberId: 'x',
-      memberEpoch,
-      instanceId: null,
-      rackId: null,
-      rebalanceTimeoutMs: -1,
-      subscribedTopicNames: null,
-      subscribedTopicRegex: null,
-      serverAssignor: null,
-      topicPartitions: null,
-      bringsMemberId: true,
-      ...more,
-    })
+    world.request('consumerGroupHeartbeat', { ...plainHeartbeat, memberId: 'x', memberEpoch, ...more,})
   const before = world.topic('a', 2)
   const joined = beat(0, { rebalanceTimeoutMs: 5000, subscribedTopicNames: ['a'], topicPartitions: [] })
   t.strictSame([joined.memberEpoch, joined.assignment], [2, [{ topicId: before, partitions: [0, 1] }]])

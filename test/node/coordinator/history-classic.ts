@@ -3,6 +3,7 @@ import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-proto
 import type { JoinGroupResponse, SyncGroupResponse } from '../../../lib/node/coordinator/groups/requests.ts'
 import { assign, type Assignor } from './history-assignors.ts'
 import { HistoryMember, type MemberOptions, type Place, placeOf, unexpected } from './history-member.ts'
+import { plainJoin } from './plain-requests.ts'
 
 const beatEveryMs = 3000
 const sessionMs = 10_000
@@ -110,18 +111,7 @@ export class HistoryClassic extends HistoryMember {
     })
     this.send(
       'joinGroup',
-      {
-        groupId,
-        sessionTimeoutMs: sessionMs,
-        rebalanceTimeoutMs: 10_000,
-        memberId: this.memberId,
-        groupInstanceId: instanceId,
-        protocolType: 'consumer',
-        protocols: [{ name: this.#assignor, metadata }],
-        reason: null,
-        requiresKnownMemberId: instanceId === null,
-        supportsSkippingAssignment: true,
-      },
+      { ...plainJoin, groupId, sessionTimeoutMs: sessionMs, rebalanceTimeoutMs: 10_000, memberId: this.memberId, groupInstanceId: instanceId, protocols: [{ name: this.#assignor, metadata }], requiresKnownMemberId: instanceId === null,},
       (joined) => this.#joined(joined),
       () => undefined,
     )

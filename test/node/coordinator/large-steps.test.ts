@@ -7,6 +7,7 @@ import { zeroUuid } from '../../../lib/common/ids.ts'
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
 import type { Transaction } from '../../../lib/node/coordinator/transactions/transaction.ts'
 import { plainConfig, plainTransactions } from '../broker/fixture.ts'
+import { ongoingTransaction } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const maxBytes = plainConfig.maxMessageBytes / 2
@@ -15,19 +16,7 @@ function bytesOf<R>(records: readonly R[], encode: (record: R) => RecordBytes): 
   return records.map(encode).reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
 }
 
-const ongoing: Transaction = {
-  state: 'Ongoing',
-  producerId: 1,
-  producerEpoch: 0,
-  lastProducerEpoch: -1,
-  previousProducerId: -1,
-  nextProducerId: -1,
-  timeoutMs: 60_000,
-  partitions: [{ topic: 'orders', partitions: [0, 1, 2] }],
-  lastUpdateMs: 0,
-  startMs: 0,
-  version: 2,
-}
+const ongoing: Transaction = { ...ongoingTransaction, producerId: 1, producerEpoch: 0, partitions: [{ topic: 'orders', partitions: [0, 1, 2] }],}
 
 for (const [what, transaction, afterMs] of [
   [

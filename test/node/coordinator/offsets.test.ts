@@ -10,6 +10,7 @@ import { decodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
 import { assertMatch, between } from '../../support/assertions.ts'
 import { range } from '../../support/range.ts'
+import { plainCommit, plainJoin, plainOffsetFetch, plainSubscription } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const minute = 60_000
@@ -32,27 +33,12 @@ function commit(
   offsets: readonly OffsetCommitPartition[],
   more: Partial<OffsetCommitRequest> = {},
 ) {
-  return world.request('offsetCommit', {
-    groupId,
-    offsets,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    retentionTimeMs: -1,
-    apiVersion: 10,
-    ...more,
-  }).errors
+  return world.request('offsetCommit', { ...plainCommit, groupId, offsets, apiVersion: 10, ...more,}).errors
 }
 
 /** All offsets of a group as `topic/partition=offset`. */
 function all(world: ShardWorld, groupId: string): readonly string[] {
-  const { topics } = world.request('offsetFetch', {
-    groupId,
-    memberId: null,
-    memberEpoch: -1,
-    topics: undefined,
-    requireStable: false,
-  })
+  const { topics } = world.request('offsetFetch', { ...plainOffsetFetch, groupId,})
   return topics
     .flatMap(({ topic, partitions }) => partitions.map((entry) => `${topic}/${entry.partition}=${entry.offset}`))
     .sort()
@@ -64,26 +50,8 @@ function remove(world: ShardWorld, groupId: string, topic: string, ...partitions
 
 /** Creates a stable classic group with one member. */
 function join(world: ShardWorld, groupId: string, topics: readonly string[], protocolType = 'consumer') {
-  const metadata = consumerProtocol.writeSubscription({
-    version: 1,
-    topics,
-    userData: null,
-    ownedPartitions: [],
-    generationId: -1,
-    rackId: null,
-  })
-  const token = world.send('joinGroup', {
-    groupId,
-    sessionTimeoutMs: 30_000,
-    rebalanceTimeoutMs: 30_000,
-    memberId: '',
-    groupInstanceId: null,
-    protocolType,
-    protocols: [{ name: 'range', metadata }],
-    reason: null,
-    requiresKnownMemberId: false,
-    supportsSkippingAssignment: true,
-  })
+  const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics,})
+  const token = world.send('joinGroup', { ...plainJoin, groupId, protocolType, protocols: [{ name: 'range', metadata }],})
   world.pass(3000)
   const joined = world.answer('joinGroup', token)
   const memberId = joined?.memberId ?? ''
@@ -112,16 +80,10 @@ t.test('an offset commit without group membership creates an empty classic group
     ['NONE', 'NONE'],
   )
   t.strictSame(
-    world.request('offsetFetch', {
-      groupId: 'g',
-      memberId: null,
-      memberEpoch: -1,
-      requireStable: true,
-      topics: [
+    world.request('offsetFetch', { ...plainOffsetFetch, requireStable: true, topics: [
         { topic: 'a', partitions: [0, 1, 2] },
         { topic: 'b', partitions: [0] },
-      ],
-    }),
+      ],}),
     {
       error: 'NONE',
       topics: [

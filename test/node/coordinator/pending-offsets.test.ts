@@ -8,6 +8,7 @@ import { assertThrows } from '../../support/assertions.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
 import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { runPendingHistory } from './pending-history.ts'
+import { plainHeartbeat, plainTxnCommit } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const minute = 60_000
@@ -18,18 +19,7 @@ function pend(
   offset: number,
   more: Partial<TxnOffsetCommitRequest> = {},
 ): readonly string[] {
-  return world.request('txnOffsetCommit', {
-    groupId: 'g',
-    transactionalId: 't',
-    producerId,
-    producerEpoch: 0,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset, leaderEpoch: -1, metadata: '' }],
-    apiVersion: 5,
-    ...more,
-  }).errors
+  return world.request('txnOffsetCommit', { ...plainTxnCommit, producerId, offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset, leaderEpoch: -1, metadata: '' }], ...more,}).errors
 }
 
 /** The offset of partition a/0, or an error. */
@@ -94,18 +84,7 @@ t.test('TxnOffsetCommit validates the member id, generation and instance id if t
 
 t.test('a transactional offset commit with a stale member epoch fails with ILLEGAL_GENERATION', async (t) => {
   const world = oneTopic()
-  const beat = {
-    groupId: 'g',
-    memberId: 'm',
-    instanceId: null,
-    rackId: null,
-    rebalanceTimeoutMs: 1000,
-    subscribedTopicNames: ['a'],
-    subscribedTopicRegex: null,
-    serverAssignor: null,
-    topicPartitions: [],
-    bringsMemberId: true,
-  }
+  const beat = { ...plainHeartbeat, memberId: 'm', rebalanceTimeoutMs: 1000, subscribedTopicNames: ['a'], topicPartitions: [],}
   const { memberEpoch } = world.request('consumerGroupHeartbeat', { ...beat, memberEpoch: 0 })
   const offsets = [{ topicId: zeroUuid, topic: 'b', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }]
   t.strictSame(pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: memberEpoch }), ['NONE'])

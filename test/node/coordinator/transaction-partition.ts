@@ -11,6 +11,7 @@ import { emptyImage, type MetadataImage } from '../../../lib/node/metadata/image
 import { buildBatch } from '../../../lib/protocol/records/batch-builder.ts'
 import { ProducerStates } from '../../../storage/state/producer-states.ts'
 import { TransactionIndex } from '../../../storage/state/transaction-index.ts'
+import { settledPartition } from '../metadata/plain-records.ts'
 
 /** One transaction as its producer sees it, and how it has ended in each partition. */
 export interface Written {
@@ -79,18 +80,7 @@ export interface Leadership {
 
 /** Metadata with one topic, whose partitions have these leaders. */
 export function imageWith(topicId: TopicId, leaders: readonly Leadership[]): MetadataImage {
-  const partitions = leaders.map(({ leader, leaderEpoch }, index) => ({
-    partition: index,
-    replicas: [leader],
-    isr: [leader],
-    elr: [],
-    lastKnownElr: [],
-    leader,
-    leaderEpoch,
-    partitionEpoch: 0,
-    addingReplicas: [],
-    removingReplicas: [],
-  }))
+  const partitions = leaders.map(({ leader, leaderEpoch }, index) => ({ ...settledPartition, partition: index, replicas: [leader], isr: [leader], leader, leaderEpoch, partitionEpoch: 0,}))
   return { ...emptyImage, topicsById: new Map([[topicId, { topicId, name: 't', partitions }]]) }
 }
 

@@ -10,22 +10,11 @@ import { maxRecordsOfTimers } from '../../../lib/node/coordinator/step-budget.ts
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
 import { assertMatch, between } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
+import { ongoingTransaction } from './plain-requests.ts'
 
 const settings = { version: 2, idExpirationMs: 5000, timeoutCheckMs: 100, expirationCheckMs: 10_000 }
 const at = (ms, version = 2) => ({ now: { wallMs: ms, monotonicMs: ms }, settings: { ...settings, version } })
-const ongoing = {
-  state: 'Ongoing',
-  producerId: 7,
-  producerEpoch: 3,
-  lastProducerEpoch: -1,
-  previousProducerId: -1,
-  nextProducerId: -1,
-  timeoutMs: 150,
-  partitions: [{ topic: 'orders', partitions: [0] }],
-  lastUpdateMs: 0,
-  startMs: 0,
-  version: 2,
-}
+const ongoing = { ...ongoingTransaction, producerId: 7, producerEpoch: 3, timeoutMs: 150, partitions: [{ topic: 'orders', partitions: [0] }],}
 
 /** Loads a shard with transactions named `0`, `1` and so on. */
 function loadedShard(...changes) {

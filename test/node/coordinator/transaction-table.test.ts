@@ -15,6 +15,7 @@ import type {
 import { decodeTransaction, encodeTransaction } from '../../../lib/node/broker/transactions/transaction-format.ts'
 import { transactionStates } from '../../../lib/node/coordinator/transactions/transaction.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { ongoingTransaction } from './plain-requests.ts'
 import { type Answer, cells, type Coordinator, type Identity, lastEpoch, read } from './transaction-table.ts'
 
 const transactionalId = 'x'
@@ -31,19 +32,7 @@ class CoreCoordinator implements Coordinator {
   /** Starts from an existing producer id, if one is given. */
   constructor({ producerId, producerEpoch }: Identity) {
     if (producerId === -1) return
-    const value = {
-      state: 'Empty',
-      producerId,
-      producerEpoch,
-      lastProducerEpoch: -1,
-      previousProducerId: -1,
-      nextProducerId: -1,
-      timeoutMs: 60_000,
-      partitions: [],
-      lastUpdateMs: 0,
-      startMs: -1,
-      version: 2,
-    } as const
+    const value = { ...ongoingTransaction, state: 'Empty', producerId, producerEpoch, partitions: [], startMs: -1,} as const
     this.#shard.replay({ transactionalId, value }, 0)
   }
 

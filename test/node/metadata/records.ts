@@ -3,6 +3,7 @@ import type { LeaderEpoch } from '../../../lib/common/ids.ts'
 import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 import type { MetadataRecord, PartitionChangeRecord, PartitionRecord } from '../../../lib/node/metadata/records.ts'
 import type { Seeded } from '../../support/seed.ts'
+import { settledPartition } from './plain-records.ts'
 import { randomSecurityRecord } from './security.ts'
 
 /** Returns the record of a new partition without a leader. */
@@ -76,20 +77,7 @@ export function randomGroup(image: MetadataImage, random: Seeded): MetadataRecor
       if (image.topicsByName.has(name)) return []
       const replicas = nodes()
       const leaderEpoch: LeaderEpoch = Number(image.endOffset)
-      const partitions = Array.from({ length: 1 + random.below(4) }, (_, partition): MetadataRecord => ({
-        type: 'partition',
-        topicId,
-        partition,
-        replicas,
-        isr: replicas,
-        leader: random.pick([...replicas, -1]),
-        leaderEpoch,
-        partitionEpoch: 0,
-        elr: [],
-        lastKnownElr: [],
-        addingReplicas: random.pick([[], replicas.slice(0, 1)]),
-        removingReplicas: [],
-      }))
+      const partitions = Array.from({ length: 1 + random.below(4) }, (_, partition): MetadataRecord => ({ ...settledPartition, type: 'partition', topicId, partition, replicas, isr: replicas, leader: random.pick([...replicas, -1]), leaderEpoch, partitionEpoch: 0, addingReplicas: random.pick([[], replicas.slice(0, 1)]),}))
       return [
         { type: 'topic', topicId, name },
         ...partitions,

@@ -7,41 +7,18 @@ import { imageProblems, snapshotRecords } from '../../../lib/node/metadata/snaps
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { noChange } from '../controller/cluster.ts'
+import { healthyBroker, settledPartition } from './plain-records.ts'
 import { randomGroup } from './records.ts'
 import { complete } from '../../../lib/common/steps.ts'
 
 const after = (image: MetadataImage, ...records: MetadataRecord[]): MetadataImage =>
   replay(image, [{ epoch: 1, records }]).image
 
-const registration = (brokerId: number): MetadataRecord => ({
-  type: 'registerBroker',
-  brokerId,
-  brokerEpoch: undefined,
-  incarnationId: 'i',
-  directoryId: 'd',
-  endpoints: [],
-  rack: undefined,
-  fenced: true,
-  isDiskFull: false,
-  isShuttingDown: false,
-})
+const registration = (brokerId: number): MetadataRecord => ({ ...healthyBroker, type: 'registerBroker', brokerId, brokerEpoch: undefined, fenced: true,})
 
 const topic = (name: string, topicId = `id-${name}`): MetadataRecord[] => [
   { type: 'topic', topicId, name },
-  {
-    type: 'partition',
-    topicId,
-    partition: 0,
-    replicas: [1, 2],
-    isr: [1, 2],
-    leader: 1,
-    leaderEpoch: 7,
-    partitionEpoch: 0,
-    elr: [],
-    lastKnownElr: [],
-    addingReplicas: [],
-    removingReplicas: [],
-  },
+  { ...settledPartition, type: 'partition', topicId, partition: 0, replicas: [1, 2], isr: [1, 2], leader: 1, leaderEpoch: 7, partitionEpoch: 0,},
 ]
 
 t.test('replaying several metadata records as one log entry advances the end offset by one', (t) => {

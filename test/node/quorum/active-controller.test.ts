@@ -12,6 +12,7 @@ import { pausesBetween } from '../../support/backoff.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { booleans, checkCases, checkCombinations } from '../../support/combinations.ts'
 import { Cluster, CountingRandom, noChange } from '../controller/cluster.ts'
+import { plainBrokerHeartbeat } from '../controller/plain-requests.ts'
 import { FakeReplica, recordingLogger, watch } from './fake-replica.ts'
 import { create } from './quorum-world.ts'
 import { Turns } from '../../../lib/io/turns.ts'
@@ -32,16 +33,7 @@ const config = configOf({
 /** Three brokers. The epoch of each is its id minus one. */
 const threeBrokers = () => new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }])
 const peer = (nodeId, fields = {}) => ({ nodeId, incarnationId: `incarnation-${nodeId}`, ...fields })
-const heartbeat = (brokerId, fields = {}) => ({
-  kind: 'brokerHeartbeat',
-  brokerId,
-  brokerEpoch: brokerId - 1,
-  metadataEndOffset: 100,
-  wantFence: false,
-  wantShutDown: false,
-  isDiskFull: false,
-  ...fields,
-})
+const heartbeat = (brokerId, fields = {}) => ({ ...plainBrokerHeartbeat, brokerId, brokerEpoch: brokerId - 1, metadataEndOffset: 100, ...fields,})
 const registration = (brokerId, incarnationId = 'new') => ({
   kind: 'registerBroker',
   brokerId,

@@ -6,6 +6,7 @@ import type { PartitionImage } from '../../../lib/node/metadata/image.ts'
 import { SessionMonitor } from '../../../lib/node/quorum/session-monitor.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { plainTopic } from '../controller/plain-requests.ts'
 import { QuorumWorld } from './quorum-world.ts'
 import { RunningClock } from '../../../lib/io/running-clock.ts'
 
@@ -19,14 +20,7 @@ async function unbalancedPartition(settings: Settings) {
   for (const id of [1, 2, 3]) await world.broker(id)
   const [a = 0, b = 0] = [1, 2, 3].filter((id) => id !== leader)
   const topics = [
-    {
-      name: 't',
-      topicId: undefined,
-      partitions: -1,
-      replicationFactor: -1,
-      assignments: [{ partition: 0, replicas: [a, b, leader] }],
-      configs: [],
-    },
+    { ...plainTopic, name: 't', assignments: [{ partition: 0, replicas: [a, b, leader] }],},
   ]
   await world.done('created', world.quorum(b).request({ kind: 'createTopics', validateOnly: false, topics }))
   const partition = (): PartitionImage => world.quorum(b).image.topicsByName.get('t')?.partitions[0] as PartitionImage

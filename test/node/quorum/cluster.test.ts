@@ -4,7 +4,8 @@ import { assertMatch, containing } from '../../support/assertions.ts'
 import { chooseSeed } from '../../support/seed.ts'
 import type { ControllerRequest } from '../../../lib/node/controller/requests.ts'
 import { encodeRequest } from '../../../lib/node/quorum/controller-codec.ts'
-import { create, QuorumWorld, refusal } from './quorum-world.ts'
+import { incrementalChange } from '../controller/plain-requests.ts'
+import { create, QuorumWorld, refusal, threeVoters } from './quorum-world.ts'
 
 const seed = chooseSeed()
 
@@ -14,9 +15,7 @@ async function three(): Promise<{
   readonly leader: number
   readonly others: readonly [number, number]
 }> {
-  const world = new QuorumWorld(seed)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed)
   await Promise.all([1, 2, 3].map((id) => world.broker(id)))
   const [a = 0, b = 0] = [1, 2, 3].filter((id) => id !== leader)
   return { world, leader, others: [a, b] }
@@ -88,12 +87,7 @@ t.test('a late duplicate of a request does not undo newer changes', async (t) =>
   const { world, leader, others } = await three()
   const [sender, other] = others
   const config = 'log.retention.ms'
-  const set = (value: string): ControllerRequest => ({
-    kind: 'alterConfigs',
-    resources: [{ resourceType: 'broker', resourceName: '', changes: [{ name: config, operation: 'set', value }] }],
-    replace: false,
-    validateOnly: false,
-  })
+  const set = (value: string): ControllerRequest => ({ ...incrementalChange, resources: [{ resourceType: 'broker', resourceName: '', changes: [{ name: config, operation: 'set', value }] }],})
   const old = { header: encodeRequest(set('1000'), 1000, 999), attachments: [] }
   const { identity } = world.incarnation(sender)
   const arrive = () => world.quorum(leader).handlers.request(identity, 'controller', old)
@@ -184,9 +178,7 @@ t.test('a request times out without a majority, naming the missing voters, and s
 })
 
 t.test('a node does not report voters that it never contacted as unreachable', async (t) => {
-  const world = new QuorumWorld(seed)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed)
   for (const id of [1, 2, 3]) if (id !== leader) world.cut.add(`4>${id}`).add(`${id}>4`)
   await world.join(4, false)
   const observer = world.quorum(4)

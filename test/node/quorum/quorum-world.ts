@@ -13,6 +13,7 @@ import { PeerError, type Payload, type PeerIdentity, type Peers, type PeerTarget
 import type { Voter } from '../../../raft/replica.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
+import { plainBrokerHeartbeat, plainRegistration } from '../controller/plain-requests.ts'
 import { emptyDisk, type SimulatedDisk, SimulatedStore } from './simulated-store.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 import { RunningClock } from '../../../lib/io/running-clock.ts'
@@ -328,31 +329,14 @@ export class QuorumWorld {
     if (incarnation === undefined) return this.#notRunning()
     const { incarnationId } = incarnation.identity
     const own = this.#clockOf(incarnation)
-    const register = {
-      kind: 'registerBroker',
-      brokerId: id,
-      incarnationId,
-      directoryId: self.directoryId,
-      endpoints: [],
-      rack: undefined,
-      keptLogs: true,
-      isOutdated: false,
-    } as const
+    const register = { ...plainRegistration, brokerId: id, incarnationId, directoryId: self.directoryId,} as const
     const { brokerEpoch } = await this.done(
       `broker ${id} registers`,
       this.#retryRegistration(() => incarnation.quorum.request(register, 10_000)),
     )
     const beat = async (): Promise<void> => {
       const metadataEndOffset = incarnation.quorum.image.endOffset
-      const heartbeat = {
-        kind: 'brokerHeartbeat',
-        brokerId: id,
-        brokerEpoch,
-        metadataEndOffset,
-        wantFence: false,
-        wantShutDown: false,
-        isDiskFull: false,
-      } as const
+      const heartbeat = { ...plainBrokerHeartbeat, brokerId: id, brokerEpoch, metadataEndOffset,} as const
       await incarnation.quorum.request(heartbeat, 3000).catch(() => undefined)
       own.after(500, () => void beat())
     }
@@ -402,4 +386,11 @@ export async function refusal(request: Promise<unknown>): Promise<string> {
     (reason: unknown) => reason,
   )
   return error instanceof ApiError ? `${error.error}: ${error.message}` : String(error)
+}
+
+/** Forms a quorum of three voters, and waits for its first leader. */
+export async function threeVoters(...options: ConstructorParameters<typeof QuorumWorld>) {
+  const world = new QuorumWorld(...options)
+  await world.form(3)
+  return { world, leader: await world.leader() }
 }

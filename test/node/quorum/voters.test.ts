@@ -7,7 +7,7 @@ import { ApiError } from '../../../lib/common/errors.ts'
 import { decodeOutcome, encodeRequest } from '../../../lib/node/quorum/controller-codec.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
-import { create, QuorumWorld, refusal } from './quorum-world.ts'
+import { create, QuorumWorld, refusal, threeVoters } from './quorum-world.ts'
 
 const seed = chooseSeed()
 const autoJoin = { 'controller.quorum.auto.join.enable': 'true' }
@@ -59,9 +59,7 @@ t.test('a quorum grows from one voter to five and shrinks to three while topics 
 })
 
 t.test("invalid voter changes are rejected with Kafka's errors", async (t) => {
-  const world = new QuorumWorld(seed)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed)
   const send = (
     request: Parameters<ReturnType<QuorumWorld['quorum']>['request']>[0],
     timeoutMs = 300,
@@ -131,9 +129,7 @@ t.test('any node can describe the quorum', async (t) => {
 })
 
 t.test('leadership is transferred on request, and before a shutdown', async (t) => {
-  const world = new QuorumWorld(seed)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed)
   const next = leader === 1 ? 2 : 1
   assertMatch(
     t,
@@ -153,9 +149,7 @@ t.test('leadership is transferred on request, and before a shutdown', async (t) 
 })
 
 t.test('a node that has lost its data directory replaces its old entry in the voter set', async (t) => {
-  const world = new QuorumWorld(seed, autoJoin)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed, autoJoin)
   const lost = leader === 3 ? 2 : 3
   const old = world.node(lost).self.directoryId
   await world.broker(leader)
@@ -175,9 +169,7 @@ t.test('a node that has lost its data directory replaces its old entry in the vo
 })
 
 t.test('a backup of a directory that has been replaced becomes a voter again', async (t) => {
-  const world = new QuorumWorld(seed, autoJoin)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed, autoJoin)
   const id = leader === 3 ? 2 : 3
   const voterDirectory = () => world.quorum(leader).image.voters.voters.find((voter) => voter.id === id)?.directoryId
   await world.settled()
@@ -196,9 +188,7 @@ t.test('a backup of a directory that has been replaced becomes a voter again', a
 })
 
 t.test('a backup becomes a voter again if a new directory has removed its entry but never added its own', async (t) => {
-  const world = new QuorumWorld(seed, autoJoin)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed, autoJoin)
   const node = world.node(leader === 3 ? 2 : 3)
   const { id, directoryId } = node.self
   const isVoter = () => world.quorum(leader).image.voters.voters.some((voter) => voter.directoryId === directoryId)
@@ -216,9 +206,7 @@ t.test('a backup becomes a voter again if a new directory has removed its entry 
 })
 
 t.test('a running node that an operator has replaced does not take its vote back', async (t) => {
-  const world = new QuorumWorld(seed, autoJoin)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed, autoJoin)
   const { self } = world.node(leader === 3 ? 2 : 3)
   await world.clock.pass(1000)
   const replaced = world.node(self.id)
@@ -236,9 +224,7 @@ t.test('a running node that an operator has replaced does not take its vote back
 })
 
 t.test('a voter is not removed if the remaining voters have no live majority', async (t) => {
-  const world = new QuorumWorld(seed)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed)
   const [dead = 0, other = 0] = [1, 2, 3].filter((id) => id !== leader)
   const remove = (id: number, timeoutMs: number): Promise<unknown> =>
     world.quorum(leader).request({ kind: 'removeVoter', id, directoryId: world.node(id).self.directoryId }, timeoutMs)
@@ -258,9 +244,7 @@ t.test('a voter is not removed if the remaining voters have no live majority', a
 })
 
 t.test('a second node with the id of a live voter does not replace it', async (t) => {
-  const world = new QuorumWorld(seed)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed)
   const [id = 0] = [1, 2, 3].filter((other) => other !== leader)
   const { directoryId } = world.node(id).self
   const twin = { nodeId: id, directoryId: 'another-directory', incarnationId: 'another' }
@@ -284,9 +268,7 @@ t.test('a second node with the id of a live voter does not replace it', async (t
 })
 
 t.test('a removed voter stays removed after a restart, and a changed voter address is updated', async (t) => {
-  const world = new QuorumWorld(seed, autoJoin)
-  await world.form(3)
-  const leader = await world.leader()
+  const { world, leader } = await threeVoters(seed, autoJoin)
   const out = leader === 3 ? 2 : 3
   const { directoryId } = world.node(out).self
   await world.done('removed', world.quorum(leader).request({ kind: 'removeVoter', id: out, directoryId }, 3000))

@@ -20,3 +20,6 @@ export async function corruptRecord(database: Database, key: Buffer, how: 'missi
   value.writeUInt8(value.readUInt8() ^ 1)
   await database.write([how === 'missing' ? { type: 'del', key } : { type: 'put', key, value }], false)
 }
+
+/** LevelDB sizes that keep the memory of a test small. */
+export const smallSizes = { writeBufferBytes: 1 << 20, blockCacheBytes: 1 << 20, blockBytes: 4096, maxFileBytes: 1 << 20, maxOpenFiles: 74 } as const

@@ -9,14 +9,7 @@ import t, { type Test } from 'tap'
 import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import type { Store } from '../../../lib/tools/streams/core/types.ts'
 import { bucketRange, entryKey, entryPrefix, StateDatabase } from '../../../lib/tools/streams/state/state-database.ts'
-import {
-  type Database,
-  type DatabaseSizes,
-  openLevel,
-  openMemory,
-  type Operation,
-  type Pairs,
-} from '../../../storage/leveldb/database.ts'
+import { type Database, openLevel, openMemory, type Operation, type Pairs } from '../../../storage/leveldb/database.ts'
 import { type Deferred, deferred } from '../../../storage/deferred.ts'
 import { emptyManifest, IndexWriter, readManifest } from '../../../storage/index/index-writer.ts'
 import { table, tableKey, tableRange } from '../../../storage/leveldb/keys.ts'
@@ -25,14 +18,7 @@ import { decodeValue, encodeValue } from '../../../storage/leveldb/value-codec.t
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 import { temporaryDirectory } from '../stores.ts'
-
-const sizes: DatabaseSizes = {
-  writeBufferBytes: 1 << 20,
-  blockCacheBytes: 1 << 20,
-  blockBytes: 4096,
-  maxFileBytes: 1 << 20,
-  maxOpenFiles: 74,
-}
+import { smallSizes } from './databases.ts'
 
 type Write = (operations: Operation[]) => Promise<unknown>
 
@@ -70,7 +56,7 @@ async function writeVersions(directory: string, write: Write): Promise<void> {
 
 t.test('a key that is deleted during a scan stays deleted', async (t) => {
   const directory = temporaryDirectory()
-  const database = await openLevel(directory, true, sizes)
+  const database = await openLevel(directory, true, smallSizes)
   t.teardown(() => database.close())
   const write: Write = (operations) => database.write(operations, false)
   await write([memtable])
@@ -104,7 +90,7 @@ async function besideIterator(
 t.test('a deleted key stays deleted if an earlier release left its versions in two LevelDB table files', async (t) => {
   const directory = temporaryDirectory()
   await besideIterator(directory, 1 << 20, [memtable], (write) => writeVersions(directory, write))
-  const database = await openLevel(directory, false, sizes)
+  const database = await openLevel(directory, false, smallSizes)
   t.teardown(() => database.close())
   for (let n = 0; n < 4; n++) await database.write([memtable], false)
   await compacted(directory, 1)
@@ -126,7 +112,7 @@ t.test('a value that reverted to an old version under an earlier release is repa
     await write(fill('z', 0))
     await compacted(directory, 3)
   })
-  const database = await openLevel(directory, false, sizes)
+  const database = await openLevel(directory, false, smallSizes)
   t.teardown(() => database.close())
   t.equal(database.getSync(key)?.[0], 13)
 })
@@ -237,9 +223,9 @@ async function countBesideScans(t: Test, { write, read, scan }: Counts): Promise
 
 t.test('the index of a node never returns old values during concurrent scans', async (t) => {
   const directory = temporaryDirectory()
-  const database = await openLevel(directory, true, sizes)
+  const database = await openLevel(directory, true, smallSizes)
   t.teardown(() => database.close())
-  const writer = new IndexWriter(database, emptyManifest, sizes.writeBufferBytes, (error) => t.fail(error.message))
+  const writer = new IndexWriter(database, emptyManifest, smallSizes.writeBufferBytes, (error) => t.fail(error.message))
   const keyOf = (key: number): Buffer => tableKey(table.page, key, 0)
   await countBesideScans(t, {
     write: (counts) =>

@@ -4,16 +4,15 @@
  */
 import t, { type Test } from 'tap'
 import { baseOffset, nextOffset } from '../../../lib/common/record-batch.ts'
-import type { Clock } from '../../../lib/common/deps.ts'
-import { systemClock } from '../../../lib/common/system-deps.ts'
 import { changedFile, wrapFolder } from '../../../storage/disk/folder.ts'
 import { type PartitionLog, type Store, StorageError } from '../../../storage/types.ts'
+import { hurriedClock } from '../../support/clock.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { until } from '../../support/waiting.ts'
 import { Disk, type Process } from '../failing-disk.ts'
 import { appendOne, immortal, openTestStore, partition, small } from '../stores.ts'
 
-const quick: Clock = { ...systemClock, after: (delayMs, callback) => systemClock.after(Math.min(delayMs, 1), callback) }
+const quick = hurriedClock(1)
 
 function openOn(disk: Disk, process: Process): Promise<Store> {
   return openTestStore(undefined, {

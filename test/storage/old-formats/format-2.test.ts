@@ -7,9 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { crc32c } from '../../../lib/common/crc32c.ts'
-import type { Clock } from '../../../lib/common/deps.ts'
 import { baseOffset } from '../../../lib/common/record-batch.ts'
-import { systemClock } from '../../../lib/common/system-deps.ts'
 import { entryKind, firstPosition } from '../../../storage/journal/entry.ts'
 import { type Database, openLevel } from '../../../storage/leveldb/database.ts'
 import { emptyManifest, readManifest } from '../../../storage/index/index-writer.ts'
@@ -22,11 +20,13 @@ import { oldEntries } from '../../../storage/old-formats/format-2/old-entries.ts
 import type { StoreOptions } from '../../../storage/open.ts'
 import { type Store, StorageError } from '../../../storage/types.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
+import { hurriedClock } from '../../support/clock.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { range } from '../../support/range.ts'
 import { until } from '../../support/waiting.ts'
 import { CallTrace } from '../call-trace.ts'
 import { reserveWith } from '../failing-disk.ts'
+import { smallSizes } from '../leveldb/databases.ts'
 import { MapDatabase } from '../map-database.ts'
 import { batchAt, Layouts } from '../drain/layouts.ts'
 import { drain, immortal, keepingLogger, openTestStore, partition, readAll, temporaryDirectory } from '../stores.ts'
@@ -41,25 +41,14 @@ const stores = JSON.parse(readFileSync('test/storage/old-formats/format-2.json',
 >
 const bootId = '0d0c1c3e-6a7f-4a0e-9f5e-3c5a2f1b7a10'
 
-const quick: Clock = {
-  ...systemClock,
-  after: (delayMs, callback) => systemClock.after(Math.min(delayMs, 5), callback),
-}
-
-const sizes = {
-  writeBufferBytes: 1 << 20,
-  blockCacheBytes: 1 << 20,
-  blockBytes: 4096,
-  maxFileBytes: 1 << 20,
-  maxOpenFiles: 74,
-}
+const quick = hurriedClock(5)
 
 /** Creates a data directory that contains the given store. */
 async function directoryWith({ witness, ...databases }: OldStore): Promise<string> {
   const directory = join(temporaryDirectory(), 'node')
   mkdirSync(directory)
   for (const [name, pairs] of Object.entries(databases)) {
-    const database = await openLevel(join(directory, name), true, sizes)
+    const database = await openLevel(join(directory, name), true, smallSizes)
     const buffers = pairs.map(([key, value]) => [Buffer.from(key, 'base64'), Buffer.from(value, 'base64')] as const)
     await database.write(
       buffers.map(([key, value]) => ({ type: 'put', key, value })),

@@ -11,6 +11,7 @@ import { runChild, startChild } from '../../support/children.ts'
 import { chooseSeed, rounds } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 import { type Content, fill, identity } from '../content.ts'
+import { smallSizes } from '../leveldb/databases.ts'
 import { inspect } from './damaged-store.ts'
 import { openTestStore, temporaryDirectory } from '../stores.ts'
 
@@ -93,13 +94,7 @@ t.test('a flipped bit in a killed store is either harmless or reported', async (
 async function obsoleteTables(directory: string): Promise<ReadonlySet<string>> {
   const copy = temporaryDirectory()
   cpSync(directory, copy, { recursive: true })
-  const sizes = {
-    writeBufferBytes: 1 << 20,
-    blockCacheBytes: 1 << 20,
-    blockBytes: 4096,
-    maxFileBytes: 1 << 20,
-    maxOpenFiles: 74,
-  }
+  const sizes = { ...smallSizes, }
   const obsolete = new Set<string>()
   const before = readdirSync(join(copy, 'index')).filter((name) => name.endsWith('.ldb'))
   await (await openLevel(join(copy, 'index'), false, sizes)).close()

@@ -11,6 +11,7 @@ import { ProducerStates } from '../../../storage/state/producer-states.ts'
 import type { MetadataEntry, PartitionLog, Store } from '../../../storage/types.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
+import { smallSizes } from '../leveldb/databases.ts'
 import {
   appendMetadata,
   appendOne,
@@ -284,17 +285,9 @@ t.test('metadata: a store closes cleanly while it is still deleting entries belo
 
 /** Opens only the index of a closed store. */
 async function tamper(directory: string, change: (index: Database) => Promise<void>): Promise<void> {
-  const index = await openLevel(join(directory, 'index'), false, levelSizes)
+  const index = await openLevel(join(directory, 'index'), false, smallSizes)
   await change(index)
   await index.close()
-}
-
-const levelSizes = {
-  writeBufferBytes: 1 << 20,
-  blockCacheBytes: 1 << 20,
-  blockBytes: 4096,
-  maxFileBytes: 1 << 20,
-  maxOpenFiles: 74,
 }
 
 t.test(

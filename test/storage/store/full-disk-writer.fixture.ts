@@ -4,20 +4,16 @@
  * <offset> <crc>`, `entry <offset> <text>`, and `start <log> <offset>` before it deletes records.
  */
 import { createInterface } from 'node:readline'
-import type { Clock } from '../../../lib/common/deps.ts'
 import { baseOffset, storedCrc } from '../../../lib/common/record-batch.ts'
-import { systemClock } from '../../../lib/common/system-deps.ts'
 import { type PartitionLog, StorageError } from '../../../storage/types.ts'
+import { hurriedClock } from '../../support/clock.ts'
 import { seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { appendMetadata, openTestStore, partition, small } from '../stores.ts'
 
 const [, , directory = '', seedText = '0'] = process.argv
 const random = seeded(Number(seedText))
-const clock: Clock = {
-  ...systemClock,
-  after: (delayMs, callback) => systemClock.after(Math.min(delayMs, 50), callback),
-}
+const clock = hurriedClock(50)
 const store = await openTestStore(directory, {
   ...small,
   checkpointBytes: 64 << 10,

@@ -3,11 +3,10 @@ import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { baseOffset } from '../../../lib/common/record-batch.ts'
-import type { Clock } from '../../../lib/common/deps.ts'
-import { systemClock } from '../../../lib/common/system-deps.ts'
 import { DiskReserve } from '../../../storage/disk/disk-reserve.ts'
 import type { StoredLog } from '../../../storage/log/stored-log.ts'
 import type { PartitionLog, Store, StoreFormat } from '../../../storage/types.ts'
+import { hurriedClock } from '../../support/clock.ts'
 import { seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { until } from '../../support/waiting.ts'
@@ -20,10 +19,7 @@ import { moveBatches } from '../../../storage/old-formats/format-3/move-batches.
 t.setTimeout(90_000)
 
 /** Shortens all waits. */
-const quick: Clock = {
-  ...systemClock,
-  after: (delayMs, callback) => systemClock.after(Math.min(delayMs, 20), callback),
-}
+const quick = hurriedClock(20)
 
 function megabytes(directory: string): number {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())

@@ -40,6 +40,9 @@ const task = {
   report: nothing,
   started: nothing,
 }
+/** Defines a sink without settings, which `open` creates. */
+const sinkOf = (open) => defineSink({ name: 'test', classes: [], settings: {}, open: async (context) => open(context) })
+const configOf = (topics: string, more = {}) => new Map(Object.entries({ 'connector.class': 'test', topics, ...more }))
 t.teardown(() => {
   shared.close()
   return Promise.all([cluster.stop(), removeFolder(folder)])
@@ -99,12 +102,7 @@ t.test('a sink that stores offsets writes each record once, regardless of when i
   const rows: string[] = []
   let stored: Progress | undefined
   let writes = 0
-  const definition = defineSink({
-    name: 'database',
-    classes: [],
-    settings: {},
-    open: () =>
-      Promise.resolve({
+  const definition = sinkOf(() => ({
         progress: () => Promise.resolve(stored === undefined ? [] : [stored]),
         write(records, [progress]) {
           const fault = ++writes % 4
@@ -116,14 +114,9 @@ t.test('a sink that stores offsets writes each record once, regardless of when i
           return Promise.resolve()
         },
         close: () => undefined,
-      }),
-  })
+}))
   const stop = new AbortController()
-  const texts = new Map([
-    ['connector.class', 'database'],
-    ['topics', 'events'],
-    ['consumer.override.max.poll.records', '100'],
-  ])
+  const texts = configOf('events', { 'consumer.override.max.poll.records': '100', })
   const done = until('all rows are written', () => rows.length >= count).finally(() => stop.abort())
   while (!stop.signal.aborted) await runSink(definition, { ...task, texts }, stop.signal).catch(nothing)
   await done
@@ -143,12 +136,7 @@ t.test('splits large records across several writes', async (t) => {
   await producer.close()
   const writes: number[] = []
   const stop = new AbortController()
-  const definition = defineSink({
-    name: 'slow',
-    classes: [],
-    settings: {},
-    open: () =>
-      Promise.resolve({
+  const definition = sinkOf(() => ({
         async write(records) {
           // Delay the first write, so that more records are fetched in the meantime.
           if (writes.length === 0) await new Promise((resolve) => setTimeout(resolve, 500))
@@ -156,12 +144,8 @@ t.test('splits large records across several writes', async (t) => {
           if (writes.reduce((sum, size) => sum + size) === 36) stop.abort()
         },
         close: nothing,
-      }),
-  })
-  const texts = new Map([
-    ['connector.class', 'slow'],
-    ['topics', 'large'],
-  ])
+}))
+  const texts = configOf('large')
   await runSink(definition, { ...task, name: 'slow', texts }, stop.signal)
   t.ok(Math.max(...writes) < 20, String(writes))
 })
@@ -172,12 +156,7 @@ t.test('prefetches the next records while a sink is writing', async (t) => {
   const rejected: object[] = []
   const written: unknown[] = []
   const stop = new AbortController()
-  const definition = defineSink({
-    name: 'ahead',
-    classes: [],
-    settings: {},
-    open: () =>
-      Promise.resolve({
+  const definition = sinkOf(() => ({
         async write(records) {
           written.push(...records.map(({ value }) => value.data))
           if (written.length > 1) return stop.abort()
@@ -186,14 +165,8 @@ t.test('prefetches the next records while a sink is writing', async (t) => {
           await until('the second record is rejected', () => rejected.length === 1)
         },
         close: nothing,
-      }),
-  })
-  const texts = new Map([
-    ['connector.class', 'ahead'],
-    ['topics', 'ahead'],
-    ['value.converter', 'JsonConverter'],
-    ['errors.tolerance', 'all'],
-  ])
+}))
+  const texts = configOf('ahead', { 'value.converter': 'JsonConverter', 'errors.tolerance': 'all', })
   const logger = { ...silentLogger, warn: (fields: object) => void rejected.push(fields) }
   await runSink(definition, { ...task, name: 'ahead', texts, logger }, stop.signal)
   t.strictSame(written, [{}, []])
@@ -210,12 +183,7 @@ t.test('a sink that is paused during its assignment does not repeat the writes o
   })
   const written: unknown[] = []
   const stop = new AbortController()
-  const definition = defineSink({
-    name: 'overtaken',
-    classes: [],
-    settings: {},
-    open: () =>
-      Promise.resolve({
+  const definition = sinkOf(() => ({
         // While this task is paused, another task writes the records 1 and 2 one at a time, and commits.
         async progress() {
           await other.transaction((transaction) => transaction.sendOffsets({ ...place, nextOffset: 3 }, group))
@@ -226,13 +194,8 @@ t.test('a sink that is paused during its assignment does not repeat the writes o
           stop.abort()
         },
         close: nothing,
-      }),
-  })
-  const texts = new Map([
-    ['connector.class', 'overtaken'],
-    ['topics', place.topic],
-    ['value.converter', 'StringConverter'],
-  ])
+}))
+  const texts = configOf(place.topic, { 'value.converter': 'StringConverter', })
   await runSink(definition, { ...task, name: 'overtaken', texts }, stop.signal)
   t.strictSame(written, ['3'])
 })
@@ -248,26 +211,15 @@ t.test(
     const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) }
     const own = connect()
     const stop = new AbortController()
-    const definition = defineSink({
-      name: 'killed',
-      classes: [],
-      settings: {},
-      open: ({ reject }) =>
-        Promise.resolve({
+    const definition = sinkOf(({ reject }) => ({
           async write([first]) {
             if (first !== undefined) await reject(first, new Error('refused'))
             own.close()
             stop.abort()
           },
           close: nothing,
-        }),
-    })
-    const texts = new Map([
-      ['connector.class', 'killed'],
-      ['topics', 'events'],
-      ['errors.tolerance', 'all'],
-      ['errors.deadletterqueue.topic.name', 'refused'],
-    ])
+}))
+    const texts = configOf('events', { 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'refused', })
     const killed = { ...task, name: 'killed', texts, logger, connect: () => own }
     await runSink(definition, killed, stop.signal).catch(nothing)
     t.strictSame(await within('the dead-letter record arrives', valuesOf(bootstrap, 'refused', 1), 10_000), ['100'])
@@ -281,12 +233,7 @@ t.test(
     const writes: (readonly unknown[])[] = []
     const details: string[] = []
     const stop = new AbortController()
-    const definition = defineSink({
-      name: 'busy',
-      classes: [],
-      settings: {},
-      open: ({ reject, done }) =>
-        Promise.resolve({
+    const definition = sinkOf(({ reject, done }) => ({
           async write(records) {
             writes.push(records.map(({ value }) => value.data))
             if (writes.length > 1) return stop.abort()
@@ -295,13 +242,8 @@ t.test(
             if (second !== undefined) done(second)
             throw new RetryError('the database is busy', { afterMs: 1 })
           },
-        }),
-    })
-    const texts = new Map([
-      ['connector.class', 'busy'],
-      ['topics', 'events'],
-      ['errors.tolerance', 'all'],
-    ])
+}))
+    const texts = configOf('events', { 'errors.tolerance': 'all', })
     const report = (detail: string): void => void details.push(detail)
     await runSink(definition, { ...task, name: 'busy', texts, report }, stop.signal)
     t.ok((writes[0]?.length ?? 0) > 2)
@@ -320,22 +262,13 @@ t.test('reports in the task status that records were deleted before the sink con
   const run = async (last: string) => {
     const details: string[] = []
     const stop = new AbortController()
-    const definition = defineSink({
-      name: 'slow',
-      classes: [],
-      settings: {},
-      open: () =>
-        Promise.resolve({
+    const definition = sinkOf(() => ({
           write: (records) => {
             if (records.at(-1)?.value.data === last) stop.abort()
             return Promise.resolve()
           },
-        }),
-    })
-    const texts = new Map([
-      ['connector.class', 'slow'],
-      ['topics', 'expired'],
-    ])
+}))
+    const texts = configOf('expired')
     const report = (detail: string): void => void details.push(detail)
     await runSink(definition, { ...task, name: 'slow', texts, report }, stop.signal)
     return details.at(-1)

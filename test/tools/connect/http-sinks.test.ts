@@ -4,11 +4,9 @@ import type { AddressInfo } from 'node:net'
 import t from 'tap'
 import { httpSink } from '../../../lib/tools/connect/connectors/http-sink.ts'
 import { searchSink } from '../../../lib/tools/connect/connectors/search-sink.ts'
-import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import { type Data, RetryError, type SinkDefinition, type SinkRecord } from '../../../lib/tools/connect/types.ts'
-import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { systemClock } from '../../../lib/common/system-deps.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { openSink } from './open-sink.ts'
 
 interface Request {
   readonly line: string
@@ -44,15 +42,7 @@ type Tap = Pick<typeof t, 'teardown'>
 async function open(definition: SinkDefinition, config: Readonly<Record<string, string>>) {
   const rejected: string[] = []
   const left = new Set<SinkRecord>()
-  const texts = new Map(Object.entries(config))
-  const sink = await definition.open({
-    name: 'test',
-    task: 0,
-    config: settingValues(definition.settings, texts),
-    texts,
-    logger: silentLogger,
-    clock: systemClock,
-    report: () => undefined,
+  const sink = await openSink(definition, config, {
     done: (record) => void left.delete(record),
     reject: (record, reason) => {
       left.delete(record)

@@ -3,14 +3,12 @@
  * through JsonConverter and simulated partitions, but no cluster is involved.
  */
 import { spawn } from 'node:child_process'
-import { systemClock } from '../../../lib/common/system-deps.ts'
-import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
 import { makeConverter } from '../../../lib/tools/connect/converters.ts'
-import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import { RetryError, type SinkRecord, type SourceRecord } from '../../../lib/tools/connect/types.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import type { DatabaseServer } from './databases.ts'
+import { openSink } from './open-sink.ts'
 import { setup } from './postgres-types.ts'
 import { randomStatement, randomTable } from './random-tables.ts'
 import { payload, SourceTask } from './source-tasks.ts'
@@ -134,24 +132,14 @@ async function write(
   records: readonly SourceRecord[],
   random: Seeded,
 ): Promise<void> {
-  const texts = new Map(
-    Object.entries({
+  const config = {
       'connection.url': server.url.replace('/postgres?', `/${database}?`),
       'insert.mode': 'upsert',
       'pk.mode': 'record_key',
       'delete.enabled': 'true',
       'offsets.table': '',
-    }),
-  )
-  const sink = await sqlSink.open({
-    name: 'test',
-    task: 0,
-    config: settingValues(sqlSink.settings, texts),
-    texts,
-    logger: silentLogger,
-    clock: systemClock,
-    report: () => undefined,
-    done: () => undefined,
+  }
+  const sink = await openSink(sqlSink, config, {
     reject: ({ topic, offset, key }, reason) =>
       Promise.reject(new Error(`${topic}/${offset} ${JSON.stringify(key.data)}: ${reason.message}`)),
   })

@@ -7,14 +7,12 @@ import t, { type Test } from 'tap'
 import { parseAddress } from '../../../lib/tools/connect/connectors/sql/address.ts'
 import { type Database, openDatabase } from '../../../lib/tools/connect/connectors/sql/database.ts'
 import { sqlSink } from '../../../lib/tools/connect/connectors/sql-sink.ts'
-import { settingValues } from '../../../lib/tools/connect/settings.ts'
 import type { Data, Schema, Sink, SinkRecord } from '../../../lib/tools/connect/types.ts'
-import { silentLogger } from '../../../lib/node/start/process/logger.ts'
-import { systemClock } from '../../../lib/common/system-deps.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 import { startMariadb, startPostgres } from './databases.ts'
+import { openSink } from './open-sink.ts'
 
 t.setTimeout(120_000)
 
@@ -24,18 +22,8 @@ t.teardown(() => removeFolder(folder))
 const rejected: string[] = []
 
 function open(url: string, config: Readonly<Record<string, string>>): Promise<Sink> {
-  const texts = new Map(
-    Object.entries({ 'connection.url': url, 'auto.create': 'true', 'auto.evolve': 'true', ...config }),
-  )
-  return sqlSink.open({
-    name: 'test',
-    task: 0,
-    config: settingValues(sqlSink.settings, texts),
-    texts,
-    logger: silentLogger,
-    clock: systemClock,
-    report: () => undefined,
-    done: () => undefined,
+  const settings = { 'connection.url': url, 'auto.create': 'true', 'auto.evolve': 'true', ...config }
+  return openSink(sqlSink, settings, {
     reject: (record, reason) => {
       rejected.push(`${record.offset}: ${reason.message}`)
       return Promise.resolve()

@@ -10,6 +10,7 @@ import { FetchWaits } from '../../../../lib/node/broker/fetch/fetch-wait.ts'
 import { Partition } from '../../../../lib/node/broker/partition.ts'
 import { type FetchOptions, type Fixture, heldBroker, loneDeps, plainConfig, turns, watched } from '../fixture.ts'
 import { HeldLogs } from '../held-logs.ts'
+import { plainFetch } from '../plain-requests.ts'
 
 const bases = (result: FetchResult): number[] => result.records.map((batch) => baseOffset(batch))
 const never = new AbortController().signal
@@ -21,21 +22,13 @@ function fetchMany(
   change: Partial<FetchRequest> = {},
 ): Promise<readonly FetchResult[]> {
   return broker.fetch(
-    {
-      maxWaitMs: 0,
-      minBytes: 1,
-      maxBytes: 1_000_000,
-      isolation: 'readUncommitted',
-      rack: '',
-      ...change,
-      partitions: partitions.map(([topicPartition, fetchOffset, maxBytes = 1_000_000]) => ({
+    { ...plainFetch, maxBytes: 1_000_000, ...change, partitions: partitions.map(([topicPartition, fetchOffset, maxBytes = 1_000_000]) => ({
         topicPartition,
         fetchOffset,
         maxBytes,
         currentLeaderEpoch: -1,
         lastFetchedEpoch: -1,
-      })),
-    },
+      })),},
     never,
   )
 }

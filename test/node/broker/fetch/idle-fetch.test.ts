@@ -4,6 +4,7 @@ import type { FetchRequest } from '../../../../lib/node/broker/types.ts'
 import { batchOf } from '../batches.ts'
 import { heldBroker, turns } from '../fixture.ts'
 import { startCpuTime } from '../../../support/cpu-time.ts'
+import { plainFetch } from '../plain-requests.ts'
 
 const never = new AbortController().signal
 
@@ -18,14 +19,7 @@ t.test('a fetch of a thousand idle partitions is cheap, and costs nothing while 
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
   }))
-  const request: FetchRequest = {
-    maxWaitMs: 500,
-    minBytes: 1,
-    maxBytes: 52_428_800,
-    isolation: 'readUncommitted',
-    rack: '',
-    partitions,
-  }
+  const request: FetchRequest = { ...plainFetch, maxWaitMs: 500, maxBytes: 52_428_800, partitions,}
   const rounds = 200
   const cpuTime = startCpuTime()
   for (let i = 0; i < rounds; i++) {

@@ -4,7 +4,9 @@ import type { ErrorName } from '../../../../lib/common/errors.ts'
 import { zeroUuid } from '../../../../lib/common/ids.ts'
 import { recordCount } from '../../../../lib/common/record-batch.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { request, commit, committed, groupsWorld, join, joining, advance, settled, watched } from './groups-world.ts'
+import { plainCommit, plainSync } from '../../coordinator/plain-requests.ts'
+import { watched } from '../fixture.ts'
+import { request, commit, committed, groupsWorld, join, joining, advance, settled } from './groups-world.ts'
 
 t.test('the group coordinator responds only once the state in its response is replicated', async (t) => {
   const { w, log } = await groupsWorld()
@@ -180,15 +182,7 @@ t.test(
     const protocols = [{ name: 'range', metadata: Buffer.alloc(20_001) }]
     t.equal(await request(w, 1, 'joinGroup', { groupId: 'n', ...joining, protocols }), 'UNKNOWN_SERVER_ERROR')
     const assignments = [{ memberId: 'x', assignment: Buffer.alloc(20_001) }]
-    const sync = {
-      groupId: 'm',
-      memberId: 'x',
-      generationId: 1,
-      protocolName: 'range',
-      protocolType: 'consumer',
-      groupInstanceId: null,
-      assignments,
-    }
+    const sync = { ...plainSync, groupId: 'm', memberId: 'x', generationId: 1, assignments,}
     t.equal(await request(w, 1, 'syncGroup', sync), 'UNKNOWN_SERVER_ERROR')
     const offsets = Array.from({ length: 1000 }, (_, partition) => ({
       topicId: zeroUuid,
@@ -198,15 +192,7 @@ t.test(
       leaderEpoch: -1,
       metadata: null,
     }))
-    const commitOf = {
-      groupId: 'g',
-      generationIdOrMemberEpoch: -1,
-      memberId: '',
-      groupInstanceId: null,
-      retentionTimeMs: -1,
-      apiVersion: 9,
-      offsets,
-    }
+    const commitOf = { ...plainCommit, offsets,}
     t.equal(await request(w, 1, 'offsetCommit', commitOf), 'UNKNOWN_SERVER_ERROR')
     assertMatch(t, await request(w, 1, 'offsetCommit', { ...commitOf, offsets: offsets.slice(0, 100) }), {
       errors: { length: 100 },

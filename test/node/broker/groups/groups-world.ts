@@ -9,6 +9,7 @@ import type {
   GroupResponse,
   RequestKind,
 } from '../../../../lib/node/coordinator/groups/requests.ts'
+import { plainCommit } from '../../coordinator/plain-requests.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
 import type { WorldOptions } from '../world-options.ts'
@@ -39,14 +40,7 @@ export async function request<K extends RequestKind>(
 /** Commits one offset of a group without members, and returns the error. */
 export async function commit(w: World, id: NodeId, groupId: string, offset: number, metadata = ''): Promise<ErrorName> {
   const offsets = [{ topicId: zeroUuid, topic: 'read', partition: 0, offset, leaderEpoch: -1, metadata }]
-  const plain = {
-    groupId,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    retentionTimeMs: -1,
-    apiVersion: 9,
-  }
+  const plain = { ...plainCommit, groupId,}
   const answer = await request(w, id, 'offsetCommit', { ...plain, offsets })
   return typeof answer === 'string' ? answer : (answer.errors[0] ?? 'UNKNOWN_SERVER_ERROR')
 }
@@ -93,13 +87,6 @@ export async function join(w: World, id: NodeId, groupId: string): Promise<Error
     assignments,
   })
   return typeof synced === 'string' ? synced : synced.error
-}
-
-/** Returns an object whose `result` method returns the promise's value, or undefined while it is pending. */
-export function watched<T>(answer: Promise<T>): { readonly result: () => T | undefined } {
-  let result: T | undefined
-  void answer.then((value) => (result = value))
-  return { result: () => result }
 }
 
 export async function advance(w: World, ms: number): Promise<void> {

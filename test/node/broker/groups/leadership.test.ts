@@ -6,7 +6,8 @@ import { zeroUuid } from '../../../../lib/common/ids.ts'
 import type { Caller } from '../../../../lib/node/coordinator/groups/requests.ts'
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { batchWith } from '../batches.ts'
-import { request, commit, committed, groupsWorld, join, joining, advance, settled, watched } from './groups-world.ts'
+import { watched } from '../fixture.ts'
+import { request, commit, committed, groupsWorld, join, joining, advance, settled } from './groups-world.ts'
 
 t.test('a group id maps to the same offsets partition as in Kafka', (t) => {
   t.equal(partitionOfKey('', 50), 0)

@@ -5,6 +5,7 @@ import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinat
 import { zeroUuid } from '../../../../lib/common/ids.ts'
 import type { GroupRequest } from '../../../../lib/node/coordinator/groups/requests.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import { plainCommit } from '../../coordinator/plain-requests.ts'
 import { type Fixture, heldBroker, plainGroups, turns } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
@@ -19,16 +20,7 @@ const groupIds = Array.from({ length: partitions }, (_, index) => {
 const caller = { clientId: 'c', clientHost: '/', randomId: 'A'.repeat(22) }
 
 function commit({ broker }: Fixture<HeldLogs>, groupId: string): Promise<unknown> {
-  const request: GroupRequest<'offsetCommit'> = {
-    kind: 'offsetCommit',
-    groupId,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    retentionTimeMs: -1,
-    apiVersion: 9,
-    offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }],
-  }
+  const request: GroupRequest<'offsetCommit'> = { ...plainCommit, kind: 'offsetCommit', groupId, offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }],}
   return broker.groups.handle('offsetCommit', request, caller, new AbortController().signal)
 }
 

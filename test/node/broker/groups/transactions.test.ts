@@ -4,9 +4,11 @@ import type { Participation } from '../../../../lib/node/broker/transactions/typ
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import { type NodeId, type TopicPartition, zeroUuid } from '../../../../lib/common/ids.ts'
 import type { TransactionOutcome } from '../../../../lib/common/transaction-marker.ts'
+import { plainTxnCommit } from '../../coordinator/plain-requests.ts'
 import type { World } from '../broker-world.ts'
+import { watched } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
-import { commit, committed, groupsWorld, advance, request, settled, watched } from './groups-world.ts'
+import { commit, committed, groupsWorld, advance, request, settled } from './groups-world.ts'
 
 /** A transaction coordinator that records its requests and gives all of them the same response. */
 class Coordinator implements Participation {
@@ -29,17 +31,7 @@ async function pend(
   producerEpoch = 0,
   groupId = 'g',
 ): Promise<ErrorName> {
-  const answer = await request(w, id, 'txnOffsetCommit', {
-    groupId,
-    transactionalId: 'orders',
-    producerId,
-    producerEpoch,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    offsets: [{ topicId: zeroUuid, topic: 'read', partition: 0, offset, leaderEpoch: -1, metadata: '' }],
-    apiVersion,
-  })
+  const answer = await request(w, id, 'txnOffsetCommit', { ...plainTxnCommit, groupId, transactionalId: 'orders', producerId, producerEpoch, offsets: [{ topicId: zeroUuid, topic: 'read', partition: 0, offset, leaderEpoch: -1, metadata: '' }], apiVersion,})
   return typeof answer === 'string' ? answer : (answer.errors[0] ?? 'UNKNOWN_SERVER_ERROR')
 }
 

@@ -2,7 +2,8 @@
 import t from 'tap'
 import { batchOf } from '../batches.ts'
 import { contents, settled, world } from '../broker-world.ts'
-import { advance, watched } from '../groups/groups-world.ts'
+import { watched } from '../fixture.ts'
+import { advance } from '../groups/groups-world.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
 t.test('a leader that reads a corrupt batch resigns, and copies the log once another replica leads', async (t) => {

@@ -7,6 +7,7 @@ import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { createPeers } from '../../../../lib/node/rpc/peers.ts'
 import { PeerError, type PeerHandlers } from '../../../../lib/node/rpc/types.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import { healthyBroker } from '../../metadata/plain-records.ts'
 import { silentLogger, testCluster, text } from '../../rpc/peer-nodes.ts'
 import { until } from '../../../support/waiting.ts'
 import { ModelReplica, numbered, plainSettings } from './replication-world.ts'
@@ -23,20 +24,10 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
   const peers = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
   const taken = await peers.listen('127.0.0.1', port)
   const replicas: ModelReplica[] = []
-  const broker = {
-    brokerId: 1,
-    brokerEpoch: 1,
-    incarnationId: 'x',
-    directoryId: 'x',
-    endpoints: [
+  const broker = { ...healthyBroker, brokerId: 1, brokerEpoch: 1, incarnationId: 'x', directoryId: 'x', endpoints: [
       { listener: 'CLIENTS', host: 'nowhere', port: 1 },
       { listener: 'PEER', host: '127.0.0.1', port: leaderPort },
-    ],
-    rack: undefined,
-    fenced: false,
-    isDiskFull: false,
-    isShuttingDown: false,
-  }
+    ],}
   const image = { ...emptyImage, brokers: new Map([[1, broker]]) }
   const replication = new ReplicationService(
     { nodeId, brokerEpoch, peerListener: 'PEER', settingsOf: () => plainSettings },

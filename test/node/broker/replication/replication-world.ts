@@ -16,6 +16,7 @@ import { frameKinds } from '../../../../lib/node/rpc/peer-frames.ts'
 import { PeerError, type Payload, type Peers } from '../../../../lib/node/rpc/types.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
+import { settledPartition } from '../../metadata/plain-records.ts'
 import { ModelLink } from './model-link.ts'
 
 /** The name of the only topic. */
@@ -311,16 +312,7 @@ export class ReplicaWorld implements ModelHome {
   ): void {
     this.settings = { ...this.settings, ...settings }
     this.isr = isr
-    const common = {
-      replicas: [1, 2, 3],
-      leader: 1,
-      leaderEpoch: epoch,
-      partitionEpoch: 1,
-      elr: [],
-      lastKnownElr: [],
-      addingReplicas: [],
-      removingReplicas: [],
-    }
+    const common = { ...settledPartition, replicas: [1, 2, 3], leader: 1, leaderEpoch: epoch, partitionEpoch: 1,}
     const topic = {
       topicId,
       name: topicName,

@@ -3,7 +3,8 @@ import t from 'tap'
 import { StorageError } from '../../../../storage/types.ts'
 import { batchOf } from '../batches.ts'
 import { settled, type World, world } from '../broker-world.ts'
-import { advance, watched } from '../groups/groups-world.ts'
+import { watched } from '../fixture.ts'
+import { advance } from '../groups/groups-world.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
 const nodes = [1, 2, 3]

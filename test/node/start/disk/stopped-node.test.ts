@@ -7,6 +7,7 @@ import { encodeRecords } from '../../../../lib/node/quorum/record-codec.ts'
 import { openLevel } from '../../../../storage/leveldb/database.ts'
 import { table, tableKey } from '../../../../storage/leveldb/keys.ts'
 import { identity } from '../../../storage/content.ts'
+import { smallSizes } from '../../../storage/leveldb/databases.ts'
 import {
   appendMetadata,
   appendOne,
@@ -40,13 +41,7 @@ async function namesIn(directory: string): Promise<(string | null)[]> {
 t.test('reads topic names from the metadata log of a stopped node', async (t) => {
   const directory = await threeLogs()
   t.strictSame(await namesIn(directory), ['topic-1', 'topic-2', 'topic-3'])
-  const sizes = {
-    writeBufferBytes: 1 << 20,
-    blockCacheBytes: 1 << 20,
-    blockBytes: 4096,
-    maxFileBytes: 1 << 20,
-    maxOpenFiles: 74,
-  }
+  const sizes = { ...smallSizes, }
   const index = await openLevel(join(directory, 'index'), false, sizes)
   const key = tableKey(table.metadataEntry, 1)
   const value = (await index.get(key)) as Buffer

@@ -7,19 +7,10 @@ import { type BrokerImage, emptyImage, type MetadataImage } from '../../../../li
 import { SuspectBrokers } from '../../../../lib/node/start/membership/suspect-brokers.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
 import { turns } from '../../broker/fixture.ts'
+import { healthyBroker } from '../../metadata/plain-records.ts'
 
 function imageWith(fenced: Readonly<Record<number, boolean>>): MetadataImage {
-  const broker = (brokerId: number): BrokerImage => ({
-    brokerId,
-    brokerEpoch: 1,
-    incarnationId: 'i',
-    directoryId: 'd',
-    endpoints: [],
-    rack: undefined,
-    fenced: fenced[brokerId] ?? true,
-    isDiskFull: false,
-    isShuttingDown: false,
-  })
+  const broker = (brokerId: number): BrokerImage => ({ ...healthyBroker, brokerId, brokerEpoch: 1, fenced: fenced[brokerId] ?? true,})
   return { ...emptyImage, brokers: new Map(Object.keys(fenced).map((id) => [Number(id), broker(Number(id))])) }
 }
 

@@ -9,17 +9,10 @@ import type {
 } from '../../../../lib/client/admin/history.ts'
 import { diagnose } from '../../../../lib/tools/cli/explain/diagnosis.ts'
 import { describeEvent } from '../../../../lib/client/admin/history-text.ts'
+import { settledPartition } from '../../../node/metadata/plain-records.ts'
 import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
 
-const whole: PartitionState = {
-  leader: 1,
-  replicas: [1, 2, 3],
-  isr: [3, 1, 2],
-  elr: [],
-  lastKnownElr: [],
-  addingReplicas: [],
-  removingReplicas: [],
-}
+const whole: PartitionState = { ...settledPartition, leader: 1, replicas: [1, 2, 3], isr: [3, 1, 2],}
 const unknown: PartitionState = {
   leader: null,
   replicas: null,
