@@ -2,8 +2,6 @@
  * Tests the consumer on a fake cluster: it delivers every record once and in order, detects corruption, and bounds its
  * memory.
  */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { alterConfigs, describeConfigs } from '../../lib/client/admin/configs.ts'
 import { describeCluster } from '../../lib/client/admin/topics.ts'
@@ -16,6 +14,7 @@ import { describeConfigs as describeConfigsApi } from '../../lib/protocol/schema
 import { incrementalAlterConfigs } from '../../lib/protocol/schemas/44-incremental-alter-configs.ts'
 import { describeCluster as describeClusterApi } from '../../lib/protocol/schemas/60-describe-cluster.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { collectGarbage } from '../support/memory.ts'
 import { range } from '../support/range.ts'
 import { FakeCluster, type FakePartition } from './fake-cluster.ts'
 
@@ -228,9 +227,8 @@ t.test('a lagging consumer does not retain batches that it has delivered', async
   await new Promise((resolve) => void fake.clock.after(10_000, () => resolve(undefined)))
   const first = new WeakRef((await consumer.nextBatch()) as object)
   for (let more = 0; more < 7; more++) await consumer.nextBatch()
-  setFlagsFromString('--expose-gc')
   await new Promise((resolve) => setImmediate(resolve))
-  ;(runInNewContext('gc') as () => void)()
+  collectGarbage()
   t.equal(first.deref(), undefined)
   consumer.close()
 })

@@ -5,21 +5,23 @@ import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { after, numbers, setup, value } from './producer-setup.ts'
 
+const noFaults = (): FaultCounts => ({
+    lostRequests: 0,
+    lostResponses: 0,
+    refusals: 0,
+    moves: 0,
+    leaderless: 0,
+    stops: 0,
+    permanentErrors: 0,
+    givenUp: 0,
+    unknown: 0,
+  })
+
 t.test('every record is written once and in order under random faults', async (t) => {
   const first = chooseSeed()
   const seeds = rounds(60)
   for (const timeouts of ['default', 'short'] as const) {
-    const sums: FaultCounts = {
-      lostRequests: 0,
-      lostResponses: 0,
-      refusals: 0,
-      moves: 0,
-      leaderless: 0,
-      stops: 0,
-      permanentErrors: 0,
-      givenUp: 0,
-      unknown: 0,
-    }
+    const sums = noFaults()
     for (let seed = first; seed < first + seeds; seed++) {
       const counts = await runWithFaults(seed, timeouts)
       for (const what of Object.keys(sums) as (keyof FaultCounts)[]) sums[what] += counts[what]
@@ -75,17 +77,7 @@ async function runWithFaults(seed: number, timeouts: 'default' | 'short'): Promi
   }
   const { producer, fake, logs, outcomes, cluster } = setup(3, 3, options, seed)
   const faultPercent = 1 + random.below(30)
-  const counts: FaultCounts = {
-    lostRequests: 0,
-    lostResponses: 0,
-    refusals: 0,
-    moves: 0,
-    leaderless: 0,
-    stops: 0,
-    permanentErrors: 0,
-    givenUp: 0,
-    unknown: 0,
-  }
+  const counts = noFaults()
   let isStopped = false
   const stop = (broker: number): void => {
     if (isStopped) return

@@ -48,7 +48,7 @@ t.test('the producer abandons a hung leader for the new leader without duplicate
     t.ok(took < 7000, `it took ${took} ms`)
     t.strictSame(
       sent.map(({ offset }) => offset),
-      Array.from({ length: 20 }, (_, index) => index + 1),
+      range(1, 21),
     )
     t.equal(fake.records('t', 0).length, 21, `stored by the hung leader: ${stored}`)
     hangs = false
@@ -79,7 +79,7 @@ t.test('batches in flight to a hung leader are resent to the new leader before l
   await after(fake, 100)
   t.strictSame(
     sent.map(({ offset }) => offset),
-    Array.from({ length: 29 }, (_, index) => index + 1),
+    range(1, 30),
   )
   t.strictSame(
     numbers(fake, 0),

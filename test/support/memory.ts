@@ -1,6 +1,8 @@
-/** Resident memory of another process. */
+/** Measures the memory of this process and of other processes. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 
 /** Returns the current resident memory of a process, in MiB. Throws if the process does not exist. */
 export function residentMegabytes(pid: number): number {
@@ -30,4 +32,12 @@ function read(pid: number, field: string): number {
     if (match !== null) return Number(match[1]) / 1024
   }
   return Number(execFileSync('ps', ['-o', 'rss=', '-p', String(pid)], { encoding: 'utf8' })) / 1024
+}
+
+let gc: (() => void) | undefined
+
+/** Runs a full garbage collection in this process. */
+export function collectGarbage(): void {
+  setFlagsFromString('--expose-gc')
+  ;(gc ??= runInNewContext('gc') as () => void)()
 }

@@ -21,6 +21,7 @@ import {
   type TopicImage,
 } from '../../../lib/node/metadata/image.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
+import { emptyDelta } from '../metadata/plain-records.ts'
 import { groupsOptions, liveBroker, plainConfig, raise, silent, topicImage, transactionsOptions, turns } from './fixture.ts'
 import { type HeldLog, HeldLogs } from './held-logs.ts'
 import { plainFetch } from './plain-requests.ts'
@@ -255,13 +256,7 @@ export class World implements MemoryNetwork {
 
   #publish(change: Partial<MetadataImage>, delta: Partial<MetadataDelta>): void {
     this.image = { ...this.image, ...change, endOffset: this.image.endOffset + 1 }
-    const whole: MetadataDelta = {
-      brokers: new Set(),
-      topics: new Set(),
-      deletedTopics: [],
-      configs: new Set(),
-      ...delta,
-    }
+    const whole: MetadataDelta = { ...emptyDelta, ...delta }
     for (const [id, listeners] of this.#listeners)
       if (!this.#deaf.has(id)) for (const listener of listeners) listener(whole, this.image)
   }

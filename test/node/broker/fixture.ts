@@ -38,7 +38,7 @@ import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from '
 import type { LogStore } from '../../../storage/types.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { defaultSettings } from '../coordinator/shard-world.ts'
-import { healthyBroker, settledPartition } from '../metadata/plain-records.ts'
+import { emptyDelta, healthyBroker, settledPartition } from '../metadata/plain-records.ts'
 import { HeldLogs } from './held-logs.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 import { plainFetch } from './plain-requests.ts'
@@ -144,13 +144,7 @@ export class TestQuorum implements Quorum {
 
   #set(change: Partial<MetadataImage>, delta: Partial<MetadataDelta>): void {
     this.image = { ...this.image, ...change }
-    const whole: MetadataDelta = {
-      brokers: new Set(),
-      topics: new Set(),
-      deletedTopics: [],
-      configs: new Set(),
-      ...delta,
-    }
+    const whole: MetadataDelta = { ...emptyDelta, ...delta }
     for (const listener of [...this.#listeners]) listener(whole, this.image)
   }
 }

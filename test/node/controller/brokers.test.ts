@@ -15,6 +15,9 @@ import { Cluster, refusalOf } from './cluster.ts'
 import { complete } from '../../../lib/common/steps.ts'
 import { plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
 
+/** The response to the heartbeat of a healthy broker. */
+const serving = { isFenced: false, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined }
+
 const registration = (brokerId: number, incarnationId: string, directoryId = `directory-${brokerId}`) =>
   ({ ...plainRegistration, brokerId, incarnationId, directoryId, endpoints: [{ listener: 'PLAINTEXT', host: 'h', port: 1 }], rack: 'r',}) as const
 
@@ -95,12 +98,7 @@ t.test('a broker that restarts before its session expires leads no partitions un
   cluster.sessions.set(1, 'disconnected')
   cluster.do(registration(1, 'again'))
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['-1 /1,2 elr 1 last 1', '2 2/1,2'])
-  t.strictSame(cluster.heartbeat(1), {
-    isFenced: false,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1), serving)
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['1 1/1,2', '2 2/1,2'])
   t.end()
 })
@@ -120,20 +118,10 @@ t.test('a heartbeat unfences a broker that has replayed its own registration', (
     atomic: true,
     response: { isFenced: true, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined },
   })
-  t.strictSame(cluster.do(caughtUp), {
-    isFenced: false,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.do(caughtUp), serving)
   t.equal(cluster.image.brokers.get(1)?.fenced, false)
   t.strictSame(cluster.decide(caughtUp).records, [], 'the next one writes nothing')
-  t.strictSame(cluster.do({ ...caughtUp, wantFence: true }), {
-    isFenced: true,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.do({ ...caughtUp, wantFence: true }), { ...serving, isFenced: true })
   t.equal(cluster.image.brokers.get(1)?.fenced, true)
   t.equal(
     refusalOf(() => cluster.do({ ...beat, brokerEpoch: 7 })),
@@ -203,12 +191,7 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   cluster.heartbeat(1)
   cluster.create([{ name: 'both', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   cluster.setIsr('both', [1, 2])
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
-    isFenced: false,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), serving)
   t.strictSame(
     [cluster.partition('alone'), cluster.partition('both')],
     ['1 1/1,2', '2 1,2/1,2'],
@@ -217,20 +200,10 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: true })
   cluster.create([{ name: 'meanwhile', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   t.equal(cluster.partition('meanwhile'), '2 2/1,2', 'it does not lead new partitions')
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
-    isFenced: true,
-    isCaughtUp: true,
-    shouldShutDown: true,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { ...serving, isFenced: true, shouldShutDown: true })
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['-1 /1,2 elr 1 last 1', '2 2/1,2'])
   const before = cluster.image
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
-    isFenced: true,
-    isCaughtUp: true,
-    shouldShutDown: true,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { ...serving, isFenced: true, shouldShutDown: true })
   t.equal(cluster.image, before)
   cluster.heartbeat(1)
   assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: false })

@@ -189,3 +189,10 @@ export function refusalOf(run: () => unknown): string {
     throw error
   }
 }
+
+/** Three brokers, and the topic `a` on all of them with min.insync.replicas=2. */
+export function threeReplicas(settings: Readonly<Record<string, string>> = {}): Cluster {
+  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'min.insync.replicas': '2', ...settings })
+  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2, 3] }] }])
+  return cluster
+}

@@ -4,15 +4,8 @@ import type { ConfigChange, DecidedRequest } from '../../../lib/node/controller/
 import type { PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, threeReplicas } from './cluster.ts'
 import { incrementalChange, plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
-
-/** Three brokers, and a topic on all of them with min.insync.replicas=2. */
-function three(settings: Readonly<Record<string, string>> = {}): Cluster {
-  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'min.insync.replicas': '2', ...settings })
-  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2, 3] }] }])
-  return cluster
-}
 
 function configure(
   cluster: Cluster,
@@ -29,7 +22,7 @@ function configure(
 }
 
 t.test('if the last ISR member dies and loses its log, an eligible replica leads', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.fence(3)
   t.equal(cluster.partition('a'), '1 1,2/1,2,3', 'two are enough, so 3 lacks what is acknowledged from now on')
   cluster.fence(2)
@@ -49,7 +42,7 @@ t.test('if the last ISR member dies and loses its log, an eligible replica leads
 })
 
 t.test('the ELR is cleared when the ISR is large enough again', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.fence(3)
   cluster.fence(2)
   cluster.heartbeat(3)
@@ -70,7 +63,7 @@ t.test('the ELR is cleared when the ISR is large enough again', (t) => {
 })
 
 t.test('a restarted replica leaves the ISR, and also the ELR if it has lost its log', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.fence(3)
   cluster.register(2)
   t.equal(cluster.partition('a'), '1 1/1,2,3 elr 2')
@@ -95,7 +88,7 @@ t.test('a restarted replica leaves the ISR, and also the ELR if it has lost its 
 })
 
 t.test('after all brokers lose power, the last in-sync replica leads when it returns', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   for (const id of [1, 2, 3]) cluster.register(id, { keptLogs: false })
   t.equal(cluster.partition('a'), '-1 /1,2,3 last 3')
   for (const id of [1, 2, 3]) cluster.heartbeat(id)
@@ -105,7 +98,7 @@ t.test('after all brokers lose power, the last in-sync replica leads when it ret
 })
 
 t.test('lowering min.insync.replicas to the ISR size clears the ELR before the new value takes effect', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.create([
     { name: 'b', assignments: [{ partition: 0, replicas: [3, 2, 1] }] },
     {
@@ -148,7 +141,7 @@ t.test('lowering min.insync.replicas to the ISR size clears the ELR before the n
 t.test(
   'unclean.leader.election.enable elects a leader for offline partitions, but not a replica that a reassignment is adding',
   (t) => {
-    const cluster = three()
+    const cluster = threeReplicas()
     cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1] }] }])
     cluster.setIsr('a', [1])
     cluster.setIsr('b', [1])
@@ -175,7 +168,7 @@ t.test(
 )
 
 t.test('a broker with a full disk leads only as a last resort, until it has space again', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   cluster.setIsr('b', [1], 1)
   cluster.heartbeat(1, { isDiskFull: true })
@@ -216,7 +209,7 @@ t.test('without ELR the last member stays in the ISR, unless its disk was replac
 })
 
 t.test('every partition change records its reason, the broker that caused it, and the election kind', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   const { topicId = '' } = cluster.image.topicsByName.get('a') ?? {}
   const beat = (brokerId: number, wants: object = {}): DecidedRequest => {
     const brokerEpoch = cluster.image.brokers.get(brokerId)?.brokerEpoch ?? -1
@@ -316,7 +309,7 @@ t.test('every partition change records its reason, the broker that caused it, an
 })
 
 t.test('a broker with 10,000 partitions is fenced in well under a second', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   for (let topic = 0; topic < 100; topic++) {
     cluster.create([
       {

@@ -1,7 +1,7 @@
 /** Automatic replication factor increases for internal topics. */
 import t from 'tap'
 import { isReassigning } from '../../../lib/node/controller/reassignment.ts'
-import { Cluster } from './cluster.ts'
+import { Cluster, noChange } from './cluster.ts'
 import { incrementalChange } from './plain-requests.ts'
 
 const topic = '__consumer_offsets'
@@ -89,23 +89,8 @@ t.test('only active brokers are counted and assigned new replicas', (t) => {
 t.test('the replication factor increase skips partitions while they are leaderless or being reassigned', (t) => {
   const on = grown([2, 3, 4], 2)
   reassign(on, 1, [4])
-  on.replay([
-    {
-      type: 'partitionChange',
-      topicId: on.image.topicsByName.get(topic)?.topicId ?? '',
-      partition: 0,
-      leader: -1,
-      isr: [],
-      elr: [1],
-      replicas: undefined,
-      lastKnownElr: undefined,
-      addingReplicas: undefined,
-      removingReplicas: undefined,
-      reason: undefined,
-      because: undefined,
-      election: undefined,
-    },
-  ])
+  const topicId = on.image.topicsByName.get(topic)?.topicId ?? ''
+  on.replay([{ ...noChange, topicId, partition: 0, leader: -1, isr: [], elr: [1] }])
   t.equal(raise(on), 0)
   catchUp(on)
   t.equal(raise(on), 1, 'moving a replica does not disable the increase')

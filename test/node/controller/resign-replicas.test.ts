@@ -1,12 +1,6 @@
 /** A replica with a corrupt log resigns from the ISR, but only if a complete replica can lead. */
 import t from 'tap'
-import { Cluster } from './cluster.ts'
-
-function threeReplicas(): Cluster {
-  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'min.insync.replicas': '2' })
-  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2, 3] }] }])
-  return cluster
-}
+import { Cluster, threeReplicas } from './cluster.ts'
 
 function resign(cluster: Cluster, brokerId: number, isWritable: boolean, epochsAgo = 0): string {
   const topicId = cluster.image.topicsByName.get('a')?.topicId ?? ''

@@ -1,6 +1,4 @@
 /** Committed offsets: commits, fetches, deletion, expiration. */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import type { OffsetCommitPartition, OffsetCommitRequest } from '../../../lib/node/coordinator/groups/requests.ts'
@@ -9,6 +7,7 @@ import { groupFormat } from '../../../lib/node/broker/groups/group-format.ts'
 import { decodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
 import { assertMatch, between } from '../../support/assertions.ts'
+import { collectGarbage } from '../../support/memory.ts'
 import { range } from '../../support/range.ts'
 import { plainCommit, plainJoin, plainOffsetFetch, plainSubscription } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
@@ -405,8 +404,6 @@ t.test('offset deletion batches stay small even with long group ids', async (t) 
 })
 
 t.test('the offsets of 10,000 partitions use less than 4 MB', async (t) => {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
   const world = new ShardWorld()
   world.topic('a', 10_000)
   commit(
@@ -415,10 +412,10 @@ t.test('the offsets of 10,000 partitions use less than 4 MB', async (t) => {
     Array.from({ length: 10_000 }, (_, partition) => offset('a', partition, 3_000_000_000 + partition)),
   )
   world.shard = world.replayed([])
-  collect()
+  collectGarbage()
   const before = process.memoryUsage().heapUsed
   world.shard = world.replayed()
-  collect()
+  collectGarbage()
   const bytes = process.memoryUsage().heapUsed - before
   t.ok(bytes < 4_000_000, `${bytes} bytes`)
   t.equal(all(world, 'g').length, 10_000)

@@ -1,8 +1,7 @@
 /** Timers in random histories, compared with a simple model. */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { test } from 'tap'
 import { type Timer, Timers } from '../../../lib/node/coordinator/timers.ts'
+import { collectGarbage } from '../../support/memory.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 
 interface Plain {
@@ -89,8 +88,6 @@ void test('each timer runs exactly once, at its deadline and in deadline order',
 })
 
 void test('cancelled timers release their memory and are removed from the heap', async (t) => {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
   const timers = new Timers<undefined>()
   const held: WeakRef<object>[] = []
   const startWith = (member: object): Timer => timers.start(300_000, () => void Object.keys(member))
@@ -105,7 +102,7 @@ void test('cancelled timers release their memory and are removed from the heap',
   await new Promise<void>((resolve) => {
     setImmediate(resolve)
   })
-  collect()
+  collectGarbage()
   t.equal(
     held.filter((one) => one.deref() !== undefined).length,
     0,

@@ -1,6 +1,4 @@
 /** The memory used by requests to groups with random, unused ids, of which clients can send any number. */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
 import { zeroUuid } from '../../../lib/common/ids.ts'
@@ -8,6 +6,7 @@ import type { GroupRequest, RequestKind } from '../../../lib/node/coordinator/gr
 import { createShard } from '../../../lib/node/coordinator/groups/shard.ts'
 import type { Shard, CoordinatorResult, ShardContext } from '../../../lib/node/coordinator/groups/shard-types.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { collectGarbage } from '../../support/memory.ts'
 import { defaultSettings, ShardWorld } from './shard-world.ts'
 
 const joining = {
@@ -164,10 +163,8 @@ class Plain {
 }
 
 t.test('requests to unknown groups retain no memory once their pending members time out', (t) => {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
   const used = (): number => {
-    collect()
+    collectGarbage()
     return process.memoryUsage().heapUsed
   }
   const plain = new Plain()

@@ -5,3 +5,6 @@ export const healthyBroker = { incarnationId: 'i', directoryId: 'd', endpoints: 
 
 /** The fields of a partition that has no eligible replicas, and is not being reassigned. */
 export const settledPartition = { elr: [], lastKnownElr: [], addingReplicas: [], removingReplicas: [] } as const
+
+/** A change of the metadata that affects nothing. */
+export const emptyDelta = { brokers: new Set(), topics: new Set(), deletedTopics: [], configs: new Set() } as const

@@ -9,16 +9,12 @@ import { create, QuorumWorld, refusal, threeVoters } from './quorum-world.ts'
 
 const seed = chooseSeed()
 
-/** Three voters that are also brokers. */
-async function three(): Promise<{
-  readonly world: QuorumWorld
-  readonly leader: number
-  readonly others: readonly [number, number]
-}> {
+/** Three voters that are also brokers. `a` and `b` are the followers. */
+async function three() {
   const { world, leader } = await threeVoters(seed)
   await Promise.all([1, 2, 3].map((id) => world.broker(id)))
   const [a = 0, b = 0] = [1, 2, 3].filter((id) => id !== leader)
-  return { world, leader, others: [a, b] }
+  return { world, leader, a, b }
 }
 
 t.test('any node accepts requests, and has applied the change when it responds', async (t) => {
@@ -47,11 +43,7 @@ t.test('any node accepts requests, and has applied the change when it responds',
 })
 
 t.test('a node responds only once it has replayed the change', async (t) => {
-  const {
-    world,
-    leader,
-    others: [a, b],
-  } = await three()
+  const {     world,     leader, a, b } = await three()
   world.slowMs.set(a, 100)
   await world.done('created', world.quorum(a).request(create('slow'), 1000))
   t.ok(world.quorum(a).image.topicsByName.has('slow'))
@@ -62,10 +54,7 @@ t.test('a node responds only once it has replayed the change', async (t) => {
 })
 
 t.test('a lost request or response is retried in time, and takes effect once', async (t) => {
-  const {
-    world,
-    others: [a],
-  } = await three()
+  const {     world, a } = await three()
   for (const [lost, name] of [
     ['requests', 'q'],
     ['responses', 'r'],
@@ -114,11 +103,7 @@ t.test('a new controller promptly fences a broker that died just before the fail
 })
 
 t.test('requests during a controller failover are processed once, by the next controller', async (t) => {
-  const {
-    world,
-    leader,
-    others: [a, b],
-  } = await three()
+  const {     world,     leader, a, b } = await three()
   const pending = Array.from({ length: 20 }, (_, i) =>
     world.quorum(i % 2 === 0 ? a : b).request(create(`k${i}`, `id-${i}`), 10_000),
   )
@@ -137,11 +122,7 @@ t.test('requests during a controller failover are processed once, by the next co
 })
 
 t.test('requests do not wait for a hung controller once another is active', async (t) => {
-  const {
-    world,
-    leader,
-    others: [a],
-  } = await three()
+  const {     world,     leader, a } = await three()
   world.hang(leader)
   const begun = world.clock.monotonic()
   const { topics } = await world.done('created', world.quorum(a).request(create('h', 'h-id'), 30_000))
@@ -158,11 +139,7 @@ t.test('requests do not wait for a hung controller once another is active', asyn
 })
 
 t.test('a request times out without a majority, naming the missing voters, and succeeds with a majority', async (t) => {
-  const {
-    world,
-    leader,
-    others: [a, b],
-  } = await three()
+  const {     world,     leader, a, b } = await three()
   world.kill(leader)
   world.kill(b)
   await world.clock.pass(3000)
@@ -198,22 +175,14 @@ t.test('a node does not report voters that it never contacted as unreachable', a
 })
 
 t.test('a controller request is not retried after its deadline', async (t) => {
-  const {
-    world,
-    leader,
-    others: [a],
-  } = await three()
+  const {     world,     leader, a } = await three()
   world.cut.add(`${a}>${leader}`)
   const error = await world.done('refused', refusal(world.quorum(a).request(create('never'), 25)))
   assertMatch(t, error, /^NOT_CONTROLLER: .*did not answer: node is down$/, 'so the outcome and its reason stay known')
 })
 
 t.test("a quorum leader that has lost its majority reports a request's outcome as unknown", async (t) => {
-  const {
-    world,
-    leader,
-    others: [a, b],
-  } = await three()
+  const {     world,     leader, a, b } = await three()
   world.kill(a)
   world.kill(b)
   const error = await world.done('refused', refusal(world.quorum(leader).request(create('maybe'), 3000)))
@@ -221,11 +190,7 @@ t.test("a quorum leader that has lost its majority reports a request's outcome a
 })
 
 t.test('a killed broker is fenced promptly and a hung broker on session expiry; both can rejoin', async (t) => {
-  const {
-    world,
-    leader,
-    others: [a, b],
-  } = await three()
+  const {     world,     leader, a, b } = await three()
   await world.done('created', world.quorum(a).request(create('led', undefined, 6)))
   const leads = (id: number): number =>
     world
@@ -254,11 +219,7 @@ t.test('a killed broker is fenced promptly and a hung broker on session expiry; 
 })
 
 t.test('after a combined node fails, the new active controller fences the broker on that node', async (t) => {
-  const {
-    world,
-    leader,
-    others: [a],
-  } = await three()
+  const {     world,     leader, a } = await three()
   const killed = world.clock.monotonic()
   world.kill(leader)
   await world.clock.until('it is fenced', () => world.quorum(a).image.brokers.get(leader)?.fenced === true)

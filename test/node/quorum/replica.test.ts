@@ -10,6 +10,7 @@ import { encodeMessage, noAttachment } from '../../../lib/node/quorum/raft-codec
 import { LeadershipLostError, type MetadataReplica } from '../../../lib/node/quorum/replica-types.ts'
 import { StorageError } from '../../../storage/types.ts'
 import { assertMatch, assertRejects, assertThrows } from '../../support/assertions.ts'
+import { range } from '../../support/range.ts'
 import { ReplicaWorld, set, setting, settings } from './replica-world.ts'
 import { emptyDisk, SimulatedStore } from './simulated-store.ts'
 import { Turns } from '../../../lib/io/turns.ts'
@@ -59,7 +60,7 @@ t.test('entries proposed in one event loop turn share a disk write', async (t) =
   t.equal(store?.writes, before + 1)
   t.strictSame(
     await all,
-    Array.from({ length: 50 }, (_, i) => 1 + i),
+    range(1, 51),
   )
 })
 

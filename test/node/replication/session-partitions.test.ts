@@ -2,16 +2,7 @@
 import t from 'tap'
 import { type SendState, SessionPartitions } from '../../../lib/node/replication/session-partitions.ts'
 import { assertThrows } from '../../support/assertions.ts'
-
-const at = (fetchOffset: number) => ({
-  leaderEpoch: 1,
-  partitionEpoch: 1,
-  fetchOffset,
-  lastFetchedEpoch: 1,
-  heldEndOffset: 0,
-  highWatermark: 0,
-  logStartOffset: 0,
-})
+import { at } from '../broker/replication/fake-replica.ts'
 
 function session() {
   const freed: string[] = []

@@ -105,3 +105,9 @@ export async function startPeer(
   })
   return { peers, local, port, target: { nodeId, address: `127.0.0.1:${port}` }, events, reasons, warnings }
 }
+
+/** Returns the identity of a new process with a new directory. */
+export function newIdentity(nodeId: number) {
+  const [directoryId, incarnationId] = [systemRandom.uuid(), systemRandom.uuid()]
+  return { nodeId, clusterId: testCluster, directoryId, incarnationId, release: 'test' }
+}

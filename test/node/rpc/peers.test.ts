@@ -10,7 +10,7 @@ import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 import { keepBusy, resolveBoth } from '../../support/two-addresses.ts'
 import { until, within } from '../../support/waiting.ts'
-import { type PeerNodeOptions, startPeer, testCluster, type TestPeer, text, textOf } from './peer-nodes.ts'
+import { newIdentity, type PeerNodeOptions, startPeer, testCluster, type TestPeer, text, textOf } from './peer-nodes.ts'
 import { RawPeer } from './raw-peer.ts'
 import { RunningClock } from '../../../lib/io/running-clock.ts'
 
@@ -286,13 +286,7 @@ t.test('a peer request that arrives before serve() is called is processed afterw
   const asked = send(two, { nodeId: 1, address: `127.0.0.1:${port}` }, 'early')
   assertMatch(t, await outcome(early.request(two.target, 'raft', text('x'), 100)), /^unreachable/)
   early.serve(
-    {
-      nodeId: 1,
-      clusterId: testCluster,
-      directoryId: systemRandom.uuid(),
-      incarnationId: systemRandom.uuid(),
-      release: '',
-    },
+    newIdentity(1),
     {
       message: () => undefined,
       request: (_, __, payload) => Promise.resolve(payload),

@@ -1,13 +1,12 @@
 /** A raw connection to a node, for frames that nodes never send. */
 import { connect, type Socket } from 'node:net'
 import { FrameSplitter } from '../../../lib/common/frame-splitter.ts'
-import { systemRandom } from '../../../lib/common/system-deps.ts'
 import { encodeHello } from '../../../lib/node/rpc/handshake.ts'
 import { decodeFrame, encodeFrame, frameKinds, helloMagic, type PeerFrame } from '../../../lib/node/rpc/peer-frames.ts'
 import type { LocalPeer } from '../../../lib/node/rpc/deps.ts'
 import type { Payload, PeerService } from '../../../lib/node/rpc/types.ts'
 import { until } from '../../support/waiting.ts'
-import { testCluster, text } from './peer-nodes.ts'
+import { newIdentity, text } from './peer-nodes.ts'
 
 /** A socket that sends valid and invalid frames. */
 export class RawPeer {
@@ -40,14 +39,7 @@ export class RawPeer {
   }
 
   hello(as: Partial<LocalPeer> & Parameters<typeof encodeHello>[2] = {}, magic: number = helloMagic): void {
-    const local = {
-      nodeId: 9,
-      clusterId: testCluster,
-      directoryId: systemRandom.uuid(),
-      incarnationId: systemRandom.uuid(),
-      release: '9.9.9',
-      ...as,
-    }
+    const local = { ...newIdentity(9), release: '9.9.9', ...as }
     this.write(frameKinds.hello, undefined, magic, {
       header: encodeHello(local, undefined, as),
       attachments: [],

@@ -4,21 +4,18 @@
  */
 import { deepStrictEqual, throws } from 'node:assert'
 import { setImmediate } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
 import t from 'tap'
 import { release, retain, takeBuffer } from '../../../lib/common/buffer-pool.ts'
 import type { StoredLog } from '../../../storage/log/stored-log.ts'
 import { batchOverheadBytes, CachedTail, TailCache } from '../../../storage/log/tail-cache.ts'
 import { checkCombinations } from '../../support/combinations.ts'
+import { collectGarbage } from '../../support/memory.ts'
 import { range } from '../../support/range.ts'
 import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { hostedLog, pairAt } from './hosted-log.ts'
 import { appendOne, openTestStore, partition } from '../stores.ts'
 
-setFlagsFromString('--expose-gc')
-const collect = runInNewContext('gc') as () => void
 
 t.test('evicted batches are garbage collected', async (t) => {
   const size = 40_000
@@ -34,7 +31,7 @@ t.test('evicted batches are garbage collected', async (t) => {
   }
   // A WeakRef keeps its target until the current job has ended.
   await setImmediate()
-  collect()
+  collectGarbage()
   const alive = buffers.flatMap((buffer, i) => (buffer.deref() === undefined ? [] : [i]))
   t.strictSame(alive, [40, 41, 42, 43, 44, 45, 46, 47, 48, 49])
   t.equal(tail.firstOffset, 40)
@@ -45,7 +42,7 @@ t.test('small batches keep no more memory alive than the limit, whatever they ar
   const limit = 8 << 20
   const used = async (): Promise<number> => {
     // The memory of buffers is freed some time after a collection.
-    for (let i = 0; i < 3; i++) await setImmediate(collect())
+    for (let i = 0; i < 3; i++) await setImmediate(collectGarbage())
     const { heapUsed, arrayBuffers } = process.memoryUsage()
     return heapUsed + arrayBuffers
   }
@@ -271,7 +268,7 @@ t.test(
 async function areAlive(references: readonly WeakRef<object>[]): Promise<boolean[]> {
   // A WeakRef keeps its target until the current job has ended.
   await setImmediate()
-  collect()
+  collectGarbage()
   return references.map((reference) => reference.deref() !== undefined)
 }
 

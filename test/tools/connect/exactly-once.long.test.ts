@@ -15,6 +15,7 @@ import { systemClock } from '../../../lib/common/system-deps.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { range } from '../../support/range.ts'
 import { until, within } from '../../support/waiting.ts'
 import { startWorker, valuesOf, type WorkerProcess } from './workers.ts'
 
@@ -82,7 +83,7 @@ t.test('a file source writes each line once when its worker hangs and the replac
   const values = await valuesOf(bootstrap, 'numbers', written)
   t.strictSame(
     values,
-    Array.from({ length: written }, (_, number) => String(number)),
+    range(written).map(String),
   )
   for (const { child } of workers) child.process.kill('SIGTERM')
   await Promise.all(workers.map(({ child }) => child.ended))
@@ -122,7 +123,7 @@ t.test('a sink that stores offsets writes each record once, regardless of when i
   await done
   t.strictSame(
     rows,
-    Array.from({ length: count }, (_, number) => String(number)),
+    range(count).map(String),
   )
 })
 

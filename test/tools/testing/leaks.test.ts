@@ -1,11 +1,8 @@
 /** Tests that stopped clusters do not leak memory or handles. */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
+import { collectGarbage } from '../../support/memory.ts'
 
-setFlagsFromString('--expose-gc')
-const collectGarbage = runInNewContext('gc') as () => void
 
 async function heapAfter(clusters: number): Promise<number> {
   for (let left = clusters; left > 0; left--) {

@@ -7,6 +7,7 @@ import { until } from '../../../support/waiting.ts'
 import { batchWith, someTime } from '../batches.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
+import { eagerCompaction } from '../plain-requests.ts'
 
 const minute = 60_000
 
@@ -101,13 +102,7 @@ t.test('retention by size keeps at least retention.bytes, and never deletes abov
 
 t.test('all replicas compact, a new replica fetches what remains, and consumers read across gaps', async (t) => {
   const w = await world(3, { cleanup: true })
-  const tp = await w.topic('c', {
-    compacted: true,
-    deletes: false,
-    segmentBytes: 150,
-    deleteRetentionMs: minute,
-    minCleanableDirtyRatio: 0.01,
-  })
+  const tp = await w.topic('c', { ...eagerCompaction, segmentBytes: 150, deleteRetentionMs: minute })
   for (let i = 0; i < 20; i++) await w.produce(1, tp, record(`k${i % 3}`, i === 17 ? null : `${i}`))
   await until('all hold it', async () => {
     await turns(5)
@@ -165,13 +160,7 @@ t.test('all replicas compact, a new replica fetches what remains, and consumers 
 
 t.test('a broker with stale metadata keeps tombstones when it compacts a log', async (t) => {
   const w = await world(3, { cleanup: true })
-  const tp = await w.topic('c', {
-    compacted: true,
-    deletes: false,
-    segmentBytes: 150,
-    deleteRetentionMs: minute,
-    minCleanableDirtyRatio: 0.01,
-  })
+  const tp = await w.topic('c', { ...eagerCompaction, segmentBytes: 150, deleteRetentionMs: minute })
   const writes = async (count: number): Promise<void> => {
     for (let i = 0; i < count; i++) await w.produce(1, tp, record('k', `${i}`))
     await turns(20)

@@ -9,6 +9,7 @@ import { chooseSeed, repeatRoundCommand, rounds, seeded, type Seeded } from '../
 import { batchWith, someTime } from '../batches.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
+import { eagerCompaction } from '../plain-requests.ts'
 
 const minute = 60_000
 const nodes: readonly NodeId[] = [1, 2, 3]
@@ -190,13 +191,7 @@ async function run(seed: number, steps: number): Promise<History> {
   const random = seeded(seed)
   const w = await world(3, { cleanup: true })
   const deleteRetentionMs = random.pick([1, 30]) * minute
-  const tp = await w.topic('c', {
-    compacted: true,
-    deletes: false,
-    segmentBytes: 200,
-    deleteRetentionMs,
-    minCleanableDirtyRatio: 0.01,
-  })
+  const tp = await w.topic('c', { ...eagerCompaction, segmentBytes: 200, deleteRetentionMs })
   const history = new History(w, tp, random)
   for (let step = 0; step < steps; step++) {
     const what = random.below(100)

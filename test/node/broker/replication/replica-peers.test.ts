@@ -8,7 +8,7 @@ import { createPeers } from '../../../../lib/node/rpc/peers.ts'
 import { PeerError, type PeerHandlers } from '../../../../lib/node/rpc/types.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { healthyBroker } from '../../metadata/plain-records.ts'
-import { silentLogger, testCluster, text } from '../../rpc/peer-nodes.ts'
+import { newIdentity, silentLogger, text } from '../../rpc/peer-nodes.ts'
 import { until } from '../../../support/waiting.ts'
 import { ModelReplica, numbered, plainSettings } from './replication-world.ts'
 
@@ -43,13 +43,7 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
   for (let p = 0; p < 3; p++) replicas.push(new ModelReplica(p, nodeId, home))
   const services = new PeerRouter(quorum)
   peers.serve(
-    {
-      nodeId,
-      clusterId: testCluster,
-      directoryId: systemRandom.uuid(),
-      incarnationId: systemRandom.uuid(),
-      release: 'test',
-    },
+    newIdentity(nodeId),
     services,
   )
   services.serveReplicas(replication)

@@ -16,7 +16,7 @@ import { frameKinds } from '../../../../lib/node/rpc/peer-frames.ts'
 import { PeerError, type Payload, type Peers } from '../../../../lib/node/rpc/types.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
-import { settledPartition } from '../../metadata/plain-records.ts'
+import { emptyDelta, settledPartition } from '../../metadata/plain-records.ts'
 import { ModelLink } from './model-link.ts'
 
 /** The name of the only topic. */
@@ -323,12 +323,7 @@ export class ReplicaWorld implements ModelHome {
       topicsById: new Map([[topicId, topic]]),
       configs: new Map([[`topic/${topicName}`, new Map(Object.entries(configs))]]),
     }
-    const delta = {
-      brokers: new Set<number>(),
-      topics: new Set<string>(),
-      deletedTopics: [],
-      configs: new Set([`topic/${topicName}`]),
-    }
+    const delta = { ...emptyDelta, configs: new Set([`topic/${topicName}`]) }
     for (const listener of this.#listeners) listener(delta, this.#image)
   }
 

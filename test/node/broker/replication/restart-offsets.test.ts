@@ -10,12 +10,17 @@ import type { HeldLogs } from '../held-logs.ts'
 const nodes = [1, 2, 3]
 const disk = (w: World, id: number): HeldLogs => w.logs.get(id) as HeldLogs
 
+async function fiveRecords() {
+  const w = await world(3)
+  const topic = await w.topic('personal')
+  await w.produce(1, topic, batchOf(5))
+  await settled()
+  return { w, topic }
+}
+
 for (const slow of nodes) {
   t.test(`DeleteRecords waits until node ${slow} has flushed the new log start`, async (t) => {
-    const w = await world(3)
-    const topic = await w.topic('personal')
-    await w.produce(1, topic, batchOf(5))
-    await settled()
+    const { w, topic } = await fiveRecords()
     disk(w, slow).flushesHeld = true
     const response = watched(w.brokers.get(1)?.deleteRecords(topic, 5, 10_000) ?? Promise.reject(new Error('down')))
     await advance(w, 1000)
@@ -32,10 +37,7 @@ for (const slow of nodes) {
 }
 
 t.test('a replica joins the ISR only after it has flushed the log start', async (t) => {
-  const w = await world(3)
-  const topic = await w.topic('personal')
-  await w.produce(1, topic, batchOf(5))
-  await settled()
+  const { w, topic } = await fiveRecords()
   w.fence(3)
   disk(w, 3).flushesHeld = true
   t.strictSame(await w.brokers.get(1)?.deleteRecords(topic, 5, 10_000), { error: 'NONE', logStartOffset: 5 })
@@ -48,10 +50,7 @@ t.test('a replica joins the ISR only after it has flushed the log start', async 
 })
 
 t.test('a follower that could not store a new log start on a full disk adopts it once there is space', async (t) => {
-  const w = await world(3)
-  const topic = await w.topic('personal')
-  await w.produce(1, topic, batchOf(5))
-  await settled()
+  const { w, topic } = await fiveRecords()
   const log = w.log(3, topic)
   const deleteTo = log.deleteTo.bind(log)
   log.deleteTo = () => Promise.reject(new StorageError('full', 'the disk is full'))
@@ -67,10 +66,7 @@ t.test('a follower that could not store a new log start on a full disk adopts it
 t.test(
   'a log start offset that only the former leader advanced reaches all replicas once that broker rejoins the ISR',
   async (t) => {
-    const w = await world(3)
-    const topic = await w.topic('personal')
-    await w.produce(1, topic, batchOf(5))
-    await settled()
+    const { w, topic } = await fiveRecords()
     for (const id of [2, 3]) w.cut(1, id)
     void w.brokers.get(1)?.deleteRecords(topic, 3, 10_000)
     await settled()

@@ -12,6 +12,15 @@ import { deleteTopics } from '../../../../lib/protocol/schemas/20-delete-topics.
 import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, connectedNode, createTopic } from '../node.ts'
 
+function writeOf(topic: object, index: number, records: Buffer, acks = -1) {
+  return { acks, timeoutMs: 1000, topicData: [{ ...topic, partitionData: [{ index, records }] }] }
+}
+
+function readOf(topic: string, topicId: string, maxWaitMs: number) {
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100_000 }]
+  return { maxWaitMs, minBytes: 1, topics: [{ topic, topicId, partitions }], forgottenTopicsData: [] }
+}
+
 t.test('Fetch returns the produced records unchanged, for every version pair that clients use', async (t) => {
   const { wire } = await connectedNode(t)
   for (const [produceVersion, fetchVersion] of [
@@ -21,18 +30,9 @@ t.test('Fetch returns the produced records unchanged, for every version pair tha
     [13, 18],
   ] as const) {
     const { name, topicId } = await createTopic(wire, `rw.${produceVersion}`)
-    const write = await wire.request(produce, produceVersion, {
-      acks: -1,
-      timeoutMs: 1000,
-      topicData: [{ name, topicId, partitionData: [{ index: 0, records: batchOf('one', 'two') }] }],
-    })
+    const write = await wire.request(produce, produceVersion, writeOf({ name, topicId }, 0, batchOf('one', 'two')))
     assertMatch(t, write.responses, [{ partitionResponses: [{ errorCode: 0, baseOffset: 0 }] }])
-    const read = await wire.request(fetch, fetchVersion, {
-      maxWaitMs: 500,
-      minBytes: 1,
-      topics: [{ topic: name, topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100_000 }] }],
-      forgottenTopicsData: [],
-    })
+    const read = await wire.request(fetch, fetchVersion, readOf(name, topicId, 500))
     const [partition] = read.responses[0]?.partitions ?? []
     assertMatch(t, partition, { errorCode: 0, highWatermark: 2, lastStableOffset: 2 })
     t.ok(partition?.records?.includes('one') === true && partition.records.includes('two'))
@@ -48,11 +48,7 @@ t.test('zstd batches are accepted only from Produce v7 onwards', async (t) => {
     [7, 0],
   ] as const) {
     const records = buildBatch([{ value: Buffer.from('v'), timestamp: 1 }], { codec: 'zstd' })
-    const response = await wire.request(produce, version, {
-      acks: -1,
-      timeoutMs: 1000,
-      topicData: [{ name, topicId, partitionData: [{ index: 0, records }] }],
-    })
+    const response = await wire.request(produce, version, writeOf({ name, topicId }, 0, records))
     assertMatch(t, response.responses, [{ partitionResponses: [{ errorCode: error }] }], `version ${version}`)
   }
 })
@@ -63,11 +59,7 @@ t.test(
     const { node, wire } = await connectedNode(t)
     const { name, topicId } = await createTopic(wire, 'zero')
     const write = (index: number) =>
-      wire.encode(produce, 9, {
-        acks: 0,
-        timeoutMs: 1000,
-        topicData: [{ name, topicId, partitionData: [{ index, records: batchOf('x') }] }],
-      })
+      wire.encode(produce, 9, writeOf({ name, topicId }, index, batchOf('x'), 0))
     for (let i = 0; i < 20; i++) wire.sendRaw(write(0))
     const latest = await wire.request(listOffsets, 5, {
       replicaId: -1,
@@ -111,11 +103,7 @@ t.test('a fetch session returns only changes over a real connection', async (t) 
     [0, 1],
   )
   t.strictSame((await send(opened.sessionId, 1)).responses, [], 'nothing has changed')
-  await wire.request(produce, 9, {
-    acks: -1,
-    timeoutMs: 1000,
-    topicData: [{ name, partitionData: [{ index: 1, records: batchOf('x') }] }],
-  })
+  await wire.request(produce, 9, writeOf({ name }, 1, batchOf('x')))
   const news = await send(opened.sessionId, 2, [], 1000)
   t.strictSame(
     news.responses.flatMap(({ partitions }) => partitions.map(({ partitionIndex }) => partitionIndex)),
@@ -128,18 +116,9 @@ t.test('a fetch session returns only changes over a real connection', async (t) 
 t.test('a long poll ends when records arrive, and does not block other clients', async (t) => {
   const { node, wire } = await connectedNode(t)
   const { name, topicId } = await createTopic(wire, 'poll')
-  const waiting = wire.request(fetch, 12, {
-    maxWaitMs: 30_000,
-    minBytes: 1,
-    topics: [{ topic: name, topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }],
-    forgottenTopicsData: [],
-  })
+  const waiting = wire.request(fetch, 12, readOf(name, topicId, 30_000))
   const other = await node.wire()
-  await other.request(produce, 9, {
-    acks: -1,
-    timeoutMs: 1000,
-    topicData: [{ name, partitionData: [{ index: 0, records: batchOf('x') }] }],
-  })
+  await other.request(produce, 9, writeOf({ name }, 0, batchOf('x')))
   assertMatch(t, (await waiting).responses, [{ partitions: [{ highWatermark: 1 }] }])
 })
 
@@ -147,12 +126,7 @@ t.test('a Fetch that waits while its topic is deleted gets an error code that it
   const { node, wire } = await connectedNode(t)
   for (let version = fetch.versions.min; version <= fetch.versions.max; version++) {
     const { name, topicId } = await createTopic(wire, `gone-${version}`)
-    const waiting = (await node.wire()).request(fetch, version, {
-      maxWaitMs: 30_000,
-      minBytes: 1,
-      topics: [{ topic: name, topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }],
-      forgottenTopicsData: [],
-    })
+    const waiting = (await node.wire()).request(fetch, version, readOf(name, topicId, 30_000))
     await sleep(20)
     await wire.request(deleteTopics, 5, { topicNames: [name], timeoutMs: 1000 })
     const [error] = (await waiting).responses.flatMap(({ partitions }) => partitions.map(({ errorCode: code }) => code))

@@ -8,6 +8,7 @@ import { electLeaders } from '../../../../lib/protocol/schemas/43-elect-leaders.
 import { alterPartitionReassignments } from '../../../../lib/protocol/schemas/45-alter-partition-reassignments.ts'
 import { listPartitionReassignments } from '../../../../lib/protocol/schemas/46-list-partition-reassignments.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import { noChange } from '../../controller/cluster.ts'
 import { NodeOfSeveral } from '../several-nodes.ts'
 
 const topicId = 'topicAAAAAAAAAAAAAAAAA'
@@ -16,21 +17,8 @@ function node(): NodeOfSeveral {
   const made = new NodeOfSeveral()
   made.register([1, 2, 3])
   made.topic('t', topicId, '1 1,2/1,2', '2 2/2,3,1', '3 3/3')
-  made.replay({
-    type: 'partitionChange',
-    topicId,
-    partition: 1,
-    leader: undefined,
-    isr: undefined,
-    replicas: [3, 1, 2],
-    elr: undefined,
-    lastKnownElr: undefined,
-    addingReplicas: [3, 1],
-    removingReplicas: [2],
-    reason: 'reassignment',
-    because: undefined,
-    election: undefined,
-  })
+  const move = { replicas: [3, 1, 2], addingReplicas: [3, 1], removingReplicas: [2], reason: 'reassignment' } as const
+  made.replay({ ...noChange, topicId, partition: 1, ...move })
   return made
 }
 

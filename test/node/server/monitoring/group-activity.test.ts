@@ -1,6 +1,4 @@
 /** The activity that a node tracks for group members, and its memory usage. */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { errorCode, type ErrorName } from '../../../../lib/common/errors.ts'
 import type { ApiSchema } from '../../../../lib/protocol/schema.ts'
@@ -13,6 +11,7 @@ import { GroupActivity } from '../../../../lib/node/server/monitoring/group-acti
 import type { ApiHandler, RequestContext } from '../../../../lib/node/server/handler.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import { collectGarbage } from '../../../support/memory.ts'
 import { until } from '../../../support/waiting.ts'
 import { testNode } from '../node.ts'
 
@@ -106,10 +105,8 @@ t.test('many members can share one connection', async (t) => {
 })
 
 t.test('tracking 10,000 groups uses less than 20 MB', (t) => {
-  setFlagsFromString('--expose-gc')
-  const gc = runInNewContext('gc') as () => void
   const usedBytes = (): number => {
-    gc()
+    collectGarbage()
     return process.memoryUsage().heapUsed
   }
   const node = new Node()
