@@ -73,8 +73,7 @@ t.test('a lost request or response is retried in time, and takes effect once', a
 })
 
 t.test('a late duplicate of a request does not undo newer changes', async (t) => {
-  const { world, leader, others } = await three()
-  const [sender, other] = others
+  const { world, leader, a: sender, b: other } = await three()
   const config = 'log.retention.ms'
   const set = (value: string): ControllerRequest => ({ ...incrementalChange, resources: [{ resourceType: 'broker', resourceName: '', changes: [{ name: config, operation: 'set', value }] }],})
   const old = { header: encodeRequest(set('1000'), 1000, 999), attachments: [] }
