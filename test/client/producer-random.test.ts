@@ -6,16 +6,16 @@ import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { after, numbers, setup, value } from './producer-setup.ts'
 
 const noFaults = (): FaultCounts => ({
-    lostRequests: 0,
-    lostResponses: 0,
-    refusals: 0,
-    moves: 0,
-    leaderless: 0,
-    stops: 0,
-    permanentErrors: 0,
-    givenUp: 0,
-    unknown: 0,
-  })
+  lostRequests: 0,
+  lostResponses: 0,
+  refusals: 0,
+  moves: 0,
+  leaderless: 0,
+  stops: 0,
+  permanentErrors: 0,
+  givenUp: 0,
+  unknown: 0,
+})
 
 t.test('every record is written once and in order under random faults', async (t) => {
   const first = chooseSeed()

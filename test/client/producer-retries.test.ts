@@ -81,10 +81,7 @@ t.test('batches in flight to a hung leader are resent to the new leader before l
     sent.map(({ offset }) => offset),
     range(1, 30),
   )
-  t.strictSame(
-    numbers(fake, 0),
-    range(30),
-  )
+  t.strictSame(numbers(fake, 0), range(30))
   t.strictSame([...new Set(logs[0]?.batches.map(producerEpoch))], [0])
 })
 
@@ -111,10 +108,7 @@ t.test('only one batch is in flight until the leader has state for the producer 
   fake.intercept(produce, () => (produces++ === 0 ? refusal('NOT_ENOUGH_REPLICAS') : undefined))
   for (let index = 0; index < 30; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
   await producer.flush()
-  t.strictSame(
-    numbers(fake, 0),
-    range(30),
-  )
+  t.strictSame(numbers(fake, 0), range(30))
 })
 
 t.test('a rejected record does not change the sequence numbers in other partitions', async (t) => {

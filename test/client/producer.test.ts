@@ -182,10 +182,7 @@ t.test(
     fake.throttleMs = 20_000
     for (let index = 0; index < 40; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
     await producer.flush()
-    t.strictSame(
-      numbers(fake, 0),
-      range(40),
-    )
+    t.strictSame(numbers(fake, 0), range(40))
     t.notOk(outcomes.some(({ error }) => error !== undefined))
     t.ok(pauses.length > 3 && pauses.every((ms) => ms === 20_000))
     fake.throttleMs = 0

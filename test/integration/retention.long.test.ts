@@ -238,8 +238,6 @@ t.test('compaction frees the space of removed records, and keeps the last value 
   t.ok(kept < written / 2, `${kept} of ${written} records are left`)
   const found = new Map(logs.flatMap(({ last }) => [...last]))
   const first = written - 1000
-  const wrong = range(1000).filter(
-    (i) => found.get(`k${(first + i) % 1000}`) !== String(first + i),
-  )
+  const wrong = range(1000).filter((i) => found.get(`k${(first + i) % 1000}`) !== String(first + i))
   t.strictSame(wrong.slice(0, 5), [], 'the last value of each of 1,000 keys')
 })

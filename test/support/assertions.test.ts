@@ -1,5 +1,13 @@
 import t, { type Test } from 'tap'
-import { assertExcludes, assertMatch, assertRejects, assertThrows, between, containing, findMismatches } from './assertions.ts'
+import {
+  assertExcludes,
+  assertMatch,
+  assertRejects,
+  assertThrows,
+  between,
+  containing,
+  findMismatches,
+} from './assertions.ts'
 
 /** A fake test object, so that a failed assertion only returns false. */
 const silent = { pass: () => true, fail: () => false } as unknown as Test

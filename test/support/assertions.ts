@@ -51,7 +51,8 @@ export function findMismatches(actual: unknown, pattern: unknown, path = 'value'
     isMatch ? [] : [`${path}: expected ${format(pattern)}, found ${format(actual)}`]
   if (actual === pattern) return []
   if (pattern instanceof RegExp) return expect(typeof actual === 'string' && actual.search(pattern) !== -1)
-  if (pattern instanceof Bounds) return expect(typeof actual === 'number' && actual >= pattern.min && actual <= pattern.max)
+  if (pattern instanceof Bounds)
+    return expect(typeof actual === 'number' && actual >= pattern.min && actual <= pattern.max)
   if (typeof pattern === 'function') return expect(typeChecks.get(pattern)?.(actual) ?? isInstance(actual, pattern))
   if (!isObject(pattern) || !isObject(actual)) return expect(Object.is(actual, pattern))
   if (pattern instanceof Uint8Array)

@@ -30,7 +30,13 @@ export function summarize(output: string, exitCode: number | null): TapSummary {
   const firstFailure = /^ *not ok \d+ (?:- )?(.{1,400})/m.exec(output)?.[1]
   const depths = [...output.matchAll(/^( *)# Subtest\b/gm)].map(([, indent = '']) => indent.length)
   const cases = depths.filter((depth, index) => (depths[index + 1] ?? 0) <= depth).length || Math.min(1, passed)
-  return { cases, passed, failed: isComplete ? failed : Math.max(1, failed), skips, ...(firstFailure && { firstFailure }) }
+  return {
+    cases,
+    passed,
+    failed: isComplete ? failed : Math.max(1, failed),
+    skips,
+    ...(firstFailure && { firstFailure }),
+  }
 }
 
 /** Returns the failed assertions with their diagnostics, or the end of the output if the process crashed. */

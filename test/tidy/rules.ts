@@ -1,6 +1,24 @@
 /** The rules of the tidy test. Each takes the source files and returns messages with a location and a suggested fix. */
 import ts from 'typescript'
-import { emptyNames, entries, loadedLate, longestFile, longestFunction, mayImport, mayImportTypes, outsideModules, packageHomes, publicEntryPoint, pureExceptions, pureFolders, realWorldFile, realWorldFolders, registries, storageLayers, widestComment } from './layers.ts'
+import {
+  emptyNames,
+  entries,
+  loadedLate,
+  longestFile,
+  longestFunction,
+  mayImport,
+  mayImportTypes,
+  outsideModules,
+  packageHomes,
+  publicEntryPoint,
+  pureExceptions,
+  pureFolders,
+  realWorldFile,
+  realWorldFolders,
+  registries,
+  storageLayers,
+  widestComment,
+} from './layers.ts'
 import { type Import, lineOf, type SourceFile, walk } from './source-tree.ts'
 
 /** A rule over all sources. */

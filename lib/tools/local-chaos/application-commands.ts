@@ -48,7 +48,10 @@ export function runShellCommand(
 }
 
 /** Returns the command of `--state` or `--check`, if there is one. */
-export function stateCommand({ state, check }: { readonly state?: string | undefined; readonly check?: string | undefined }, env: NodeJS.ProcessEnv): StateCommand | undefined {
+export function stateCommand(
+  { state, check }: { readonly state?: string | undefined; readonly check?: string | undefined },
+  env: NodeJS.ProcessEnv,
+): StateCommand | undefined {
   if (state !== undefined)
     return { option: '--state', read: async () => (await runShellCommand('--state', state, env)).toSorted() }
   if (check === undefined) return undefined

@@ -15,7 +15,15 @@ import { runningBrokers } from '../local-cluster/node-targets.ts'
 import { queryNodes } from '../local-cluster/node-client.ts'
 import { nodeNames } from '../../common/enumeration.ts'
 import { duration } from '../../common/quantities.ts'
-import { actOnNodes, changed, type NodeOutcome, notRunningFailure, pausedFailure, type ProcessAction, unchanged } from './node-actions.ts'
+import {
+  actOnNodes,
+  changed,
+  type NodeOutcome,
+  notRunningFailure,
+  pausedFailure,
+  type ProcessAction,
+  unchanged,
+} from './node-actions.ts'
 
 /** The outcome for one node, with its faults. */
 export interface FaultOutcome extends NodeOutcome {

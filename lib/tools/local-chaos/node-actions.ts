@@ -118,7 +118,11 @@ export function pausedFailure(id: number, dir: string): Failure {
   })
 }
 
-async function start(dir: string, nodes: readonly NodeState[], options: ActionOptions): Promise<readonly NodeOutcome[]> {
+async function start(
+  dir: string,
+  nodes: readonly NodeState[],
+  options: ActionOptions,
+): Promise<readonly NodeOutcome[]> {
   const ids = nodes.map(({ id }) => id)
   const { state, started } = await withDirectoryLock(dir, async () => {
     const now = await readState(dir)

@@ -13,9 +13,8 @@ import {
   processEntry,
   processExists,
 } from '../../platform/process-table.ts'
-import { signalFor } from '../../platform/signals.ts'
+import { type ProcessAction, signalFor } from '../../platform/signals.ts'
 import { exit, Failure, systemCode } from '../common/failure.ts'
-import type { ProcessAction } from '../local-chaos/node-actions.ts'
 import { askNode, type ChannelName, listChannels } from './control-channel.ts'
 import { folderKeyAt } from './folder-identity.ts'
 

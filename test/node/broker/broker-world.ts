@@ -22,7 +22,16 @@ import {
 } from '../../../lib/node/metadata/image.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import { emptyDelta } from '../metadata/plain-records.ts'
-import { groupsOptions, liveBroker, plainConfig, raise, silent, topicImage, transactionsOptions, turns } from './fixture.ts'
+import {
+  groupsOptions,
+  liveBroker,
+  plainConfig,
+  raise,
+  silent,
+  topicImage,
+  transactionsOptions,
+  turns,
+} from './fixture.ts'
 import { type HeldLog, HeldLogs } from './held-logs.ts'
 import { plainFetch } from './plain-requests.ts'
 import { type MemoryNetwork, MemoryReplicator } from './replication/memory-replicator.ts'
@@ -426,7 +435,7 @@ export class World implements MemoryNetwork {
     isolation: FetchRequest['isolation'] = 'readUncommitted',
   ): Promise<FetchResult> {
     const part = { topicPartition, fetchOffset, currentLeaderEpoch: -1, lastFetchedEpoch: -1, maxBytes: 1 << 20 }
-    const request = { ...plainFetch, isolation, fromFollower, partitions: [part],} as const
+    const request = { ...plainFetch, isolation, fromFollower, partitions: [part] } as const
     const [result] = (await this.brokers.get(id)?.fetch(request, new AbortController().signal)) ?? []
     if (result === undefined) throw new Error(`node ${id} is down`)
     return result

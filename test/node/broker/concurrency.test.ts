@@ -189,13 +189,18 @@ t.test('new records complete a delayed fetch, whether the append or the fetch co
     let answered = false
     const fetching = broker
       .fetch(
-        { ...plainFetch, maxWaitMs: 60_000, maxBytes: 1_000_000, partitions: offsets.map((fetchOffset, index) => ({
+        {
+          ...plainFetch,
+          maxWaitMs: 60_000,
+          maxBytes: 1_000_000,
+          partitions: offsets.map((fetchOffset, index) => ({
             topicPartition: { ...tp, partition: index },
             fetchOffset,
             maxBytes: 1_000_000,
             currentLeaderEpoch: -1,
             lastFetchedEpoch: -1,
-          })),},
+          })),
+        },
         new AbortController().signal,
       )
       .then((results) => {

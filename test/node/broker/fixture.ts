@@ -151,7 +151,14 @@ export class TestQuorum implements Quorum {
 
 /** An unfenced broker, whose broker epoch is its id. */
 export function liveBroker(brokerId: NodeId, change: Partial<BrokerImage> = {}): BrokerImage {
-  return { ...healthyBroker, brokerId, brokerEpoch: Number(brokerId), incarnationId: `incarnation-${brokerId}`, directoryId: `directory-${brokerId}`, ...change,}
+  return {
+    ...healthyBroker,
+    brokerId,
+    brokerEpoch: Number(brokerId),
+    incarnationId: `incarnation-${brokerId}`,
+    directoryId: `directory-${brokerId}`,
+    ...change,
+  }
 }
 
 /** Creates the dependencies for a partition on node 1 in a cluster without other nodes. */
@@ -280,7 +287,16 @@ const nodeId: NodeId = 1
 
 /** A topic in the metadata, led by node 1. */
 export function topicImage(name: string, partitions: number, change: Partial<PartitionImage> = {}): TopicImage {
-  const one = (partition: number): PartitionImage => ({ ...settledPartition, partition, replicas: [nodeId], isr: [nodeId], leader: nodeId, leaderEpoch: 3, partitionEpoch: 0, ...change,})
+  const one = (partition: number): PartitionImage => ({
+    ...settledPartition,
+    partition,
+    replicas: [nodeId],
+    isr: [nodeId],
+    leader: nodeId,
+    leaderEpoch: 3,
+    partitionEpoch: 0,
+    ...change,
+  })
   return {
     topicId: Buffer.from(`id of ${name}`.padEnd(16).slice(0, 16)).toString('base64url'),
     name,
@@ -372,9 +388,14 @@ export async function brokerOver<Logs extends LogStore>(
         ...request
       } = change
       const [result] = await broker.fetch(
-        { ...plainFetch, maxBytes: 52_428_800, ...request, partitions: [
+        {
+          ...plainFetch,
+          maxBytes: 52_428_800,
+          ...request,
+          partitions: [
             { topicPartition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes: partitionMaxBytes },
-          ],},
+          ],
+        },
         abandoned,
       )
       return result as FetchResult

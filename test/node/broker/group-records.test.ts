@@ -350,7 +350,15 @@ t.test('mutated bytes are decoded or reported as corrupt, and never throw', asyn
 
 t.test('a request with strings that are too long for a record is detected before encoding', async (t) => {
   const join = (protocolType: string) =>
-    ({ ...plainJoin, kind: 'joinGroup', sessionTimeoutMs: 1, rebalanceTimeoutMs: 1, protocolType, protocols: [{ name: 'range', metadata: Buffer.alloc(100_000) }], supportsSkippingAssignment: false,}) as const
+    ({
+      ...plainJoin,
+      kind: 'joinGroup',
+      sessionTimeoutMs: 1,
+      rebalanceTimeoutMs: 1,
+      protocolType,
+      protocols: [{ name: 'range', metadata: Buffer.alloc(100_000) }],
+      supportsSkippingAssignment: false,
+    }) as const
   t.equal(hasStorableTexts(join('x'.repeat(32_767))), true)
   t.equal(hasStorableTexts(join('x'.repeat(32_768))), false)
   t.equal(hasStorableTexts(join('\u20ac'.repeat(10_922))), true)

@@ -53,7 +53,8 @@ t.test('reports follow a change promptly, repeat while there is no leader, and n
     await clock.pass(30_000)
     checkMatch({ first: times[0], last: times.at(-1) }, { first: between(11, 200), last: between(5000, 10_000) })
     if (row.responseMs === 10) checkMatch(times[1], between(500, 700), 'report of the second change')
-    for (const pause of pausesBetween(times)) checkMatch(pause, between(Math.max(row.responseMs, 200), row.responseMs + 2000))
+    for (const pause of pausesBetween(times))
+      checkMatch(pause, between(Math.max(row.responseMs, 200), row.responseMs + 2000))
   })
 })
 

@@ -4,7 +4,12 @@ import { BrokerSessions } from '../../../lib/node/controller/broker-sessions.ts'
 import type { BrokerImage } from '../../../lib/node/metadata/image.ts'
 import { healthyBroker } from '../metadata/plain-records.ts'
 
-const broker = (brokerId: number, brokerEpoch = 1, incarnationId = 'first'): BrokerImage => ({ ...healthyBroker, brokerId, brokerEpoch, incarnationId,})
+const broker = (brokerId: number, brokerEpoch = 1, incarnationId = 'first'): BrokerImage => ({
+  ...healthyBroker,
+  brokerId,
+  brokerEpoch,
+  incarnationId,
+})
 
 const limits = { timeoutMs: 3000, graceMs: 150 }
 

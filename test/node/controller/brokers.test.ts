@@ -19,7 +19,14 @@ import { plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
 const serving = { isFenced: false, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined }
 
 const registration = (brokerId: number, incarnationId: string, directoryId = `directory-${brokerId}`) =>
-  ({ ...plainRegistration, brokerId, incarnationId, directoryId, endpoints: [{ listener: 'PLAINTEXT', host: 'h', port: 1 }], rack: 'r',}) as const
+  ({
+    ...plainRegistration,
+    brokerId,
+    incarnationId,
+    directoryId,
+    endpoints: [{ listener: 'PLAINTEXT', host: 'h', port: 1 }],
+    rack: 'r',
+  }) as const
 
 t.test(
   'the broker epoch is the offset of the registration record, and a repeated registration gets the same response',
@@ -106,7 +113,7 @@ t.test('a broker that restarts before its session expires leads no partitions un
 t.test('a heartbeat unfences a broker that has replayed its own registration', (t) => {
   const cluster = new Cluster([])
   const { brokerEpoch } = cluster.do(registration(1, 'x'))
-  const beat = { ...plainBrokerHeartbeat, brokerId: 1, brokerEpoch, metadataEndOffset: Number(brokerEpoch),} as const
+  const beat = { ...plainBrokerHeartbeat, brokerId: 1, brokerEpoch, metadataEndOffset: Number(brokerEpoch) } as const
   t.strictSame(cluster.decide(beat), {
     records: [],
     atomic: true,
@@ -263,7 +270,7 @@ t.test(
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [1000, false])
     cluster.do(fencing)
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [12_000, true])
-    const letIn = { ...plainBrokerHeartbeat, brokerId: 1, brokerEpoch: 0, metadataEndOffset: 9,} as const
+    const letIn = { ...plainBrokerHeartbeat, brokerId: 1, brokerEpoch: 0, metadataEndOffset: 9 } as const
     cluster.replay(cluster.decide(letIn).records.slice(0, 1000))
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [11_001, false])
     cluster.replay(complete(activationRecords(cluster.image, config)))

@@ -79,7 +79,16 @@ export class Cluster {
     }
     for (const { id, rack, fenced = false } of brokers) {
       this.replay([
-        { ...healthyBroker, type: 'registerBroker', brokerId: id, brokerEpoch: undefined, incarnationId: `incarnation-${id}`, directoryId: `directory-${id}`, rack, fenced,},
+        {
+          ...healthyBroker,
+          type: 'registerBroker',
+          brokerId: id,
+          brokerEpoch: undefined,
+          incarnationId: `incarnation-${id}`,
+          directoryId: `directory-${id}`,
+          rack,
+          fenced,
+        },
       ])
     }
     if (features.length > 0) this.replay(features)
@@ -133,7 +142,7 @@ export class Cluster {
   ): void {
     this.sessions.set(brokerId, 'expired')
     const incarnationId = `incarnation-${brokerId}-${this.image.endOffset}`
-    this.do({ ...plainRegistration, brokerId, incarnationId, directoryId, keptLogs, isOutdated,})
+    this.do({ ...plainRegistration, brokerId, incarnationId, directoryId, keptLogs, isOutdated })
     this.sessions.delete(brokerId)
   }
 
@@ -143,7 +152,13 @@ export class Cluster {
     wants: HeartbeatFlags = {},
   ): ControllerResponse<Extract<DecidedRequest, { kind: 'brokerHeartbeat' }>> {
     const brokerEpoch = this.image.brokers.get(brokerId)?.brokerEpoch ?? -1
-    return this.do({ ...plainBrokerHeartbeat, brokerId, brokerEpoch, metadataEndOffset: this.image.endOffset, ...wants,})
+    return this.do({
+      ...plainBrokerHeartbeat,
+      brokerId,
+      brokerEpoch,
+      metadataEndOffset: this.image.endOffset,
+      ...wants,
+    })
   }
 
   found(topic: string, partition = 0): PartitionImage {
@@ -170,7 +185,7 @@ export class Cluster {
 
   /** Creates topics. Returns the error for each topic, or `partitions×replicas`. */
   create(topics: readonly (Partial<TopicToCreate> & { readonly name: string })[], validateOnly = false): string[] {
-    const wanted = topics.map((topic): TopicToCreate => ({ ...plainTopic, ...topic,}))
+    const wanted = topics.map((topic): TopicToCreate => ({ ...plainTopic, ...topic }))
     return this.do({ kind: 'createTopics', topics: wanted, validateOnly }).topics.map((topic) =>
       topic.failed === undefined
         ? `${topic.partitions}×${topic.replicationFactor}`

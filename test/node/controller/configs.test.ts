@@ -131,10 +131,13 @@ t.test("invalid config changes are rejected with Kafka's error messages", (t) =>
 t.test('each config resource succeeds or fails separately, and only changed values are written', (t) => {
   const cluster = withTopic()
   const changes = [change('retention.ms', 'set', '5')]
-  const request = { ...incrementalChange, resources: [
+  const request = {
+    ...incrementalChange,
+    resources: [
       { resourceType: 'topic', resourceName: 'a', changes },
       { resourceType: 'topic', resourceName: 'nope', changes },
-    ],} as const
+    ],
+  } as const
   assertMatch(t, cluster.do(request).resources, [
     { resourceName: 'a', failed: undefined },
     { resourceName: 'nope', failed: { error: 'UNKNOWN_TOPIC_OR_PARTITION' } },

@@ -18,7 +18,7 @@ function configure(
     value,
   }))
   const resourceType = resourceName === '' ? 'broker' : 'topic'
-  cluster.do({ ...incrementalChange, resources: [{ resourceType, resourceName, changes: texts }],})
+  cluster.do({ ...incrementalChange, resources: [{ resourceType, resourceName, changes: texts }] })
 }
 
 t.test('if the last ISR member dies and loses its log, an eligible replica leads', (t) => {
@@ -113,13 +113,16 @@ t.test('lowering min.insync.replicas to the ISR size clears the ELR before the n
   t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'])
   configure(cluster, 'a', [['min.insync.replicas', '3']])
   t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'], 'still nothing can be acknowledged')
-  const lower: DecidedRequest = { ...incrementalChange, resources: [
+  const lower: DecidedRequest = {
+    ...incrementalChange,
+    resources: [
       {
         resourceType: 'topic',
         resourceName: 'own',
         changes: [{ name: 'min.insync.replicas', operation: 'set', value: '1' }],
       },
-    ],}
+    ],
+  }
   assertMatch(
     t,
     cluster.decide(lower).records,
@@ -213,7 +216,7 @@ t.test('every partition change records its reason, the broker that caused it, an
   const { topicId = '' } = cluster.image.topicsByName.get('a') ?? {}
   const beat = (brokerId: number, wants: object = {}): DecidedRequest => {
     const brokerEpoch = cluster.image.brokers.get(brokerId)?.brokerEpoch ?? -1
-    return { ...plainBrokerHeartbeat, brokerId, brokerEpoch, metadataEndOffset: cluster.image.endOffset, ...wants,}
+    return { ...plainBrokerHeartbeat, brokerId, brokerEpoch, metadataEndOffset: cluster.image.endOffset, ...wants }
   }
   const fencing = (brokerId: number): DecidedRequest => ({
     kind: 'fenceBroker',
@@ -221,7 +224,13 @@ t.test('every partition change records its reason, the broker that caused it, an
     brokerEpoch: brokerId - 1,
     reason: 'connectionLost',
   })
-  const registration = (keptLogs: boolean): DecidedRequest => ({ ...plainRegistration, brokerId: 1, incarnationId: `next ${keptLogs}`, directoryId: 'directory-1', keptLogs,})
+  const registration = (keptLogs: boolean): DecidedRequest => ({
+    ...plainRegistration,
+    brokerId: 1,
+    incarnationId: `next ${keptLogs}`,
+    directoryId: 'directory-1',
+    keptLogs,
+  })
   const describe = (request: () => DecidedRequest): string => {
     const { records } = cluster.decide(request())
     cluster.replay(records)

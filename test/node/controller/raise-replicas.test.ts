@@ -105,13 +105,16 @@ t.test('a manual reassignment disables the automatic replication factor increase
   reassign(lowered, 0, [2])
   t.equal(raise(lowered), 0)
   const set = (value: string) =>
-    lowered.do({ ...incrementalChange, resources: [
+    lowered.do({
+      ...incrementalChange,
+      resources: [
         {
           resourceType: 'topic',
           resourceName: topic,
           changes: [{ name: 'samsa.raise.replicas', operation: 'set', value }],
         },
-      ],})
+      ],
+    })
   set('true')
   t.equal(raise(lowered), 1, 'until the increase is enabled again')
 

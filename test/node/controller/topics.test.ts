@@ -329,7 +329,7 @@ t.test('CreatePartitions adds partitions', (t) => {
 
 t.test('CreateTopics keeps all metadata records of one topic in the same atomic group', async (t) => {
   const cluster = new Cluster([{ id: 1 }, { id: 2 }])
-  const topic = (name: string, partitions: number) => ({ ...plainTopic, name, partitions, replicationFactor: 1,})
+  const topic = (name: string, partitions: number) => ({ ...plainTopic, name, partitions, replicationFactor: 1 })
   const { records, atomic, parts } = cluster.decide({
     kind: 'createTopics',
     validateOnly: false,

@@ -24,9 +24,7 @@ import { defaultSettings } from './shard-world.ts'
 const plainProtocol = {
   readSubscription: (metadata: Buffer) => {
     const text = metadata.toString()
-    return text.startsWith('+')
-      ? { ...plainSubscription, version: 0, topics: text.slice(1).split('+'),}
-      : undefined
+    return text.startsWith('+') ? { ...plainSubscription, version: 0, topics: text.slice(1).split('+') } : undefined
   },
   readAssignment: () => undefined,
   writeAssignment: () => Buffer.alloc(0),

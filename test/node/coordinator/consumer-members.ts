@@ -136,7 +136,7 @@ export class Coordinator {
   }
 
   beat(memberId: string, memberEpoch: number, beat: Beat = {}): ConsumerGroupHeartbeatResponse {
-    return this.request({ ...plainHeartbeat, kind: 'consumerGroupHeartbeat', memberId, memberEpoch, ...beat,})
+    return this.request({ ...plainHeartbeat, kind: 'consumerGroupHeartbeat', memberId, memberEpoch, ...beat })
   }
 
   /** The heartbeat of a member that joins. */
@@ -163,9 +163,17 @@ export class Coordinator {
     more: Partial<GroupRequest<'joinGroup'>> & { readonly owned?: readonly NamedPartitions[] } = {},
   ): number {
     const { owned = [], ...fields } = more
-    const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics, ownedPartitions: owned,})
+    const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics, ownedPartitions: owned })
     return this.send(
-      { ...plainJoin, kind: 'joinGroup', memberId, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 20_000, protocols: [{ name: 'range', metadata }], ...fields,},
+      {
+        ...plainJoin,
+        kind: 'joinGroup',
+        memberId,
+        sessionTimeoutMs: 10_000,
+        rebalanceTimeoutMs: 20_000,
+        protocols: [{ name: 'range', metadata }],
+        ...fields,
+      },
       'old',
     )
   }
@@ -183,7 +191,7 @@ export class Coordinator {
       memberId: id,
       assignment: consumerProtocol.writeAssignment(named, 1),
     }))
-    return this.send({ ...plainSync, kind: 'syncGroup', memberId, generationId, assignments,})
+    return this.send({ ...plainSync, kind: 'syncGroup', memberId, generationId, assignments })
   }
 
   /** The assignment in a SyncGroup response, or the error. */

@@ -75,7 +75,14 @@ t.test(
 t.test('upgrading a classic group to a consumer group keeps its offsets and completes pending requests', (t) => {
   const { c, id } = classicGroup()
   const commit = (memberId: string, epoch: number) =>
-    c.request({ ...plainCommit, kind: 'offsetCommit', memberId, generationIdOrMemberEpoch: epoch, apiVersion: 8, offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }],}).errors[0]
+    c.request({
+      ...plainCommit,
+      kind: 'offsetCommit',
+      memberId,
+      generationIdOrMemberEpoch: epoch,
+      apiVersion: 8,
+      offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }],
+    }).errors[0]
   t.equal(commit(id, 1), 'NONE')
   const waiting = c.classicJoin('', ['a'])
   t.equal(c.joined(waiting), undefined, 'it waits for the first member to rejoin')
@@ -83,7 +90,7 @@ t.test('upgrading a classic group to a consumer group keeps its offsets and comp
   assertMatch(t, c.joined(waiting), { error: 'REBALANCE_IN_PROGRESS' })
   t.equal(commit(id, 1), 'NONE', 'classic members commit with their generation')
   t.equal(commit(id, 9), 'ILLEGAL_GENERATION')
-  const [fetched] = c.request({ ...plainOffsetFetch, kind: 'offsetFetch',}).topics
+  const [fetched] = c.request({ ...plainOffsetFetch, kind: 'offsetFetch' }).topics
   assertMatch(t, fetched, { topic: 'a', partitions: [{ partition: 0, offset: 7 }] })
   t.end()
 })
@@ -111,7 +118,13 @@ t.test('a non-empty group is upgraded only if the policy, the protocol type and 
 })
 
 const commit = (c: Coordinator, memberId: string, epoch: number) =>
-  c.request({ ...plainCommit, kind: 'offsetCommit', memberId, generationIdOrMemberEpoch: epoch, offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }],}).errors[0]
+  c.request({
+    ...plainCommit,
+    kind: 'offsetCommit',
+    memberId,
+    generationIdOrMemberEpoch: epoch,
+    offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }],
+  }).errors[0]
 
 t.test('a group that was migrated and deleted does not reappear after a coordinator failover', (t) => {
   for (const isCompacted of [false, true]) {
@@ -126,11 +139,7 @@ t.test('a group that was migrated and deleted does not reappear after a coordina
       assertMatch(t, c.request({ kind: 'deleteGroup', groupId: 'g' }), { error: 'NONE' })
       c.reload(isCompacted)
       t.equal(kinds(c), '')
-      assertMatch(
-        t,
-        c.request({ ...plainOffsetFetch, kind: 'offsetFetch',}).topics,
-        { length: 0 },
-      )
+      assertMatch(t, c.request({ ...plainOffsetFetch, kind: 'offsetFetch' }).topics, { length: 0 })
     }
   }
   t.end()

@@ -80,7 +80,7 @@ t.test('topic changes bump the group epoch, and a full group rejects new members
 t.test('a recreated topic is treated as a new topic', (t) => {
   const world = new ShardWorld({ consumerAssignmentIntervalMs: 0 })
   const beat = (memberEpoch: number, more = {}) =>
-    world.request('consumerGroupHeartbeat', { ...plainHeartbeat, memberId: 'x', memberEpoch, ...more,})
+    world.request('consumerGroupHeartbeat', { ...plainHeartbeat, memberId: 'x', memberEpoch, ...more })
   const before = world.topic('a', 2)
   const joined = beat(0, { rebalanceTimeoutMs: 5000, subscribedTopicNames: ['a'], topicPartitions: [] })
   t.strictSame([joined.memberEpoch, joined.assignment], [2, [{ topicId: before, partitions: [0, 1] }]])

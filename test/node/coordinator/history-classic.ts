@@ -111,7 +111,16 @@ export class HistoryClassic extends HistoryMember {
     })
     this.send(
       'joinGroup',
-      { ...plainJoin, groupId, sessionTimeoutMs: sessionMs, rebalanceTimeoutMs: 10_000, memberId: this.memberId, groupInstanceId: instanceId, protocols: [{ name: this.#assignor, metadata }], requiresKnownMemberId: instanceId === null,},
+      {
+        ...plainJoin,
+        groupId,
+        sessionTimeoutMs: sessionMs,
+        rebalanceTimeoutMs: 10_000,
+        memberId: this.memberId,
+        groupInstanceId: instanceId,
+        protocols: [{ name: this.#assignor, metadata }],
+        requiresKnownMemberId: instanceId === null,
+      },
       (joined) => this.#joined(joined),
       () => undefined,
     )

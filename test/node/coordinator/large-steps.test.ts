@@ -16,7 +16,12 @@ function bytesOf<R>(records: readonly R[], encode: (record: R) => RecordBytes): 
   return records.map(encode).reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)
 }
 
-const ongoing: Transaction = { ...ongoingTransaction, producerId: 1, producerEpoch: 0, partitions: [{ topic: 'orders', partitions: [0, 1, 2] }],}
+const ongoing: Transaction = {
+  ...ongoingTransaction,
+  producerId: 1,
+  producerEpoch: 0,
+  partitions: [{ topic: 'orders', partitions: [0, 1, 2] }],
+}
 
 for (const [what, transaction, afterMs] of [
   [

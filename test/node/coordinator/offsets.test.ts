@@ -32,12 +32,12 @@ function commit(
   offsets: readonly OffsetCommitPartition[],
   more: Partial<OffsetCommitRequest> = {},
 ) {
-  return world.request('offsetCommit', { ...plainCommit, groupId, offsets, apiVersion: 10, ...more,}).errors
+  return world.request('offsetCommit', { ...plainCommit, groupId, offsets, apiVersion: 10, ...more }).errors
 }
 
 /** All offsets of a group as `topic/partition=offset`. */
 function all(world: ShardWorld, groupId: string): readonly string[] {
-  const { topics } = world.request('offsetFetch', { ...plainOffsetFetch, groupId,})
+  const { topics } = world.request('offsetFetch', { ...plainOffsetFetch, groupId })
   return topics
     .flatMap(({ topic, partitions }) => partitions.map((entry) => `${topic}/${entry.partition}=${entry.offset}`))
     .sort()
@@ -49,8 +49,13 @@ function remove(world: ShardWorld, groupId: string, topic: string, ...partitions
 
 /** Creates a stable classic group with one member. */
 function join(world: ShardWorld, groupId: string, topics: readonly string[], protocolType = 'consumer') {
-  const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics,})
-  const token = world.send('joinGroup', { ...plainJoin, groupId, protocolType, protocols: [{ name: 'range', metadata }],})
+  const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics })
+  const token = world.send('joinGroup', {
+    ...plainJoin,
+    groupId,
+    protocolType,
+    protocols: [{ name: 'range', metadata }],
+  })
   world.pass(3000)
   const joined = world.answer('joinGroup', token)
   const memberId = joined?.memberId ?? ''
@@ -79,10 +84,14 @@ t.test('an offset commit without group membership creates an empty classic group
     ['NONE', 'NONE'],
   )
   t.strictSame(
-    world.request('offsetFetch', { ...plainOffsetFetch, requireStable: true, topics: [
+    world.request('offsetFetch', {
+      ...plainOffsetFetch,
+      requireStable: true,
+      topics: [
         { topic: 'a', partitions: [0, 1, 2] },
         { topic: 'b', partitions: [0] },
-      ],}),
+      ],
+    }),
     {
       error: 'NONE',
       topics: [
@@ -365,8 +374,7 @@ t.test('offsets are deleted with their topic, but offsets of a new topic with th
 t.test('the committed offsets of a deleted topic are removed incrementally, in small batches', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 300)
-  for (let group = 0; group < 50; group++)
-    commit(world, `g${group}`, allPartitions('a', 300))
+  for (let group = 0; group < 50; group++) commit(world, `g${group}`, allPartitions('a', 300))
   const before = world.steps.length
   world.deleteTopics('a')
   world.pass(1)
@@ -385,8 +393,7 @@ t.test('offset deletion batches stay small even with long group ids', async (t) 
     const world = new ShardWorld()
     world.topic(topic, 1000)
     const groupIds = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(longest))
-    for (const groupId of groupIds)
-      commit(world, groupId, allPartitions(topic, 40))
+    for (const groupId of groupIds) commit(world, groupId, allPartitions(topic, 40))
     commit(world, 'short', allPartitions(topic, 1000))
     const before = world.steps.length
     if (way === 'expiry') world.pass(7 * day + 10 * minute)

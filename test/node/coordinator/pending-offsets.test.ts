@@ -19,7 +19,12 @@ function pend(
   offset: number,
   more: Partial<TxnOffsetCommitRequest> = {},
 ): readonly string[] {
-  return world.request('txnOffsetCommit', { ...plainTxnCommit, producerId, offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset, leaderEpoch: -1, metadata: '' }], ...more,}).errors
+  return world.request('txnOffsetCommit', {
+    ...plainTxnCommit,
+    producerId,
+    offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset, leaderEpoch: -1, metadata: '' }],
+    ...more,
+  }).errors
 }
 
 /** The offset of partition a/0, or an error. */
@@ -84,7 +89,13 @@ t.test('TxnOffsetCommit validates the member id, generation and instance id if t
 
 t.test('a transactional offset commit with a stale member epoch fails with ILLEGAL_GENERATION', async (t) => {
   const world = oneTopic()
-  const beat = { ...plainHeartbeat, memberId: 'm', rebalanceTimeoutMs: 1000, subscribedTopicNames: ['a'], topicPartitions: [],}
+  const beat = {
+    ...plainHeartbeat,
+    memberId: 'm',
+    rebalanceTimeoutMs: 1000,
+    subscribedTopicNames: ['a'],
+    topicPartitions: [],
+  }
   const { memberEpoch } = world.request('consumerGroupHeartbeat', { ...beat, memberEpoch: 0 })
   const offsets = [{ topicId: zeroUuid, topic: 'b', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }]
   t.strictSame(pend(world, 7, 1, { memberId: 'm', generationIdOrMemberEpoch: memberEpoch }), ['NONE'])

@@ -80,7 +80,15 @@ export interface Leadership {
 
 /** Metadata with one topic, whose partitions have these leaders. */
 export function imageWith(topicId: TopicId, leaders: readonly Leadership[]): MetadataImage {
-  const partitions = leaders.map(({ leader, leaderEpoch }, index) => ({ ...settledPartition, partition: index, replicas: [leader], isr: [leader], leader, leaderEpoch, partitionEpoch: 0,}))
+  const partitions = leaders.map(({ leader, leaderEpoch }, index) => ({
+    ...settledPartition,
+    partition: index,
+    replicas: [leader],
+    isr: [leader],
+    leader,
+    leaderEpoch,
+    partitionEpoch: 0,
+  }))
   return { ...emptyImage, topicsById: new Map([[topicId, { topicId, name: 't', partitions }]]) }
 }
 

@@ -14,7 +14,13 @@ import { ongoingTransaction } from './plain-requests.ts'
 
 const settings = { version: 2, idExpirationMs: 5000, timeoutCheckMs: 100, expirationCheckMs: 10_000 }
 const at = (ms, version = 2) => ({ now: { wallMs: ms, monotonicMs: ms }, settings: { ...settings, version } })
-const ongoing = { ...ongoingTransaction, producerId: 7, producerEpoch: 3, timeoutMs: 150, partitions: [{ topic: 'orders', partitions: [0] }],}
+const ongoing = {
+  ...ongoingTransaction,
+  producerId: 7,
+  producerEpoch: 3,
+  timeoutMs: 150,
+  partitions: [{ topic: 'orders', partitions: [0] }],
+}
 
 /** Loads a shard with transactions named `0`, `1` and so on. */
 function loadedShard(...changes) {
@@ -46,7 +52,10 @@ t.test('a tick that has filled its batch leaves the other timers for the next ti
   const sizes = []
   while (shard.nextDeadlineMs <= 10_000) sizes.push(shard.tick(at(10_000)).records.length)
   assertMatch(t, Math.max(...sizes), between(1, maxRecordsOfTimers))
-  t.equal(sizes.reduce((sum, size) => sum + size), 5001)
+  t.equal(
+    sizes.reduce((sum, size) => sum + size),
+    5001,
+  )
 })
 
 t.test('written markers complete only the transaction with the same producer, epoch and decision time', async (t) => {
@@ -55,7 +64,8 @@ t.test('written markers complete only the transaction with the same producer, ep
     { producerId: [7, 8], producerEpoch: [2, 3], decidedMs: [0, 1], transactionalId: ['0', 'x'] },
     (row) => {
       const { records } = loadedShard({ state: 'PrepareCommit' }).handle({ kind: 'markersWritten', ...row })
-      const isSame = row.producerId === 7 && row.producerEpoch === 3 && row.decidedMs === 0 && row.transactionalId === '0'
+      const isSame =
+        row.producerId === 7 && row.producerEpoch === 3 && row.decidedMs === 0 && row.transactionalId === '0'
       deepStrictEqual(records.length, isSame ? 1 : 0)
     },
   )

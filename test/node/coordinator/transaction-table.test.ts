@@ -32,7 +32,14 @@ class CoreCoordinator implements Coordinator {
   /** Starts from an existing producer id, if one is given. */
   constructor({ producerId, producerEpoch }: Identity) {
     if (producerId === -1) return
-    const value = { ...ongoingTransaction, state: 'Empty', producerId, producerEpoch, partitions: [], startMs: -1,} as const
+    const value = {
+      ...ongoingTransaction,
+      state: 'Empty',
+      producerId,
+      producerEpoch,
+      partitions: [],
+      startMs: -1,
+    } as const
     this.#shard.replay({ transactionalId, value }, 0)
   }
 

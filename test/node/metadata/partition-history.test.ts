@@ -48,7 +48,17 @@ class Log {
 
 const topic = (name: string, topicId = `id-${name}`, partitions = 1): MetadataRecord[] => [
   { type: 'topic', topicId, name },
-  ...Array.from({ length: partitions }, (_, partition): MetadataRecord => ({ ...settledPartition, type: 'partition', topicId, partition, replicas: [1, 2, 3], isr: [1, 2, 3], leader: 1, leaderEpoch: 5, partitionEpoch: 0,})),
+  ...Array.from({ length: partitions }, (_, partition): MetadataRecord => ({
+    ...settledPartition,
+    type: 'partition',
+    topicId,
+    partition,
+    replicas: [1, 2, 3],
+    isr: [1, 2, 3],
+    leader: 1,
+    leaderEpoch: 5,
+    partitionEpoch: 0,
+  })),
 ]
 
 const change = (what: Partial<PartitionChangeRecord>): MetadataRecord => ({
@@ -58,7 +68,12 @@ const change = (what: Partial<PartitionChangeRecord>): MetadataRecord => ({
   ...what,
 })
 
-const registered = (brokerId: number): MetadataRecord => ({ ...healthyBroker, type: 'registerBroker', brokerId, brokerEpoch: 0,})
+const registered = (brokerId: number): MetadataRecord => ({
+  ...healthyBroker,
+  type: 'registerBroker',
+  brokerId,
+  brokerEpoch: 0,
+})
 
 const fenced = (brokerId: number, isFenced = true): MetadataRecord => ({
   type: 'fenceBroker',

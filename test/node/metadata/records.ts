@@ -77,7 +77,18 @@ export function randomGroup(image: MetadataImage, random: Seeded): MetadataRecor
       if (image.topicsByName.has(name)) return []
       const replicas = nodes()
       const leaderEpoch: LeaderEpoch = Number(image.endOffset)
-      const partitions = Array.from({ length: 1 + random.below(4) }, (_, partition): MetadataRecord => ({ ...settledPartition, type: 'partition', topicId, partition, replicas, isr: replicas, leader: random.pick([...replicas, -1]), leaderEpoch, partitionEpoch: 0, addingReplicas: random.pick([[], replicas.slice(0, 1)]),}))
+      const partitions = Array.from({ length: 1 + random.below(4) }, (_, partition): MetadataRecord => ({
+        ...settledPartition,
+        type: 'partition',
+        topicId,
+        partition,
+        replicas,
+        isr: replicas,
+        leader: random.pick([...replicas, -1]),
+        leaderEpoch,
+        partitionEpoch: 0,
+        addingReplicas: random.pick([[], replicas.slice(0, 1)]),
+      }))
       return [
         { type: 'topic', topicId, name },
         ...partitions,

@@ -14,11 +14,27 @@ import { complete } from '../../../lib/common/steps.ts'
 const after = (image: MetadataImage, ...records: MetadataRecord[]): MetadataImage =>
   replay(image, [{ epoch: 1, records }]).image
 
-const registration = (brokerId: number): MetadataRecord => ({ ...healthyBroker, type: 'registerBroker', brokerId, brokerEpoch: undefined, fenced: true,})
+const registration = (brokerId: number): MetadataRecord => ({
+  ...healthyBroker,
+  type: 'registerBroker',
+  brokerId,
+  brokerEpoch: undefined,
+  fenced: true,
+})
 
 const topic = (name: string, topicId = `id-${name}`): MetadataRecord[] => [
   { type: 'topic', topicId, name },
-  { ...settledPartition, type: 'partition', topicId, partition: 0, replicas: [1, 2], isr: [1, 2], leader: 1, leaderEpoch: 7, partitionEpoch: 0,},
+  {
+    ...settledPartition,
+    type: 'partition',
+    topicId,
+    partition: 0,
+    replicas: [1, 2],
+    isr: [1, 2],
+    leader: 1,
+    leaderEpoch: 7,
+    partitionEpoch: 0,
+  },
 ]
 
 t.test('replaying several metadata records as one log entry advances the end offset by one', (t) => {

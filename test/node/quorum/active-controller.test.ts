@@ -33,7 +33,13 @@ const config = configOf({
 /** Three brokers. The epoch of each is its id minus one. */
 const threeBrokers = () => new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }])
 const peer = (nodeId, fields = {}) => ({ nodeId, incarnationId: `incarnation-${nodeId}`, ...fields })
-const heartbeat = (brokerId, fields = {}) => ({ ...plainBrokerHeartbeat, brokerId, brokerEpoch: brokerId - 1, metadataEndOffset: 100, ...fields,})
+const heartbeat = (brokerId, fields = {}) => ({
+  ...plainBrokerHeartbeat,
+  brokerId,
+  brokerEpoch: brokerId - 1,
+  metadataEndOffset: 100,
+  ...fields,
+})
 const registration = (brokerId, incarnationId = 'new') => ({
   kind: 'registerBroker',
   brokerId,
@@ -207,7 +213,10 @@ t.test('a response waits for the commit of all earlier decisions, except for an 
     await send(create('a'))
     deepStrictEqual((await send({ kind: 'describeQuorum' })).result.kind, 'answered')
     const [idle, request] = [await send(heartbeat(3)), await send(row.request)]
-    checkMatch({ idle, request }, { idle: { result: { kind: 'answered', endOffset: 0 } }, request: { result: 'pending' } })
+    checkMatch(
+      { idle, request },
+      { idle: { result: { kind: 'answered', endOffset: 0 } }, request: { result: 'pending' } },
+    )
     deepStrictEqual(takeMessages(), [activated])
     if (end === 'commit') replica.commit()
     else if (end === 'loss') replica.loseLeadership()

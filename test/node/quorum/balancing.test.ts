@@ -19,9 +19,7 @@ async function unbalancedPartition(settings: Settings) {
   const leader = await world.leader()
   for (const id of [1, 2, 3]) await world.broker(id)
   const [a = 0, b = 0] = [1, 2, 3].filter((id) => id !== leader)
-  const topics = [
-    { ...plainTopic, name: 't', assignments: [{ partition: 0, replicas: [a, b, leader] }],},
-  ]
+  const topics = [{ ...plainTopic, name: 't', assignments: [{ partition: 0, replicas: [a, b, leader] }] }]
   await world.done('created', world.quorum(b).request({ kind: 'createTopics', validateOnly: false, topics }))
   const partition = (): PartitionImage => world.quorum(b).image.topicsByName.get('t')?.partitions[0] as PartitionImage
   const unbalance = async (): Promise<void> => {

@@ -43,7 +43,7 @@ t.test('any node accepts requests, and has applied the change when it responds',
 })
 
 t.test('a node responds only once it has replayed the change', async (t) => {
-  const {     world,     leader, a, b } = await three()
+  const { world, leader, a, b } = await three()
   world.slowMs.set(a, 100)
   await world.done('created', world.quorum(a).request(create('slow'), 1000))
   t.ok(world.quorum(a).image.topicsByName.has('slow'))
@@ -54,7 +54,7 @@ t.test('a node responds only once it has replayed the change', async (t) => {
 })
 
 t.test('a lost request or response is retried in time, and takes effect once', async (t) => {
-  const {     world, a } = await three()
+  const { world, a } = await three()
   for (const [lost, name] of [
     ['requests', 'q'],
     ['responses', 'r'],
@@ -75,7 +75,10 @@ t.test('a lost request or response is retried in time, and takes effect once', a
 t.test('a late duplicate of a request does not undo newer changes', async (t) => {
   const { world, leader, a: sender, b: other } = await three()
   const config = 'log.retention.ms'
-  const set = (value: string): ControllerRequest => ({ ...incrementalChange, resources: [{ resourceType: 'broker', resourceName: '', changes: [{ name: config, operation: 'set', value }] }],})
+  const set = (value: string): ControllerRequest => ({
+    ...incrementalChange,
+    resources: [{ resourceType: 'broker', resourceName: '', changes: [{ name: config, operation: 'set', value }] }],
+  })
   const old = { header: encodeRequest(set('1000'), 1000, 999), attachments: [] }
   const { identity } = world.incarnation(sender)
   const arrive = () => world.quorum(leader).handlers.request(identity, 'controller', old)
@@ -102,7 +105,7 @@ t.test('a new controller promptly fences a broker that died just before the fail
 })
 
 t.test('requests during a controller failover are processed once, by the next controller', async (t) => {
-  const {     world,     leader, a, b } = await three()
+  const { world, leader, a, b } = await three()
   const pending = Array.from({ length: 20 }, (_, i) =>
     world.quorum(i % 2 === 0 ? a : b).request(create(`k${i}`, `id-${i}`), 10_000),
   )
@@ -121,7 +124,7 @@ t.test('requests during a controller failover are processed once, by the next co
 })
 
 t.test('requests do not wait for a hung controller once another is active', async (t) => {
-  const {     world,     leader, a } = await three()
+  const { world, leader, a } = await three()
   world.hang(leader)
   const begun = world.clock.monotonic()
   const { topics } = await world.done('created', world.quorum(a).request(create('h', 'h-id'), 30_000))
@@ -138,7 +141,7 @@ t.test('requests do not wait for a hung controller once another is active', asyn
 })
 
 t.test('a request times out without a majority, naming the missing voters, and succeeds with a majority', async (t) => {
-  const {     world,     leader, a, b } = await three()
+  const { world, leader, a, b } = await three()
   world.kill(leader)
   world.kill(b)
   await world.clock.pass(3000)
@@ -174,14 +177,14 @@ t.test('a node does not report voters that it never contacted as unreachable', a
 })
 
 t.test('a controller request is not retried after its deadline', async (t) => {
-  const {     world,     leader, a } = await three()
+  const { world, leader, a } = await three()
   world.cut.add(`${a}>${leader}`)
   const error = await world.done('refused', refusal(world.quorum(a).request(create('never'), 25)))
   assertMatch(t, error, /^NOT_CONTROLLER: .*did not answer: node is down$/, 'so the outcome and its reason stay known')
 })
 
 t.test("a quorum leader that has lost its majority reports a request's outcome as unknown", async (t) => {
-  const {     world,     leader, a, b } = await three()
+  const { world, leader, a, b } = await three()
   world.kill(a)
   world.kill(b)
   const error = await world.done('refused', refusal(world.quorum(leader).request(create('maybe'), 3000)))
@@ -189,7 +192,7 @@ t.test("a quorum leader that has lost its majority reports a request's outcome a
 })
 
 t.test('a killed broker is fenced promptly and a hung broker on session expiry; both can rejoin', async (t) => {
-  const {     world,     leader, a, b } = await three()
+  const { world, leader, a, b } = await three()
   await world.done('created', world.quorum(a).request(create('led', undefined, 6)))
   const leads = (id: number): number =>
     world
@@ -218,7 +221,7 @@ t.test('a killed broker is fenced promptly and a hung broker on session expiry; 
 })
 
 t.test('after a combined node fails, the new active controller fences the broker on that node', async (t) => {
-  const {     world,     leader, a } = await three()
+  const { world, leader, a } = await three()
   const killed = world.clock.monotonic()
   world.kill(leader)
   await world.clock.until('it is fenced', () => world.quorum(a).image.brokers.get(leader)?.fenced === true)

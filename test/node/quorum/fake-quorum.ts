@@ -14,7 +14,12 @@ export const never = () => new Promise(() => {})
  * and returns an outcome or a raw payload. `told` has the arguments with which each neighbour was last notified.
  */
 export function quorumOf(status, decide = async () => answered) {
-  const [clock, replica, told, sent] = [new SimulatedClock(), new FakeReplica(status), { replica: {}, controller: {} }, []]
+  const [clock, replica, told, sent] = [
+    new SimulatedClock(),
+    new FakeReplica(status),
+    { replica: {}, controller: {} },
+    [],
+  ]
   const listeners = (owner, ...names) =>
     Object.fromEntries(names.map((name) => [name, (...values) => void (told[owner][name] = values)]))
   Object.assign(replica, listeners('replica', 'message', 'connected', 'disconnected', 'close'))

@@ -78,7 +78,10 @@ t.test('exactly the committed entries are replayed, and each wait ends when its 
         from = endOffset
       }
       end = Math.max(end, offset)
-      deepStrictEqual({ notified: from, replayed: loader.image.endOffset, failures }, { notified: end, replayed: end, failures: [] })
+      deepStrictEqual(
+        { notified: from, replayed: loader.image.endOffset, failures },
+        { notified: end, replayed: end, failures: [] },
+      )
       for (const one of waits)
         deepStrictEqual(one.watched.result, one.offset <= end && !one.isCancelled ? undefined : 'pending')
     }

@@ -15,7 +15,15 @@ import { randomAcl } from '../metadata/security.ts'
 import { seeded } from '../../support/seed.ts'
 
 const acl: MetadataRecord = { type: 'acl', ...randomAcl(seeded(1)) }
-const broker = (brokerId: number, fenced = false): MetadataRecord => ({ ...healthyBroker, type: 'registerBroker', brokerId, brokerEpoch: undefined, incarnationId: `i${brokerId}`, directoryId: `d${brokerId}`, fenced,})
+const broker = (brokerId: number, fenced = false): MetadataRecord => ({
+  ...healthyBroker,
+  type: 'registerBroker',
+  brokerId,
+  brokerEpoch: undefined,
+  incarnationId: `i${brokerId}`,
+  directoryId: `d${brokerId}`,
+  fenced,
+})
 const after = (image: MetadataImage, ...records: MetadataRecord[]): MetadataImage =>
   replay(image, [{ epoch: 1, records }]).image
 const peer = (nodeId: number, metadataVersion?: number) => ({

@@ -329,14 +329,14 @@ export class QuorumWorld {
     if (incarnation === undefined) return this.#notRunning()
     const { incarnationId } = incarnation.identity
     const own = this.#clockOf(incarnation)
-    const register = { ...plainRegistration, brokerId: id, incarnationId, directoryId: self.directoryId,} as const
+    const register = { ...plainRegistration, brokerId: id, incarnationId, directoryId: self.directoryId } as const
     const { brokerEpoch } = await this.done(
       `broker ${id} registers`,
       this.#retryRegistration(() => incarnation.quorum.request(register, 10_000)),
     )
     const beat = async (): Promise<void> => {
       const metadataEndOffset = incarnation.quorum.image.endOffset
-      const heartbeat = { ...plainBrokerHeartbeat, brokerId: id, brokerEpoch, metadataEndOffset,} as const
+      const heartbeat = { ...plainBrokerHeartbeat, brokerId: id, brokerEpoch, metadataEndOffset } as const
       await incarnation.quorum.request(heartbeat, 3000).catch(() => undefined)
       own.after(500, () => void beat())
     }

@@ -50,7 +50,10 @@ t.test('closing ends the current waits, then closes the controller, and waits fo
   quorum.beforeClose(() => (wasControllerOpen = told.controller.close === undefined))
   const closing = watch(quorum.close())
   await turn()
-  t.strictSame({ wasControllerOpen, controller: told.controller }, { wasControllerOpen: true, controller: { close: [] } })
+  t.strictSame(
+    { wasControllerOpen, controller: told.controller },
+    { wasControllerOpen: true, controller: { close: [] } },
+  )
   t.equal(closing.result, 'pending')
   t.equal(request.result, 'NOT_CONTROLLER: node 1 is stopping')
   t.strictSame({ timers: clock.timers, listeners: replica.listeners.size }, { timers: 0, listeners: 0 })
@@ -89,22 +92,28 @@ t.test('a wait for a leader leaves nothing behind', async (t) => {
   t.equal(cancellations, 0, 'the quorum no longer refers to the wait')
 })
 
-t.test('the controller gets slightly less time than the request has, so that its response arrives in time', async (t) => {
-  const choices = { status: [{}, following], timeoutMs: [150, 2000, 30_000] }
-  await checkCombinations(t, choices, async ({ status, timeoutMs }) => {
-    const { quorum, clock, sent } = quorumOf(status)
-    await clock.pass(70)
-    watch(quorum.request(unregister, timeoutMs))
-    checkMatch(timeoutMs - sent[0].timeoutMs, between(1, Math.min(timeoutMs / 4, 1000)), 'margin')
-  })
-})
+t.test(
+  'the controller gets slightly less time than the request has, so that its response arrives in time',
+  async (t) => {
+    const choices = { status: [{}, following], timeoutMs: [150, 2000, 30_000] }
+    await checkCombinations(t, choices, async ({ status, timeoutMs }) => {
+      const { quorum, clock, sent } = quorumOf(status)
+      await clock.pass(70)
+      watch(quorum.request(unregister, timeoutMs))
+      checkMatch(timeoutMs - sent[0].timeoutMs, between(1, Math.min(timeoutMs / 4, 1000)), 'margin')
+    })
+  },
+)
 
 t.test('requests go to the address of the leader, and all but describeQuorum are numbered', async (t) => {
   await checkCombinations(t, { address: ['n2:1', ''] }, ({ address }) => {
     const { quorum, sent } = quorumOf({ ...following, leader: { id: 2, address } })
     for (const request of [unregister, { kind: 'describeQuorum' }, unregister]) watch(quorum.request(request))
     const expected = { to: { nodeId: 2, address: address || undefined }, attachments: [] }
-    checkMatch(sent, [1, undefined, 2].map((number) => ({ ...expected, number })))
+    checkMatch(
+      sent,
+      [1, undefined, 2].map((number) => ({ ...expected, number })),
+    )
   })
 })
 

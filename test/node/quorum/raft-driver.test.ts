@@ -236,25 +236,28 @@ t.test('a complete download is installed once if it is valid, and otherwise coun
   t.strictSame({ steps, failures }, { steps: [], failures: [bug] }, 'any other error fails the replica')
 })
 
-t.test('a chunk must be expected, start or continue a download, and belong to a snapshot of plausible size', async (t) => {
-  const choices = {
-    id: [snapshotId, { endOffset: 21, epoch: 4 }, { endOffset: 20, epoch: 5 }],
-    at: [0, 1, 2, 3],
-    total: [200 << 20, 2 ** 31 - 1],
-    expected: [{}, { bytePosition: 9 }, { snapshot: snapshotId }],
-  }
-  await checkCombinations(t, choices, ({ id, at, total, expected }) => {
-    const { deliver, results, warnings } = downloader()
-    deliver(Buffer.alloc(2), 0, 100)
-    deliver(Buffer.alloc(2), at, total, id, expected)
-    if (expected.bytePosition === 9 || (expected.snapshot ?? id) !== id) return deepStrictEqual(results(), ['chunk'])
-    const fits = total === 200 << 20 && (at === 0 || (at === 2 && id === snapshotId))
-    deepStrictEqual(results(), ['chunk', fits ? 'chunk' : 'notFound'])
-    deepStrictEqual(warnings.length, fits ? 0 : 1)
-    deliver(Buffer.alloc(2), 2, 100)
-    if (!fits) deepStrictEqual(results()[2], 'notFound', 'a failed download cannot be continued')
-  })
-})
+t.test(
+  'a chunk must be expected, start or continue a download, and belong to a snapshot of plausible size',
+  async (t) => {
+    const choices = {
+      id: [snapshotId, { endOffset: 21, epoch: 4 }, { endOffset: 20, epoch: 5 }],
+      at: [0, 1, 2, 3],
+      total: [200 << 20, 2 ** 31 - 1],
+      expected: [{}, { bytePosition: 9 }, { snapshot: snapshotId }],
+    }
+    await checkCombinations(t, choices, ({ id, at, total, expected }) => {
+      const { deliver, results, warnings } = downloader()
+      deliver(Buffer.alloc(2), 0, 100)
+      deliver(Buffer.alloc(2), at, total, id, expected)
+      if (expected.bytePosition === 9 || (expected.snapshot ?? id) !== id) return deepStrictEqual(results(), ['chunk'])
+      const fits = total === 200 << 20 && (at === 0 || (at === 2 && id === snapshotId))
+      deepStrictEqual(results(), ['chunk', fits ? 'chunk' : 'notFound'])
+      deepStrictEqual(warnings.length, fits ? 0 : 1)
+      deliver(Buffer.alloc(2), 2, 100)
+      if (!fits) deepStrictEqual(results()[2], 'notFound', 'a failed download cannot be continued')
+    })
+  },
+)
 
 /** Creates the snapshots of a replica whose previous snapshot ends at 3. `reached` is told each stage of a new one. */
 function snapshotsWith(options, { logStart = 1, reached = () => {} } = {}) {
@@ -350,30 +353,36 @@ async function sent(message, { to = sender, role = { kind: 'leader' }, ...deps }
   return results
 }
 
-t.test('a fetch response has the cached entries that fit, or else the stored entries that are still valid', async (t) => {
-  // The core asks for three entries of epoch 2. A cached entry has two bytes.
-  const cases = {
-    allCached: { cached: 4, expected: [0, 1, 2] },
-    firstCached: { cached: 1, expected: [0] },
-    twoFit: { cached: 4, maxFetchBytes: 4, expected: [0, 1] },
-    oneFits: { cached: 4, maxFetchBytes: 3, expected: [0] },
-    firstTooLarge: { cached: 4, maxFetchBytes: 1, expected: [0] },
-    allStored: { expected: [0, 1, 2] },
-    secondReplaced: { stored: [2, 1, 2], expected: [0] },
-    firstReplaced: { stored: [1], expected: undefined },
-    deleted: { stored: [], expected: undefined },
-  }
-  await checkCases(t, cases, async ({ cached = 0, stored = [2, 2, 2, 2], maxFetchBytes = 99, expected }) => {
-    const cache = new EntryCache(1000)
-    for (let i = 0; i < cached; i++) cache.put(10 + i, { epoch: 2, bytes: Buffer.of(i, i) })
-    const store = { read: async () => stored.map((epoch, i) => ({ epoch, bytes: Buffer.of(i) })) }
-    const entries = { from: 10, to: 13, epochs: [{ epoch: 2, startOffset: 4 }], voterSets: [] }
-    const result = { kind: 'entries', entries, logEndOffset: 20 }
-    const responses = await sent({ type: 'fetchResponse', epoch: 5, position, result }, { cache, store, maxFetchBytes })
-    const found = responses.map(({ attached, lineage }) => ({ entries: attached.bytes.map(([i]) => i), lineage }))
-    deepStrictEqual(found, expected ? [{ entries: expected, lineage: epochs.slice(1) }] : [])
-  })
-})
+t.test(
+  'a fetch response has the cached entries that fit, or else the stored entries that are still valid',
+  async (t) => {
+    // The core asks for three entries of epoch 2. A cached entry has two bytes.
+    const cases = {
+      allCached: { cached: 4, expected: [0, 1, 2] },
+      firstCached: { cached: 1, expected: [0] },
+      twoFit: { cached: 4, maxFetchBytes: 4, expected: [0, 1] },
+      oneFits: { cached: 4, maxFetchBytes: 3, expected: [0] },
+      firstTooLarge: { cached: 4, maxFetchBytes: 1, expected: [0] },
+      allStored: { expected: [0, 1, 2] },
+      secondReplaced: { stored: [2, 1, 2], expected: [0] },
+      firstReplaced: { stored: [1], expected: undefined },
+      deleted: { stored: [], expected: undefined },
+    }
+    await checkCases(t, cases, async ({ cached = 0, stored = [2, 2, 2, 2], maxFetchBytes = 99, expected }) => {
+      const cache = new EntryCache(1000)
+      for (let i = 0; i < cached; i++) cache.put(10 + i, { epoch: 2, bytes: Buffer.of(i, i) })
+      const store = { read: async () => stored.map((epoch, i) => ({ epoch, bytes: Buffer.of(i) })) }
+      const entries = { from: 10, to: 13, epochs: [{ epoch: 2, startOffset: 4 }], voterSets: [] }
+      const result = { kind: 'entries', entries, logEndOffset: 20 }
+      const responses = await sent(
+        { type: 'fetchResponse', epoch: 5, position, result },
+        { cache, store, maxFetchBytes },
+      )
+      const found = responses.map(({ attached, lineage }) => ({ entries: attached.bytes.map(([i]) => i), lineage }))
+      deepStrictEqual(found, expected ? [{ entries: expected, lineage: epochs.slice(1) }] : [])
+    })
+  },
+)
 
 t.test("messages use the newest known address, and only a follower's fetch shortens the lineage", async (t) => {
   const follower = { kind: 'follower', leader: { ...sender, address: 'moved:1' } }
@@ -405,7 +414,10 @@ t.test('a snapshot that is gone is reported as not found, and one that is unread
 
 t.test('every status change notifies the listeners, and changes of leaders and voters are logged', async (t) => {
   const moved = { ...sender, address: 'moved:1' }
-  const [candidate, unattached, resigned] = ['candidate', 'unattached', 'resigned'].map((role) => ({ role, leader: undefined }))
+  const [candidate, unattached, resigned] = ['candidate', 'unattached', 'resigned'].map((role) => ({
+    role,
+    leader: undefined,
+  }))
   const leading = { role: 'leader', leader: self }
   const cases = {
     equalLeader: { after: { leader: { ...sender } }, notifies: false },
@@ -434,14 +446,21 @@ t.test('every status change notifies the listeners, and changes of leaders and v
     status.subscribe(() => notified.add('subscribed'))
     status.subscribe(() => notified.add('unsubscribed'))()
     status.update({ ...following, ...after })
-    checkMatch({ logged: messages.sort(), notified: [...notified] }, { logged, notified: notifies ? ['subscribed'] : [] })
+    checkMatch(
+      { logged: messages.sort(), notified: [...notified] },
+      { logged, notified: notifies ? ['subscribed'] : [] },
+    )
   })
 })
 
 t.test('a malformed message is dropped with a warning', async (t) => {
   const { receive, steps, warnings } = receiverIn()
   receive({ type: 'beginEpochRequest', epoch: 5, leader: { ...sender, id: -1 } })
-  assertMatch(t, { steps, warnings }, { steps: [], warnings: [/^dropped a raft message: (?!unexpected).*a replica with id -1/] })
+  assertMatch(
+    t,
+    { steps, warnings },
+    { steps: [], warnings: [/^dropped a raft message: (?!unexpected).*a replica with id -1/] },
+  )
 })
 
 t.test('a forked leader is established only if it has committed an entry of its last epoch', async (t) => {

@@ -160,7 +160,10 @@ t.test('a change is written without waiting for a tick, and invariants are check
     row.change(replica)
     await turn()
     isViolated = false
-    deepStrictEqual({ isWriting: store.writing, failures }, { isWriting: true, failures: row.checksInvariants ? [bug] : [] })
+    deepStrictEqual(
+      { isWriting: store.writing, failures },
+      { isWriting: true, failures: row.checksInvariants ? [bug] : [] },
+    )
   })
 })
 

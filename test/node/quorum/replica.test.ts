@@ -58,10 +58,7 @@ t.test('entries proposed in one event loop turn share a disk write', async (t) =
   const all = Promise.all(Array.from({ length: 50 }, (_, i) => set(leader, `k${i}`)))
   await finish(world, 'all', all)
   t.equal(store?.writes, before + 1)
-  t.strictSame(
-    await all,
-    range(1, 51),
-  )
+  t.strictSame(await all, range(1, 51))
 })
 
 t.test('three voters commit, notify listeners in order, and replace a killed leader', async (t) => {

@@ -54,12 +54,13 @@ t.test('the result of a retried request depends on whether an attempt may have t
   await checkCombinations(t, choices, async ({ kind, recovers }) => {
     let attempts = 0
     const { quorum, timed } = nodeWith({ leader: second }, async () => {
-      if (++attempts > 1)
-        return recovers ? refused('BROKER_ID_NOT_REGISTERED', 'gone') : { kind: 'notActive' }
+      if (++attempts > 1) return recovers ? refused('BROKER_ID_NOT_REGISTERED', 'gone') : { kind: 'notActive' }
       if (kind === 'notActive' || kind === 'unknown') return { kind }
       throw new PeerError(kind, kind)
     })
-    const [ifRecovered, ifNot] = harmless.includes(kind) ? ['BROKER_ID_NOT_REGISTERED', 'NOT_CONTROLLER'] : [{}, 'REQUEST_TIMED_OUT']
+    const [ifRecovered, ifNot] = harmless.includes(kind)
+      ? ['BROKER_ID_NOT_REGISTERED', 'NOT_CONTROLLER']
+      : [{}, 'REQUEST_TIMED_OUT']
     const expected = recovers ? { value: ifRecovered, at: between(1, 100) } : { value: ifNot, at: 810 }
     checkMatch(await timed(quorum.request(unregister, 810)), expected)
   })
@@ -86,14 +87,18 @@ t.test('a response waits for the local replay, but only briefly for heartbeats a
     stalledDisk: { stall: 'slow', at: between(50, 500) },
     stalledDiskAndTimeout: { stall: 'slow', timeoutMs: 40, at: 40 },
   }
-  await checkCases(t, cases, async ({ kind = unregister.kind, stall, replayMs = 9000, timeoutMs, endOffset = 1, at }) => {
-    const { quorum, replica, clock, timed } = nodeWith({ leader: self }, async () => ({ ...answered, endOffset }))
-    let isWaiting = false
-    replica.stall = stall
-    replica.replayed = () => ((isWaiting = true), { done: clock.sleep(replayMs), cancel: () => (isWaiting = false) })
-    checkMatch(await timed(quorum.request({ kind }, timeoutMs)), { value: {}, at })
-    deepStrictEqual(isWaiting, false)
-  })
+  await checkCases(
+    t,
+    cases,
+    async ({ kind = unregister.kind, stall, replayMs = 9000, timeoutMs, endOffset = 1, at }) => {
+      const { quorum, replica, clock, timed } = nodeWith({ leader: self }, async () => ({ ...answered, endOffset }))
+      let isWaiting = false
+      replica.stall = stall
+      replica.replayed = () => ((isWaiting = true), { done: clock.sleep(replayMs), cancel: () => (isWaiting = false) })
+      checkMatch(await timed(quorum.request({ kind }, timeoutMs)), { value: {}, at })
+      deepStrictEqual(isWaiting, false)
+    },
+  )
 })
 
 // docs/production.md states the limits of 1,000 pending requests and 1,000 cached outcomes.
@@ -243,7 +248,8 @@ t.test('a leadership transfer returns whichever node leads the next epoch', asyn
     const result = await send({ kind: 'transferLeadership', id }, (outcome) => outcome.response ?? nameOf(outcome))
     if (id !== 2) checkMatch(result, immediately(id === 1 ? { leaderId: 1, leaderEpoch: 1 } : 'VOTER_NOT_FOUND'))
     else if (!starts) checkMatch(result, immediately('notActive'))
-    else if (next.leader && next.epoch === 2) checkMatch(result, { value: { leaderId: 3, leaderEpoch: 2 }, at: between(30, 99) })
+    else if (next.leader && next.epoch === 2)
+      checkMatch(result, { value: { leaderId: 3, leaderEpoch: 2 }, at: between(30, 99) })
     else checkMatch(result, timedOut)
   })
 })

@@ -61,7 +61,10 @@ t.test('a follower truncates to the end of the shared epoch, or resets its log b
   await checkCombinations(t, { epoch: [0, 1], cleanedTo: [3, 4, 6] }, ({ epoch, cleanedTo }) => {
     const [{ kind, to }] = following({ cleanedTo }).respond({ kind: 'diverging', epoch, endOffset: 3 })
     const sharedEnd = epoch === 0 ? 3 : 5
-    deepStrictEqual({ kind, to }, sharedEnd < cleanedTo ? { kind: 'reset', to: 0 } : { kind: 'truncate', to: sharedEnd })
+    deepStrictEqual(
+      { kind, to },
+      sharedEnd < cleanedTo ? { kind: 'reset', to: 0 } : { kind: 'truncate', to: sharedEnd },
+    )
   })
 })
 

@@ -285,15 +285,12 @@ t.test('a peer request that arrives before serve() is called is processed afterw
   const two = await start(t, 2)
   const asked = send(two, { nodeId: 1, address: `127.0.0.1:${port}` }, 'early')
   assertMatch(t, await outcome(early.request(two.target, 'raft', text('x'), 100)), /^unreachable/)
-  early.serve(
-    newIdentity(1),
-    {
-      message: () => undefined,
-      request: (_, __, payload) => Promise.resolve(payload),
-      connected: () => undefined,
-      disconnected: () => undefined,
-    },
-  )
+  early.serve(newIdentity(1), {
+    message: () => undefined,
+    request: (_, __, payload) => Promise.resolve(payload),
+    connected: () => undefined,
+    disconnected: () => undefined,
+  })
   t.equal(await asked, 'early')
   await assertRejects(t, start(t, 3, { port }), { code: 'EADDRINUSE' })
 })

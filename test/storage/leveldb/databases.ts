@@ -22,4 +22,10 @@ export async function corruptRecord(database: Database, key: Buffer, how: 'missi
 }
 
 /** LevelDB sizes that keep the memory of a test small. */
-export const smallSizes = { writeBufferBytes: 1 << 20, blockCacheBytes: 1 << 20, blockBytes: 4096, maxFileBytes: 1 << 20, maxOpenFiles: 74 } as const
+export const smallSizes = {
+  writeBufferBytes: 1 << 20,
+  blockCacheBytes: 1 << 20,
+  blockBytes: 4096,
+  maxFileBytes: 1 << 20,
+  maxOpenFiles: 74,
+} as const

@@ -16,7 +16,6 @@ import { chooseSeed, rounds, seeded } from '../../support/seed.ts'
 import { hostedLog, pairAt } from './hosted-log.ts'
 import { appendOne, openTestStore, partition } from '../stores.ts'
 
-
 t.test('evicted batches are garbage collected', async (t) => {
   const size = 40_000
   const cache = new TailCache(10 * size)

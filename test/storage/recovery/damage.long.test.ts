@@ -94,7 +94,7 @@ t.test('a flipped bit in a killed store is either harmless or reported', async (
 async function obsoleteTables(directory: string): Promise<ReadonlySet<string>> {
   const copy = temporaryDirectory()
   cpSync(directory, copy, { recursive: true })
-  const sizes = { ...smallSizes, }
+  const sizes = { ...smallSizes }
   const obsolete = new Set<string>()
   const before = readdirSync(join(copy, 'index')).filter((name) => name.endsWith('.ldb'))
   await (await openLevel(join(copy, 'index'), false, sizes)).close()

@@ -81,10 +81,7 @@ t.test('a file source writes each line once when its worker hangs and the replac
   second.child.process.kill('SIGKILL')
   await write(10)
   const values = await valuesOf(bootstrap, 'numbers', written)
-  t.strictSame(
-    values,
-    range(written).map(String),
-  )
+  t.strictSame(values, range(written).map(String))
   for (const { child } of workers) child.process.kill('SIGTERM')
   await Promise.all(workers.map(({ child }) => child.ended))
 })
@@ -104,27 +101,24 @@ t.test('a sink that stores offsets writes each record once, regardless of when i
   let stored: Progress | undefined
   let writes = 0
   const definition = sinkOf(() => ({
-        progress: () => Promise.resolve(stored === undefined ? [] : [stored]),
-        write(records, [progress]) {
-          const fault = ++writes % 4
-          if (fault === 1) throw new RetryError('busy', { afterMs: 1 })
-          if (fault === 2) throw new Error('the connection was lost before the commit')
-          rows.push(...records.map(({ value }) => value.data as string))
-          stored = progress
-          if (fault === 3) throw new Error('the connection was lost after the commit')
-          return Promise.resolve()
-        },
-        close: () => undefined,
-}))
+    progress: () => Promise.resolve(stored === undefined ? [] : [stored]),
+    write(records, [progress]) {
+      const fault = ++writes % 4
+      if (fault === 1) throw new RetryError('busy', { afterMs: 1 })
+      if (fault === 2) throw new Error('the connection was lost before the commit')
+      rows.push(...records.map(({ value }) => value.data as string))
+      stored = progress
+      if (fault === 3) throw new Error('the connection was lost after the commit')
+      return Promise.resolve()
+    },
+    close: () => undefined,
+  }))
   const stop = new AbortController()
-  const texts = configOf('events', { 'consumer.override.max.poll.records': '100', })
+  const texts = configOf('events', { 'consumer.override.max.poll.records': '100' })
   const done = until('all rows are written', () => rows.length >= count).finally(() => stop.abort())
   while (!stop.signal.aborted) await runSink(definition, { ...task, texts }, stop.signal).catch(nothing)
   await done
-  t.strictSame(
-    rows,
-    range(count).map(String),
-  )
+  t.strictSame(rows, range(count).map(String))
 })
 
 t.test('splits large records across several writes', async (t) => {
@@ -138,14 +132,14 @@ t.test('splits large records across several writes', async (t) => {
   const writes: number[] = []
   const stop = new AbortController()
   const definition = sinkOf(() => ({
-        async write(records) {
-          // Delay the first write, so that more records are fetched in the meantime.
-          if (writes.length === 0) await new Promise((resolve) => setTimeout(resolve, 500))
-          writes.push(records.length)
-          if (writes.reduce((sum, size) => sum + size) === 36) stop.abort()
-        },
-        close: nothing,
-}))
+    async write(records) {
+      // Delay the first write, so that more records are fetched in the meantime.
+      if (writes.length === 0) await new Promise((resolve) => setTimeout(resolve, 500))
+      writes.push(records.length)
+      if (writes.reduce((sum, size) => sum + size) === 36) stop.abort()
+    },
+    close: nothing,
+  }))
   const texts = configOf('large')
   await runSink(definition, { ...task, name: 'slow', texts }, stop.signal)
   t.ok(Math.max(...writes) < 20, String(writes))
@@ -158,16 +152,16 @@ t.test('prefetches the next records while a sink is writing', async (t) => {
   const written: unknown[] = []
   const stop = new AbortController()
   const definition = sinkOf(() => ({
-        async write(records) {
-          written.push(...records.map(({ value }) => value.data))
-          if (written.length > 1) return stop.abort()
-          await producer.send('ahead', { value: 'no JSON', partition: 0 })
-          await producer.send('ahead', { value: '[]', partition: 0 })
-          await until('the second record is rejected', () => rejected.length === 1)
-        },
-        close: nothing,
-}))
-  const texts = configOf('ahead', { 'value.converter': 'JsonConverter', 'errors.tolerance': 'all', })
+    async write(records) {
+      written.push(...records.map(({ value }) => value.data))
+      if (written.length > 1) return stop.abort()
+      await producer.send('ahead', { value: 'no JSON', partition: 0 })
+      await producer.send('ahead', { value: '[]', partition: 0 })
+      await until('the second record is rejected', () => rejected.length === 1)
+    },
+    close: nothing,
+  }))
+  const texts = configOf('ahead', { 'value.converter': 'JsonConverter', 'errors.tolerance': 'all' })
   const logger = { ...silentLogger, warn: (fields: object) => void rejected.push(fields) }
   await runSink(definition, { ...task, name: 'ahead', texts, logger }, stop.signal)
   t.strictSame(written, [{}, []])
@@ -185,18 +179,18 @@ t.test('a sink that is paused during its assignment does not repeat the writes o
   const written: unknown[] = []
   const stop = new AbortController()
   const definition = sinkOf(() => ({
-        // While this task is paused, another task writes the records 1 and 2 one at a time, and commits.
-        async progress() {
-          await other.transaction((transaction) => transaction.sendOffsets({ ...place, nextOffset: 3 }, group))
-          return [{ ...place, from: 2, to: 3 }]
-        },
-        async write(records) {
-          written.push(...records.map(({ value }) => value.data))
-          stop.abort()
-        },
-        close: nothing,
-}))
-  const texts = configOf(place.topic, { 'value.converter': 'StringConverter', })
+    // While this task is paused, another task writes the records 1 and 2 one at a time, and commits.
+    async progress() {
+      await other.transaction((transaction) => transaction.sendOffsets({ ...place, nextOffset: 3 }, group))
+      return [{ ...place, from: 2, to: 3 }]
+    },
+    async write(records) {
+      written.push(...records.map(({ value }) => value.data))
+      stop.abort()
+    },
+    close: nothing,
+  }))
+  const texts = configOf(place.topic, { 'value.converter': 'StringConverter' })
   await runSink(definition, { ...task, name: 'overtaken', texts }, stop.signal)
   t.strictSame(written, ['3'])
 })
@@ -213,14 +207,14 @@ t.test(
     const own = connect()
     const stop = new AbortController()
     const definition = sinkOf(({ reject }) => ({
-          async write([first]) {
-            if (first !== undefined) await reject(first, new Error('refused'))
-            own.close()
-            stop.abort()
-          },
-          close: nothing,
-}))
-    const texts = configOf('events', { 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'refused', })
+      async write([first]) {
+        if (first !== undefined) await reject(first, new Error('refused'))
+        own.close()
+        stop.abort()
+      },
+      close: nothing,
+    }))
+    const texts = configOf('events', { 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'refused' })
     const killed = { ...task, name: 'killed', texts, logger, connect: () => own }
     await runSink(definition, killed, stop.signal).catch(nothing)
     t.strictSame(await within('the dead-letter record arrives', valuesOf(bootstrap, 'refused', 1), 10_000), ['100'])
@@ -235,16 +229,16 @@ t.test(
     const details: string[] = []
     const stop = new AbortController()
     const definition = sinkOf(({ reject, done }) => ({
-          async write(records) {
-            writes.push(records.map(({ value }) => value.data))
-            if (writes.length > 1) return stop.abort()
-            const [first, second] = records
-            if (first !== undefined) await reject(first, new Error('refused'))
-            if (second !== undefined) done(second)
-            throw new RetryError('the database is busy', { afterMs: 1 })
-          },
-}))
-    const texts = configOf('events', { 'errors.tolerance': 'all', })
+      async write(records) {
+        writes.push(records.map(({ value }) => value.data))
+        if (writes.length > 1) return stop.abort()
+        const [first, second] = records
+        if (first !== undefined) await reject(first, new Error('refused'))
+        if (second !== undefined) done(second)
+        throw new RetryError('the database is busy', { afterMs: 1 })
+      },
+    }))
+    const texts = configOf('events', { 'errors.tolerance': 'all' })
     const report = (detail: string): void => void details.push(detail)
     await runSink(definition, { ...task, name: 'busy', texts, report }, stop.signal)
     t.ok((writes[0]?.length ?? 0) > 2)
@@ -264,11 +258,11 @@ t.test('reports in the task status that records were deleted before the sink con
     const details: string[] = []
     const stop = new AbortController()
     const definition = sinkOf(() => ({
-          write: (records) => {
-            if (records.at(-1)?.value.data === last) stop.abort()
-            return Promise.resolve()
-          },
-}))
+      write: (records) => {
+        if (records.at(-1)?.value.data === last) stop.abort()
+        return Promise.resolve()
+      },
+    }))
     const texts = configOf('expired')
     const report = (detail: string): void => void details.push(detail)
     await runSink(definition, { ...task, name: 'slow', texts, report }, stop.signal)

@@ -133,11 +133,11 @@ async function write(
   random: Seeded,
 ): Promise<void> {
   const config = {
-      'connection.url': server.url.replace('/postgres?', `/${database}?`),
-      'insert.mode': 'upsert',
-      'pk.mode': 'record_key',
-      'delete.enabled': 'true',
-      'offsets.table': '',
+    'connection.url': server.url.replace('/postgres?', `/${database}?`),
+    'insert.mode': 'upsert',
+    'pk.mode': 'record_key',
+    'delete.enabled': 'true',
+    'offsets.table': '',
   }
   const sink = await openSink(sqlSink, config, {
     reject: ({ topic, offset, key }, reason) =>

@@ -141,9 +141,7 @@ class Run {
     )
     const actual = rows.map((row) => lineOf(String(row['id']), row as unknown as Row)).sort()
     const expected = Array.from(this.#rows, ([id, row]) => lineOf(id, row)).sort()
-    const mismatch = range(Math.max(actual.length, expected.length)).find(
-      (index) => actual[index] !== expected[index],
-    )
+    const mismatch = range(Math.max(actual.length, expected.length)).find((index) => actual[index] !== expected[index])
     if (mismatch !== undefined) return `expected ${expected[mismatch]}\n   found ${actual[mismatch]}`
     await this.#database.run(`drop table ${this.#table}`)
     return undefined

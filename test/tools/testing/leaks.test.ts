@@ -3,7 +3,6 @@ import t from 'tap'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { collectGarbage } from '../../support/memory.ts'
 
-
 async function heapAfter(clusters: number): Promise<number> {
   for (let left = clusters; left > 0; left--) {
     await using cluster = await createCluster({ topics: { orders: {} } })

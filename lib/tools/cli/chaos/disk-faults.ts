@@ -8,7 +8,13 @@ import { targetNodes } from '../../local-cluster/node-targets.ts'
 import type { ChaosFlags, DiskLossFlags } from './flags.ts'
 import { say } from '../shared/output.ts'
 import { actOnNodes, changed, type NodeOutcome } from '../../local-chaos/node-actions.ts'
-import { backUpDirectory, backupPath, replaceDirectory, risksOfLosing, unsafeLossFailure } from '../../local-chaos/node-disks.ts'
+import {
+  backUpDirectory,
+  backupPath,
+  replaceDirectory,
+  risksOfLosing,
+  unsafeLossFailure,
+} from '../../local-chaos/node-disks.ts'
 import { printOutcomes } from './process-commands.ts'
 
 /** How long to wait for lagging replicas and voters to catch up before a command is rejected. */

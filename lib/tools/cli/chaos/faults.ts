@@ -11,7 +11,14 @@ import {
 import { usageFailure } from '../../common/failure.ts'
 import { requireNode, requireState } from '../../local-cluster/cluster-state.ts'
 import { targetNodes } from '../../local-cluster/node-targets.ts'
-import { faultLink, faultLinks, faultNode, type FaultOutcome, healNodes, splitNodes } from '../../local-chaos/fault-injection.ts'
+import {
+  faultLink,
+  faultLinks,
+  faultNode,
+  type FaultOutcome,
+  healNodes,
+  splitNodes,
+} from '../../local-chaos/fault-injection.ts'
 import { defaultCpuShare, type FaultAction, type FaultFlags, type LinkFlags } from './flags.ts'
 import { printOutcomes } from './process-commands.ts'
 

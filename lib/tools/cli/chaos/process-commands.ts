@@ -35,6 +35,12 @@ export async function chaosProcesses(
   const state = await requireState(flags.dir)
   const candidates = action === 'start' ? 'down' : action === 'resume' ? 'paused' : 'running'
   const nodes = await targetNodes(words, state, flags.timeout * 1000, candidates)
-  const outcomes = await actOnNodes(action, state, nodes, { ...flags, majorityTimeout, warn: say }, words.includes('all'))
+  const outcomes = await actOnNodes(
+    action,
+    state,
+    nodes,
+    { ...flags, majorityTimeout, warn: say },
+    words.includes('all'),
+  )
   printOutcomes(action, outcomes, startedAt, flags)
 }

@@ -34,7 +34,8 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
     const planned =
       flags.from === undefined ? await emptyCluster(dir, flags) : await copyOfSaved(flags.from, dir, flags)
     if (flags.set !== undefined) await validateConfigs(planned)
-    if (planned.secure === true) await (await import('../../local-cluster/prepare-security.ts')).prepareSecurity(planned)
+    if (planned.secure === true)
+      await (await import('../../local-cluster/prepare-security.ts')).prepareSecurity(planned)
     const ids = planned.nodes.map(({ id }) => id)
     const state = await withDirectoryLock(dir, async () => startNodes(await withHttpPorts(planned, ids, 'any'), ids))
     try {

@@ -143,9 +143,7 @@ t.test('the offset map returns the last offset of each key within its memory lim
   t.ok(map.sizeBytes <= minMapBytes, 'the memory limit holds')
   t.ok(refused > 0 && map.size > (minMapBytes / 24) * 0.3, `${map.size} keys fit`)
   t.equal(map.size, model.size)
-  const wrong = range(60_000).filter(
-    (i) => map.get(key(i), 0, key(i).length) !== (model.get(i) ?? -1),
-  )
+  const wrong = range(60_000).filter((i) => map.get(key(i), 0, key(i).length) !== (model.get(i) ?? -1))
   t.strictSame(wrong, [])
   const hash = new KeyHash(random)
   const seen = new Set<string>()

@@ -22,13 +22,18 @@ function fetchMany(
   change: Partial<FetchRequest> = {},
 ): Promise<readonly FetchResult[]> {
   return broker.fetch(
-    { ...plainFetch, maxBytes: 1_000_000, ...change, partitions: partitions.map(([topicPartition, fetchOffset, maxBytes = 1_000_000]) => ({
+    {
+      ...plainFetch,
+      maxBytes: 1_000_000,
+      ...change,
+      partitions: partitions.map(([topicPartition, fetchOffset, maxBytes = 1_000_000]) => ({
         topicPartition,
         fetchOffset,
         maxBytes,
         currentLeaderEpoch: -1,
         lastFetchedEpoch: -1,
-      })),},
+      })),
+    },
     never,
   )
 }

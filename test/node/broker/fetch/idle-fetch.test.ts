@@ -19,7 +19,7 @@ t.test('a fetch of a thousand idle partitions is cheap, and costs nothing while 
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
   }))
-  const request: FetchRequest = { ...plainFetch, maxWaitMs: 500, maxBytes: 52_428_800, partitions,}
+  const request: FetchRequest = { ...plainFetch, maxWaitMs: 500, maxBytes: 52_428_800, partitions }
   const rounds = 200
   const cpuTime = startCpuTime()
   for (let i = 0; i < rounds; i++) {

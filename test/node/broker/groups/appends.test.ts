@@ -182,7 +182,7 @@ t.test(
     const protocols = [{ name: 'range', metadata: Buffer.alloc(20_001) }]
     t.equal(await request(w, 1, 'joinGroup', { groupId: 'n', ...joining, protocols }), 'UNKNOWN_SERVER_ERROR')
     const assignments = [{ memberId: 'x', assignment: Buffer.alloc(20_001) }]
-    const sync = { ...plainSync, groupId: 'm', memberId: 'x', generationId: 1, assignments,}
+    const sync = { ...plainSync, groupId: 'm', memberId: 'x', generationId: 1, assignments }
     t.equal(await request(w, 1, 'syncGroup', sync), 'UNKNOWN_SERVER_ERROR')
     const offsets = Array.from({ length: 1000 }, (_, partition) => ({
       topicId: zeroUuid,
@@ -192,7 +192,7 @@ t.test(
       leaderEpoch: -1,
       metadata: null,
     }))
-    const commitOf = { ...plainCommit, offsets,}
+    const commitOf = { ...plainCommit, offsets }
     t.equal(await request(w, 1, 'offsetCommit', commitOf), 'UNKNOWN_SERVER_ERROR')
     assertMatch(t, await request(w, 1, 'offsetCommit', { ...commitOf, offsets: offsets.slice(0, 100) }), {
       errors: { length: 100 },

@@ -40,7 +40,7 @@ export async function request<K extends RequestKind>(
 /** Commits one offset of a group without members, and returns the error. */
 export async function commit(w: World, id: NodeId, groupId: string, offset: number, metadata = ''): Promise<ErrorName> {
   const offsets = [{ topicId: zeroUuid, topic: 'read', partition: 0, offset, leaderEpoch: -1, metadata }]
-  const plain = { ...plainCommit, groupId,}
+  const plain = { ...plainCommit, groupId }
   const answer = await request(w, id, 'offsetCommit', { ...plain, offsets })
   return typeof answer === 'string' ? answer : (answer.errors[0] ?? 'UNKNOWN_SERVER_ERROR')
 }

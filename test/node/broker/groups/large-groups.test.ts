@@ -15,7 +15,13 @@ import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinat
 import type { LogConfig } from '../../../../lib/node/broker/log-config.ts'
 import { consumerProtocol } from '../../../../lib/node/broker/groups/consumer-protocol.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { plainCommit, plainHeartbeat, plainJoin, plainOffsetFetch, plainSubscription } from '../../coordinator/plain-requests.ts'
+import {
+  plainCommit,
+  plainHeartbeat,
+  plainJoin,
+  plainOffsetFetch,
+  plainSubscription,
+} from '../../coordinator/plain-requests.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
 
@@ -55,7 +61,14 @@ class Coordinator {
   }
 
   join(groupId: string, metadata: Buffer, more: Partial<GroupRequest<'joinGroup'>> = {}) {
-    return this.request('joinGroup', { ...plainJoin, groupId, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 5000, protocols: [{ name: 'range', metadata }], ...more,})
+    return this.request('joinGroup', {
+      ...plainJoin,
+      groupId,
+      sessionTimeoutMs: 10_000,
+      rebalanceTimeoutMs: 5000,
+      protocols: [{ name: 'range', metadata }],
+      ...more,
+    })
   }
 
   sync(
@@ -181,18 +194,21 @@ t.test('a large offset commit is split across several batches', async (t) => {
   const waits = bystander(c)
   await c.pass(400)
   const topics = Array.from({ length: 500 }, (_, at) => `topic-${at}`)
-  const answer = await c.request('offsetCommit', { ...plainCommit, offsets: topics.map((topic, at) => ({
+  const answer = await c.request('offsetCommit', {
+    ...plainCommit,
+    offsets: topics.map((topic, at) => ({
       topicId: zeroUuid,
       topic,
       partition: 0,
       offset: at,
       leaderEpoch: -1,
       metadata: null,
-    })),})
+    })),
+  })
   t.strictSame(answer, { errors: topics.map(() => 'NONE') })
   t.equal(waits(), undefined, 'the groups were not reloaded')
   await c.moveTo(2)
-  const fetched = await c.request('offsetFetch', { ...plainOffsetFetch, requireStable: true,})
+  const fetched = await c.request('offsetFetch', { ...plainOffsetFetch, requireStable: true })
   const stored =
     'topics' in fetched ? fetched.topics.map(({ topic, partitions }) => [topic, partitions[0]?.offset]) : []
   t.strictSame(new Map(stored as [string, number][]), new Map(topics.map((topic, at) => [topic, at])))
@@ -203,7 +219,14 @@ t.test('a large assignment is split across several batches', async (t) => {
   const waits = bystander(c)
   await c.pass(400)
   const beat = (memberId: string, memberEpoch: number) =>
-    c.request('consumerGroupHeartbeat', { ...plainHeartbeat, memberId, memberEpoch, rebalanceTimeoutMs: 1000, subscribedTopicNames: ['read'], topicPartitions: [],})
+    c.request('consumerGroupHeartbeat', {
+      ...plainHeartbeat,
+      memberId,
+      memberEpoch,
+      rebalanceTimeoutMs: 1000,
+      subscribedTopicNames: ['read'],
+      topicPartitions: [],
+    })
   const ids = Array.from({ length: 100 }, (_, at) => `member-${at}`)
   const epochs = (await Promise.all(ids.map((id) => beat(id, 0)))).map((one) =>
     'memberEpoch' in one ? one.memberEpoch : -1,
@@ -226,11 +249,22 @@ t.test('a group is not migrated to another protocol if its metadata records woul
   const c = await coordinator({ maxMessageBytes: 2500 })
   const waits = bystander(c)
   await c.pass(400)
-  const subscription = consumerProtocol.writeSubscription({ ...plainSubscription, topics: ['read'], userData: Buffer.alloc(1100),})
+  const subscription = consumerProtocol.writeSubscription({
+    ...plainSubscription,
+    topics: ['read'],
+    userData: Buffer.alloc(1100),
+  })
   const members = joinedOf(await c.settle(c.join('g', subscription), c.join('g', subscription)))
   const leader = members.find(({ memberId, leader: id }) => memberId === id)!
   assertMatch(t, await c.settle(c.sync('g', leader, null, [], 1)), [{ error: 'NONE' }])
-  const beat = { ...plainHeartbeat, memberId: 'new', rebalanceTimeoutMs: 1000, memberEpoch: 0, subscribedTopicNames: ['read'], topicPartitions: [],}
+  const beat = {
+    ...plainHeartbeat,
+    memberId: 'new',
+    rebalanceTimeoutMs: 1000,
+    memberEpoch: 0,
+    subscribedTopicNames: ['read'],
+    topicPartitions: [],
+  }
   assertMatch(
     t,
     await c.settle(c.request('consumerGroupHeartbeat', beat)),

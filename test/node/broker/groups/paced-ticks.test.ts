@@ -20,7 +20,12 @@ const groupIds = Array.from({ length: partitions }, (_, index) => {
 const caller = { clientId: 'c', clientHost: '/', randomId: 'A'.repeat(22) }
 
 function commit({ broker }: Fixture<HeldLogs>, groupId: string): Promise<unknown> {
-  const request: GroupRequest<'offsetCommit'> = { ...plainCommit, kind: 'offsetCommit', groupId, offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }],}
+  const request: GroupRequest<'offsetCommit'> = {
+    ...plainCommit,
+    kind: 'offsetCommit',
+    groupId,
+    offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }],
+  }
   return broker.groups.handle('offsetCommit', request, caller, new AbortController().signal)
 }
 

@@ -31,7 +31,15 @@ async function pend(
   producerEpoch = 0,
   groupId = 'g',
 ): Promise<ErrorName> {
-  const answer = await request(w, id, 'txnOffsetCommit', { ...plainTxnCommit, groupId, transactionalId: 'orders', producerId, producerEpoch, offsets: [{ topicId: zeroUuid, topic: 'read', partition: 0, offset, leaderEpoch: -1, metadata: '' }], apiVersion,})
+  const answer = await request(w, id, 'txnOffsetCommit', {
+    ...plainTxnCommit,
+    groupId,
+    transactionalId: 'orders',
+    producerId,
+    producerEpoch,
+    offsets: [{ topicId: zeroUuid, topic: 'read', partition: 0, offset, leaderEpoch: -1, metadata: '' }],
+    apiVersion,
+  })
   return typeof answer === 'string' ? answer : (answer.errors[0] ?? 'UNKNOWN_SERVER_ERROR')
 }
 

@@ -98,7 +98,11 @@ t.test(
     leader.sequence = 0
     await leader.fetch()
     t.strictSame(leader.states(), [undefined, undefined, undefined])
-    t.strictSame({ streams: streamIndex.size, delays: clock.delays }, { streams: 0, delays: [500] }, 'only the fetch waits')
+    t.strictSame(
+      { streams: streamIndex.size, delays: clock.delays },
+      { streams: 0, delays: [500] },
+      'only the fetch waits',
+    )
     replicas[0].allowsStreams = false
     replicas[0].state.highWatermark = 1
     await clock.pass(500)

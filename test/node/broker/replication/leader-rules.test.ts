@@ -22,7 +22,6 @@ import { range } from '../../../support/range.ts'
 import { tinyBatch } from '../../../support/tiny-batch.ts'
 import { Turns } from '../../../../lib/io/turns.ts'
 
-
 t.test('a commit waits for at most one pause, and is in flight until it succeeds or fails', async (t) => {
   await checkCombinations(t, { endedAt: [50, 150], fails: booleans }, async ({ endedAt, fails }) => {
     const clock = new SimulatedClock()
@@ -111,38 +110,41 @@ t.test('an active stream ends after a whole sweep interval without an acknowledg
   })
 })
 
-t.test('new offsets are sent once, with the next batch or after a delay that is longer for a busy stream', async (t) => {
-  const cases = {
-    newHighWatermark: { next: 'wake', logStartOffset: 0, times: [10] },
-    newLogStart: { next: 'wake', highWatermark: 0, times: [10] },
-    nothingNew: { next: 'wake', highWatermark: 0, logStartOffset: 0, times: [] },
-    busy: { next: 'wake', isBusy: true, times: [between(11, 20)] },
-    nextBatch: { next: 'push', times: [5] },
-    nextBatchOfBusyStream: { next: 'push', isBusy: true, times: [5] },
-    ended: { next: 'end', times: [] },
-    closed: { next: 'close', isBusy: true, times: [] },
-  }
-  await checkCases(t, cases, async ({ highWatermark = 3, logStartOffset = 2, isBusy, next, times }) => {
-    const { streams, stream, state, clock, push, sent } = outgoing()
-    const wake = () => streams.wake(stream)
-    const framesWithin = async (ms) => {
-      await clock.pass(ms)
-      return sent.splice(0).map(({ at, pieces }) => ({ ...decodePush(Buffer.concat(pieces).subarray(4)), at }))
+t.test(
+  'new offsets are sent once, with the next batch or after a delay that is longer for a busy stream',
+  async (t) => {
+    const cases = {
+      newHighWatermark: { next: 'wake', logStartOffset: 0, times: [10] },
+      newLogStart: { next: 'wake', highWatermark: 0, times: [10] },
+      nothingNew: { next: 'wake', highWatermark: 0, logStartOffset: 0, times: [] },
+      busy: { next: 'wake', isBusy: true, times: [between(11, 20)] },
+      nextBatch: { next: 'push', times: [5] },
+      nextBatchOfBusyStream: { next: 'push', isBusy: true, times: [5] },
+      ended: { next: 'end', times: [] },
+      closed: { next: 'close', isBusy: true, times: [] },
     }
-    if (isBusy) push()
-    await framesWithin(0)
-    state.highWatermark = highWatermark
-    state.log.logStartOffset = logStartOffset
-    wake()
-    clock.after(5, { wake, push, end: stream.end, close: () => streams.close() }[next])
-    const expected = times.map((at) => ({ at, highWatermark, logStartOffset }))
-    checkMatch(await framesWithin(50), expected)
-    if (next === 'end' || next === 'close') return deepStrictEqual(clock.timers, 0)
-    state.highWatermark = 4
-    wake()
-    checkMatch(await framesWithin(50), [{ highWatermark: 4, logStartOffset }], 'the next update')
-  })
-})
+    await checkCases(t, cases, async ({ highWatermark = 3, logStartOffset = 2, isBusy, next, times }) => {
+      const { streams, stream, state, clock, push, sent } = outgoing()
+      const wake = () => streams.wake(stream)
+      const framesWithin = async (ms) => {
+        await clock.pass(ms)
+        return sent.splice(0).map(({ at, pieces }) => ({ ...decodePush(Buffer.concat(pieces).subarray(4)), at }))
+      }
+      if (isBusy) push()
+      await framesWithin(0)
+      state.highWatermark = highWatermark
+      state.log.logStartOffset = logStartOffset
+      wake()
+      clock.after(5, { wake, push, end: stream.end, close: () => streams.close() }[next])
+      const expected = times.map((at) => ({ at, highWatermark, logStartOffset }))
+      checkMatch(await framesWithin(50), expected)
+      if (next === 'end' || next === 'close') return deepStrictEqual(clock.timers, 0)
+      state.highWatermark = 4
+      wake()
+      checkMatch(await framesWithin(50), [{ highWatermark: 4, logStartOffset }], 'the next update')
+    })
+  },
+)
 
 t.test('ISR changes are sent one request at a time, and retried after a backoff while they are wanted', async (t) => {
   // Partitions 0 and 1 want a change at once, and partition 2 while the first request is in flight for 10 ms.
@@ -213,45 +215,55 @@ function polling(epochOf, session, { isr = [1, 2], added = [], elr = [], others 
   return { checks, partition, clock, polls, changes }
 }
 
-t.test('a leader without a session needs a recent confirmation of its epoch from every electable replica', async (t) => {
-  // Node 2 confirms the epoch. Node 3 already follows the next epoch, unless the case says otherwise.
-  const cases = {
-    confirmed: { mayBeReplaced: false },
-    confirmedByTwo: { isr: [1, 2, 3], ofThird: 3, mayBeReplaced: false },
-    onlyReplica: { isr: [1], ageMs: 60_000, mayBeReplaced: false, isFollowed: false },
-    deniedByIsr: { isr: [1, 2, 3], mayBeReplaced: true },
-    deniedByJoiningReplica: { added: [3], mayBeReplaced: true },
-    deniedByElr: { elr: [3], mayBeReplaced: true },
-    expired: { ageMs: 1500, mayBeReplaced: true },
-    confirmedInEarlierEpoch: { leaderEpoch: 5, mayBeReplaced: true },
-  }
-  await checkCases(t, cases, async ({ ofThird = 4, ageMs = 600, leaderEpoch = 3, mayBeReplaced, ...row }) => {
-    const { checks, partition, clock, changes } = polling((id) => (id === 3 ? ofThird : 3), undefined, row)
-    checks.heartbeatOverdue()
-    await clock.pass(ageMs)
-    partition.leaderEpoch = leaderEpoch
-    deepStrictEqual(checks.mayBeReplaced(partition), false, 'the session is still valid')
-    checks.contactChanged(true)
-    // A poll that is still in flight changes nothing.
-    checks.heartbeatOverdue()
-    deepStrictEqual(checks.mayBeReplaced(partition), mayBeReplaced)
-    deepStrictEqual(checks.isFollowed, row.isFollowed ?? !mayBeReplaced)
-    deepStrictEqual(changes, [ageMs], 'waiting requests are woken when the contact is lost')
-  })
-})
+t.test(
+  'a leader without a session needs a recent confirmation of its epoch from every electable replica',
+  async (t) => {
+    // Node 2 confirms the epoch. Node 3 already follows the next epoch, unless the case says otherwise.
+    const cases = {
+      confirmed: { mayBeReplaced: false },
+      confirmedByTwo: { isr: [1, 2, 3], ofThird: 3, mayBeReplaced: false },
+      onlyReplica: { isr: [1], ageMs: 60_000, mayBeReplaced: false, isFollowed: false },
+      deniedByIsr: { isr: [1, 2, 3], mayBeReplaced: true },
+      deniedByJoiningReplica: { added: [3], mayBeReplaced: true },
+      deniedByElr: { elr: [3], mayBeReplaced: true },
+      expired: { ageMs: 1500, mayBeReplaced: true },
+      confirmedInEarlierEpoch: { leaderEpoch: 5, mayBeReplaced: true },
+    }
+    await checkCases(t, cases, async ({ ofThird = 4, ageMs = 600, leaderEpoch = 3, mayBeReplaced, ...row }) => {
+      const { checks, partition, clock, changes } = polling((id) => (id === 3 ? ofThird : 3), undefined, row)
+      checks.heartbeatOverdue()
+      await clock.pass(ageMs)
+      partition.leaderEpoch = leaderEpoch
+      deepStrictEqual(checks.mayBeReplaced(partition), false, 'the session is still valid')
+      checks.contactChanged(true)
+      // A poll that is still in flight changes nothing.
+      checks.heartbeatOverdue()
+      deepStrictEqual(checks.mayBeReplaced(partition), mayBeReplaced)
+      deepStrictEqual(checks.isFollowed, row.isFollowed ?? !mayBeReplaced)
+      deepStrictEqual(changes, [ageMs], 'waiting requests are woken when the contact is lost')
+    })
+  },
+)
 
-t.test('followers are polled four times a second while a heartbeat is overdue, and a denial is not delayed', async (t) => {
-  await checkCombinations(t, { isSessionExpired: booleans, closes: booleans }, async ({ isSessionExpired, closes }) => {
-    const session = { isSessionExpired, isHeartbeatOverdue: true }
-    const { checks, partition, clock, polls, changes } = polling((_, now) => (now < 500 ? 3 : 4), session)
-    for (const at of [0, 100, ...(closes ? [700] : [])]) clock.after(at, () => checks.heartbeatOverdue())
-    clock.after(600, () => (closes ? checks.close() : (session.isHeartbeatOverdue = false)))
-    await clock.pass(1200)
-    deepStrictEqual(polls, [0, 250, 500])
-    deepStrictEqual(checks.mayBeReplaced(partition), isSessionExpired)
-    deepStrictEqual(changes, isSessionExpired ? [250, 500, 750].slice(0, closes ? 2 : 3) : [])
-  })
-})
+t.test(
+  'followers are polled four times a second while a heartbeat is overdue, and a denial is not delayed',
+  async (t) => {
+    await checkCombinations(
+      t,
+      { isSessionExpired: booleans, closes: booleans },
+      async ({ isSessionExpired, closes }) => {
+        const session = { isSessionExpired, isHeartbeatOverdue: true }
+        const { checks, partition, clock, polls, changes } = polling((_, now) => (now < 500 ? 3 : 4), session)
+        for (const at of [0, 100, ...(closes ? [700] : [])]) clock.after(at, () => checks.heartbeatOverdue())
+        clock.after(600, () => (closes ? checks.close() : (session.isHeartbeatOverdue = false)))
+        await clock.pass(1200)
+        deepStrictEqual(polls, [0, 250, 500])
+        deepStrictEqual(checks.mayBeReplaced(partition), isSessionExpired)
+        deepStrictEqual(changes, isSessionExpired ? [250, 500, 750].slice(0, closes ? 2 : 3) : [])
+      },
+    )
+  },
+)
 
 t.test('a broker counts as followed only if all its partitions are, even one whose log is still opening', async (t) => {
   await checkCombinations(t, { isr: [[1], [1, 2], [1, 3]] }, async ({ isr }) => {

@@ -80,7 +80,10 @@ const leaderEvents = {
   acknowledgement: [({ driver }) => driver.followerHolds(2, 7, position(4), 5), commits],
   flushConfig: [({ driver }) => driver.configure({ ...options, flushMessages: 1 }), { flushes: true }],
   failedWrite: [({ driver }) => driver.appendFailed(broken), { removesRecords: true, wakesFollowers: true }],
-  write: [({ driver, log }) => ((log.logEndOffset = log.storedEndOffset = 6), driver.stored()), { wakesFollowers: true }],
+  write: [
+    ({ driver, log }) => ((log.logEndOffset = log.storedEndOffset = 6), driver.stored()),
+    { wakesFollowers: true },
+  ],
   deletion: [
     ({ driver, log }) => ((log.logStartOffset = 2), driver.logStartRaised()),
     { wakesFollowers: true, flushes: true, removesRecords: true },
@@ -120,8 +123,7 @@ t.test('a rejected expansion is withdrawn, even if the rejection arrives during 
     const { driver, hooks, assign, during } = await drivenReplica(1)
     assign({ partitionEpoch: 2, isr: [1] })
     const reject = () => driver.isrRefused(driver.isrProposal())
-    if (isNested)
-      hooks.requestsIsr = () => deepStrictEqual((delete hooks.requestsIsr, during(reject)), {})
+    if (isNested) hooks.requestsIsr = () => deepStrictEqual((delete hooks.requestsIsr, during(reject)), {})
     driver.updateFollower(2, 7, position(4, { partitionEpoch: 2 }))
     if (!isNested) reject()
     deepStrictEqual(

@@ -24,10 +24,17 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
   const peers = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
   const taken = await peers.listen('127.0.0.1', port)
   const replicas: ModelReplica[] = []
-  const broker = { ...healthyBroker, brokerId: 1, brokerEpoch: 1, incarnationId: 'x', directoryId: 'x', endpoints: [
+  const broker = {
+    ...healthyBroker,
+    brokerId: 1,
+    brokerEpoch: 1,
+    incarnationId: 'x',
+    directoryId: 'x',
+    endpoints: [
       { listener: 'CLIENTS', host: 'nowhere', port: 1 },
       { listener: 'PEER', host: '127.0.0.1', port: leaderPort },
-    ],}
+    ],
+  }
   const image = { ...emptyImage, brokers: new Map([[1, broker]]) }
   const replication = new ReplicationService(
     { nodeId, brokerEpoch, peerListener: 'PEER', settingsOf: () => plainSettings },
@@ -42,10 +49,7 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
   const home = { clock: systemClock, replicationOf: () => replication }
   for (let p = 0; p < 3; p++) replicas.push(new ModelReplica(p, nodeId, home))
   const services = new PeerRouter(quorum)
-  peers.serve(
-    newIdentity(nodeId),
-    services,
-  )
+  peers.serve(newIdentity(nodeId), services)
   services.serveReplicas(replication)
   const stop = (): void => {
     replication.close()

@@ -312,7 +312,7 @@ export class ReplicaWorld implements ModelHome {
   ): void {
     this.settings = { ...this.settings, ...settings }
     this.isr = isr
-    const common = { ...settledPartition, replicas: [1, 2, 3], leader: 1, leaderEpoch: epoch, partitionEpoch: 1,}
+    const common = { ...settledPartition, replicas: [1, 2, 3], leader: 1, leaderEpoch: epoch, partitionEpoch: 1 }
     const topic = {
       topicId,
       name: topicName,

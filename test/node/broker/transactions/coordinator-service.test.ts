@@ -35,7 +35,10 @@ async function coordinating() {
     return (outcome) => service.handle({ kind: 'endTransaction', ...identity, outcome })
   }
   /** Begins and ends a transaction, whose marker is then in flight. */
-  const end = (outcome) => begin('x').then((finish) => finish(outcome)).then(() => turns())
+  const end = (outcome) =>
+    begin('x')
+      .then((finish) => finish(outcome))
+      .then(() => turns())
   const respond = (error) => (sent.at(-1).resolve(encodeErrors([error])), turns())
   const states = () => service.list().listed.map(({ state }) => state)
   return { ...f, service, sent, init, begin, end, respond, states }

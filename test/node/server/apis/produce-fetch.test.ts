@@ -58,8 +58,7 @@ t.test(
   async (t) => {
     const { node, wire } = await connectedNode(t)
     const { name, topicId } = await createTopic(wire, 'zero')
-    const write = (index: number) =>
-      wire.encode(produce, 9, writeOf({ name, topicId }, index, batchOf('x'), 0))
+    const write = (index: number) => wire.encode(produce, 9, writeOf({ name, topicId }, index, batchOf('x'), 0))
     for (let i = 0; i < 20; i++) wire.sendRaw(write(0))
     const latest = await wire.request(listOffsets, 5, {
       replicaId: -1,

@@ -237,10 +237,7 @@ t.test('request processing pauses while a client is not reading its responses', 
   t.ok(answered < total / 2, `only ${answered} of ${total} requests were processed`)
   client.socket.resume()
   await until('the remaining responses arrive once the client reads', () => client.frames.length === total)
-  t.strictSame(
-    client.correlations,
-    range(total),
-  )
+  t.strictSame(client.correlations, range(total))
   t.equal(fixture.memory.heldBytes, 0)
 })
 

@@ -41,7 +41,7 @@ async function namesIn(directory: string): Promise<(string | null)[]> {
 t.test('reads topic names from the metadata log of a stopped node', async (t) => {
   const directory = await threeLogs()
   t.strictSame(await namesIn(directory), ['topic-1', 'topic-2', 'topic-3'])
-  const sizes = { ...smallSizes, }
+  const sizes = { ...smallSizes }
   const index = await openLevel(join(directory, 'index'), false, sizes)
   const key = tableKey(table.metadataEntry, 1)
   const value = (await index.get(key)) as Buffer

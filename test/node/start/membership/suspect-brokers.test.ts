@@ -10,7 +10,12 @@ import { turns } from '../../broker/fixture.ts'
 import { healthyBroker } from '../../metadata/plain-records.ts'
 
 function imageWith(fenced: Readonly<Record<number, boolean>>): MetadataImage {
-  const broker = (brokerId: number): BrokerImage => ({ ...healthyBroker, brokerId, brokerEpoch: 1, fenced: fenced[brokerId] ?? true,})
+  const broker = (brokerId: number): BrokerImage => ({
+    ...healthyBroker,
+    brokerId,
+    brokerEpoch: 1,
+    fenced: fenced[brokerId] ?? true,
+  })
   return { ...emptyImage, brokers: new Map(Object.keys(fenced).map((id) => [Number(id), broker(Number(id))])) }
 }
 

@@ -12,7 +12,7 @@ import { describeEvent } from '../../../../lib/client/admin/history-text.ts'
 import { settledPartition } from '../../../node/metadata/plain-records.ts'
 import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
 
-const whole: PartitionState = { ...settledPartition, leader: 1, replicas: [1, 2, 3], isr: [3, 1, 2],}
+const whole: PartitionState = { ...settledPartition, leader: 1, replicas: [1, 2, 3], isr: [3, 1, 2] }
 const unknown: PartitionState = {
   leader: null,
   replicas: null,
