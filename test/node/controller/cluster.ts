@@ -14,7 +14,7 @@ import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/me
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
 import { complete } from '../../../lib/common/steps.ts'
-import { healthyBroker } from '../metadata/plain-records.ts'
+import { brokerRecord } from '../metadata/plain-records.ts'
 import { plainBrokerHeartbeat, plainRegistration, plainTopic } from './plain-requests.ts'
 
 /** A random source that returns sequential values. */
@@ -77,20 +77,7 @@ export class Cluster {
       verdictsOf: (id) => this.verdicts.get(id),
       reportsOf: (image, topicPartition) => this.#reports.of(image, topicPartition, this.nowMs),
     }
-    for (const { id, rack, fenced = false } of brokers) {
-      this.replay([
-        {
-          ...healthyBroker,
-          type: 'registerBroker',
-          brokerId: id,
-          brokerEpoch: undefined,
-          incarnationId: `incarnation-${id}`,
-          directoryId: `directory-${id}`,
-          rack,
-          fenced,
-        },
-      ])
-    }
+    for (const { id, rack, fenced = false } of brokers) this.replay([brokerRecord(id, { rack, fenced })])
     if (features.length > 0) this.replay(features)
   }
 

@@ -5,7 +5,7 @@ import type { PartitionChangeRecord } from '../../../lib/node/metadata/records.t
 import { assertMatch } from '../../support/assertions.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
 import { Cluster, threeReplicas } from './cluster.ts'
-import { incrementalChange, plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
+import { incrementalChange, plainBrokerHeartbeat, plainRegistration, reassignmentOf } from './plain-requests.ts'
 
 function configure(
   cluster: Cluster,
@@ -157,11 +157,7 @@ t.test(
     cluster.compareLogsLater()
     t.equal(cluster.partition('a'), '3 3/1,2,3')
     configure(cluster, '', [['unclean.leader.election.enable', 'true']])
-    cluster.do({
-      kind: 'alterPartitionReassignments',
-      partitions: [{ topic: 'b', partition: 0, replicas: [1, 3] }],
-      allowReplicationFactorChange: true,
-    })
+    cluster.do(reassignmentOf([{ topic: 'b', partition: 0, replicas: [1, 3] }]))
     t.equal(cluster.partition('b'), '-1 /1,3 elr 1 last 1')
     t.strictSame(cluster.found('b').addingReplicas, [3])
     cluster.heartbeat(1)

@@ -28,3 +28,8 @@ export const plainTopic = {
   assignments: [],
   configs: [],
 } as const
+
+/** Returns a request that reassigns partitions, or cancels their reassignments. */
+export function reassignmentOf<Move>(partitions: readonly Move[], allowReplicationFactorChange = true) {
+  return { kind: 'alterPartitionReassignments', partitions, allowReplicationFactorChange } as const
+}

@@ -2,7 +2,7 @@
 import t from 'tap'
 import { isReassigning } from '../../../lib/node/controller/reassignment.ts'
 import { Cluster, noChange } from './cluster.ts'
-import { incrementalChange } from './plain-requests.ts'
+import { incrementalChange, reassignmentOf } from './plain-requests.ts'
 
 const topic = '__consumer_offsets'
 
@@ -22,11 +22,7 @@ const raise = (on: Cluster, replicationFactor = 3): number => {
 }
 
 const reassign = (on: Cluster, partition: number, replicas: readonly number[] | null): void => {
-  const [answer] = on.do({
-    kind: 'alterPartitionReassignments',
-    partitions: [{ topic, partition, replicas }],
-    allowReplicationFactorChange: true,
-  }).partitions
+  const [answer] = on.do(reassignmentOf([{ topic, partition, replicas }])).partitions
   if (answer?.failed !== undefined) throw new Error(answer.failed.message)
 }
 

@@ -4,6 +4,7 @@ import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { Cluster } from './cluster.ts'
+import { reassignmentOf } from './plain-requests.ts'
 
 /** A cluster that records its metadata log. */
 class Recorded extends Cluster {
@@ -38,11 +39,9 @@ function reassign(
   allowReplicationFactorChange = true,
   partition = 0,
 ): string {
-  const [answer] = on.do({
-    kind: 'alterPartitionReassignments',
-    partitions: [{ topic: name, partition, replicas }],
-    allowReplicationFactorChange,
-  }).partitions
+  const [answer] = on.do(
+    reassignmentOf([{ topic: name, partition, replicas }], allowReplicationFactorChange),
+  ).partitions
   return answer?.failed === undefined ? 'ok' : `${answer.failed.error}: ${answer.failed.message}`
 }
 
@@ -217,11 +216,7 @@ t.test('invalid reassignments are rejected per partition', (t) => {
     { topic: 'a', partition: 5, replicas: [1] },
     { topic: 'a', partition: 1, replicas: null },
   ]
-  const answers = on.do({
-    kind: 'alterPartitionReassignments',
-    partitions,
-    allowReplicationFactorChange: true,
-  }).partitions
+  const answers = on.do(reassignmentOf(partitions)).partitions
   t.strictSame(
     answers.map(({ failed }) => failed?.error),
     [undefined, 'UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_REQUEST'],

@@ -24,7 +24,7 @@ import type {
   CoordinatorResult,
   ShardContext,
 } from '../../../lib/node/coordinator/groups/shard-types.ts'
-import { plainHeartbeat, plainJoin, plainSubscription, plainSync } from './plain-requests.ts'
+import { plainCommit, plainHeartbeat, plainJoin, plainSubscription, plainSync } from './plain-requests.ts'
 import { defaultSettings } from './shard-world.ts'
 
 const plainSettings: GroupSettings = {
@@ -149,6 +149,14 @@ export class Coordinator {
     })
   }
 
+  /** Commits offset 7 for partitions of the topic `a`, and returns their errors. */
+  commit(memberId: string, generationIdOrMemberEpoch: number, apiVersion = 9, partitions = [0]): readonly string[] {
+    const offset = { topicId: idOf('a'), topic: 'a', offset: 7, leaderEpoch: -1, metadata: '' }
+    const offsets = partitions.map((partition) => ({ ...offset, partition }))
+    const member = { memberId, generationIdOrMemberEpoch }
+    return this.request({ ...plainCommit, ...member, kind: 'offsetCommit', apiVersion, offsets }).errors
+  }
+
   describe(groupId = 'g'): ConsumerGroupDescribeResponse {
     return this.request({ kind: 'describeConsumerGroup', groupId })
   }
@@ -227,13 +235,10 @@ export function parts(topics: Readonly<Record<string, readonly number[]>>): read
 }
 
 /** The response to a ConsumerGroupHeartbeat that failed. */
-export const heartbeatError = (error: string, message: string) => ({
+export const heartbeatError = (error: string, errorMessage: string) => ({
+  ...leaveResponse(null, 0),
   error,
-  errorMessage: message,
-  memberId: null,
-  memberEpoch: 0,
-  heartbeatIntervalMs: 0,
-  assignment: undefined,
+  errorMessage,
 })
 /** The response to a ConsumerGroupHeartbeat. */
 export const heartbeatResponse = (
@@ -241,15 +246,12 @@ export const heartbeatResponse = (
   memberEpoch: number,
   assignment?: Readonly<Record<string, readonly number[]>>,
 ) => ({
-  error: 'NONE',
-  errorMessage: null,
-  memberId,
-  memberEpoch,
+  ...leaveResponse(memberId, memberEpoch),
   heartbeatIntervalMs: 5000,
   assignment: assignment && parts(assignment),
 })
 /** The response to a member that leaves. */
-export const leaveResponse = (memberId: string, memberEpoch: number) => ({
+export const leaveResponse = (memberId: string | null, memberEpoch: number) => ({
   error: 'NONE',
   errorMessage: null,
   memberId,

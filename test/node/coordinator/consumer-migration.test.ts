@@ -2,7 +2,7 @@
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, parts } from './consumer-members.ts'
-import { plainCommit, plainOffsetFetch } from './plain-requests.ts'
+import { plainOffsetFetch } from './plain-requests.ts'
 
 const topic = (partitions: readonly number[]) => [{ topic: 'a', partitions }]
 
@@ -74,15 +74,7 @@ t.test(
 
 t.test('upgrading a classic group to a consumer group keeps its offsets and completes pending requests', (t) => {
   const { c, id } = classicGroup()
-  const commit = (memberId: string, epoch: number) =>
-    c.request({
-      ...plainCommit,
-      kind: 'offsetCommit',
-      memberId,
-      generationIdOrMemberEpoch: epoch,
-      apiVersion: 8,
-      offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }],
-    }).errors[0]
+  const commit = (memberId: string, epoch: number) => c.commit(memberId, epoch, 8)[0]
   t.equal(commit(id, 1), 'NONE')
   const waiting = c.classicJoin('', ['a'])
   t.equal(c.joined(waiting), undefined, 'it waits for the first member to rejoin')
@@ -117,14 +109,7 @@ t.test('a non-empty group is upgraded only if the policy, the protocol type and 
   t.end()
 })
 
-const commit = (c: Coordinator, memberId: string, epoch: number) =>
-  c.request({
-    ...plainCommit,
-    kind: 'offsetCommit',
-    memberId,
-    generationIdOrMemberEpoch: epoch,
-    offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 7, leaderEpoch: -1, metadata: '' }],
-  }).errors[0]
+const commit = (c: Coordinator, memberId: string, epoch: number) => c.commit(memberId, epoch)[0]
 
 t.test('a group that was migrated and deleted does not reappear after a coordinator failover', (t) => {
   for (const isCompacted of [false, true]) {

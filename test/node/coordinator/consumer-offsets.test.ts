@@ -2,20 +2,12 @@
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
 import { Coordinator, parts } from './consumer-members.ts'
-import { plainCommit } from './plain-requests.ts'
+import { plainOffsetFetch } from './plain-requests.ts'
 
 t.test('a commit with a previous epoch is accepted only for partitions that the member has held since then', (t) => {
   const c = new Coordinator({ a: 2 }, { consumerAssignmentIntervalMs: 0 })
   const commit = (memberEpoch: number, partitions = [1], memberId = 'x') =>
-    c.request({
-      ...plainCommit,
-      kind: 'offsetCommit',
-      memberId,
-      generationIdOrMemberEpoch: memberEpoch,
-      offsets: partitions.map((partition) => {
-        return { topicId: 'id-a', topic: 'a', partition, offset: 7, leaderEpoch: -1, metadata: '' }
-      }),
-    }).errors
+    c.commit(memberId, memberEpoch, 9, partitions)
   c.join('x', ['a'])
   t.strictSame(commit(2), ['NONE'])
   c.join('y', ['a'])
@@ -42,28 +34,14 @@ t.test('a commit with a previous epoch is accepted only for partitions that the 
 t.test('offset commits and fetches are validated against the member epoch', (t) => {
   const c = new Coordinator({ a: 1 })
   c.join('x', ['a'])
-  const commit = (memberId: string, epoch: number, apiVersion = 9): unknown =>
-    c.request({
-      ...plainCommit,
-      kind: 'offsetCommit',
-      memberId,
-      generationIdOrMemberEpoch: epoch,
-      apiVersion,
-      offsets: [{ topicId: 'id-a', topic: 'a', partition: 0, offset: 5, leaderEpoch: -1, metadata: '' }],
-    }).errors[0]
+  const commit = (memberId: string, epoch: number, apiVersion = 9): unknown => c.commit(memberId, epoch, apiVersion)[0]
   t.strictSame(
     [commit('x', 2), commit('x', 99), commit('x', 99, 8), commit('own-nobody', 1), commit('', -1)],
     ['NONE', 'STALE_MEMBER_EPOCH', 'UNSUPPORTED_VERSION', 'UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID'],
   )
+  const topics = [{ topic: 'a', partitions: [0] }]
   const read = (memberId: string | null, memberEpoch: number): unknown =>
-    c.request({
-      kind: 'offsetFetch',
-      groupId: 'g',
-      memberId,
-      memberEpoch,
-      topics: [{ topic: 'a', partitions: [0] }],
-      requireStable: false,
-    }).error
+    c.request({ ...plainOffsetFetch, kind: 'offsetFetch', memberId, memberEpoch, topics }).error
   t.strictSame(
     [read('x', 2), read('x', 99), read('own-nobody', 1), read(null, -1)],
     ['NONE', 'STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID', 'NONE'],

@@ -8,7 +8,7 @@ import { assertThrows } from '../../support/assertions.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
 import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { runPendingHistory } from './pending-history.ts'
-import { plainHeartbeat, plainTxnCommit } from './plain-requests.ts'
+import { plainHeartbeat, plainJoin, plainTxnCommit } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const minute = 60_000
@@ -66,17 +66,9 @@ t.test('TxnOffsetCommit validates the member id, generation and instance id if t
     ['ILLEGAL_GENERATION'],
     'no such group',
   )
-  const join = {
-    sessionTimeoutMs: 30_000,
-    rebalanceTimeoutMs: 30_000,
-    groupInstanceId: 'i',
-    protocolType: 'consumer',
-    protocols: [{ name: 'range', metadata: Buffer.alloc(0) }],
-    reason: null,
-    requiresKnownMemberId: false,
-    supportsSkippingAssignment: false,
-  }
-  const token = world.send('joinGroup', { groupId: 'g', memberId: '', ...join })
+  const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }]
+  const join = { ...plainJoin, groupInstanceId: 'i', protocols, supportsSkippingAssignment: false }
+  const token = world.send('joinGroup', join)
   world.pass(3000)
   const memberId = world.answer('joinGroup', token)?.memberId ?? ''
   const member = { memberId, generationIdOrMemberEpoch: 1, groupInstanceId: 'i' }

@@ -8,7 +8,7 @@ import {
 } from '../../../lib/node/broker/transactions/transaction-format.ts'
 import { maxRecordsOfTimers } from '../../../lib/node/coordinator/step-budget.ts'
 import { createTransactionShard } from '../../../lib/node/coordinator/transactions/shard.ts'
-import { assertMatch, between } from '../../support/assertions.ts'
+import { assertMatch } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { ongoingTransaction } from './plain-requests.ts'
 
@@ -48,14 +48,12 @@ t.test('timers run only while there is a transaction to abort or an id to expire
 })
 
 t.test('a tick that has filled its batch leaves the other timers for the next tick', async (t) => {
-  const { shard } = loadedShard(...Array(5000).fill({ partitions: [] }), { state: 'Empty' })
-  const sizes = []
-  while (shard.nextDeadlineMs <= 10_000) sizes.push(shard.tick(at(10_000)).records.length)
-  assertMatch(t, Math.max(...sizes), between(1, maxRecordsOfTimers))
-  t.equal(
-    sizes.reduce((sum, size) => sum + size),
-    5001,
-  )
+  const expiresIdAfter = (aborts) => {
+    const { shard } = loadedShard(...Array(aborts).fill({ partitions: [] }), { state: 'Empty' })
+    return shard.tick(at(10_000)).records.some(({ value }) => value === null)
+  }
+  t.equal(expiresIdAfter(maxRecordsOfTimers - 1), true)
+  t.equal(expiresIdAfter(maxRecordsOfTimers), false)
 })
 
 t.test('written markers complete only the transaction with the same producer, epoch and decision time', async (t) => {

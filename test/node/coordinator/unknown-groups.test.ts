@@ -7,40 +7,15 @@ import { createShard } from '../../../lib/node/coordinator/groups/shard.ts'
 import type { Shard, CoordinatorResult, ShardContext } from '../../../lib/node/coordinator/groups/shard-types.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { collectGarbage } from '../../support/memory.ts'
+import { plainCommit, plainHeartbeat, plainJoin, plainTxnCommit } from './plain-requests.ts'
 import { defaultSettings, ShardWorld } from './shard-world.ts'
 
-const joining = {
-  kind: 'joinGroup',
-  sessionTimeoutMs: 30_000,
-  rebalanceTimeoutMs: 30_000,
-  memberId: '',
-  groupInstanceId: null,
-  protocolType: 'consumer',
-  protocols: [{ name: 'range', metadata: Buffer.alloc(100) }],
-  reason: null,
-  requiresKnownMemberId: true,
-  supportsSkippingAssignment: true,
-} as const
-const beating = {
-  kind: 'consumerGroupHeartbeat',
-  instanceId: null,
-  rackId: null,
-  rebalanceTimeoutMs: 1000,
-  subscribedTopicNames: ['a'],
-  subscribedTopicRegex: null,
-  serverAssignor: null,
-  topicPartitions: [],
-  bringsMemberId: true,
-} as const
-const committing = { kind: 'offsetCommit', groupInstanceId: null, retentionTimeMs: -1, apiVersion: 9 } as const
-const pending = {
-  kind: 'txnOffsetCommit',
-  groupInstanceId: null,
-  transactionalId: 't',
-  producerId: 1,
-  producerEpoch: 0,
-  apiVersion: 5,
-} as const
+const protocols = [{ name: 'range', metadata: Buffer.alloc(100) }]
+const joining = { ...plainJoin, kind: 'joinGroup', protocols, requiresKnownMemberId: true } as const
+const subscribing = { rebalanceTimeoutMs: 1000, subscribedTopicNames: ['a'], topicPartitions: [] }
+const beating = { ...plainHeartbeat, ...subscribing, kind: 'consumerGroupHeartbeat' } as const
+const committing = { ...plainCommit, kind: 'offsetCommit' } as const
+const pending = { ...plainTxnCommit, kind: 'txnOffsetCommit', producerId: 1 } as const
 const offset = { topicId: zeroUuid, topic: 'a', partition: 0, offset: 1, leaderEpoch: -1, metadata: 'm' }
 const member = { memberId: 'nobody', groupInstanceId: null }
 
@@ -70,24 +45,12 @@ const requests: { readonly [K in RequestKind]: (groupId: string) => readonly Gro
   ],
   offsetCommit: (groupId) => [
     { ...committing, groupId, memberId: 'nobody', generationIdOrMemberEpoch: 4, offsets: [offset] },
-    {
-      ...committing,
-      groupId,
-      memberId: '',
-      generationIdOrMemberEpoch: -1,
-      offsets: [{ ...offset, metadata: 'm'.repeat(5000) }],
-    },
+    { ...committing, groupId, offsets: [{ ...offset, metadata: 'm'.repeat(5000) }] },
     { ...committing, groupId, memberId: '', generationIdOrMemberEpoch: -1, offsets: [] },
   ],
   txnOffsetCommit: (groupId) => [
     { ...pending, groupId, memberId: 'nobody', generationIdOrMemberEpoch: 4, offsets: [offset] },
-    {
-      ...pending,
-      groupId,
-      memberId: '',
-      generationIdOrMemberEpoch: -1,
-      offsets: [{ ...offset, metadata: 'm'.repeat(5000) }],
-    },
+    { ...pending, groupId, offsets: [{ ...offset, metadata: 'm'.repeat(5000) }] },
   ],
   offsetFetch: (groupId) => [
     { kind: 'offsetFetch', groupId, memberId: null, memberEpoch: -1, topics: undefined, requireStable: true },
@@ -222,13 +185,7 @@ t.test('a group is deleted when its last pending member leaves, unless it has pe
   t.strictSame(listed(), [])
   t.ok((world.shard.nextDeadlineMs ?? 0) > world.nowMs + 30_000, 'its timer is cancelled')
 
-  world.request('offsetCommit', {
-    ...committing,
-    groupId: 'offsets',
-    memberId: '',
-    generationIdOrMemberEpoch: -1,
-    offsets: [offset],
-  })
+  world.request('offsetCommit', { ...committing, groupId: 'offsets', offsets: [offset] })
   leave('offsets', giveOut('offsets'))
   t.strictSame(listed(), ['offsets'], 'a group with offsets stays')
 

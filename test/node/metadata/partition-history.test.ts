@@ -16,7 +16,7 @@ import { replay } from '../../../lib/node/metadata/replay.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { noChange } from '../controller/cluster.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
-import { healthyBroker, settledPartition } from './plain-records.ts'
+import { brokerRecord, partitionRecord } from './plain-records.ts'
 import { randomGroup } from './records.ts'
 import { complete } from '../../../lib/common/steps.ts'
 
@@ -48,17 +48,7 @@ class Log {
 
 const topic = (name: string, topicId = `id-${name}`, partitions = 1): MetadataRecord[] => [
   { type: 'topic', topicId, name },
-  ...Array.from({ length: partitions }, (_, partition): MetadataRecord => ({
-    ...settledPartition,
-    type: 'partition',
-    topicId,
-    partition,
-    replicas: [1, 2, 3],
-    isr: [1, 2, 3],
-    leader: 1,
-    leaderEpoch: 5,
-    partitionEpoch: 0,
-  })),
+  ...range(partitions).map((partition) => partitionRecord(topicId, partition, [1, 2, 3], 5)),
 ]
 
 const change = (what: Partial<PartitionChangeRecord>): MetadataRecord => ({
@@ -68,12 +58,8 @@ const change = (what: Partial<PartitionChangeRecord>): MetadataRecord => ({
   ...what,
 })
 
-const registered = (brokerId: number): MetadataRecord => ({
-  ...healthyBroker,
-  type: 'registerBroker',
-  brokerId,
-  brokerEpoch: 0,
-})
+const registered = (brokerId: number) =>
+  brokerRecord(brokerId, { brokerEpoch: 0, incarnationId: 'i', directoryId: 'd' })
 
 const fenced = (brokerId: number, isFenced = true): MetadataRecord => ({
   type: 'fenceBroker',

@@ -7,34 +7,19 @@ import { imageProblems, snapshotRecords } from '../../../lib/node/metadata/snaps
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { noChange } from '../controller/cluster.ts'
-import { healthyBroker, settledPartition } from './plain-records.ts'
+import { brokerRecord, partitionRecord } from './plain-records.ts'
 import { randomGroup } from './records.ts'
 import { complete } from '../../../lib/common/steps.ts'
 
 const after = (image: MetadataImage, ...records: MetadataRecord[]): MetadataImage =>
   replay(image, [{ epoch: 1, records }]).image
 
-const registration = (brokerId: number): MetadataRecord => ({
-  ...healthyBroker,
-  type: 'registerBroker',
-  brokerId,
-  brokerEpoch: undefined,
-  fenced: true,
-})
+const registration = (brokerId: number) =>
+  brokerRecord(brokerId, { fenced: true, incarnationId: 'i', directoryId: 'd' })
 
 const topic = (name: string, topicId = `id-${name}`): MetadataRecord[] => [
   { type: 'topic', topicId, name },
-  {
-    ...settledPartition,
-    type: 'partition',
-    topicId,
-    partition: 0,
-    replicas: [1, 2],
-    isr: [1, 2],
-    leader: 1,
-    leaderEpoch: 7,
-    partitionEpoch: 0,
-  },
+  partitionRecord(topicId, 0, [1, 2], 7),
 ]
 
 t.test('replaying several metadata records as one log entry advances the end offset by one', (t) => {

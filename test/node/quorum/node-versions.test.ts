@@ -10,20 +10,13 @@ import { metadataEntryVersion } from '../../../lib/node/rpc/metadata-entry.ts'
 import { assertThrows, containing } from '../../support/assertions.ts'
 import { booleans, checkCombinations } from '../../support/combinations.ts'
 import { refusalOf } from '../controller/cluster.ts'
-import { healthyBroker } from '../metadata/plain-records.ts'
+import { brokerRecord } from '../metadata/plain-records.ts'
 import { randomAcl } from '../metadata/security.ts'
 import { seeded } from '../../support/seed.ts'
 
 const acl: MetadataRecord = { type: 'acl', ...randomAcl(seeded(1)) }
-const broker = (brokerId: number, fenced = false): MetadataRecord => ({
-  ...healthyBroker,
-  type: 'registerBroker',
-  brokerId,
-  brokerEpoch: undefined,
-  incarnationId: `i${brokerId}`,
-  directoryId: `d${brokerId}`,
-  fenced,
-})
+const broker = (id: number, fenced = false) =>
+  brokerRecord(id, { incarnationId: `i${id}`, directoryId: `d${id}`, fenced })
 const after = (image: MetadataImage, ...records: MetadataRecord[]): MetadataImage =>
   replay(image, [{ epoch: 1, records }]).image
 const peer = (nodeId: number, metadataVersion?: number) => ({

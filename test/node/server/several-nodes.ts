@@ -36,6 +36,7 @@ import { GroupActivity } from '../../../lib/node/server/monitoring/group-activit
 import { ThrottledClients } from '../../../lib/node/server/throttling/throttled-clients.ts'
 import { decodeKnown } from '../../support/response-errors.ts'
 import { Turns } from '../../../lib/io/turns.ts'
+import { brokerRecord } from '../metadata/plain-records.ts'
 
 /** A request that was sent to the quorum, with its timeout. */
 export interface AskedRequest {
@@ -290,18 +291,9 @@ export class NodeOfSeveral {
   /** Registers brokers at 127.0.0.1:9091 + id. The brokers in `fenced` stay fenced. */
   register(ids: readonly number[], fenced: readonly number[] = []): void {
     for (const brokerId of ids) {
-      this.replay({
-        type: 'registerBroker',
-        brokerId,
-        brokerEpoch: undefined,
-        incarnationId: `incarnation-${brokerId}`,
-        directoryId: `directory-${brokerId}`,
-        endpoints: [{ listener: 'PLAINTEXT', host: '127.0.0.1', port: 9091 + brokerId }],
-        rack: brokerId === 1 ? 'r1' : undefined,
-        fenced: fenced.includes(brokerId),
-        isDiskFull: false,
-        isShuttingDown: false,
-      })
+      const endpoints = [{ listener: 'PLAINTEXT', host: '127.0.0.1', port: 9091 + brokerId }]
+      const rack = brokerId === 1 ? 'r1' : undefined
+      this.replay(brokerRecord(brokerId, { endpoints, rack, fenced: fenced.includes(brokerId) }))
     }
   }
 

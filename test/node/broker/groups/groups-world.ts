@@ -9,7 +9,7 @@ import type {
   GroupResponse,
   RequestKind,
 } from '../../../../lib/node/coordinator/groups/requests.ts'
-import { plainCommit } from '../../coordinator/plain-requests.ts'
+import { plainCommit, plainJoin } from '../../coordinator/plain-requests.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
 import type { WorldOptions } from '../world-options.ts'
@@ -57,17 +57,9 @@ export async function committed(w: World, id: NodeId, groupId: string): Promise<
   return typeof answer === 'string' ? answer : answer.topics[0]?.partitions[0]?.offset
 }
 
-export const joining = {
-  sessionTimeoutMs: 10_000,
-  rebalanceTimeoutMs: 60_000,
-  memberId: '',
-  groupInstanceId: null,
-  protocolType: 'consumer',
-  reason: null,
-  protocols: [{ name: 'range', metadata: Buffer.from([0, 1]) }],
-  requiresKnownMemberId: false,
-  supportsSkippingAssignment: true,
-}
+const protocols = [{ name: 'range', metadata: Buffer.from([0, 1]) }]
+const { groupId: _, ...anyJoin } = plainJoin
+export const joining = { ...anyJoin, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 60_000, protocols }
 
 /** Creates a stable group with one member, and returns the last error. */
 export async function join(w: World, id: NodeId, groupId: string): Promise<ErrorName> {
