@@ -315,6 +315,7 @@ export const realWorldFolders: readonly string[] = [
   'lib/tools/common', // reads standard input
   'lib/tools/backup',
   'lib/tools/cli',
+  'lib/tools/dump', // reads standard input, and writes standard output
   'lib/tools/local-chaos',
   'lib/tools/local-cluster',
   'lib/tools/testing',
