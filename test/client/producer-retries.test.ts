@@ -9,6 +9,7 @@ import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { apiVersions } from '../../lib/protocol/schemas/18-api-versions.ts'
 import { initProducerId } from '../../lib/protocol/schemas/22-init-producer-id.ts'
 import { assertMatch, assertRejects } from '../support/assertions.ts'
+import { range } from '../support/range.ts'
 import { after, numbers, refusal, setup, value } from './producer-setup.ts'
 
 t.test('a lost response does not cause duplicates', async (t) => {
@@ -21,7 +22,7 @@ t.test('a lost response does not cause duplicates', async (t) => {
   t.equal(fake.records('t', 0).length, 30)
   t.strictSame(
     deliveries.map(({ offset }) => offset),
-    Array.from({ length: 30 }, (_, index) => index),
+    range(30),
   )
 })
 
@@ -47,7 +48,7 @@ t.test('the producer abandons a hung leader for the new leader without duplicate
     t.ok(took < 7000, `it took ${took} ms`)
     t.strictSame(
       sent.map(({ offset }) => offset),
-      Array.from({ length: 20 }, (_, index) => index + 1),
+      range(1, 21),
     )
     t.equal(fake.records('t', 0).length, 21, `stored by the hung leader: ${stored}`)
     hangs = false
@@ -78,12 +79,9 @@ t.test('batches in flight to a hung leader are resent to the new leader before l
   await after(fake, 100)
   t.strictSame(
     sent.map(({ offset }) => offset),
-    Array.from({ length: 29 }, (_, index) => index + 1),
+    range(1, 30),
   )
-  t.strictSame(
-    numbers(fake, 0),
-    Array.from({ length: 30 }, (_, index) => index),
-  )
+  t.strictSame(numbers(fake, 0), range(30))
   t.strictSame([...new Set(logs[0]?.batches.map(producerEpoch))], [0])
 })
 
@@ -110,10 +108,7 @@ t.test('only one batch is in flight until the leader has state for the producer 
   fake.intercept(produce, () => (produces++ === 0 ? refusal('NOT_ENOUGH_REPLICAS') : undefined))
   for (let index = 0; index < 30; index++) await producer.append('t', { value: value(`${index} ${'x'.repeat(50)}`) })
   await producer.flush()
-  t.strictSame(
-    numbers(fake, 0),
-    Array.from({ length: 30 }, (_, index) => index),
-  )
+  t.strictSame(numbers(fake, 0), range(30))
 })
 
 t.test('a rejected record does not change the sequence numbers in other partitions', async (t) => {

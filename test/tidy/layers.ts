@@ -116,6 +116,16 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/node/start/types.ts',
   ],
   'lib/tools/chaos': ['lib/common', 'lib/io/delay.ts', 'lib/schema', 'lib/protocol', 'lib/client', 'lib/tools/common'],
+  'lib/tools/local-chaos': [
+    'lib/common',
+    'lib/platform',
+    'lib/client',
+    'lib/tools/common',
+    'lib/tools/chaos',
+    'lib/tools/local-cluster',
+  ],
+  'lib/tools/dump': ['lib/common', 'lib/client', 'lib/tools/common', 'lib/tools/topics-file'],
+  'lib/tools/kafka-env': ['lib/common', 'lib/config'],
   'lib/tools/backup': ['lib/common', 'lib/io', 'lib/platform', 'lib/protocol', 'lib/client', 'lib/tools/common'],
   'lib/tools/mirror': ['lib/common', 'lib/client'],
   'lib/tools/redrive': ['lib/common', 'lib/protocol', 'lib/client', 'lib/tools/common'],
@@ -222,6 +232,9 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'lib/tools/redrive',
     'lib/tools/connect',
     'lib/tools/chaos',
+    'lib/tools/local-chaos',
+    'lib/tools/dump',
+    'lib/tools/kafka-env',
     'lib/sql',
     'lib/tools/sql',
     'lib/tools/streams',
@@ -302,6 +315,8 @@ export const realWorldFolders: readonly string[] = [
   'lib/tools/common', // reads standard input
   'lib/tools/backup',
   'lib/tools/cli',
+  'lib/tools/dump', // reads standard input, and writes standard output
+  'lib/tools/local-chaos',
   'lib/tools/local-cluster',
   'lib/tools/testing',
   'lib/web/page',
@@ -349,8 +364,8 @@ export const packageHomes: Readonly<Record<string, readonly string[]>> = {
   preact: ['lib/web/page'],
   uplot: ['lib/web/page'],
   diff: ['lib/web/page'],
-  '@peculiar/x509': ['lib/tools/cli/cert'],
-  'reflect-metadata': ['lib/tools/cli/cert'],
+  '@peculiar/x509': ['lib/tools/local-cluster'],
+  'reflect-metadata': ['lib/tools/local-cluster'],
 }
 
 /** Node.js modules that use the network or start processes or threads, and the source folders that may import them. */
@@ -364,11 +379,17 @@ export const outsideModules: Readonly<Record<string, readonly string[]>> = {
     'lib/web/http',
     'lib/node/rpc',
     'lib/node/start',
-    'lib/tools/cli',
+    'lib/tools/local-chaos',
     'lib/tools/local-cluster',
     'lib/tools/testing',
   ],
-  'node:child_process': ['lib/platform', 'lib/tools/cli', 'lib/tools/local-cluster', 'lib/tools/testing'],
+  'node:child_process': [
+    'lib/platform',
+    'lib/tools/cli',
+    'lib/tools/local-chaos',
+    'lib/tools/local-cluster',
+    'lib/tools/testing',
+  ],
   'node:dgram': ['lib/tools/local-cluster'],
   'node:worker_threads': ['lib/platform', 'lib/tools/local-cluster'],
   'node:http': ['lib/web/http', 'lib/tools/backup/stores'],
@@ -385,12 +406,6 @@ export const longestFile = 500
 
 /** Maximum number of lines in a function. */
 export const longestFunction = { sources: 70, tests: 120 } as const
-
-/**
- * Functions that already exceeded the limit when the rule was introduced, as `path#name` with their line counts. The
- * list can only shrink: the test fails if a function grows, or if it shrinks and its count here is not lowered.
- */
-export const longFunctions: Readonly<Record<string, number>> = {}
 
 /** Index files that list the exports of neighbouring files. No other file may re-export. */
 export const registries: readonly string[] = [
@@ -411,9 +426,6 @@ export const entries: readonly RegExp[] = [
   publicEntryPoint,
   /^lib\/web\/page\/main\.tsx$/,
 ]
-
-/** Source files and folders (with a trailing slash) that only tests use so far, with the reason for keeping each. */
-export const waiting: Readonly<Record<string, string>> = {}
 
 /** Text that no project file may contain. The patterns are split so that they do not match this file. */
 export const forbiddenWords: readonly { readonly pattern: RegExp; readonly why: string }[] = [

@@ -10,6 +10,7 @@ import type { LogConfig } from '../../../lib/node/broker/log-config.ts'
 import type { IsrResponse, IsrProposal, MetadataQuorum } from '../../../lib/node/broker/metadata-quorum.ts'
 import type { RecoveryQuorum } from '../../../lib/node/broker/recovery/recovery-quorum.ts'
 import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { noChange } from '../controller/cluster.ts'
 import type { FetchRequest, FetchResult, ProduceResult } from '../../../lib/node/broker/types.ts'
 import {
@@ -20,9 +21,9 @@ import {
   type TopicImage,
 } from '../../../lib/node/metadata/image.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
+import { emptyDelta } from '../metadata/plain-records.ts'
 import {
   groupsOptions,
-  HeldClock,
   liveBroker,
   plainConfig,
   raise,
@@ -32,6 +33,7 @@ import {
   turns,
 } from './fixture.ts'
 import { type HeldLog, HeldLogs } from './held-logs.ts'
+import { plainFetch } from './plain-requests.ts'
 import { type MemoryNetwork, MemoryReplicator } from './replication/memory-replicator.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 import { RunningClock } from '../../../lib/io/running-clock.ts'
@@ -41,7 +43,7 @@ type Listener = (delta: MetadataDelta, image: MetadataImage) => void
 
 /** The simulated cluster. Broker ids start at 1. */
 export class World implements MemoryNetwork {
-  readonly clock = new HeldClock()
+  readonly clock = new SimulatedClock()
   readonly logs = new Map<NodeId, HeldLogs>()
   readonly brokers = new Map<NodeId, NodeBroker>()
   readonly replicators = new Map<NodeId, MemoryReplicator>()
@@ -263,13 +265,7 @@ export class World implements MemoryNetwork {
 
   #publish(change: Partial<MetadataImage>, delta: Partial<MetadataDelta>): void {
     this.image = { ...this.image, ...change, endOffset: this.image.endOffset + 1 }
-    const whole: MetadataDelta = {
-      brokers: new Set(),
-      topics: new Set(),
-      deletedTopics: [],
-      configs: new Set(),
-      ...delta,
-    }
+    const whole: MetadataDelta = { ...emptyDelta, ...delta }
     for (const [id, listeners] of this.#listeners)
       if (!this.#deaf.has(id)) for (const listener of listeners) listener(whole, this.image)
   }
@@ -439,15 +435,7 @@ export class World implements MemoryNetwork {
     isolation: FetchRequest['isolation'] = 'readUncommitted',
   ): Promise<FetchResult> {
     const part = { topicPartition, fetchOffset, currentLeaderEpoch: -1, lastFetchedEpoch: -1, maxBytes: 1 << 20 }
-    const request = {
-      maxWaitMs: 0,
-      minBytes: 1,
-      maxBytes: 1 << 20,
-      isolation,
-      rack: '',
-      fromFollower,
-      partitions: [part],
-    } as const
+    const request = { ...plainFetch, isolation, fromFollower, partitions: [part] } as const
     const [result] = (await this.brokers.get(id)?.fetch(request, new AbortController().signal)) ?? []
     if (result === undefined) throw new Error(`node ${id} is down`)
     return result

@@ -1,6 +1,6 @@
 /** A single broker on `HeldLogs`, with metadata and a clock that the test controls. */
-import type { Millis, NodeId, TopicPartition } from '../../../lib/common/ids.ts'
-import type { Clock, Logger, Timer } from '../../../lib/common/deps.ts'
+import type { NodeId, TopicPartition } from '../../../lib/common/ids.ts'
+import type { Clock, Logger } from '../../../lib/common/deps.ts'
 import { createBroker, type NodeBroker } from '../../../lib/node/broker/broker.ts'
 import type {
   AskNode,
@@ -36,46 +36,12 @@ import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from '../../../lib/node/quorum/types.ts'
 import type { LogStore } from '../../../storage/types.ts'
+import { SimulatedClock } from '../../support/clock.ts'
+import { defaultSettings } from '../coordinator/shard-world.ts'
+import { emptyDelta, healthyBroker, settledPartition } from '../metadata/plain-records.ts'
 import { HeldLogs } from './held-logs.ts'
 import { Turns } from '../../../lib/io/turns.ts'
-
-/** A clock that advances only when the test calls `advance`. */
-export class HeldClock implements Clock {
-  #now = 1_700_000_000_000
-  #pending: { readonly at: number; readonly callback: () => void }[] = []
-
-  now(): number {
-    return this.#now
-  }
-
-  monotonic(): number {
-    return this.#now
-  }
-
-  after(delayMs: Millis, callback: () => void): Timer {
-    const entry = { at: this.#now + delayMs, callback }
-    this.#pending.push(entry)
-    return { cancel: () => void (this.#pending = this.#pending.filter((each) => each !== entry)) }
-  }
-
-  get timers(): number {
-    return this.#pending.length
-  }
-
-  /**
-   * Advances the time without running timers, as if the process were hung. The next `advance` runs the expired timers.
-   */
-  stall(ms: Millis): void {
-    this.#now += ms
-  }
-
-  advance(ms: Millis): void {
-    this.#now += ms
-    const due = this.#pending.filter((each) => each.at <= this.#now)
-    this.#pending = this.#pending.filter((each) => each.at > this.#now)
-    for (const { callback } of due) callback()
-  }
-}
+import { plainFetch } from './plain-requests.ts'
 
 /** Metadata that the test changes. Producer ids come in blocks of ten. */
 export class TestQuorum implements Quorum {
@@ -178,13 +144,7 @@ export class TestQuorum implements Quorum {
 
   #set(change: Partial<MetadataImage>, delta: Partial<MetadataDelta>): void {
     this.image = { ...this.image, ...change }
-    const whole: MetadataDelta = {
-      brokers: new Set(),
-      topics: new Set(),
-      deletedTopics: [],
-      configs: new Set(),
-      ...delta,
-    }
+    const whole: MetadataDelta = { ...emptyDelta, ...delta }
     for (const listener of [...this.#listeners]) listener(whole, this.image)
   }
 }
@@ -192,15 +152,11 @@ export class TestQuorum implements Quorum {
 /** An unfenced broker, whose broker epoch is its id. */
 export function liveBroker(brokerId: NodeId, change: Partial<BrokerImage> = {}): BrokerImage {
   return {
+    ...healthyBroker,
     brokerId,
     brokerEpoch: Number(brokerId),
     incarnationId: `incarnation-${brokerId}`,
     directoryId: `directory-${brokerId}`,
-    endpoints: [],
-    rack: undefined,
-    fenced: false,
-    isDiskFull: false,
-    isShuttingDown: false,
     ...change,
   }
 }
@@ -235,22 +191,7 @@ export const raise = (error: Error): never => {
 export const silent: Logger = { debug() {}, info() {}, warn() {}, error() {}, fatal() {}, child: () => silent }
 
 /** Kafka's defaults, except that the first rebalance does not wait for more members. */
-export const plainGroups: GroupSettings = {
-  minSessionTimeoutMs: 6000,
-  maxSessionTimeoutMs: 1_800_000,
-  initialRebalanceDelayMs: 0,
-  maxSize: 0x7fffffff,
-  consumerSessionTimeoutMs: 45_000,
-  consumerHeartbeatIntervalMs: 5000,
-  consumerAssignmentIntervalMs: 1000,
-  consumerMaxSize: 0x7fffffff,
-  consumerAssignors: ['uniform', 'range'],
-  consumerMigrationPolicy: 'bidirectional',
-  offsetMetadataMaxBytes: 4096,
-  offsetsRetentionMs: 604_800_000,
-  offsetsRetentionCheckIntervalMs: 600_000,
-  protocols: ['classic', 'consumer'],
-}
+export const plainGroups: GroupSettings = { ...defaultSettings, initialRebalanceDelayMs: 0 }
 
 /** Options of the group coordinator in tests. */
 export const groupsOptions: GroupCoordinatorOptions = {
@@ -300,7 +241,7 @@ export const plainConfig: LogConfig = {
 export interface Fixture<Logs extends LogStore> {
   readonly broker: NodeBroker
   readonly logs: Logs
-  readonly clock: HeldClock
+  readonly clock: SimulatedClock
   readonly quorum: TestQuorum
   /** The topic configs, keyed by topic name. The broker reads them after `configChanged`. */
   readonly configs: Map<string, LogConfig>
@@ -347,16 +288,13 @@ const nodeId: NodeId = 1
 /** A topic in the metadata, led by node 1. */
 export function topicImage(name: string, partitions: number, change: Partial<PartitionImage> = {}): TopicImage {
   const one = (partition: number): PartitionImage => ({
+    ...settledPartition,
     partition,
     replicas: [nodeId],
     isr: [nodeId],
     leader: nodeId,
     leaderEpoch: 3,
     partitionEpoch: 0,
-    elr: [],
-    lastKnownElr: [],
-    addingReplicas: [],
-    removingReplicas: [],
     ...change,
   })
   return {
@@ -378,7 +316,7 @@ export async function brokerOver<Logs extends LogStore>(
   options: FixtureOptions = {},
 ): Promise<Fixture<Logs>> {
   await loadCodecs()
-  const clock = new HeldClock()
+  const clock = new SimulatedClock()
   const configs = new Map<string, LogConfig>()
   const broker = await createBroker(
     {
@@ -451,11 +389,8 @@ export async function brokerOver<Logs extends LogStore>(
       } = change
       const [result] = await broker.fetch(
         {
-          maxWaitMs: 0,
-          minBytes: 1,
+          ...plainFetch,
           maxBytes: 52_428_800,
-          isolation: 'readUncommitted',
-          rack: '',
           ...request,
           partitions: [
             { topicPartition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, maxBytes: partitionMaxBytes },

@@ -13,17 +13,19 @@ import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Cluster, refusalOf } from './cluster.ts'
 import { complete } from '../../../lib/common/steps.ts'
+import { plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
+
+/** The response to the heartbeat of a healthy broker. */
+const serving = { isFenced: false, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined }
 
 const registration = (brokerId: number, incarnationId: string, directoryId = `directory-${brokerId}`) =>
   ({
-    kind: 'registerBroker',
+    ...plainRegistration,
     brokerId,
     incarnationId,
     directoryId,
     endpoints: [{ listener: 'PLAINTEXT', host: 'h', port: 1 }],
     rack: 'r',
-    keptLogs: true,
-    isOutdated: false,
   }) as const
 
 t.test(
@@ -103,12 +105,7 @@ t.test('a broker that restarts before its session expires leads no partitions un
   cluster.sessions.set(1, 'disconnected')
   cluster.do(registration(1, 'again'))
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['-1 /1,2 elr 1 last 1', '2 2/1,2'])
-  t.strictSame(cluster.heartbeat(1), {
-    isFenced: false,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1), serving)
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['1 1/1,2', '2 2/1,2'])
   t.end()
 })
@@ -116,15 +113,7 @@ t.test('a broker that restarts before its session expires leads no partitions un
 t.test('a heartbeat unfences a broker that has replayed its own registration', (t) => {
   const cluster = new Cluster([])
   const { brokerEpoch } = cluster.do(registration(1, 'x'))
-  const beat = {
-    kind: 'brokerHeartbeat',
-    brokerId: 1,
-    brokerEpoch,
-    metadataEndOffset: Number(brokerEpoch),
-    wantFence: false,
-    wantShutDown: false,
-    isDiskFull: false,
-  } as const
+  const beat = { ...plainBrokerHeartbeat, brokerId: 1, brokerEpoch, metadataEndOffset: Number(brokerEpoch) } as const
   t.strictSame(cluster.decide(beat), {
     records: [],
     atomic: true,
@@ -136,20 +125,10 @@ t.test('a heartbeat unfences a broker that has replayed its own registration', (
     atomic: true,
     response: { isFenced: true, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined },
   })
-  t.strictSame(cluster.do(caughtUp), {
-    isFenced: false,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.do(caughtUp), serving)
   t.equal(cluster.image.brokers.get(1)?.fenced, false)
   t.strictSame(cluster.decide(caughtUp).records, [], 'the next one writes nothing')
-  t.strictSame(cluster.do({ ...caughtUp, wantFence: true }), {
-    isFenced: true,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.do({ ...caughtUp, wantFence: true }), { ...serving, isFenced: true })
   t.equal(cluster.image.brokers.get(1)?.fenced, true)
   t.equal(
     refusalOf(() => cluster.do({ ...beat, brokerEpoch: 7 })),
@@ -219,12 +198,7 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   cluster.heartbeat(1)
   cluster.create([{ name: 'both', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   cluster.setIsr('both', [1, 2])
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
-    isFenced: false,
-    isCaughtUp: true,
-    shouldShutDown: false,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), serving)
   t.strictSame(
     [cluster.partition('alone'), cluster.partition('both')],
     ['1 1/1,2', '2 1,2/1,2'],
@@ -233,20 +207,10 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: true })
   cluster.create([{ name: 'meanwhile', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   t.equal(cluster.partition('meanwhile'), '2 2/1,2', 'it does not lead new partitions')
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
-    isFenced: true,
-    isCaughtUp: true,
-    shouldShutDown: true,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { ...serving, isFenced: true, shouldShutDown: true })
   t.strictSame([cluster.partition('alone'), cluster.partition('both')], ['-1 /1,2 elr 1 last 1', '2 2/1,2'])
   const before = cluster.image
-  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), {
-    isFenced: true,
-    isCaughtUp: true,
-    shouldShutDown: true,
-    handoverEndOffset: undefined,
-  })
+  t.strictSame(cluster.heartbeat(1, { wantShutDown: true }), { ...serving, isFenced: true, shouldShutDown: true })
   t.equal(cluster.image, before)
   cluster.heartbeat(1)
   assertMatch(t, cluster.image.brokers.get(1), { fenced: false, isShuttingDown: false })
@@ -306,15 +270,7 @@ t.test(
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [1000, false])
     cluster.do(fencing)
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [12_000, true])
-    const letIn = {
-      kind: 'brokerHeartbeat',
-      brokerId: 1,
-      brokerEpoch: 0,
-      metadataEndOffset: 9,
-      wantFence: false,
-      wantShutDown: false,
-      isDiskFull: false,
-    } as const
+    const letIn = { ...plainBrokerHeartbeat, brokerId: 1, brokerEpoch: 0, metadataEndOffset: 9 } as const
     cluster.replay(cluster.decide(letIn).records.slice(0, 1000))
     t.strictSame([leaderless(), cluster.image.brokers.get(1)?.fenced], [11_001, false])
     cluster.replay(complete(activationRecords(cluster.image, config)))

@@ -14,6 +14,8 @@ import type { MetadataRecord, PartitionChangeRecord } from '../../../lib/node/me
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { imageProblems } from '../../../lib/node/metadata/snapshot.ts'
 import { complete } from '../../../lib/common/steps.ts'
+import { brokerRecord } from '../metadata/plain-records.ts'
+import { plainBrokerHeartbeat, plainRegistration, plainTopic } from './plain-requests.ts'
 
 /** A random source that returns sequential values. */
 export class CountingRandom implements Random {
@@ -75,22 +77,7 @@ export class Cluster {
       verdictsOf: (id) => this.verdicts.get(id),
       reportsOf: (image, topicPartition) => this.#reports.of(image, topicPartition, this.nowMs),
     }
-    for (const { id, rack, fenced = false } of brokers) {
-      this.replay([
-        {
-          type: 'registerBroker',
-          brokerId: id,
-          brokerEpoch: undefined,
-          incarnationId: `incarnation-${id}`,
-          directoryId: `directory-${id}`,
-          endpoints: [],
-          rack,
-          fenced,
-          isDiskFull: false,
-          isShuttingDown: false,
-        },
-      ])
-    }
+    for (const { id, rack, fenced = false } of brokers) this.replay([brokerRecord(id, { rack, fenced })])
     if (features.length > 0) this.replay(features)
   }
 
@@ -142,16 +129,7 @@ export class Cluster {
   ): void {
     this.sessions.set(brokerId, 'expired')
     const incarnationId = `incarnation-${brokerId}-${this.image.endOffset}`
-    this.do({
-      kind: 'registerBroker',
-      brokerId,
-      incarnationId,
-      directoryId,
-      endpoints: [],
-      rack: undefined,
-      keptLogs,
-      isOutdated,
-    })
+    this.do({ ...plainRegistration, brokerId, incarnationId, directoryId, keptLogs, isOutdated })
     this.sessions.delete(brokerId)
   }
 
@@ -162,13 +140,10 @@ export class Cluster {
   ): ControllerResponse<Extract<DecidedRequest, { kind: 'brokerHeartbeat' }>> {
     const brokerEpoch = this.image.brokers.get(brokerId)?.brokerEpoch ?? -1
     return this.do({
-      kind: 'brokerHeartbeat',
+      ...plainBrokerHeartbeat,
       brokerId,
       brokerEpoch,
       metadataEndOffset: this.image.endOffset,
-      wantFence: false,
-      wantShutDown: false,
-      isDiskFull: false,
       ...wants,
     })
   }
@@ -197,14 +172,7 @@ export class Cluster {
 
   /** Creates topics. Returns the error for each topic, or `partitions×replicas`. */
   create(topics: readonly (Partial<TopicToCreate> & { readonly name: string })[], validateOnly = false): string[] {
-    const wanted = topics.map((topic): TopicToCreate => ({
-      topicId: undefined,
-      partitions: -1,
-      replicationFactor: -1,
-      assignments: [],
-      configs: [],
-      ...topic,
-    }))
+    const wanted = topics.map((topic): TopicToCreate => ({ ...plainTopic, ...topic }))
     return this.do({ kind: 'createTopics', topics: wanted, validateOnly }).topics.map((topic) =>
       topic.failed === undefined
         ? `${topic.partitions}×${topic.replicationFactor}`
@@ -222,4 +190,11 @@ export function refusalOf(run: () => unknown): string {
     if (error instanceof ApiError) return error.error
     throw error
   }
+}
+
+/** Three brokers, and the topic `a` on all of them with min.insync.replicas=2. */
+export function threeReplicas(settings: Readonly<Record<string, string>> = {}): Cluster {
+  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'min.insync.replicas': '2', ...settings })
+  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2, 3] }] }])
+  return cluster
 }

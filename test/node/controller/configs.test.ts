@@ -4,6 +4,7 @@ import type { ConfigChange, ConfigOperation } from '../../../lib/node/controller
 import type { ConfigResourceType } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { Cluster } from './cluster.ts'
+import { incrementalChange } from './plain-requests.ts'
 
 const change = (name: string, operation: ConfigOperation = 'set', value: string | null = null): ConfigChange => ({
   name,
@@ -131,9 +132,7 @@ t.test('each config resource succeeds or fails separately, and only changed valu
   const cluster = withTopic()
   const changes = [change('retention.ms', 'set', '5')]
   const request = {
-    kind: 'alterConfigs',
-    replace: false,
-    validateOnly: false,
+    ...incrementalChange,
     resources: [
       { resourceType: 'topic', resourceName: 'a', changes },
       { resourceType: 'topic', resourceName: 'nope', changes },

@@ -4,14 +4,8 @@ import type { ConfigChange, DecidedRequest } from '../../../lib/node/controller/
 import type { PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { startCpuTime } from '../../support/cpu-time.ts'
-import { Cluster } from './cluster.ts'
-
-/** Three brokers, and a topic on all of them with min.insync.replicas=2. */
-function three(settings: Readonly<Record<string, string>> = {}): Cluster {
-  const cluster = new Cluster([{ id: 1 }, { id: 2 }, { id: 3 }], { 'min.insync.replicas': '2', ...settings })
-  cluster.create([{ name: 'a', assignments: [{ partition: 0, replicas: [1, 2, 3] }] }])
-  return cluster
-}
+import { Cluster, threeReplicas } from './cluster.ts'
+import { incrementalChange, plainBrokerHeartbeat, plainRegistration, reassignmentOf } from './plain-requests.ts'
 
 function configure(
   cluster: Cluster,
@@ -24,16 +18,11 @@ function configure(
     value,
   }))
   const resourceType = resourceName === '' ? 'broker' : 'topic'
-  cluster.do({
-    kind: 'alterConfigs',
-    resources: [{ resourceType, resourceName, changes: texts }],
-    replace: false,
-    validateOnly: false,
-  })
+  cluster.do({ ...incrementalChange, resources: [{ resourceType, resourceName, changes: texts }] })
 }
 
 t.test('if the last ISR member dies and loses its log, an eligible replica leads', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.fence(3)
   t.equal(cluster.partition('a'), '1 1,2/1,2,3', 'two are enough, so 3 lacks what is acknowledged from now on')
   cluster.fence(2)
@@ -53,7 +42,7 @@ t.test('if the last ISR member dies and loses its log, an eligible replica leads
 })
 
 t.test('the ELR is cleared when the ISR is large enough again', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.fence(3)
   cluster.fence(2)
   cluster.heartbeat(3)
@@ -74,7 +63,7 @@ t.test('the ELR is cleared when the ISR is large enough again', (t) => {
 })
 
 t.test('a restarted replica leaves the ISR, and also the ELR if it has lost its log', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.fence(3)
   cluster.register(2)
   t.equal(cluster.partition('a'), '1 1/1,2,3 elr 2')
@@ -99,7 +88,7 @@ t.test('a restarted replica leaves the ISR, and also the ELR if it has lost its 
 })
 
 t.test('after all brokers lose power, the last in-sync replica leads when it returns', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   for (const id of [1, 2, 3]) cluster.register(id, { keptLogs: false })
   t.equal(cluster.partition('a'), '-1 /1,2,3 last 3')
   for (const id of [1, 2, 3]) cluster.heartbeat(id)
@@ -109,7 +98,7 @@ t.test('after all brokers lose power, the last in-sync replica leads when it ret
 })
 
 t.test('lowering min.insync.replicas to the ISR size clears the ELR before the new value takes effect', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.create([
     { name: 'b', assignments: [{ partition: 0, replicas: [3, 2, 1] }] },
     {
@@ -125,9 +114,7 @@ t.test('lowering min.insync.replicas to the ISR size clears the ELR before the n
   configure(cluster, 'a', [['min.insync.replicas', '3']])
   t.strictSame(all(), ['1 1/1,2,3 elr 2', '1 1/3,2,1 elr 2', '1 1/1,2,3 elr 2,3'], 'still nothing can be acknowledged')
   const lower: DecidedRequest = {
-    kind: 'alterConfigs',
-    replace: false,
-    validateOnly: false,
+    ...incrementalChange,
     resources: [
       {
         resourceType: 'topic',
@@ -157,7 +144,7 @@ t.test('lowering min.insync.replicas to the ISR size clears the ELR before the n
 t.test(
   'unclean.leader.election.enable elects a leader for offline partitions, but not a replica that a reassignment is adding',
   (t) => {
-    const cluster = three()
+    const cluster = threeReplicas()
     cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1] }] }])
     cluster.setIsr('a', [1])
     cluster.setIsr('b', [1])
@@ -170,11 +157,7 @@ t.test(
     cluster.compareLogsLater()
     t.equal(cluster.partition('a'), '3 3/1,2,3')
     configure(cluster, '', [['unclean.leader.election.enable', 'true']])
-    cluster.do({
-      kind: 'alterPartitionReassignments',
-      partitions: [{ topic: 'b', partition: 0, replicas: [1, 3] }],
-      allowReplicationFactorChange: true,
-    })
+    cluster.do(reassignmentOf([{ topic: 'b', partition: 0, replicas: [1, 3] }]))
     t.equal(cluster.partition('b'), '-1 /1,3 elr 1 last 1')
     t.strictSame(cluster.found('b').addingReplicas, [3])
     cluster.heartbeat(1)
@@ -184,7 +167,7 @@ t.test(
 )
 
 t.test('a broker with a full disk leads only as a last resort, until it has space again', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   cluster.create([{ name: 'b', assignments: [{ partition: 0, replicas: [1, 2] }] }])
   cluster.setIsr('b', [1], 1)
   cluster.heartbeat(1, { isDiskFull: true })
@@ -225,20 +208,11 @@ t.test('without ELR the last member stays in the ISR, unless its disk was replac
 })
 
 t.test('every partition change records its reason, the broker that caused it, and the election kind', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   const { topicId = '' } = cluster.image.topicsByName.get('a') ?? {}
   const beat = (brokerId: number, wants: object = {}): DecidedRequest => {
     const brokerEpoch = cluster.image.brokers.get(brokerId)?.brokerEpoch ?? -1
-    return {
-      kind: 'brokerHeartbeat',
-      brokerId,
-      brokerEpoch,
-      metadataEndOffset: cluster.image.endOffset,
-      wantFence: false,
-      wantShutDown: false,
-      isDiskFull: false,
-      ...wants,
-    }
+    return { ...plainBrokerHeartbeat, brokerId, brokerEpoch, metadataEndOffset: cluster.image.endOffset, ...wants }
   }
   const fencing = (brokerId: number): DecidedRequest => ({
     kind: 'fenceBroker',
@@ -247,13 +221,10 @@ t.test('every partition change records its reason, the broker that caused it, an
     reason: 'connectionLost',
   })
   const registration = (keptLogs: boolean): DecidedRequest => ({
-    kind: 'registerBroker',
-    isOutdated: false,
+    ...plainRegistration,
     brokerId: 1,
     incarnationId: `next ${keptLogs}`,
     directoryId: 'directory-1',
-    endpoints: [],
-    rack: undefined,
     keptLogs,
   })
   const describe = (request: () => DecidedRequest): string => {
@@ -343,7 +314,7 @@ t.test('every partition change records its reason, the broker that caused it, an
 })
 
 t.test('a broker with 10,000 partitions is fenced in well under a second', (t) => {
-  const cluster = three()
+  const cluster = threeReplicas()
   for (let topic = 0; topic < 100; topic++) {
     cluster.create([
       {

@@ -24,6 +24,7 @@ import type {
   CoordinatorResult,
   ShardContext,
 } from '../../../lib/node/coordinator/groups/shard-types.ts'
+import { plainCommit, plainHeartbeat, plainJoin, plainSubscription, plainSync } from './plain-requests.ts'
 import { defaultSettings } from './shard-world.ts'
 
 const plainSettings: GroupSettings = {
@@ -135,21 +136,7 @@ export class Coordinator {
   }
 
   beat(memberId: string, memberEpoch: number, beat: Beat = {}): ConsumerGroupHeartbeatResponse {
-    return this.request({
-      kind: 'consumerGroupHeartbeat',
-      groupId: 'g',
-      memberId,
-      memberEpoch,
-      instanceId: null,
-      rackId: null,
-      rebalanceTimeoutMs: -1,
-      subscribedTopicNames: null,
-      subscribedTopicRegex: null,
-      serverAssignor: null,
-      topicPartitions: null,
-      bringsMemberId: true,
-      ...beat,
-    })
+    return this.request({ ...plainHeartbeat, kind: 'consumerGroupHeartbeat', memberId, memberEpoch, ...beat })
   }
 
   /** The heartbeat of a member that joins. */
@@ -160,6 +147,14 @@ export class Coordinator {
       topicPartitions: [],
       ...beat,
     })
+  }
+
+  /** Commits offset 7 for partitions of the topic `a`, and returns their errors. */
+  commit(memberId: string, generationIdOrMemberEpoch: number, apiVersion = 9, partitions = [0]): readonly string[] {
+    const offset = { topicId: idOf('a'), topic: 'a', offset: 7, leaderEpoch: -1, metadata: '' }
+    const offsets = partitions.map((partition) => ({ ...offset, partition }))
+    const member = { memberId, generationIdOrMemberEpoch }
+    return this.request({ ...plainCommit, ...member, kind: 'offsetCommit', apiVersion, offsets }).errors
   }
 
   describe(groupId = 'g'): ConsumerGroupDescribeResponse {
@@ -176,27 +171,15 @@ export class Coordinator {
     more: Partial<GroupRequest<'joinGroup'>> & { readonly owned?: readonly NamedPartitions[] } = {},
   ): number {
     const { owned = [], ...fields } = more
-    const metadata = consumerProtocol.writeSubscription({
-      version: 1,
-      topics,
-      userData: null,
-      ownedPartitions: owned,
-      generationId: -1,
-      rackId: null,
-    })
+    const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics, ownedPartitions: owned })
     return this.send(
       {
+        ...plainJoin,
         kind: 'joinGroup',
-        groupId: 'g',
         memberId,
         sessionTimeoutMs: 10_000,
         rebalanceTimeoutMs: 20_000,
-        groupInstanceId: null,
-        protocolType: 'consumer',
         protocols: [{ name: 'range', metadata }],
-        reason: null,
-        requiresKnownMemberId: false,
-        supportsSkippingAssignment: true,
         ...fields,
       },
       'old',
@@ -216,16 +199,7 @@ export class Coordinator {
       memberId: id,
       assignment: consumerProtocol.writeAssignment(named, 1),
     }))
-    return this.send({
-      kind: 'syncGroup',
-      groupId: 'g',
-      memberId,
-      generationId,
-      groupInstanceId: null,
-      protocolType: 'consumer',
-      protocolName: 'range',
-      assignments,
-    })
+    return this.send({ ...plainSync, kind: 'syncGroup', memberId, generationId, assignments })
   }
 
   /** The assignment in a SyncGroup response, or the error. */
@@ -261,13 +235,10 @@ export function parts(topics: Readonly<Record<string, readonly number[]>>): read
 }
 
 /** The response to a ConsumerGroupHeartbeat that failed. */
-export const heartbeatError = (error: string, message: string) => ({
+export const heartbeatError = (error: string, errorMessage: string) => ({
+  ...leaveResponse(null, 0),
   error,
-  errorMessage: message,
-  memberId: null,
-  memberEpoch: 0,
-  heartbeatIntervalMs: 0,
-  assignment: undefined,
+  errorMessage,
 })
 /** The response to a ConsumerGroupHeartbeat. */
 export const heartbeatResponse = (
@@ -275,15 +246,12 @@ export const heartbeatResponse = (
   memberEpoch: number,
   assignment?: Readonly<Record<string, readonly number[]>>,
 ) => ({
-  error: 'NONE',
-  errorMessage: null,
-  memberId,
-  memberEpoch,
+  ...leaveResponse(memberId, memberEpoch),
   heartbeatIntervalMs: 5000,
   assignment: assignment && parts(assignment),
 })
 /** The response to a member that leaves. */
-export const leaveResponse = (memberId: string, memberEpoch: number) => ({
+export const leaveResponse = (memberId: string | null, memberEpoch: number) => ({
   error: 'NONE',
   errorMessage: null,
   memberId,

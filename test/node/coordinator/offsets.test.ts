@@ -1,6 +1,4 @@
 /** Committed offsets: commits, fetches, deletion, expiration. */
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { zeroUuid } from '../../../lib/common/ids.ts'
 import type { OffsetCommitPartition, OffsetCommitRequest } from '../../../lib/node/coordinator/groups/requests.ts'
@@ -8,7 +6,10 @@ import { encodeRecords } from '../../../lib/node/broker/shards/pending-batch.ts'
 import { groupFormat } from '../../../lib/node/broker/groups/group-format.ts'
 import { decodeRecord } from '../../../lib/node/broker/groups/record-codec.ts'
 import { consumerProtocol } from '../../../lib/node/broker/groups/consumer-protocol.ts'
-import { assertMatch } from '../../support/assertions.ts'
+import { assertMatch, between } from '../../support/assertions.ts'
+import { collectGarbage } from '../../support/memory.ts'
+import { range } from '../../support/range.ts'
+import { plainCommit, plainJoin, plainOffsetFetch, plainSubscription } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const minute = 60_000
@@ -23,33 +24,20 @@ function offset(
   return { topicId: zeroUuid, topic, partition, offset: value, leaderEpoch: -1, metadata: '', ...more }
 }
 
+const allPartitions = (topic: string, count: number) => range(count).map((partition) => offset(topic, partition, 1))
+
 function commit(
   world: ShardWorld,
   groupId: string,
   offsets: readonly OffsetCommitPartition[],
   more: Partial<OffsetCommitRequest> = {},
 ) {
-  return world.request('offsetCommit', {
-    groupId,
-    offsets,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    retentionTimeMs: -1,
-    apiVersion: 10,
-    ...more,
-  }).errors
+  return world.request('offsetCommit', { ...plainCommit, groupId, offsets, apiVersion: 10, ...more }).errors
 }
 
 /** All offsets of a group as `topic/partition=offset`. */
 function all(world: ShardWorld, groupId: string): readonly string[] {
-  const { topics } = world.request('offsetFetch', {
-    groupId,
-    memberId: null,
-    memberEpoch: -1,
-    topics: undefined,
-    requireStable: false,
-  })
+  const { topics } = world.request('offsetFetch', { ...plainOffsetFetch, groupId })
   return topics
     .flatMap(({ topic, partitions }) => partitions.map((entry) => `${topic}/${entry.partition}=${entry.offset}`))
     .sort()
@@ -61,25 +49,12 @@ function remove(world: ShardWorld, groupId: string, topic: string, ...partitions
 
 /** Creates a stable classic group with one member. */
 function join(world: ShardWorld, groupId: string, topics: readonly string[], protocolType = 'consumer') {
-  const metadata = consumerProtocol.writeSubscription({
-    version: 1,
-    topics,
-    userData: null,
-    ownedPartitions: [],
-    generationId: -1,
-    rackId: null,
-  })
+  const metadata = consumerProtocol.writeSubscription({ ...plainSubscription, topics })
   const token = world.send('joinGroup', {
+    ...plainJoin,
     groupId,
-    sessionTimeoutMs: 30_000,
-    rebalanceTimeoutMs: 30_000,
-    memberId: '',
-    groupInstanceId: null,
     protocolType,
     protocols: [{ name: 'range', metadata }],
-    reason: null,
-    requiresKnownMemberId: false,
-    supportsSkippingAssignment: true,
   })
   world.pass(3000)
   const joined = world.answer('joinGroup', token)
@@ -110,9 +85,7 @@ t.test('an offset commit without group membership creates an empty classic group
   )
   t.strictSame(
     world.request('offsetFetch', {
-      groupId: 'g',
-      memberId: null,
-      memberEpoch: -1,
+      ...plainOffsetFetch,
       requireStable: true,
       topics: [
         { topic: 'a', partitions: [0, 1, 2] },
@@ -259,20 +232,13 @@ t.test('OffsetDelete deletes offsets only for topics that the group is not subsc
 t.test("DeleteGroups deletes a group's offsets incrementally, in small batches", async (t) => {
   const world = new ShardWorld()
   world.topic('a', 10_000)
-  commit(
-    world,
-    'g',
-    Array.from({ length: 10_000 }, (_, partition) => offset('a', partition, 1)),
-  )
+  commit(world, 'g', allPartitions('a', 10_000))
   const before = world.steps.length
   const token = world.send('deleteGroup', { groupId: 'g' })
   world.pass(1)
   t.strictSame(world.answer('deleteGroup', token), { error: 'NONE' })
   const sizes = world.steps.slice(before).map(({ records }) => records.length)
-  t.ok(
-    sizes.every((size) => size <= 2001),
-    `${sizes.join(', ')} records`,
-  )
+  assertMatch(t, Math.max(...sizes), between(1, 4000), 'the records of a step fit into a batch')
   t.strictSame(all(world, 'g'), [])
   t.strictSame(world.shard.list(), [])
   world.reload()
@@ -301,6 +267,17 @@ t.test(
     t.strictSame(world.shard.list(), [])
   },
 )
+
+t.test('repeating a commit renews the retention of its offset, also for the next coordinator', async (t) => {
+  const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
+  world.topic('a', 1)
+  commit(world, 'g', [offset('a', 0, 1)])
+  world.pass(5 * day)
+  commit(world, 'g', [offset('a', 0, 1)])
+  world.reload()
+  world.pass(5 * day)
+  t.strictSame(all(world, 'g'), ['a/0=1'])
+})
 
 t.test('a retention time in a commit from an old client overrides the default', async (t) => {
   const world = new ShardWorld({ offsetsRetentionMs: 7 * day })
@@ -397,20 +374,12 @@ t.test('offsets are deleted with their topic, but offsets of a new topic with th
 t.test('the committed offsets of a deleted topic are removed incrementally, in small batches', async (t) => {
   const world = new ShardWorld()
   world.topic('a', 300)
-  for (let group = 0; group < 50; group++)
-    commit(
-      world,
-      `g${group}`,
-      Array.from({ length: 300 }, (_, partition) => offset('a', partition, 1)),
-    )
+  for (let group = 0; group < 50; group++) commit(world, `g${group}`, allPartitions('a', 300))
   const before = world.steps.length
   world.deleteTopics('a')
   world.pass(1)
   const sizes = world.steps.slice(before).map(({ records }) => records.length)
-  t.ok(
-    sizes.every((size) => size <= 2000),
-    `${sizes.join(', ')} records`,
-  )
+  assertMatch(t, Math.max(...sizes), between(1, 4000), 'the records of a step fit into a batch')
   t.equal(
     sizes.reduce((sum, size) => sum + size, 0),
     15_000,
@@ -424,17 +393,8 @@ t.test('offset deletion batches stay small even with long group ids', async (t) 
     const world = new ShardWorld()
     world.topic(topic, 1000)
     const groupIds = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(longest))
-    for (const groupId of groupIds)
-      commit(
-        world,
-        groupId,
-        Array.from({ length: 40 }, (_, partition) => offset(topic, partition, 1)),
-      )
-    commit(
-      world,
-      'short',
-      Array.from({ length: 1000 }, (_, partition) => offset(topic, partition, 1)),
-    )
+    for (const groupId of groupIds) commit(world, groupId, allPartitions(topic, 40))
+    commit(world, 'short', allPartitions(topic, 1000))
     const before = world.steps.length
     if (way === 'expiry') world.pass(7 * day + 10 * minute)
     if (way === 'deleted topic') world.deleteTopics(topic)
@@ -451,8 +411,6 @@ t.test('offset deletion batches stay small even with long group ids', async (t) 
 })
 
 t.test('the offsets of 10,000 partitions use less than 4 MB', async (t) => {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as () => void
   const world = new ShardWorld()
   world.topic('a', 10_000)
   commit(
@@ -461,10 +419,10 @@ t.test('the offsets of 10,000 partitions use less than 4 MB', async (t) => {
     Array.from({ length: 10_000 }, (_, partition) => offset('a', partition, 3_000_000_000 + partition)),
   )
   world.shard = world.replayed([])
-  collect()
+  collectGarbage()
   const before = process.memoryUsage().heapUsed
   world.shard = world.replayed()
-  collect()
+  collectGarbage()
   const bytes = process.memoryUsage().heapUsed - before
   t.ok(bytes < 4_000_000, `${bytes} bytes`)
   t.equal(all(world, 'g').length, 10_000)

@@ -8,6 +8,7 @@ import { assertThrows } from '../../support/assertions.ts'
 import { type Edit, loadMutant } from '../../support/mutation.ts'
 import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
 import { runPendingHistory } from './pending-history.ts'
+import { plainHeartbeat, plainJoin, plainTxnCommit } from './plain-requests.ts'
 import { ShardWorld } from './shard-world.ts'
 
 const minute = 60_000
@@ -19,15 +20,9 @@ function pend(
   more: Partial<TxnOffsetCommitRequest> = {},
 ): readonly string[] {
   return world.request('txnOffsetCommit', {
-    groupId: 'g',
-    transactionalId: 't',
+    ...plainTxnCommit,
     producerId,
-    producerEpoch: 0,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
     offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset, leaderEpoch: -1, metadata: '' }],
-    apiVersion: 5,
     ...more,
   }).errors
 }
@@ -71,17 +66,9 @@ t.test('TxnOffsetCommit validates the member id, generation and instance id if t
     ['ILLEGAL_GENERATION'],
     'no such group',
   )
-  const join = {
-    sessionTimeoutMs: 30_000,
-    rebalanceTimeoutMs: 30_000,
-    groupInstanceId: 'i',
-    protocolType: 'consumer',
-    protocols: [{ name: 'range', metadata: Buffer.alloc(0) }],
-    reason: null,
-    requiresKnownMemberId: false,
-    supportsSkippingAssignment: false,
-  }
-  const token = world.send('joinGroup', { groupId: 'g', memberId: '', ...join })
+  const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }]
+  const join = { ...plainJoin, groupInstanceId: 'i', protocols, supportsSkippingAssignment: false }
+  const token = world.send('joinGroup', join)
   world.pass(3000)
   const memberId = world.answer('joinGroup', token)?.memberId ?? ''
   const member = { memberId, generationIdOrMemberEpoch: 1, groupInstanceId: 'i' }
@@ -95,16 +82,11 @@ t.test('TxnOffsetCommit validates the member id, generation and instance id if t
 t.test('a transactional offset commit with a stale member epoch fails with ILLEGAL_GENERATION', async (t) => {
   const world = oneTopic()
   const beat = {
-    groupId: 'g',
+    ...plainHeartbeat,
     memberId: 'm',
-    instanceId: null,
-    rackId: null,
     rebalanceTimeoutMs: 1000,
     subscribedTopicNames: ['a'],
-    subscribedTopicRegex: null,
-    serverAssignor: null,
     topicPartitions: [],
-    bringsMemberId: true,
   }
   const { memberEpoch } = world.request('consumerGroupHeartbeat', { ...beat, memberEpoch: 0 })
   const offsets = [{ topicId: zeroUuid, topic: 'b', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }]

@@ -5,12 +5,12 @@ import t, { type Test } from 'tap'
 import type { PeerError, Payload, PeerTarget } from '../../../lib/node/rpc/types.ts'
 import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
-import { SimulatedClock } from '../quorum/simulated-time.ts'
 import { startChild, withoutSignals } from '../../support/children.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 import { keepBusy, resolveBoth } from '../../support/two-addresses.ts'
 import { until, within } from '../../support/waiting.ts'
-import { type PeerNodeOptions, startPeer, testCluster, type TestPeer, text, textOf } from './peer-nodes.ts'
+import { newIdentity, type PeerNodeOptions, startPeer, testCluster, type TestPeer, text, textOf } from './peer-nodes.ts'
 import { RawPeer } from './raw-peer.ts'
 import { RunningClock } from '../../../lib/io/running-clock.ts'
 
@@ -285,21 +285,12 @@ t.test('a peer request that arrives before serve() is called is processed afterw
   const two = await start(t, 2)
   const asked = send(two, { nodeId: 1, address: `127.0.0.1:${port}` }, 'early')
   assertMatch(t, await outcome(early.request(two.target, 'raft', text('x'), 100)), /^unreachable/)
-  early.serve(
-    {
-      nodeId: 1,
-      clusterId: testCluster,
-      directoryId: systemRandom.uuid(),
-      incarnationId: systemRandom.uuid(),
-      release: '',
-    },
-    {
-      message: () => undefined,
-      request: (_, __, payload) => Promise.resolve(payload),
-      connected: () => undefined,
-      disconnected: () => undefined,
-    },
-  )
+  early.serve(newIdentity(1), {
+    message: () => undefined,
+    request: (_, __, payload) => Promise.resolve(payload),
+    connected: () => undefined,
+    disconnected: () => undefined,
+  })
   t.equal(await asked, 'early')
   await assertRejects(t, start(t, 3, { port }), { code: 'EADDRINUSE' })
 })

@@ -15,6 +15,13 @@ import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinat
 import type { LogConfig } from '../../../../lib/node/broker/log-config.ts'
 import { consumerProtocol } from '../../../../lib/node/broker/groups/consumer-protocol.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import {
+  plainCommit,
+  plainHeartbeat,
+  plainJoin,
+  plainOffsetFetch,
+  plainSubscription,
+} from '../../coordinator/plain-requests.ts'
 import { type World, world } from '../broker-world.ts'
 import { turns } from '../fixture.ts'
 
@@ -55,16 +62,11 @@ class Coordinator {
 
   join(groupId: string, metadata: Buffer, more: Partial<GroupRequest<'joinGroup'>> = {}) {
     return this.request('joinGroup', {
+      ...plainJoin,
       groupId,
       sessionTimeoutMs: 10_000,
       rebalanceTimeoutMs: 5000,
-      memberId: '',
-      groupInstanceId: null,
-      protocolType: 'consumer',
-      reason: null,
       protocols: [{ name: 'range', metadata }],
-      requiresKnownMemberId: false,
-      supportsSkippingAssignment: true,
       ...more,
     })
   }
@@ -193,12 +195,7 @@ t.test('a large offset commit is split across several batches', async (t) => {
   await c.pass(400)
   const topics = Array.from({ length: 500 }, (_, at) => `topic-${at}`)
   const answer = await c.request('offsetCommit', {
-    groupId: 'g',
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    retentionTimeMs: -1,
-    apiVersion: 9,
+    ...plainCommit,
     offsets: topics.map((topic, at) => ({
       topicId: zeroUuid,
       topic,
@@ -211,13 +208,7 @@ t.test('a large offset commit is split across several batches', async (t) => {
   t.strictSame(answer, { errors: topics.map(() => 'NONE') })
   t.equal(waits(), undefined, 'the groups were not reloaded')
   await c.moveTo(2)
-  const fetched = await c.request('offsetFetch', {
-    groupId: 'g',
-    memberId: null,
-    memberEpoch: -1,
-    topics: undefined,
-    requireStable: true,
-  })
+  const fetched = await c.request('offsetFetch', { ...plainOffsetFetch, requireStable: true })
   const stored =
     'topics' in fetched ? fetched.topics.map(({ topic, partitions }) => [topic, partitions[0]?.offset]) : []
   t.strictSame(new Map(stored as [string, number][]), new Map(topics.map((topic, at) => [topic, at])))
@@ -229,16 +220,11 @@ t.test('a large assignment is split across several batches', async (t) => {
   await c.pass(400)
   const beat = (memberId: string, memberEpoch: number) =>
     c.request('consumerGroupHeartbeat', {
-      groupId: 'g',
+      ...plainHeartbeat,
       memberId,
       memberEpoch,
-      instanceId: null,
-      rackId: null,
       rebalanceTimeoutMs: 1000,
       subscribedTopicNames: ['read'],
-      subscribedTopicRegex: null,
-      serverAssignor: null,
-      bringsMemberId: true,
       topicPartitions: [],
     })
   const ids = Array.from({ length: 100 }, (_, at) => `member-${at}`)
@@ -264,25 +250,17 @@ t.test('a group is not migrated to another protocol if its metadata records woul
   const waits = bystander(c)
   await c.pass(400)
   const subscription = consumerProtocol.writeSubscription({
-    version: 1,
+    ...plainSubscription,
     topics: ['read'],
     userData: Buffer.alloc(1100),
-    ownedPartitions: [],
-    generationId: -1,
-    rackId: null,
   })
   const members = joinedOf(await c.settle(c.join('g', subscription), c.join('g', subscription)))
   const leader = members.find(({ memberId, leader: id }) => memberId === id)!
   assertMatch(t, await c.settle(c.sync('g', leader, null, [], 1)), [{ error: 'NONE' }])
   const beat = {
-    groupId: 'g',
+    ...plainHeartbeat,
     memberId: 'new',
-    instanceId: null,
-    rackId: null,
     rebalanceTimeoutMs: 1000,
-    subscribedTopicRegex: null,
-    serverAssignor: null,
-    bringsMemberId: true,
     memberEpoch: 0,
     subscribedTopicNames: ['read'],
     topicPartitions: [],

@@ -5,6 +5,7 @@ import { offsetsTopic } from '../../../../lib/node/broker/groups/group-coordinat
 import { zeroUuid } from '../../../../lib/common/ids.ts'
 import type { GroupRequest } from '../../../../lib/node/coordinator/groups/requests.ts'
 import { assertMatch } from '../../../support/assertions.ts'
+import { plainCommit } from '../../coordinator/plain-requests.ts'
 import { type Fixture, heldBroker, plainGroups, turns } from '../fixture.ts'
 import type { HeldLogs } from '../held-logs.ts'
 
@@ -20,13 +21,9 @@ const caller = { clientId: 'c', clientHost: '/', randomId: 'A'.repeat(22) }
 
 function commit({ broker }: Fixture<HeldLogs>, groupId: string): Promise<unknown> {
   const request: GroupRequest<'offsetCommit'> = {
+    ...plainCommit,
     kind: 'offsetCommit',
     groupId,
-    generationIdOrMemberEpoch: -1,
-    memberId: '',
-    groupInstanceId: null,
-    retentionTimeMs: -1,
-    apiVersion: 9,
     offsets: [{ topicId: zeroUuid, topic: 'a', partition: 0, offset: 1, leaderEpoch: -1, metadata: '' }],
   }
   return broker.groups.handle('offsetCommit', request, caller, new AbortController().signal)
@@ -44,12 +41,12 @@ t.test('groups that expire together are deleted over several event loop turns, w
   // From now on each reading of the clock takes 3 ms.
   const read = f.clock.monotonic.bind(f.clock)
   f.clock.monotonic = (): number => {
-    f.clock.stall(3)
+    f.clock.suspend(3)
     return read()
   }
   const taken: number[] = []
   let left = partitions
-  f.clock.stall(plainGroups.offsetsRetentionMs + day)
+  f.clock.suspend(plainGroups.offsetsRetentionMs + day)
   for (let turn = 0; turn < 200 && left > 0; turn++) {
     f.clock.advance(1)
     const now = (await groupsOf(f)).length

@@ -7,7 +7,8 @@ import { emptyImage } from '../../../../lib/node/metadata/image.ts'
 import { createPeers } from '../../../../lib/node/rpc/peers.ts'
 import { PeerError, type PeerHandlers } from '../../../../lib/node/rpc/types.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { silentLogger, testCluster, text } from '../../rpc/peer-nodes.ts'
+import { healthyBroker } from '../../metadata/plain-records.ts'
+import { newIdentity, silentLogger, text } from '../../rpc/peer-nodes.ts'
 import { until } from '../../../support/waiting.ts'
 import { ModelReplica, numbered, plainSettings } from './replication-world.ts'
 
@@ -24,6 +25,7 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
   const taken = await peers.listen('127.0.0.1', port)
   const replicas: ModelReplica[] = []
   const broker = {
+    ...healthyBroker,
     brokerId: 1,
     brokerEpoch: 1,
     incarnationId: 'x',
@@ -32,10 +34,6 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
       { listener: 'CLIENTS', host: 'nowhere', port: 1 },
       { listener: 'PEER', host: '127.0.0.1', port: leaderPort },
     ],
-    rack: undefined,
-    fenced: false,
-    isDiskFull: false,
-    isShuttingDown: false,
   }
   const image = { ...emptyImage, brokers: new Map([[1, broker]]) }
   const replication = new ReplicationService(
@@ -51,16 +49,7 @@ async function startNode(t: Test, nodeId: number, leaderPort: number, brokerEpoc
   const home = { clock: systemClock, replicationOf: () => replication }
   for (let p = 0; p < 3; p++) replicas.push(new ModelReplica(p, nodeId, home))
   const services = new PeerRouter(quorum)
-  peers.serve(
-    {
-      nodeId,
-      clusterId: testCluster,
-      directoryId: systemRandom.uuid(),
-      incarnationId: systemRandom.uuid(),
-      release: 'test',
-    },
-    services,
-  )
+  peers.serve(newIdentity(nodeId), services)
   services.serveReplicas(replication)
   const stop = (): void => {
     replication.close()

@@ -15,7 +15,8 @@ import type { FetchResponse, FetchPosition, FetchResult } from '../../../../lib/
 import { frameKinds } from '../../../../lib/node/rpc/peer-frames.ts'
 import { PeerError, type Payload, type Peers } from '../../../../lib/node/rpc/types.ts'
 import { type LogSlice, type ReadLimits, StorageError } from '../../../../storage/types.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
+import { emptyDelta, settledPartition } from '../../metadata/plain-records.ts'
 import { ModelLink } from './model-link.ts'
 
 /** The name of the only topic. */
@@ -311,16 +312,7 @@ export class ReplicaWorld implements ModelHome {
   ): void {
     this.settings = { ...this.settings, ...settings }
     this.isr = isr
-    const common = {
-      replicas: [1, 2, 3],
-      leader: 1,
-      leaderEpoch: epoch,
-      partitionEpoch: 1,
-      elr: [],
-      lastKnownElr: [],
-      addingReplicas: [],
-      removingReplicas: [],
-    }
+    const common = { ...settledPartition, replicas: [1, 2, 3], leader: 1, leaderEpoch: epoch, partitionEpoch: 1 }
     const topic = {
       topicId,
       name: topicName,
@@ -331,12 +323,7 @@ export class ReplicaWorld implements ModelHome {
       topicsById: new Map([[topicId, topic]]),
       configs: new Map([[`topic/${topicName}`, new Map(Object.entries(configs))]]),
     }
-    const delta = {
-      brokers: new Set<number>(),
-      topics: new Set<string>(),
-      deletedTopics: [],
-      configs: new Set([`topic/${topicName}`]),
-    }
+    const delta = { ...emptyDelta, configs: new Set([`topic/${topicName}`]) }
     for (const listener of this.#listeners) listener(delta, this.#image)
   }
 

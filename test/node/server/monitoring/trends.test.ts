@@ -2,8 +2,8 @@
 import t from 'tap'
 import { Turns } from '../../../../lib/io/turns.ts'
 import { Trends } from '../../../../lib/node/server/monitoring/trends.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 import { Cluster } from '../../controller/cluster.ts'
-import { SimulatedClock } from '../../quorum/simulated-time.ts'
 
 const minute = 60_000
 

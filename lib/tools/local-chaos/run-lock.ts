@@ -1,0 +1,34 @@
+/**
+ * Allows one chaos run at a time on a cluster. Two runs would heal each other's faults, and report them as anomalies.
+ */
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { historiesPath } from './history-file.ts'
+import { exit, Failure, systemCode } from '../common/failure.ts'
+import { processExists } from '../../platform/process-table.ts'
+
+/**
+ * Runs `work` while holding the lock. Throws Failure if another run is in progress on the cluster in `dir`, an absolute
+ * path.
+ */
+export async function withRunLock<T>(dir: string, work: () => Promise<T>): Promise<T> {
+  const path = join(historiesPath(dir), 'run.pid')
+  await mkdir(historiesPath(dir), { recursive: true })
+  const holder = Number(await readFile(path, 'utf8').catch(() => ''))
+  // A run that was killed leaves its file behind.
+  if (holder > 0 && !processExists(holder)) await rm(path, { force: true })
+  try {
+    await writeFile(path, String(process.pid), { flag: 'wx' })
+  } catch (error) {
+    if (systemCode(error) !== 'EEXIST') throw error
+    throw new Failure(exit.conflict, `another chaos run (pid ${holder}) is in progress on this cluster.`, {
+      advice: `Wait for it, or stop it with Ctrl-C. If no such run exists, remove ${path}.`,
+      cause: error,
+    })
+  }
+  try {
+    return await work()
+  } finally {
+    await rm(path, { force: true })
+  }
+}
