@@ -1,6 +1,7 @@
 /** Leaders: the start and end of an epoch, the high watermark, check-quorum, and leadership transfer. */
 import { assert } from '../lib/common/assert.ts'
 import type { Offset } from '../lib/common/ids.ts'
+import { markReached } from '../lib/common/mark.ts'
 import { isVoter, majority, replicaName, sameReplica, type ReplicaKey } from './replica.ts'
 import type { Leader, Progress } from './roles.ts'
 import { endRecovery, enterRole, randomElectionTicks, send, type State } from './state.ts'
@@ -14,6 +15,7 @@ export function becomeLeader(state: State): void {
     state.role.kind === 'candidate' && sameReplica(state.votedFor, state.self),
     'only a candidate can become leader',
   )
+  markReached('a voter wins an election')
   const isFirst = state.log.voterSet.offset < 0
   const epochStart = isFirst
     ? state.log.appendVoters(state.log.voters, state.epoch)
@@ -136,6 +138,7 @@ export function finishTransfer(state: State, role: Leader): void {
 
 /** Steps down. The first successor is the chosen one, or else the voter with the longest log. */
 export function resign(state: State, role: Leader): void {
+  markReached('the leader of the quorum resigns')
   const chosen = role.transfer?.to.id
   const others = [...role.voters.values()]
     .sort((a, b) => rank(b, chosen) - rank(a, chosen))

@@ -3,6 +3,7 @@
  * fact: a majority of one set and a majority of another always share a replica if the sets differ in a single voter.
  */
 import type { Offset } from '../lib/common/ids.ts'
+import { markReached } from '../lib/common/mark.ts'
 import { trackVoters, hasCommittedInEpoch } from './leader.ts'
 import { isVoter, replicaName, sameReplica, type ReplicaKey, type Voter, type VoterSet } from './replica.ts'
 import type { Leader } from './roles.ts'
@@ -88,6 +89,7 @@ function isChangePending(state: State, role: Leader): boolean {
 }
 
 function appendVoterSet(state: State, role: Leader, voters: VoterSet): VoterChangeResult {
+  markReached('a voter change is appended')
   const baseOffset = state.log.appendVoters(voters, state.epoch)
   trackVoters(state, role)
   return { kind: 'appended', baseOffset, epoch: state.epoch }

@@ -2,6 +2,7 @@
  * Saves the state of the changed logs to the index, so that recovery replays only the journal entries after the last
  * checkpoint. Logs are saved in steps of limited size, so that thousands of logs do not block the event loop.
  */
+import { markReached } from '../../lib/common/mark.ts'
 import { nextTurn } from '../deferred.ts'
 import { checkpointLog, type LogCheckpoint, logsPerWrite } from './log-checkpoint.ts'
 import { ProducerSnapshots } from '../index/producer-snapshots.ts'
@@ -132,6 +133,7 @@ export class Checkpointer {
     const counters = this.#parts.counters()
     try {
       await Promise.all([...stored, this.#parts.sync()])
+      markReached('a checkpoint is committed')
       await writer.commit(operations, (manifest) => ({ ...manifest, ...counters, ...changes }))
     } catch (error) {
       for (const checkpoint of checkpoints) checkpoint.failed()

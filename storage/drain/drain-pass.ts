@@ -1,5 +1,6 @@
 /** One pass of the drain: copies the batches below a horizon to segment files, in steps that each serve many logs. */
 import type { Offset, TopicId } from '../../lib/common/ids.ts'
+import { markReached } from '../../lib/common/mark.ts'
 import { forEachLimited, Semaphore } from '../../lib/io/concurrency.ts'
 import { nextTurn } from '../deferred.ts'
 import type { PageStore } from '../index/page-store.ts'
@@ -76,6 +77,7 @@ export class DrainPass {
       for (const [i, copy] of flushed.entries()) {
         if (i % copiesPerTurn === copiesPerTurn - 1) await nextTurn()
         if (copy.isVoid) continue
+        markReached('the drain has copied batches')
         copy.apply()
         unapplied.delete(copy)
         copy.plan.log.relocated()

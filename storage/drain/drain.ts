@@ -4,6 +4,7 @@
  * leaves at most some uncatalogued bytes, which the next startup removes.
  */
 import type { Clock, Logger, Timer } from '../../lib/common/deps.ts'
+import { markReached } from '../../lib/common/mark.ts'
 import type { SpaceReserve } from '../disk/disk-reserve.ts'
 import type { IndexPage } from '../index/index-page.ts'
 import { firstPosition, type Position } from '../journal/entry.ts'
@@ -231,6 +232,7 @@ export class Drain {
     await queue.stored()
     const end = Math.min(oldest, writer.manifest.applied)
     const unused = journal.files.slice(0, -1).filter((file) => file.end <= end)
+    if (unused.length > 0) markReached('journal files are deleted')
     await journal.remove(unused)
     if (journal.hasOlder && oldest >= firstPosition) await journal.removeOlder()
     this.#backlogBytes = Math.min(this.#backlogBytes, this.#journalBytes)

@@ -12,6 +12,7 @@ import { truncateProducers } from '../log/producer-rebuild.ts'
 import type { SavedLogs, SavedSource } from './saved-logs.ts'
 import { CachedTail } from '../log/tail-cache.ts'
 import { assert } from '../../lib/common/assert.ts'
+import { markReached } from '../../lib/common/mark.ts'
 import type { SegmentFile } from '../segment-files/segment-file.ts'
 import type { ReferencedBatch } from './referenced-batches.ts'
 
@@ -215,6 +216,7 @@ class Replay {
   }
 
   #truncate(state: LogState, offset: Offset): void {
+    markReached('a recovery replays a truncation')
     const removed = state.truncateIndex(offset)
     truncateProducers(state, this.#source.index, this.#source.batches, new CachedTail())
     this.#release(state, removed)

@@ -3,6 +3,7 @@ import { assert } from '../../lib/common/assert.ts'
 import { messageOf } from '../../lib/common/errors.ts'
 import { type Offset, partitionKey, type TopicPartition } from '../../lib/common/ids.ts'
 import type { Clock, Logger, Timer } from '../../lib/common/deps.ts'
+import { markReached } from '../../lib/common/mark.ts'
 import type { SpaceReserve } from '../disk/disk-reserve.ts'
 import { StallDetector } from '../disk/stall-detector.ts'
 import { markGone } from '../checkpoint/log-checkpoint.ts'
@@ -150,6 +151,7 @@ export class NodeLogStore implements LogStore, LogHost {
     if (!store.writesFormat3 && !recovered.lostEntries) await inventory.removeUnused(recovered.logs, parts.logger)
     store.maintenance.opened()
     await parts.journal.failedWrites.forget()
+    markReached('the store is open')
     return { logs: store, closedCleanly: recovered.closedCleanly, keptLogs }
   }
 
@@ -344,6 +346,7 @@ export class NodeLogStore implements LogStore, LogHost {
     if (this.state === 'open') {
       this.state = 'full'
       this.full = error
+      markReached('a disk is full')
       this.#parts.logger.error({ error: error.message }, 'disk full: refusing appends until there is space')
       for (const listener of this.#fullListeners) listener(true)
     }

@@ -53,6 +53,7 @@ const simulatedMachine: Plugin = {
     bundler.onResolve({ filter: /\/write-markers\.ts$/ }, ({ importer }) =>
       importer === resolve('lib/node/broker/broker.ts') ? { path: resolve(folder, 'invariants/probes.ts') } : undefined,
     )
+    bundler.onResolve({ filter: /\/common\/mark\.ts$/ }, () => ({ path: join(modules, 'mark.ts') }))
     bundler.onLoad({ filter: /./, namespace: 'absent' }, ({ path }) => ({ contents: absentModule(path) }))
   },
 }

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import type { Edit } from '../support/mutation.ts'
+import { expiringGroups } from './plan.ts'
 
 type Change = readonly [file: string, find: string, replace: string]
 
@@ -70,7 +71,7 @@ const ofPublicClients: readonly Change[] = [
   ],
 ]
 
-/** Reduces size limits that the few records of a history would never reach. Not applied to an earlier release. */
+/** Reduces limits that a short history with few records would never reach. Not applied to an earlier release. */
 const sizes: readonly Change[] = [
   ['lib/common/buffer-pool.ts', 'const smallestBytes = 16 << 10\n', 'const smallestBytes = 64\n'],
   ['lib/common/frame-splitter.ts', 'const readBufferBytes = 64 << 10\n', 'const readBufferBytes = 256\n'],
@@ -80,6 +81,12 @@ const sizes: readonly Change[] = [
     'lib/node/broker/cleanup/cleaning-round.ts',
     '{ readBytes: 256 << 10, replacementBytes: 512 << 10 }',
     '{ readBytes: 1024, replacementBytes: 2048 }',
+  ],
+  [
+    'lib/node/start/settings.ts',
+    'if (own === undefined) return plain\n',
+    `if (groupId.startsWith('${expiringGroups.prefix}')) return { ...plain, offsetsRetentionMs: ${expiringGroups.retentionMs} }
+    if (own === undefined) return plain\n`,
   ],
 ]
 

@@ -5,6 +5,7 @@
 import { seeded } from '../support/seed.ts'
 import { drawPlan, type JobName, type Plan } from './plan.ts'
 import type { FaultKind } from './planned-fault.ts'
+import { withRareHistories } from './rare-plan.ts'
 import type { Simulate } from './run.ts'
 
 /** A precondition for triggering a bug. The search skips seeds whose plan does not meet it. */
@@ -32,15 +33,20 @@ const smallCache: Need = ({ tailCacheBytes }) => tailCacheBytes < 1 << 20
 const smallSockets: Need = ({ socketBytes }) => socketBytes < 1024
 const snapshots = config('metadata.log.max.record.bytes.between.snapshots')
 const powerLoss = faults(1, 'power', 'interrupted-start', 'busy-crash')
+const lossAtExpansion: Need = (plan) =>
+  plan.faults.some(({ step, kind }) => step === 'controller ISR expansion' && /power|(replaced|wiped)-disk/.test(kind))
 const cutOffLeader = faults(1, 'deposed-leader')
 
 /** Preconditions by bug name. A bug that is not listed can occur in any history. */
 const needs: Readonly<Record<string, readonly Need[]>> = {
   'aborted-not-listed': [transactions],
   'aborted-offsets-count': [chain],
+  'commit-keeps-old-time': [job('expiring offsets')],
   'compaction-past-open-transactions': [job('ledger')],
+  'cut-before-markers': [job('backup cuts')],
   'damaged-left-out': [smallCache, faults(1, 'rotting-disk')],
   'duplicate-acknowledged-at-once': [replicated],
+  'expansion-retried-for-new-process': [lossAtExpansion],
   'failed-flush-trusted': [faults(1, 'failing-disk')],
   'flush-mark-taken-late': [flushing],
   'gaps-taken': [job('sequences')],
@@ -68,6 +74,7 @@ const needs: Readonly<Record<string, readonly Need[]>> = {
   'snapshot-without-configs': [snapshots],
   'successor-with-same-epoch': [chain],
   'tail-cache-leak': [smallCache],
+  'truncation-hidden-from-consumer': [job('unclean elections')],
   'unread-committed': [job('group')],
   'used-file-deleted': [smallFiles],
 }
@@ -87,7 +94,7 @@ export interface Sighting {
 /** Runs the seeds up to `lastSeed` that meet the bug's preconditions, until one fails. */
 export async function findBug(simulate: Simulate, bug: string, lastSeed: number): Promise<Sighting | undefined> {
   for (let seed = 1; seed <= lastSeed; seed++) {
-    const plan = drawPlan(seeded(seed))
+    const plan = withRareHistories(drawPlan(seeded(seed)), seed)
     if (needs[bug]?.every((has) => has(plan)) === false) continue
     const { failure } = await simulate(seed, { bug, restores: restoreBugs.includes(bug) })
     if (failure !== undefined) return { seed, failure }

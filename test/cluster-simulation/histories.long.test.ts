@@ -4,7 +4,7 @@ import { startCpuTime } from '../support/cpu-time.ts'
 import { chooseSeed, rounds } from '../support/seed.ts'
 import { loadSimulator } from './bundle.ts'
 import { ordinarySeeds } from './find-bug.ts'
-import { countStates, faultStates } from './rare-states.ts'
+import { countMarks } from './marks.ts'
 
 const first = chooseSeed(1)
 const count = rounds(ordinarySeeds)
@@ -15,11 +15,11 @@ const simulate = await loadSimulator()
 const cpuMs = startCpuTime()
 const runs = []
 for (let seed = first; seed < first + count; seed++) {
-  const { failure, messages } = await simulate(seed)
-  runs.push(messages)
+  const { failure, steps } = await simulate(seed)
+  runs.push(steps)
   t.equal(failure, undefined, `seed ${seed}; repeat with: npm run simulate:cluster -- --seed ${seed} --trace`)
 }
 t.comment(`${Math.round(cpuMs() / 1000)} s of CPU`)
-// A soak test or the repetition of one seed runs other seeds, which need not reach every state.
+// A soak test or the repetition of one seed runs other seeds, which need not reach every mark.
 if (first === 1 && count > 1)
-  for (const { state, runs: reached } of countStates(faultStates, runs)) t.not(reached, 0, `${state}: ${reached} runs`)
+  for (const { mark, runs: reached } of countMarks(runs)) t.not(reached, 0, `${mark}: ${reached} runs`)

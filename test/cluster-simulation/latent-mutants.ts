@@ -83,6 +83,17 @@ export const latentMutants: readonly Mutant[] = [
     edits: [[') this.#isOpenSorted = false', ' && !this.get(producerId)) this.#isOpenSorted = false']],
   },
   {
+    name: 'expansion-retried-for-new-process',
+    about: 'the retry of an ISR expansion admits a follower that has restarted without its records (KAFKA-15221)',
+    file: 'lib/node/replication/isr.ts',
+    edits: [
+      [
+        '[...members, ...state.added]',
+        '[...members, ...state.added.map(({ id }) => ({ id, brokerEpoch: epochOf(id) }))]',
+      ],
+    ],
+  },
+  {
     name: 'tail-cache-leak',
     about: 'a read during a write pins all later batches of a log in memory (a bug of Samsa)',
     file: 'storage/log/tail-cache.ts',

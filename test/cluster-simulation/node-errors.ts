@@ -1,11 +1,12 @@
 /** Checks nodes that exit or log an error. The only acceptable cause is a disk fault that the node has encountered. */
 import type { StorageErrorKind } from '../../storage/types.ts'
 import type { NodeTrouble, SimulatedNode } from './cluster.ts'
+import { type Plan, uncleanTopic } from './plan.ts'
 
 export function judgeNodes(
   restart: (node: SimulatedNode) => void,
   fail: (why: string) => void,
-  { restores, mayFork }: { readonly restores: boolean; readonly mayFork: boolean },
+  { restores, mayFork, configs }: Plan,
 ): NodeTrouble {
   return {
     // A node exits when its disk fails, and cannot start while the disk is full or corrupt.
@@ -16,6 +17,11 @@ export function judgeNodes(
     // A node survives a bug in a request handler, so the bug is visible only in its log.
     loggedError(node, line, error) {
       if (mayFork && line.includes('stays out')) return void Object.assign(node, { advice: line, running: undefined })
+      if (line.includes(`"${uncleanTopic}-0"`)) {
+        // A follower quarantines the lost records if a snapshot has replaced the record of the unclean election.
+        const hasSnapshots = 'metadata.log.max.record.bytes.between.snapshots' in configs
+        if (line.includes('unclean leader election') || (hasSnapshots && line.includes('were quarantined'))) return
+      }
       // No disk fault excuses these.
       if (/stays out|they were quarantined/.test(line))
         return restores ? undefined : fail(`false alarm of node ${node.id}: ${line}`)

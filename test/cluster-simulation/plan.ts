@@ -13,7 +13,10 @@ export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'to
 /** A history runs at most one of these jobs, which take turns by seed. The seeds 4 to 6 run one each. */
 const rotatingJobs = ['permissions', 'stable offsets', 'failed markers'] as const
 
-export type JobName = (typeof jobNames | typeof rotatingJobs)[number] | 'exactly once' | 'share group'
+/** The jobs that rare-plan.ts adds. */
+type RareJob = 'unclean elections' | 'expiring offsets' | 'backup cuts'
+
+export type JobName = (typeof jobNames | typeof rotatingJobs)[number] | 'exactly once' | 'share group' | RareJob
 
 /** Duration of the fault phase of a history. */
 export const durationMs: Millis = 60_000
@@ -23,6 +26,12 @@ export const offsetUpdateDelayMs: Millis = 2000
 
 /** The topic of the chaos run. */
 export const mainTopic = 'orders'
+
+/** The only topic that allows unclean elections. */
+export const uncleanTopic = 'lossy'
+
+/** The groups whose offsets expire within a history. No config can set the retention of a single group. */
+export const expiringGroups = { prefix: 'expiring-', retentionMs: 12_000 }
 
 /** Capacity of each node's cache of index pages. */
 export const cachedPages = 3

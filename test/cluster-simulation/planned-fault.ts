@@ -27,6 +27,7 @@ const holds = {
   'deposed-leader': [6000, 14_000],
   'last-words': [300, 14_000],
   'left-behind': [100, 6000],
+  'lost-leader': [4000, 10_000],
   'busy-crash': [200, 3000],
   'replaced-disk': [500, 8000],
   'wiped-disk': [500, 8000],
@@ -44,7 +45,8 @@ const holds = {
 /** A kind of temporary fault. */
 export type FaultKind = keyof typeof holds
 
-const faultKinds = Object.keys(holds) as readonly FaultKind[]
+/** `lost-leader` needs a topic that allows unclean elections, so only rare-plan.ts draws it. */
+const faultKinds = Object.keys(holds).filter((kind) => kind !== 'lost-leader') as readonly FaultKind[]
 
 /** One fault in a schedule. */
 export interface PlannedFault {
@@ -57,6 +59,8 @@ export interface PlannedFault {
   readonly size: number
   /** If set, the fault begins this long after the next write to the node's disk, while that write is in flight. */
   readonly afterWriteMs: Millis | undefined
+  /** If set, the fault waits for this kind of protocol step instead of a write (faults/step-faults.ts). */
+  readonly step?: string
 }
 
 /** Constraints on the faults of a history. */
@@ -106,7 +110,7 @@ export function mayLosePower(node: number, limits: Omit<FaultLimits, 'beginMs' |
 }
 
 /** Whether a complete replica of each partition survives any number of such faults. */
-function isSurvivable(kind: FaultKind, limits: FaultLimits): boolean {
+export function isSurvivable(kind: FaultKind, limits: FaultLimits): boolean {
   // A voter that is restored from a snapshot cannot detect its data loss, so this fault is safe only if the other
   // voters have all the metadata.
   if (kind === 'restored-snapshot') return false
@@ -115,7 +119,7 @@ function isSurvivable(kind: FaultKind, limits: FaultLimits): boolean {
   return kind !== 'power-all' || limits.flushes
 }
 
-function drawNode(random: Seeded, kind: FaultKind, limits: FaultLimits): number {
+export function drawNode(random: Seeded, kind: FaultKind, limits: FaultLimits): number {
   const node = random.below(limits.shape.roles.length)
   const needsFragile =
     lossyKinds.has(kind) ||
@@ -204,10 +208,12 @@ const commonKinds: ReadonlySet<FaultKind> = new Set([
   'busy-crash',
   'rolling-restart',
   'slow-clients',
+  'lost-leader',
 ])
 
 /** Describes a fault for the trace. */
-export function describeFault({ kind, node, holdMs }: PlannedFault): string {
+export function describeFault({ kind, node, holdMs, step }: PlannedFault): string {
   const duration = holdMs === Infinity ? 'that lasts' : `for ${holdMs} ms`
-  return `${kind}${commonKinds.has(kind) ? '' : ` node ${node + 1}`} ${duration}`
+  const trigger = step === undefined ? '' : `, at a ${step} step`
+  return `${kind}${commonKinds.has(kind) ? '' : ` node ${node + 1}`} ${duration}${trigger}`
 }

@@ -1,20 +1,7 @@
 /**
- * The rare states that the fixed seeds must reach, each recognized by a log message of a node. A change that makes one
- * unreachable would otherwise leave its code untested without any failing test.
+ * The rare states that the fixed restore seeds must reach, each recognized by a message of a node or of the operator. A
+ * change that makes one unreachable would otherwise leave its code untested without any failing test.
  */
-
-/** The states of the ordinary seeds. */
-export const faultStates = {
-  'a snapshot replaces a metadata log': 'metadata snapshot installed',
-  'a leader of the quorum resigns because of its disk': 'disk write stalled: resigning as leader',
-  'a corrupt log is fetched again': 'log is damaged: deleting it',
-  'a broker reports lost records': 'stored logs may be incomplete',
-  'a directory is found to be outdated': 'the data directory is not the one that this node last used',
-  'a broker loses contact with the controller': 'lost contact with the controller',
-  'a disk is full': 'disk full: refusing appends',
-  'a coordinator reloads its state': 'may differ from the log',
-  'a voter is replaced': 'request to change the voters succeeded',
-} as const
 
 /** The states of the restore seeds. */
 export const restoreStates = {

@@ -12,10 +12,12 @@ import { type Seeded, seeded } from '../support/seed.ts'
 import { random, SimulatedCluster, type SimulatedNode, type Trace } from './cluster.ts'
 import type { Scene } from './faults/scene.ts'
 import { interruptStarts, schedule } from './faults/schedule.ts'
+import { scheduleStepFaults } from './faults/step-faults.ts'
 import { Internals } from './invariants/internals.ts'
 import { findReservation } from './invariants/replication-progress.ts'
 import { watchInvariants } from './invariants/watch.ts'
 import { outlastFault } from './lasting-fault.ts'
+import { listenToMarks } from './modules/mark.ts'
 import { untilNext } from './moments.ts'
 import { judgeNodes } from './node-errors.ts'
 import { Operator } from './operator.ts'
@@ -32,10 +34,14 @@ import {
 import { drawCase, type PartialCase, type PartialMode, partialPlan } from './partial-faults/cases.ts'
 import { playPartialFault } from './partial-faults/scenario.ts'
 import { mayLosePower, type PlannedFault } from './planned-fault.ts'
+import { withRareHistories } from './rare-plan.ts'
 import { current, earlier } from './releases.ts'
 import { playRestores } from './restores/scenario.ts'
 import { shapes } from './shape.ts'
+import { Steps } from './steps.ts'
+import { backupCuts } from './jobs/backup-cuts.ts'
 import { exactlyOnce } from './jobs/exactly-once.ts'
+import { expiringOffsets } from './jobs/expiring-offsets.ts'
 import { failedMarkers } from './jobs/failed-markers.ts'
 import { consumerGroup } from './jobs/group.ts'
 import { eventually, type Finish, type Job, type JobDeps } from './jobs/job.ts'
@@ -47,6 +53,7 @@ import { shareGroup } from './jobs/share-group.ts'
 import { stableOffsets } from './jobs/stable-offsets.ts'
 import { briefTopics } from './jobs/topics.ts'
 import { trimmedLog } from './jobs/trimmed-log.ts'
+import { uncleanElections } from './jobs/unclean-elections.ts'
 import { committedOffset, compactedKeys, topicConfig } from './jobs/values.ts'
 import type { WrongDiskCase } from './wrong-disks/cases.ts'
 import { playWrongDisk } from './wrong-disks/scenario.ts'
@@ -63,6 +70,8 @@ export interface Outcome {
   readonly simulatedMs: Millis
   /** The distinct messages that the nodes have logged, for rare-states.ts. */
   readonly messages: ReadonlySet<string>
+  /** How often the nodes have reached each mark and each other protocol step. */
+  readonly steps: ReadonlyMap<string, number>
   /** All faults in the seed's plan. */
   readonly faults: readonly PlannedFault[]
   /** Event counts by the code that caused them, if `wantsCauses` is set. */
@@ -120,6 +129,9 @@ const jobs: Readonly<Record<JobName, Job>> = {
   permissions,
   'stable offsets': stableOffsets,
   'failed markers': failedMarkers,
+  'unclean elections': uncleanElections,
+  'expiring offsets': expiringOffsets,
+  'backup cuts': backupCuts,
 }
 
 /** The globals that edits.ts and switches.ts use or define. */
@@ -172,7 +184,14 @@ export const simulate: Simulate = async (seed, options = {}) => {
   cluster.racks = partial?.racks ?? []
   if (plan.interruptsStarts) interruptStarts(scene, durationMs)
   cluster.startAll()
-  schedule(faults, scene)
+  schedule(
+    faults.filter(({ step }) => step === undefined),
+    scene,
+  )
+  scheduleStepFaults(
+    faults.filter(({ step }) => step !== undefined),
+    scene,
+  )
   const mustEnd = (): boolean =>
     failure !== undefined ||
     world.events.now > durationMs + 10 * recoveryMs ||
@@ -197,16 +216,19 @@ export const simulate: Simulate = async (seed, options = {}) => {
     events: world.events.count,
     simulatedMs: world.events.now,
     messages: cluster.messages,
+    steps: scene.steps.counts,
     faults: plan.faults,
     causes: world.events.causes?.counts,
   }
 }
 
-function planOf(choice: Seeded, { wrongDisk, restores }: SimulationOptions): Plan {
+function planOf(choice: Seeded, { wrongDisk, restores, partial }: SimulationOptions): Plan {
   const drawn = drawPlan(choice, earlier !== undefined)
   if (restores === true) return restorePlan(drawn, choice)
   if (wrongDisk !== undefined) return { ...quietPlan(drawn, wrongDisk.flushes), mayFork: wrongDisk.disk === 'snapshot' }
-  return drawn.jobs.includes('permissions') ? { ...drawn, configs: { ...drawn.configs, ...securityConfigs } } : drawn
+  // An earlier release has no marks, and the probes cannot lose its messages.
+  const plan = partial === undefined && earlier === undefined ? withRareHistories(drawn, choice.seed) : drawn
+  return plan.jobs.includes('permissions') ? { ...plan, configs: { ...plan.configs, ...securityConfigs } } : plan
 }
 
 function play(
@@ -228,7 +250,7 @@ function newClient({ brokers }: SimulatedCluster, connect = connectTcp): Cluster
 }
 
 function jobDeps(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) => void): JobDeps {
-  const { cluster, internals, world } = scene
+  const { cluster, internals, steps, world } = scene
   return {
     topic: mainTopic,
     partitions: plan.partitions,
@@ -240,7 +262,11 @@ function jobDeps(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) =
     imageOf: (id) => cluster.nodes[id - 1]?.running?.quorum.image,
     failNextMarker(id) {
       const node = cluster.nodes[id - 1] as SimulatedNode
-      internals.onNext(node, 'marker requested', () => (node.machine.disk.isFullOnce ||= world.events.now < durationMs))
+      steps.onNext(
+        node,
+        'a leader writes markers',
+        () => (node.machine.disk.isFullOnce ||= world.events.now < durationMs),
+      )
     },
     startProcess: (name, main) => world.start(name, scene.clients, main),
     wasAlone: (port, since) => cluster.wasAlone(port, since),
@@ -266,11 +292,14 @@ function createScene(world: World, plan: Plan, trace: Trace, fail: (why: string)
   cluster.limits = plan.limits
   cluster.upgradeAt = plan.upgradeAtMs
   for (const { machine } of cluster.nodes) machine.disk.delayMs = plan.diskMs
+  const steps = new Steps(cluster)
+  listenToMarks((name, peer) => steps.reach(name, peer === undefined ? [] : [peer]))
   return {
     world,
     cluster,
     operator: new Operator(world, desk, cluster, () => newClient(cluster), trace),
     internals: new Internals(cluster),
+    steps,
     clients: world.machine('client'),
     replicas: shape.replicas,
     mayLosePower: ({ id }) => mayLosePower(id - 1, { ...plan, shape }),

@@ -2,6 +2,7 @@
 import { parseArgs } from 'node:util'
 import { loadSimulator } from './bundle.ts'
 import { earlierRelease } from './edits.ts'
+import { countMarks } from './marks.ts'
 import { mutants } from './mutants.ts'
 import { describeFault } from './planned-fault.ts'
 import type { Outcome, SimulationOptions } from './run.ts'
@@ -10,6 +11,8 @@ import { wrongDiskCases } from './wrong-disks/cases.ts'
 import { countStates, restoreLimits, restoreStates } from './rare-states.ts'
 
 const usage = `Usage: npm run simulate:cluster -- [--seed N] [--seeds COUNT] [--from N] [--keep] [--upgrade FOLDER]
+
+With --marks, prints how many seeds have reached each mark in the source, and how often in total.
 
 With --upgrade, nodes start on the release whose sources are in the folder.
 
@@ -44,6 +47,7 @@ const { values } = parseArgs({
     partial: { type: 'string' },
     causes: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
+    marks: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 })
@@ -148,6 +152,7 @@ else if (values.seed !== undefined) {
   const before = process.cpuUsage()
   let [events, simulatedMs, failures, done] = [0, 0, 0, 0]
   const runs: ReadonlySet<string>[] = []
+  const steps: Outcome['steps'][] = []
   const printCounts = (): void => {
     const { user, system } = process.cpuUsage(before)
     console.log(
@@ -159,6 +164,7 @@ else if (values.seed !== undefined) {
     const outcome = await simulate(seed, common)
     done++
     if (restores) runs.push(outcome.messages)
+    if (values.marks) steps.push(outcome.steps)
     events += outcome.events
     simulatedMs += outcome.simulatedMs
     if (outcome.failure === undefined) continue
@@ -168,6 +174,8 @@ else if (values.seed !== undefined) {
     if (!values.keep) break
   }
   printCounts()
+  for (const { mark, runs: count, total } of values.marks ? countMarks(steps) : [])
+    console.log(`${String(count).padStart(8)} ${String(total).padStart(8)} ${mark}`)
   if (restores)
     for (const { state, runs: count } of countStates({ ...restoreStates, ...restoreLimits }, runs))
       console.log(`${String(count).padStart(8)} ${state}`)

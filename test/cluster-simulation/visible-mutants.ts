@@ -134,6 +134,24 @@ export const visibleMutants: readonly Mutant[] = [
     ],
   },
   {
+    name: 'commit-keeps-old-time',
+    about: 'a repeated commit does not renew the retention of its offset (KAFKA-4682)',
+    file: 'lib/node/coordinator/groups/offsets/commit.ts',
+    edits: [['= op.now.wallMs\n', '= op.offsets.get(groupId, topic, partition)?.commitTimestamp ?? op.now.wallMs\n']],
+  },
+  {
+    name: 'cut-before-markers',
+    about: 'a backup does not wait for the markers of the transactions that are being committed',
+    file: 'lib/node/broker/backup/broker-cut.ts',
+    edits: [['this.#pause.isActive() && isCommitting()', 'false']],
+  },
+  {
+    name: 'truncation-hidden-from-consumer',
+    about: 'after an unclean election, the leader tells a consumer that its epoch reaches to the end of the log',
+    file: 'lib/node/broker/fetch/epoch-end.ts',
+    edits: [['if (epoch === leaderEpoch) return', 'if (epoch <= leaderEpoch) return']],
+  },
+  {
     name: 'half-committed',
     about: 'one partition of a committed transaction gets an abort marker',
     file: 'lib/node/broker/transactions/write-markers.ts',

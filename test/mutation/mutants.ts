@@ -28,14 +28,14 @@ const silentLogger = {
   ...{ isWarnEnabled: no, isErrorEnabled: no, isFatalEnabled: no },
 }
 
-/** Matches code that only logs, asserts, updates a metric or builds a message. */
+/** Matches code that only logs, asserts, marks a branch, updates a metric or builds a message. */
 function isReport(node: ts.Node): boolean {
   if (ts.isExpressionStatement(node)) return isReport(node.expression)
   if (ts.isBlock(node)) return node.statements.length > 0 && node.statements.every(isReport)
   if (ts.isIfStatement(node)) return isReport(node.thenStatement) && isReport(node.elseStatement ?? node.thenStatement)
   if (ts.isNewExpression(node)) return node.expression.getText().endsWith('Error')
   if (ts.isCallExpression(node))
-    return /^(super|assert\w*|[\w.#]*\b(logger|metrics)\??\.[\w.]+)$/.test(node.expression.getText())
+    return /^(super|markReached|assert\w*|[\w.#]*\b(logger|metrics)\??\.[\w.]+)$/.test(node.expression.getText())
   return ts.isTemplateExpression(node)
 }
 

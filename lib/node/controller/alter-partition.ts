@@ -4,6 +4,7 @@
  * unchanged: the new partition epoch invalidates delayed duplicates of the request.
  */
 import type { NodeId } from '../../common/ids.ts'
+import { markReached } from '../../common/mark.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { registeredBroker } from './brokers.ts'
@@ -43,6 +44,7 @@ export function alterPartition(
         rules.minInSync(topic.name),
         (id) => rules.brokerState(id) === 'active',
       )
+      if (step !== undefined) markReached('an ISR change advances a reassignment', brokerId)
       const { replicas, addingReplicas, removingReplicas } = step ?? current
       const cause = { reason: step === undefined ? 'leaderAsked' : 'reassignmentStep', because: brokerId } as const
       records.push(partitionChange(rules, topic, current, { isr, replicas, addingReplicas, removingReplicas }, cause))

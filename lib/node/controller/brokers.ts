@@ -14,6 +14,7 @@ import { type Decision, type DecisionInputs, maxAtomicRecords } from './decision
 import { leaderAndIsrUpdates, returnedReplicas } from './leader-isr-updates.ts'
 import type { ControllerResponses, DecidedRequest } from './requests.ts'
 import type { Steps } from '../../common/steps.ts'
+import { markReached } from '../../common/mark.ts'
 
 type Registration = Extract<DecidedRequest, { kind: 'registerBroker' }>
 type Removal = Extract<DecidedRequest, { kind: 'unregisterBroker' }>
@@ -188,6 +189,7 @@ function* fencingRecords(
   { brokerId, brokerEpoch }: BrokerImage,
   reason: FencingReason,
 ): Steps<MetadataRecord[]> {
+  markReached('a broker is fenced', brokerId)
   const cause = { reason: reason === 'shutDown' ? 'brokerShuttingDown' : 'brokerFenced', because: brokerId } as const
   return [
     ...(yield* leaderAndIsrUpdates({ image, config, changed: { id: brokerId, state: 'fenced' }, cause })),

@@ -13,6 +13,7 @@
  *   its page cache and is elected again, the other replicas truncate the acknowledged records that it has lost.
  */
 import type { NodeId, TopicId } from '../../common/ids.ts'
+import { markReached } from '../../common/mark.ts'
 import type { PartitionImage } from '../metadata/image.ts'
 import type { ElectionKind, PartitionChangeReason, PartitionChangeRecord } from '../metadata/records.ts'
 import type { LeaderRules } from './leader-rules.ts'
@@ -141,11 +142,13 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
     case 'inSync':
       return { ...avoidingMaintenance(rules, isr, elected), isr, elr: eligible(isr), lastKnownElr: noNodes }
     case 'eligible':
+      markReached('an eligible leader replica is elected', elected.leader)
       return { ...elected, isr: [elected.leader], elr: eligible([elected.leader]), lastKnownElr: noNodes }
     // The new leader's log now defines what is acknowledged. Other replicas may have extra records, but will truncate
     // them.
     case 'lastKnown':
     case 'unclean':
+      markReached('a replica that may lack committed records is elected', elected.leader)
       return { ...elected, isr: [elected.leader], elr: noNodes, lastKnownElr: noNodes }
   }
 }

@@ -2,6 +2,7 @@
 import { assert } from '../../common/assert.ts'
 import type { Epoch, Millis, Offset, Ticks } from '../../common/ids.ts'
 import type { Logger } from '../../common/deps.ts'
+import { markReached } from '../../common/mark.ts'
 import type { Raft, Ready, Write } from '../../../raft/raft.ts'
 import type { MetadataSnapshot, MetadataStore, MetadataWrite, QuorumState } from '../../../storage/types.ts'
 import type { EntryCache } from './entry-cache.ts'
@@ -70,6 +71,7 @@ export class LogWriter {
     const { raft, logger } = this.#deps
     if (raft.role.kind !== 'leader' || this.stall === undefined) return
     const stalledMs = (this.#writeTicks ?? 0) * tickMs
+    markReached('the leader of the quorum has a stalled disk')
     logger.error({ epoch: raft.epoch, stalledMs, reason: this.stall }, 'disk write stalled: resigning as leader')
     raft.resign()
   }

@@ -3,6 +3,7 @@
  * processed again, because it would undo changes that were made in the meantime.
  */
 import type { NodeId } from '../../common/ids.ts'
+import { markReached } from '../../common/mark.ts'
 import type { PeerIdentity } from '../rpc/types.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 
@@ -31,7 +32,10 @@ export class RepeatedRequests {
       this.#senders.set(nodeId, (sender = { incarnationId, outcomes: new Map() }))
     const { outcomes } = sender
     const cached = outcomes.get(number)
-    if (cached !== undefined) return cached
+    if (cached !== undefined) {
+      markReached('the controller receives a duplicate request', nodeId)
+      return cached
+    }
     const deciding = decide()
     outcomes.set(number, deciding)
     for (const oldest of outcomes.keys()) {

@@ -4,6 +4,7 @@
  */
 import type { Offset } from '../../common/ids.ts'
 import type { Clock, Logger } from '../../common/deps.ts'
+import { markReached } from '../../common/mark.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { SnapshotId } from '../../../raft/messages.ts'
 import type { MetadataSnapshot, MetadataStore } from '../../../storage/types.ts'
@@ -84,6 +85,7 @@ export class Snapshots {
       const log = mayCompact(endOffset)
       if (log === undefined) return
       const startOffset = Math.max(log.logStart, log.previousEnd)
+      markReached('a metadata snapshot is saved')
       await store.saveSnapshot({ endOffset, epoch, bytes }, startOffset)
       if (mayCompact(endOffset) !== undefined) compacted(endOffset, startOffset)
       logger.info({ endOffset, startOffset, bytes: bytes.length }, 'metadata snapshot taken')

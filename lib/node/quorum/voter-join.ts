@@ -12,6 +12,7 @@ import { isVoter, type Voter } from '../../../raft/replica.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { NodeQuorum } from './quorum.ts'
 import { generationOf } from '../../common/generations.ts'
+import { markReached } from '../../common/mark.ts'
 
 /** The settings of one controller. */
 export interface JoinOptions {
@@ -166,6 +167,7 @@ export class VoterJoin {
     try {
       await this.#quorum.request(request, requestTimeoutMs)
       this.#lastRejection = undefined
+      markReached('a node has changed its own voter entry')
       this.#logger.info({ change: request.kind, id, directoryId }, 'request to change the voters succeeded')
       return true
     } catch (error) {

@@ -1,6 +1,7 @@
 /** A leader's view of one follower: its offset, the broker epoch that reported it, and when it was last caught up. */
 import { assert } from '../../common/assert.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset, PartitionEpoch } from '../../common/ids.ts'
+import { markReached } from '../../common/mark.ts'
 import type { FetchPosition } from './fetch-messages.ts'
 
 /** One follower in one leader epoch. */
@@ -67,6 +68,8 @@ export function recordFetch(
   ) {
     // This is a new process, possibly with another disk (KAFKA-12181), or a replica that was removed and added again.
     // In either case it may have fewer records than before.
+    if (progress.brokerEpoch >= 0 && brokerEpoch > progress.brokerEpoch)
+      markReached('a restarted follower fetches', progress.id)
     progress.brokerEpoch = brokerEpoch
     progress.partitionEpoch = partitionEpoch
     progress.heldEndOffset = held

@@ -2,6 +2,7 @@
 import { assert, unreachable } from '../../common/assert.ts'
 import { idOfEpoch, unknownEpochId } from '../../common/epoch-ids.ts'
 import type { Offset } from '../../common/ids.ts'
+import { markReached } from '../../common/mark.ts'
 import { truncationFor } from './divergence.ts'
 import { sameLogEnd, type FetchResponse, type FetchPosition } from './fetch-messages.ts'
 import { heldEndOffset, raiseHighWatermark, type Assignment, type Effect, type Follower, type State } from './state.ts'
@@ -90,6 +91,8 @@ function compactedEndOffset({ log, options, highWatermark }: State): Offset {
 
 function truncate(state: State, kind: 'truncate' | 'reset', to: Offset, effects: Effect[]): void {
   assert(kind === 'reset' || to < state.log.logEndOffset, `truncating to ${to} removes nothing`)
+  if (kind === 'truncate') markReached('a follower truncates its log')
+  if (kind === 'reset') markReached('a follower empties its log')
   state.truncating = kind
   if (kind === 'reset') state.pendingResets++
   effects.push({ kind, to, belowHighWatermark: to < state.highWatermark })
@@ -100,6 +103,7 @@ function truncate(state: State, kind: 'truncate' | 'reset', to: Offset, effects:
  * the records or has compacted them.
  */
 function copyAgain(state: State, from: Offset, effects: Effect[]): void {
+  markReached('a follower has missed tombstones')
   state.truncating = 'reset'
   state.pendingResets++
   effects.push({ kind: 'reset', to: from, belowHighWatermark: false })

@@ -1,7 +1,8 @@
 /** Process and machine faults: kills, power losses, pauses and clock skew. */
 import type { Millis } from '../../../lib/common/ids.ts'
 import type { SimulatedNode } from '../cluster.ts'
-import { mainTopic } from '../plan.ts'
+import type { LiveReplica } from '../invariants/internals.ts'
+import { mainTopic, uncleanTopic } from '../plan.ts'
 import { slowDisk } from './disks.ts'
 import { cutOff } from './links.ts'
 import { endAll, type Injector, longestWaitMs, othersOf, type Scene } from './scene.ts'
@@ -14,6 +15,15 @@ const eventsOfRecovery = 60
 const eventsOfRegistration = 40
 /** A truncation that happens longer than this after a link has healed is attributed to a different fault. */
 const longestRejoinMs: Millis = 8000
+
+/** The time that a cluster needs to elect a new controller, fence a broker, and elect a new leader. */
+const failoverMs: Millis = 15_000
+
+const leaderOf = (topic: string, { internals }: Scene): LiveReplica | undefined =>
+  internals
+    .replicasByNode()
+    .flat()
+    .find(({ partition }) => partition.role === 'leader' && partition.topicName === topic)
 
 /** Kills the process. Also cuts the power, if that cannot lose acknowledged records. */
 function crash(node: SimulatedNode, { cluster, mayLosePower }: Scene): void {
@@ -32,7 +42,7 @@ function crashAndRestart(node: SimulatedNode, scene: Scene): void {
 
 /** Crashes a node that has just been started at a random step of its recovery or registration. */
 export function interruptStart(node: SimulatedNode, scene: Scene): void {
-  const { world, internals, later } = scene
+  const { world, steps, later } = scene
   const { process } = node
   if (process === undefined) return
   const crashWithin = (events: number): void => {
@@ -40,7 +50,7 @@ export function interruptStart(node: SimulatedNode, scene: Scene): void {
     process.onEvent = () => (eventsLeft-- === 0 ? later(0, () => crashAndRestart(node, scene)) : undefined)
   }
   if (world.random.below(3) === 0) crashWithin(eventsOfRecovery)
-  else internals.onNext(node, 'store opened', () => crashWithin(world.random.pick([8, eventsOfRegistration])))
+  else steps.onNext(node, 'the store is open', () => crashWithin(world.random.pick([8, eventsOfRegistration])))
 }
 
 export const processFaults = {
@@ -69,20 +79,32 @@ export const processFaults = {
   },
   // A leader is cut off with records that the others lack. It may crash just after it has truncated them.
   'deposed-leader'(planned, { size }, scene) {
-    const { internals, world, later } = scene
-    const leaders = internals
-      .replicasByNode()
-      .flat()
-      .filter(({ partition }) => partition.role === 'leader')
-    const node = leaders.find(({ partition }) => partition.topicName === mainTopic)?.node ?? planned
+    const { steps, world, later } = scene
+    const node = leaderOf(mainTopic, scene)?.node ?? planned
     const heal = cutOff(node, othersOf(node, scene), scene)
     return () => {
       heal()
       const healedAt = world.events.now
       if (size < 0.3) return
-      internals.onNext(node, 'log shortened', () => {
+      steps.onNext(node, 'a follower truncates its log', () => {
         if (world.events.now < healedAt + longestRejoinMs) later(size ** 4 * 2000, () => crashAndRestart(node, scene))
       })
+    }
+  },
+  // A leader commits records while its only follower is down, and is killed or isolated when the follower returns.
+  'lost-leader'(_, { size }, scene) {
+    const { cluster, later } = scene
+    const leader = leaderOf(uncleanTopic, scene)
+    const follower = cluster.nodes.find(
+      ({ id }) => id !== leader?.node.id && leader?.partition.image?.replicas.includes(id),
+    )
+    if (leader === undefined || follower === undefined) return () => undefined
+    cluster.kill(follower)
+    return () => {
+      if (size < 0.5) cluster.kill(leader.node)
+      const heal = cutOff(leader.node, othersOf(leader.node, scene), scene)
+      cluster.start(follower)
+      later(failoverMs, endAll([heal, () => cluster.start(leader.node)]))
     }
   },
   // All nodes crash after a write has begun, but before it can be on any disk.

@@ -4,6 +4,7 @@ import type { SimulatedCluster, SimulatedNode, Trace } from '../cluster.ts'
 import type { Internals } from '../invariants/internals.ts'
 import type { Operator } from '../operator.ts'
 import type { PlannedFault } from '../planned-fault.ts'
+import type { Steps } from '../steps.ts'
 import type { Machine } from '../world/process.ts'
 import type { World } from '../world/world.ts'
 
@@ -12,6 +13,7 @@ export interface Scene {
   readonly cluster: SimulatedCluster
   readonly operator: Operator
   readonly internals: Internals
+  readonly steps: Steps
   /** The machine that runs all clients except the operator. */
   readonly clients: Machine
   /** The replication factor of all topics. */

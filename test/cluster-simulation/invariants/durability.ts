@@ -12,7 +12,7 @@ import type { Journal } from '../../../storage/journal/journal.ts'
 import type { LogState } from '../../../storage/log/log-state.ts'
 import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import { dataDir, type SimulatedNode } from '../cluster.ts'
-import type { Plan } from '../plan.ts'
+import { type Plan, uncleanTopic } from '../plan.ts'
 import { earlier } from '../releases.ts'
 import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
 import type { SegmentFile } from '../../../storage/segment-files/segment-file.ts'
@@ -36,6 +36,8 @@ export class Durability implements Invariants {
   readonly #fail: Fail
   readonly #committed = new Map<string, Committed>()
   readonly #incompleteLeaders = new Map<Partition, { readonly end: Offset; readonly problem: string }>()
+  /** The newest leader epoch of the unclean topic that began with a single ISR member, as an unclean one does. */
+  #uncleanEpoch: LeaderEpoch = -1
   /** Batches whose durability has not been checked yet. */
   readonly #unchecked = new Map<LogState, readonly BatchEntry[]>()
   readonly #checkedTo = new Map<Journal, Position>()
@@ -68,10 +70,14 @@ export class Durability implements Invariants {
   }
 
   roleChanged(partition: Partition): void {
-    const { role, topicPartition, leaderEpoch, log, name } = partition
+    const { role, topicPartition, leaderEpoch, log, name, topicName, image } = partition
     const committed = this.#committed.get(partitionKey(topicPartition))
     this.#incompleteLeaders.delete(partition)
     if (role !== 'leader' || committed === undefined || leaderEpoch < committed.leaderEpoch) return
+    if (topicName === uncleanTopic) {
+      if (image?.isr.length === 1) this.#uncleanEpoch = Math.max(this.#uncleanEpoch, leaderEpoch)
+      if (committed.leaderEpoch < this.#uncleanEpoch) return
+    }
     if (log.logEndOffset >= committed.end) return
     const { id, machine } = this.#internals.node
     const problem = `node ${id} leads ${name} with a log that ends at ${log.logEndOffset}, but the records below ${committed.end} are committed`

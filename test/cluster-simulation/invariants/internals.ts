@@ -26,9 +26,6 @@ export interface Invariants extends Partial<Probes> {
 /** Reports an invariant violation. */
 export type Fail = (why: string) => void
 
-/** An event inside a node after which a fault is most likely to expose a bug. */
-export type CriticalMoment = 'store opened' | 'log shortened' | 'marker requested'
-
 interface Inside {
   readonly store: NodeLogStore
   readonly partitions: Map<string, Partition>
@@ -41,7 +38,6 @@ export class Internals implements Invariants {
   readonly #byProcess = new Map<Process | undefined, Inside>()
   readonly #compactedTo = new Map<string, Offset>()
   readonly #witnesses = new Map<NodeId, Set<NodeId>>()
-  #waiting: { readonly node: SimulatedNode; readonly moment: CriticalMoment; readonly call: () => void }[] = []
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster
@@ -61,7 +57,6 @@ export class Internals implements Invariants {
 
   storeOpened(store: NodeLogStore): void {
     this.#byProcess.set(currentWorld().events.current, { store, partitions: new Map() })
-    this.#reached('store opened')
   }
 
   replicationServed(service: ReplicationService | undefined): void {
@@ -91,25 +86,6 @@ export class Internals implements Invariants {
   /** Whether `witness` has been in contact with `node` since `forgetWitnesses`. */
   isWitness(witness: SimulatedNode, node: SimulatedNode): boolean {
     return this.#witnesses.get(node.id)?.has(witness.id) === true
-  }
-
-  logShortened(): void {
-    this.#reached('log shortened')
-  }
-
-  markersRequested(): void {
-    this.#reached('marker requested')
-  }
-
-  /** Calls `call` the next time that the node reaches this moment. */
-  onNext(node: SimulatedNode, moment: CriticalMoment, call: () => void): void {
-    this.#waiting.push({ node, moment, call })
-  }
-
-  #reached(moment: CriticalMoment): void {
-    const due = this.#waiting.filter((waiter) => waiter.moment === moment && waiter.node === this.node)
-    this.#waiting = this.#waiting.filter((waiter) => !due.includes(waiter))
-    for (const { call } of due) call()
   }
 
   partitionAssigned(partition: Partition): void {

@@ -10,6 +10,7 @@ import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import type { StoredLog } from '../../../storage/log/stored-log.ts'
 import type { PartitionLog } from '../../../storage/types.ts'
 import type { SimulatedNode } from '../cluster.ts'
+import { uncleanTopic } from '../plan.ts'
 import type { Disk } from '../world/disk.ts'
 import type { Fail, Internals, Invariants } from './internals.ts'
 
@@ -55,6 +56,8 @@ export class Recovery implements Invariants {
   }
 
   highWatermarkRaised(partition: Partition, end: Offset): void {
+    // The replicas of this topic truncate committed records on purpose.
+    if (partition.topicName === uncleanTopic) return
     const { topicPartition, name } = partition
     for (const { node } of this.#internals.inSyncReplicas(partition))
       this.#heldBy(node).ends.set(partitionKey(topicPartition), { name, end })

@@ -16,7 +16,7 @@ import { isControl, isTransactional, producerId } from '../../../lib/common/reco
 import { readMarker } from '../../../lib/common/transaction-marker.ts'
 import { eventually, type JobDeps } from './job.ts'
 
-const compactedTopics = /^(__|keys$|ledger$)/
+const compactedTopics = /^(__|keys$|ledger$|lossy$)/
 
 const timeoutMs: Millis = 5000
 

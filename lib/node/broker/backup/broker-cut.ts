@@ -15,6 +15,7 @@ import { transactionsTopic } from '../transactions/transaction-coordinator.ts'
 import type { TransactionCoordinatorService } from '../transactions/transaction-coordinator-service.ts'
 import { type CutPosition, type CutRecords, PartitionCut } from './partition-cut.ts'
 import { mapSteps } from '../../../common/steps.ts'
+import { markReached } from '../../../common/mark.ts'
 import type { Turns } from '../../../io/turns.ts'
 
 /** Dependencies of a cut. */
@@ -68,6 +69,7 @@ export class BrokerCut {
     if (this.#pause === undefined) throw new ApiError('CONCURRENT_TRANSACTIONS', 'another backup has paused commits')
     const isCommitting = (): boolean =>
       transactions.commits.inFlight > 0 || transactions.list().listed.some(({ state }) => state === 'PrepareCommit')
+    markReached('a backup pauses commits')
     while (this.#pause.isActive() && isCommitting()) await delay(clock, markerPollMs)
     this.#requirePause()
     this.requireCoordinators()

@@ -4,6 +4,7 @@ import { idOfEpoch } from '../../../common/epoch-ids.ts'
 import { ApiError } from '../../../common/errors.ts'
 import type { LeaderEpoch, Offset, ProducerId } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
+import { markReached } from '../../../common/mark.ts'
 import { StorageError } from '../../../../storage/types.ts'
 import { AbortedBatches } from '../cleanup/aborted-batches.ts'
 import type { Partition } from '../partition.ts'
@@ -46,6 +47,7 @@ export class PartitionCut {
     this.startOffset = log.logStartOffset
     this.stableOffset = partition.lastStableOffset
     this.endOffset = partition.highWatermark
+    if (this.stableOffset < this.endOffset) markReached('a backup cuts an open transaction')
     for (const [producerId, firstOffset] of log.producers.openTransactions) this.#open.set(producerId, firstOffset)
     for (const { producerId, firstOffset } of log.transactions.abortedBetween(this.endOffset, this.endOffset))
       this.#open.set(producerId, firstOffset)

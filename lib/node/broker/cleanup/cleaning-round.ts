@@ -6,6 +6,7 @@
  */
 import type { Offset, ProducerId, Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
+import { markReached } from '../../../common/mark.ts'
 import { RecordCursor } from '../../../protocol/records/record-cursor.ts'
 import type { LogSlice, PartitionLog } from '../../../../storage/types.ts'
 import type { CodecQueue } from '../codecs/codec-queue.ts'
@@ -197,6 +198,7 @@ export class CleaningRound {
     const replacement = builder.build(log.logStartOffset)
     if (replacement === undefined) return true
     const { from, to, batches, bytesBefore, bytesAfter } = replacement
+    if (this.#purgedTo > 0) markReached('compaction removes tombstones or markers')
     log.setPurgedTo(this.#purgedTo)
     if (!(await log.replace(from, to, batches))) return false
     this.#bytesWritten += bytesAfter

@@ -5,6 +5,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Millis, Offset, Timestamp } from '../../../common/ids.ts'
 import type { AgingClock, Logger, Timer } from '../../../common/deps.ts'
+import { markReached } from '../../../common/mark.ts'
 import { type LogSegment, type PartitionLog, StorageError } from '../../../../storage/types.ts'
 import type { Partition } from '../partition.ts'
 import { planDeletion } from './retention-rules.ts'
@@ -93,6 +94,7 @@ export class Retention {
     if (deletion === undefined) return
     const { to, bySize, byTime } = deletion
     try {
+      markReached('retention deletes records')
       if (deletion.includesActive) log.roll()
       await log.deleteTo(to)
     } catch (error) {

@@ -7,6 +7,7 @@ import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Offset, Timestamp } from '../../../common/ids.ts'
 import * as recordBatch from '../../../common/record-batch.ts'
 import { buildMarker, type TransactionMarker } from '../../../common/transaction-marker.ts'
+import { markReached } from '../../../common/mark.ts'
 import { Later } from '../../../io/later.ts'
 import type { ReplicaDriver } from '../replication/replica-driver.ts'
 
@@ -41,6 +42,8 @@ export function appendAsLeader(replica: ReplicaDriver, batch: Buffer): Appended 
       const { firstOffset: baseOffset, lastOffset, timestamp: duplicateTimestamp } = check.batch
       const endOffset = lastOffset + 1
       const { logStartOffset } = log
+      markReached('a leader receives a duplicate batch')
+      if (endOffset > state.highWatermark) markReached('a duplicate batch is not committed yet')
       const stored = replica.writes.storedUpTo(endOffset)
       return { error: 'NONE', baseOffset, endOffset, logStartOffset, leaderEpoch, duplicateTimestamp, stored }
     }

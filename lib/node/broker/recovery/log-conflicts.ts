@@ -6,6 +6,7 @@
 import { ApiError } from '../../../common/errors.ts'
 import type { BrokerEpoch, NodeId } from '../../../common/ids.ts'
 import type { Logger } from '../../../common/deps.ts'
+import { markReached } from '../../../common/mark.ts'
 import { isCorruption, type LogStore } from '../../../../storage/types.ts'
 import { ElectionHistory } from './election-history.ts'
 import { quarantineRecords } from './quarantine.ts'
@@ -59,6 +60,7 @@ export class LogConflicts {
     const wasUnclean = lastUnclean > (log.epochs.latest ?? -1)
     // An unclean election permits the truncation, unless this log is from the other side of a fork.
     if (wasUnclean && !conflict.isOtherHistory) {
+      markReached('a follower discards records after an unclean election', conflict.leader)
       if (conflict.isCommitted) logger.error(fields, 'committed records lost in an unclean leader election')
       return 'truncate'
     }

@@ -6,6 +6,7 @@ import { assert } from '../../../common/assert.ts'
 import { release, retain } from '../../../common/buffer-pool.ts'
 import type { Millis, NodeId, Offset } from '../../../common/ids.ts'
 import type { Clock, Logger } from '../../../common/deps.ts'
+import { markReached } from '../../../common/mark.ts'
 import type { FetchPosition, FetchResult } from '../../replication/fetch-messages.ts'
 import type { ReplicaFetchSession } from '../../replication/replica-fetch-session.ts'
 import type { Pause, SessionPartition, SessionPartitions } from '../../replication/session-partitions.ts'
@@ -189,6 +190,7 @@ export class PartitionSender {
       .read(partition.position.fetchOffset, { maxBytes, endOffset, atLeastOne: true })
       .catch((error: unknown) => void this.#logFailure(partition, replica, error))
     bucket?.take((records?.sizeBytes ?? 0) - maxBytes, clock.monotonic())
+    if (partition.state !== reading) markReached('a disk read for a follower is outdated', this.#follower)
     if (partition.state !== reading) return records && releaseRecords(records)
     if (records === undefined || records.batches.length === 0) return this.#pause(partition, 'backoff', backoffMs)
     this.#loggedFailures.delete(partition)

@@ -14,6 +14,7 @@ import type { Partition } from '../partition.ts'
 import { type Load, loadShard } from './load-shard.ts'
 import { type ServingDeps, ServingShard, type ShardOwner } from './serving-shard.ts'
 import { generationOf } from '../../../common/generations.ts'
+import { markReached } from '../../../common/mark.ts'
 import type { Turns } from '../../../io/turns.ts'
 
 /** The dependencies that all partitions of a coordinator share. */
@@ -188,6 +189,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
     this.#state = { kind: 'serving', leaderEpoch, serving }
     this.#loadFailures = 0
     this.#log('loaded', leaderEpoch, serving, { endOffset, ms: Math.round(clock.monotonic() - startedMs) })
+    if (endOffset > partition.highWatermark) markReached('a coordinator has loaded uncommitted records')
     serving.start()
     this.#passMetadata()
     this.#deps.scheduleLeadershipCheck(this)
@@ -257,6 +259,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       { partition: this.partition.name, error },
       `${this.#deps.format.contents} may differ from the log, reloading from the log`,
     )
+    markReached('the state of a coordinator may differ from its log')
     this.#unload(error)
     this.checkLeadership()
   }

@@ -7,6 +7,7 @@ import type { ErrorName } from '../../../common/errors.ts'
 import { backoffMs } from '../../../common/backoff.ts'
 import { type Millis, type NodeId, partitionKey, type Timestamp, type TopicPartition } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import { markReached } from '../../../common/mark.ts'
 import type { MetadataImage, PartitionImage } from '../../metadata/image.ts'
 import { Debounced } from '../debounced.ts'
 import type { MarkerPartition, Markers } from './types.ts'
@@ -183,6 +184,7 @@ export class MarkerSender {
 
   /** Queues a marker for the next retry, which also happens when leaders change. */
   #queueRetry(pending: PendingMarkers, { topicId, partition }: TopicPartition): void {
+    markReached('a marker is sent again')
     const marker = { topicId, partition }
     pending.partitions.set(partitionKey(marker), marker)
     addTo(this.#failed, pending, marker)

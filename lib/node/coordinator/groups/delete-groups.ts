@@ -2,6 +2,7 @@
  * DeleteGroups, and the periodic deletion of expired offsets and of groups without members and offsets. Long work is
  * split into several operations.
  */
+import { markReached } from '../../../common/mark.ts'
 import type { DeleteGroupRequest } from './requests.ts'
 import type { Token } from '../shard.ts'
 import type { Group } from './registry.ts'
@@ -54,6 +55,7 @@ function cleanUp(op: Operation, ids: readonly string[], from: number): void {
     budget.spend(group.groupId, expireOffsets(op, group, budget.maxRecords(group.groupId)))
     if (budget.isSpent) index-- // the next step continues with this group, which may have more expired offsets
     else if (group.isEmpty && op.offsets.isEmpty(group.groupId)) {
+      markReached('a group without members and offsets expires')
       deleteGroup(op, group)
       budget.spend(group.groupId, 1)
     }

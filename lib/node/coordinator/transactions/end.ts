@@ -3,6 +3,7 @@
  * replicated, and the markers are written after that. A retry succeeds if the transaction ended with the same outcome.
  */
 import type { ErrorName } from '../../../common/errors.ts'
+import { markReached } from '../../../common/mark.ts'
 import type { Token } from '../shard.ts'
 import type { Operation } from './operation.ts'
 import type { EndTransactionRequest, MarkersWrittenRequest } from './requests.ts'
@@ -30,6 +31,7 @@ export function endTransaction(op: Operation, request: EndTransactionRequest, to
   const needsId = version >= 2 && isExhausted(current.producerEpoch)
   if (needsId && newProducerId === -1) return op.reply(token, { needsProducerId: true })
   const decided = prepared(current, outcome, version, needsId ? newProducerId : -1, op.now.wallMs)
+  markReached('a transaction is decided')
   // Without partitions there are no markers to wait for.
   op.apply(transactionalId, decided.partitions.length === 0 ? completed(decided, op.now.wallMs) : decided)
   op.reply(token, version >= 2 ? nextIdentity(decided) : {})
@@ -79,6 +81,7 @@ function judgeVersion2(
 }
 
 function judgeRepeated(current: Transaction, outcome: EndTransactionRequest['outcome']): ErrorName {
+  markReached('a producer repeats EndTxn')
   return outcomeOf(current) === outcome ? 'NONE' : 'INVALID_TXN_STATE'
 }
 

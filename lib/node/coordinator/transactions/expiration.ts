@@ -2,6 +2,7 @@
  * Aborts transactions that exceed their timeout, and removes transactional ids that are no longer used. Long work is
  * split into several operations.
  */
+import { markReached } from '../../../common/mark.ts'
 import { StepBudget } from '../step-budget.ts'
 import { abortAndFence } from './end.ts'
 import type { Operation } from './operation.ts'
@@ -27,6 +28,7 @@ function abortTimedOut(op: Operation): void {
       op.state.timeoutCheck = op.state.timers.start(op.now.monotonicMs, abortTimedOut)
       return
     }
+    markReached('a transaction times out')
     abortAndFence(op, transactionalId, transaction)
     op.events.push({ kind: 'timedOut', transactionalId, producerId, timeoutMs })
     budget.spend(transactionalId, 1 + partitions.flatMap((topic) => topic.partitions).length)

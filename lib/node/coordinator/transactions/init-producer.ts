@@ -2,6 +2,7 @@
  * Handles InitProducerId with a transactional id. The producer gets the next epoch, which fences the previous producer.
  * An open transaction is aborted first.
  */
+import { markReached } from '../../../common/mark.ts'
 import type { Token } from '../shard.ts'
 import { abortAndFence } from './end.ts'
 import { scheduleExpirationCheck } from './expiration.ts'
@@ -18,6 +19,7 @@ export function initProducer(op: Operation, request: InitProducerRequest, token:
   if (current !== undefined && !isCurrentProducer(current, request))
     return op.reply(token, { error: 'PRODUCER_FENCED' })
   if (current?.state === 'Ongoing') {
+    markReached('a new producer aborts an open transaction')
     abortAndFence(op, transactionalId, current)
     return wait()
   }

@@ -6,6 +6,7 @@ import { delay } from '../../../io/delay.ts'
 import { ApiError, isRetriable } from '../../../common/errors.ts'
 import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
+import { markReached } from '../../../common/mark.ts'
 import type { Verdicts } from '../../controller/broker-verdicts.ts'
 import type { ControllerResponses } from '../../controller/requests.ts'
 import type { Endpoint } from '../../metadata/records.ts'
@@ -147,6 +148,7 @@ export class BrokerRegistration {
         )
         this.#epoch = brokerEpoch
         directoryCheck.registered(brokerEpoch, image)
+        if (isOutdated) markReached('a broker has registered with an outdated directory')
         if (isOutdated)
           logger.warn(
             { brokerId },
@@ -250,6 +252,7 @@ export class BrokerRegistration {
     const { store, logger } = this.#deps
     const { nodeId: brokerId } = this.#options
     if (store.keptLogs) return
+    markReached('a broker has reported lost records')
     logger.warn({ brokerId }, 'stored logs may be incomplete: replicas rejoin the ISR once they have caught up')
     try {
       await store.lossReported()
@@ -328,6 +331,7 @@ export class BrokerRegistration {
     this.#isContactLost = isLost
     const { logger } = this.#deps
     const brokerId = this.#options.nodeId
+    if (isLost) markReached('a broker loses contact with the controller')
     if (isLost)
       logger.warn(
         { brokerId },

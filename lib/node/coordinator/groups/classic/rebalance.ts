@@ -5,6 +5,7 @@
  */
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
+import { markReached } from '../../../../common/mark.ts'
 import type { JoinGroupResponse, SyncGroupResponse } from '../requests.ts'
 import type { Operation } from '../operation.ts'
 import type { ClassicGroup, ClassicMember } from './group.ts'
@@ -135,6 +136,7 @@ function completeJoin(op: Operation, group: ClassicGroup): void {
     op.append(groupMetadataRecord(group))
     return reportFinishedRebalance(op, group)
   }
+  markReached('a classic group starts a generation')
   group.transitionTo('CompletingRebalance', op.now.wallMs)
   for (const member of group.members.values()) {
     const token = group.stopAwaitingJoin(member)

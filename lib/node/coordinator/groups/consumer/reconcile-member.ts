@@ -1,4 +1,5 @@
 /** Reconciles a member with its group on each heartbeat. */
+import { markReached } from '../../../../common/mark.ts'
 import type { CurrentAssignment } from '../records.ts'
 import type { Operation } from '../operation.ts'
 import { maybeBumpEpoch, reportFinishedRebalance } from './group-epoch.ts'
@@ -35,6 +36,7 @@ export function reconcileMember(
   })
   if (isSameAssignment(current, next)) return
   op.apply({ kind: 'currentAssignment', groupId: group.groupId, memberId, value: next })
+  if (next.state === 'unrevokedPartitions') markReached('a member must revoke partitions')
   if (next.state === 'unrevokedPartitions') startRevocationTimeout(op, group, memberId)
   else cancelTimer(op, group, memberId, 'revocation')
   reportFinishedRebalance(op, group)

@@ -1,0 +1,62 @@
+/** Extends the plan of an ordinary seed with faults at protocol steps, and with jobs that need their own conditions. */
+import type { Millis } from '../../lib/common/ids.ts'
+import { type Seeded, seeded } from '../support/seed.ts'
+import { drawMoments } from './moments.ts'
+import { durationMs, type Plan } from './plan.ts'
+import { drawNode, type FaultLimits, isSurvivable, type PlannedFault } from './planned-fault.ts'
+import { shapes } from './shape.ts'
+
+/** The kinds of steps. ISR expansions are listed separately, because they race with the restart of the new member. */
+const stepKinds = ['mark', 'mark', 'mark', 'client', 'client', 'peer', 'controller', 'controller ISR expansion']
+
+const kindsAtSteps = [
+  ...(['kill', 'kill', 'kill', 'power', 'power', 'pause', 'pause', 'isolate', 'new-leaders'] as const),
+  ...(['replaced-disk', 'wiped-disk', 'stalled-disk', 'briefly-full-disk'] as const),
+]
+
+/** The extensions have their own random source, so they do not change the other scenarios of a seed. */
+export function withRareHistories(plan: Plan, seed: number): Plan {
+  const choice = seeded(seed + 2 ** 30)
+  const isOneIn = (count: number): boolean => choice.below(count) === 0
+  const limits = { ...plan, beginMs: 0, endMs: durationMs, shape: shapes[plan.shape] }
+  const [isUnclean, hasExpiry, hasBackups] = [isOneIn(6) && limits.shape.replicas > 1, isOneIn(6), isOneIn(6)]
+  const added = [
+    ...(isOneIn(2) ? [1, 2, 3, 4, 5].flatMap(() => drawStepFault(choice, limits)) : []),
+    ...(isUnclean ? [5000, 24_000].map((fromMs) => drawLostLeader(choice, fromMs)) : []),
+  ]
+  // The model of the expiry assumes that the clocks agree.
+  const kept = plan.faults.filter(({ kind }) => !hasExpiry || !kind.startsWith('clock'))
+  return {
+    ...plan,
+    faults: [...kept, ...added],
+    moments: [...plan.moments, ...drawMoments(choice, added, false)].sort((a, b) => a - b),
+    jobs: [
+      ...plan.jobs,
+      ...(isUnclean ? (['unclean elections'] as const) : []),
+      ...(hasExpiry ? (['expiring offsets'] as const) : []),
+      ...(hasBackups ? (['backup cuts'] as const) : []),
+    ],
+    configs: { ...plan.configs, ...(hasExpiry ? { 'offsets.retention.check.interval.ms': '2000' } : {}) },
+  }
+}
+
+/** Draws a fault at a step. It often follows a restart of its node, because a recovery has most of the rare steps. */
+function drawStepFault(choice: Seeded, limits: FaultLimits): readonly PlannedFault[] {
+  const step = choice.pick(stepKinds)
+  const kind = choice.pick(kindsAtSteps.filter((one) => isSurvivable(one, limits)))
+  const fault = {
+    atMs: 3000 + choice.below(45_000),
+    holdMs: 100 + choice.below(choice.pick([1000, 8000])),
+    kind,
+    node: drawNode(choice, kind, limits),
+    size: choice.below(1000) / 1000,
+    afterWriteMs: choice.pick([0, choice.below(3), choice.below(80)]),
+  }
+  const restart = { ...fault, kind: 'kill', holdMs: 100 + choice.below(2000), afterWriteMs: undefined } as const
+  return [...(step.includes('ISR') || choice.below(3) === 0 ? [restart] : []), { ...fault, step }]
+}
+
+function drawLostLeader(choice: Seeded, fromMs: Millis): PlannedFault {
+  const [atMs, holdMs, size] = [fromMs + choice.below(10_000), 4000 + choice.below(6000), choice.below(1000) / 1000]
+  return { atMs, holdMs, kind: 'lost-leader', node: 0, size, afterWriteMs: undefined }
+}
