@@ -1,4 +1,5 @@
 /** The committed records that a partition had at one moment, which a backup reads while the partition keeps growing. */
+import { assert } from '../../../common/assert.ts'
 import { release } from '../../../common/buffer-pool.ts'
 import { idOfEpoch } from '../../../common/epoch-ids.ts'
 import { ApiError } from '../../../common/errors.ts'
@@ -47,6 +48,10 @@ export class PartitionCut {
     this.startOffset = log.logStartOffset
     this.stableOffset = partition.lastStableOffset
     this.endOffset = partition.highWatermark
+    assert(
+      this.startOffset <= this.stableOffset && this.stableOffset <= this.endOffset,
+      'the offsets of a cut are ordered',
+    )
     if (this.stableOffset < this.endOffset) markReached('a backup cuts an open transaction')
     for (const [producerId, firstOffset] of log.producers.openTransactions) this.#open.set(producerId, firstOffset)
     for (const { producerId, firstOffset } of log.transactions.abortedBetween(this.endOffset, this.endOffset))

@@ -1,4 +1,5 @@
 /** A Fetch that waits for records. It costs nothing until one of its partitions changes. */
+import { AssertionError } from '../../../common/assert.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
 import { Task } from '../../../io/pass.ts'
@@ -127,6 +128,7 @@ class FetchWait {
   }
 
   gain(bytes: number): void {
+    if (this.#ended) throw new AssertionError('a wait that has ended must not watch its partitions')
     this.#gained = true
     this.#missingBytes -= bytes
     if (this.#missingBytes <= 0) this.end('filled')

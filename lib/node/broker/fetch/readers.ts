@@ -2,6 +2,7 @@
  * Tracks the consumers that are waiting for a partition's records, and the sizes of the appends above its high
  * watermark.
  */
+import { AssertionError } from '../../../common/assert.ts'
 import type { Offset } from '../../../common/ids.ts'
 
 /** A listener for changes in the records that a consumer may read. */
@@ -69,6 +70,7 @@ export class Readers {
 
   /** Notifies the listeners that the high watermark has advanced to `to`. */
   highWatermarkRaised(to: Offset, lastStable: Offset): void {
+    if (lastStable < this.#lastStable) throw new AssertionError('only a truncation lowers the last stable offset')
     const bytes = this.#takeUpTo(to)
     // While a transaction holds back the last stable offset, the new bytes say nothing about committed records.
     const isHeldBack = this.#isHeldBack || lastStable < to

@@ -1,4 +1,5 @@
 /** Tracks the producers that are waiting until all in-sync replicas of a partition have their records (acks=all). */
+import { assert } from '../../../common/assert.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
@@ -78,6 +79,10 @@ export class AckWaits {
   }
 
   #expire(dueAt: Millis): void {
+    assert(
+      this.#waits.every(({ endOffset }, at, all) => endOffset >= (all[at - 1] ?? { endOffset }).endOffset),
+      'waits must be sorted, or a committed batch would wait for a later one',
+    )
     const now = Math.max(dueAt, this.#clock.monotonic())
     const expired = this.#waits.filter(({ deadline }) => deadline <= now)
     this.#waits = this.#waits.filter(({ deadline }) => deadline > now)

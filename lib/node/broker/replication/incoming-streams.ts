@@ -3,6 +3,7 @@
  * offers a stream under a new handle. While the leader pushes, the follower reports only the offset that it holds. Any
  * other change of its position ends the stream, and the follower fetches again.
  */
+import { AssertionError } from '../../../common/assert.ts'
 import type { LeaderEpoch, NodeId, Offset } from '../../../common/ids.ts'
 import { readHeader } from '../../../common/record-batch.ts'
 import { Task } from '../../../io/pass.ts'
@@ -151,6 +152,8 @@ export class IncomingStreams {
       const heldEndOffset = this.#heldEndOffset(stream)
       if (heldEndOffset === undefined) this.#end(stream)
       if (heldEndOffset === undefined || heldEndOffset === stream.acknowledged) continue
+      if (heldEndOffset > stream.endOffset)
+        throw new AssertionError('a follower acknowledges only what it has received')
       if (stream.acknowledged < stream.offered.fetchOffset) this.#owner.storedFetched(stream.replica)
       stream.acknowledged = heldEndOffset
       if (link !== undefined && link !== stream.link) {

@@ -3,6 +3,7 @@
  * partition's batches as soon as the leader has stored them. It handles only the steady state. Anything else ends it,
  * and the follower's next fetch determines how replication continues.
  */
+import { assert, AssertionError } from '../../../common/assert.ts'
 import { release, retain } from '../../../common/buffer-pool.ts'
 import { BadFrameError } from '../../../common/frame-splitter.ts'
 import type { BrokerEpoch, Millis, NodeId, Offset } from '../../../common/ids.ts'
@@ -90,6 +91,10 @@ export class OutgoingStreams {
 
   /** Opens a stream at a position that the replica has accepted. */
   open(replica: Replica, handle: StreamHandle, opened: FetchPosition, end: () => void): OutgoingStream {
+    assert(
+      this.#index.get(replica)?.some(({ owner }) => owner === this) !== true,
+      'a follower has one stream for a partition',
+    )
     const stream: OutgoingStream = {
       owner: this,
       end,
@@ -151,6 +156,7 @@ export class OutgoingStreams {
 
   /** Frees a stream whose partition has left the state `streaming`. */
   drop(stream: OutgoingStream): void {
+    assert(stream.state !== 'ended', 'a stream is dropped only once')
     if (stream.state === 'active') this.#active.delete(stream.handle)
     stream.state = 'ended'
     this.#open.delete(stream)
@@ -166,6 +172,7 @@ export class OutgoingStreams {
   }
 
   #queue(stream: OutgoingStream, batch: Buffer | undefined): void {
+    if (stream.state === 'ended') throw new AssertionError('a stream must not push after its end')
     const { highWatermark, log } = stream.replica.state
     const { logStartOffset } = log
     const { handle, endOffset: fetchOffset } = stream

@@ -2,6 +2,7 @@
  * Tracks the bytes that were fetched but are not stored yet, so that a follower with a slow disk does not buffer
  * without limit.
  */
+import { assert } from '../../../common/assert.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { addTo } from '../../../common/lists.ts'
 import type { FetchPosition } from '../../replication/fetch-messages.ts'
@@ -45,5 +46,6 @@ export class UnstoredBytes<Key> {
     }
     if (unstored.length > 0) this.#fetched.set(key, unstored)
     else this.#fetched.delete(key)
+    assert(this.#fetched.size > 0 || this.#total === 0, 'unstored bytes must belong to a partition')
   }
 }

@@ -3,6 +3,7 @@
  * the groups or transactions that are stored in the partition. It loads them into a shard, and reloads the shard
  * whenever the shard and the log might differ.
  */
+import { assert } from '../../../common/assert.ts'
 import { backoffMs } from '../../../common/backoff.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis } from '../../../common/ids.ts'
@@ -185,6 +186,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       return
     }
     if (load.cancelled) return
+    assert(this.#state.kind === 'loading' && this.#state.load === load, 'only the newest load may serve requests')
     const serving = new ServingShard(partition, shard, endOffset, this.#deps, this)
     this.#state = { kind: 'serving', leaderEpoch, serving }
     this.#loadFailures = 0

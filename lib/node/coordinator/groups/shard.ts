@@ -1,6 +1,6 @@
 /** Implements `Shard` by routing requests and records to classic/, consumer/, share/ and offsets/. */
 import { maxRecordsOfTimers } from '../step-budget.ts'
-import { unreachable } from '../../../common/assert.ts'
+import { assert, unreachable } from '../../../common/assert.ts'
 import type { Millis, ProducerId } from '../../../common/ids.ts'
 import { heartbeatClassicGroup, restartSessionOnCommit } from './classic/heartbeat.ts'
 import { describeClassicGroup } from './classic/describe.ts'
@@ -150,11 +150,13 @@ class RunningOperation implements Operation, CoordinatorResult {
   }
 
   apply(record: CoordinatorRecord): void {
+    assert(this.transaction === undefined, 'a transactional batch must not contain other records')
     replay(this, record)
     this.records.push(record)
   }
 
   applyPending(record: OffsetCommitRecord, { producerId, producerEpoch }: TransactionalProducer): void {
+    assert(!this.hasRecords || this.transaction?.producerId === producerId, 'a batch belongs to one transaction')
     replay(this, record, producerId)
     this.records.push(record)
     this.transaction = { producerId, producerEpoch }

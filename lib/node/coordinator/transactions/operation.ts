@@ -2,6 +2,7 @@
 import type { Millis } from '../../../common/ids.ts'
 import type { Now, ShardReply, Token } from '../shard.ts'
 import type { Timer, Timers } from '../timers.ts'
+import { assertTransition } from './invariants.ts'
 import type { TransactionResponse } from './requests.ts'
 import type {
   TransactionContext,
@@ -59,6 +60,7 @@ export class Operation implements TransactionResult {
 
   /** Applies a change to the state immediately, and queues its record for the log. */
   apply(transactionalId: string, value: Transaction | null): void {
+    assertTransition(this.transactions.get(transactionalId), value)
     const record = { transactionalId, value }
     replay(this.state.transactions, record)
     this.records.push(record)

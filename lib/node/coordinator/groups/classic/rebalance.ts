@@ -3,6 +3,7 @@
  * with `completeJoin`, when all members have joined or the rebalance timeout expires. The leader's assignment then
  * makes the group Stable (sync.ts).
  */
+import { assert } from '../../../../common/assert.ts'
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
 import { markReached } from '../../../../common/mark.ts'
@@ -145,6 +146,7 @@ function completeJoin(op: Operation, group: ClassicGroup): void {
     restartSession(op, group, member, member.sessionTimeoutMs)
     group.pendingSync.add(member.memberId)
   }
+  assert(group.awaitingJoinCount === 0, 'a new generation must answer every pending JoinGroup')
   scheduleSyncTimeout(op, group)
 }
 

@@ -1,11 +1,12 @@
 /** Reconciles a member with its group on each heartbeat. */
+import { assert } from '../../../../common/assert.ts'
 import { markReached } from '../../../../common/mark.ts'
 import type { CurrentAssignment } from '../records.ts'
 import type { Operation } from '../operation.ts'
 import { maybeBumpEpoch, reportFinishedRebalance } from './group-epoch.ts'
 import type { ConsumerGroup } from './group.ts'
 import { cancelTimer } from './member-timers.ts'
-import { isSameSet, type PartitionSet } from './partition-set.ts'
+import { difference, isSameSet, type PartitionSet } from './partition-set.ts'
 import { reconcile } from './reconcile.ts'
 import { refreshRegexes } from './regexes.ts'
 import { startRevocationTimeout } from './remove-members.ts'
@@ -35,6 +36,11 @@ export function reconcileMember(
     isFree: (topicId, partition) => group.isFreeFor(memberId, topicId, partition),
   })
   if (isSameAssignment(current, next)) return
+  for (const { topicId, partitions } of difference(next.assigned, current.assigned))
+    assert(
+      partitions.every((partition) => group.isFreeFor(memberId, topicId, partition)),
+      'a partition must be revoked from its owner before it is assigned to another member',
+    )
   op.apply({ kind: 'currentAssignment', groupId: group.groupId, memberId, value: next })
   if (next.state === 'unrevokedPartitions') markReached('a member must revoke partitions')
   if (next.state === 'unrevokedPartitions') startRevocationTimeout(op, group, memberId)
