@@ -3,6 +3,7 @@
  * the groups or transactions that are stored in the partition. It loads them into a shard, and reloads the shard
  * whenever the shard and the log might differ.
  */
+import { assert } from '../../../common/assert.ts'
 import { backoffMs } from '../../../common/backoff.ts'
 import { ApiError, type ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis } from '../../../common/ids.ts'
@@ -14,6 +15,7 @@ import type { Partition } from '../partition.ts'
 import { type Load, loadShard } from './load-shard.ts'
 import { type ServingDeps, ServingShard, type ShardOwner } from './serving-shard.ts'
 import { generationOf } from '../../../common/generations.ts'
+import { markReached } from '../../../common/mark.ts'
 import type { Turns } from '../../../io/turns.ts'
 
 /** The dependencies that all partitions of a coordinator share. */
@@ -184,10 +186,12 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       return
     }
     if (load.cancelled) return
+    assert(this.#state.kind === 'loading' && this.#state.load === load, 'only the newest load may serve requests')
     const serving = new ServingShard(partition, shard, endOffset, this.#deps, this)
     this.#state = { kind: 'serving', leaderEpoch, serving }
     this.#loadFailures = 0
     this.#log('loaded', leaderEpoch, serving, { endOffset, ms: Math.round(clock.monotonic() - startedMs) })
+    if (endOffset > partition.highWatermark) markReached('a coordinator has loaded uncommitted records')
     serving.start()
     this.#passMetadata()
     this.#deps.scheduleLeadershipCheck(this)
@@ -257,6 +261,7 @@ export class CoordinatorPartition<T extends ShardTypes> implements ShardOwner<T>
       { partition: this.partition.name, error },
       `${this.#deps.format.contents} may differ from the log, reloading from the log`,
     )
+    markReached('the state of a coordinator may differ from its log')
     this.#unload(error)
     this.checkLeadership()
   }

@@ -3,8 +3,10 @@
  * with `completeJoin`, when all members have joined or the rebalance timeout expires. The leader's assignment then
  * makes the group Stable (sync.ts).
  */
+import { assert } from '../../../../common/assert.ts'
 import type { ErrorName } from '../../../../common/errors.ts'
 import type { Millis } from '../../../../common/ids.ts'
+import { markReached } from '../../../../common/mark.ts'
 import type { JoinGroupResponse, SyncGroupResponse } from '../requests.ts'
 import type { Operation } from '../operation.ts'
 import type { ClassicGroup, ClassicMember } from './group.ts'
@@ -135,6 +137,7 @@ function completeJoin(op: Operation, group: ClassicGroup): void {
     op.append(groupMetadataRecord(group))
     return reportFinishedRebalance(op, group)
   }
+  markReached('a classic group starts a generation')
   group.transitionTo('CompletingRebalance', op.now.wallMs)
   for (const member of group.members.values()) {
     const token = group.stopAwaitingJoin(member)
@@ -143,6 +146,7 @@ function completeJoin(op: Operation, group: ClassicGroup): void {
     restartSession(op, group, member, member.sessionTimeoutMs)
     group.pendingSync.add(member.memberId)
   }
+  assert(group.awaitingJoinCount === 0, 'a new generation must answer every pending JoinGroup')
   scheduleSyncTimeout(op, group)
 }
 
