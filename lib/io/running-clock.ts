@@ -18,16 +18,20 @@ const lateMs: Millis = 20
 export class RunningClock implements Clock {
   /** Called with the length of each gap that was not counted in full. It must not throw. */
   onPause: ((pauseMs: Millis) => void) | undefined
+  /** Called at least ten times a second, with the real time by which the call is late. It must not throw. */
+  onTick: ((delayMs: Millis) => void) | undefined
   readonly #real: Clock
   #readAt: Millis
   /** The total real time that was not counted. */
   #skippedMs: Millis = 0
-  #tick: Timer
+  #tickTimer: Timer | undefined
+  /** The real time at which the next tick is due, or Infinity after `close`. */
+  #tickDueAt: Millis = 0
 
   constructor(real: Clock) {
     this.#real = real
     this.#readAt = real.monotonic()
-    this.#tick = this.#scheduleTick()
+    this.#scheduleTick()
   }
 
   now(): Timestamp {
@@ -51,6 +55,8 @@ export class RunningClock implements Clock {
     let isCancelled = false
     const check = (): void => {
       const leftMs = deadline - this.monotonic()
+      // Wakeups are most of an idle node's CPU time, so a tick that is due soon shares this one.
+      if (this.#tickDueAt - this.#readAt < tickMs / 2) this.#tick()
       const wasInterrupted = skippedMs !== this.#skippedMs
       skippedMs = this.#skippedMs
       if (wasInterrupted && leftMs > 0) timer = this.#real.after(leftMs, check)
@@ -68,13 +74,20 @@ export class RunningClock implements Clock {
   }
 
   close(): void {
-    this.#tick.cancel()
+    this.#tickTimer?.cancel()
+    this.#tickDueAt = Infinity
   }
 
-  #scheduleTick(): Timer {
-    return this.#real.after(tickMs, () => {
-      this.monotonic()
-      this.#tick = this.#scheduleTick()
-    })
+  #tick(): void {
+    this.monotonic()
+    const delayMs = this.#readAt - this.#tickDueAt
+    this.#scheduleTick()
+    this.onTick?.(delayMs)
+  }
+
+  #scheduleTick(): void {
+    this.#tickTimer?.cancel()
+    this.#tickDueAt = this.#readAt + tickMs
+    this.#tickTimer = this.#real.after(tickMs, () => this.#tick())
   }
 }

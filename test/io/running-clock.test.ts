@@ -32,6 +32,17 @@ t.test('a timer fires after its delay in running time, unless it is cancelled', 
   t.strictSame(fired, [['kept', 1000]])
 })
 
+t.test('a process with frequent timers does not wake up for ticks as well', async (t) => {
+  const real = new SimulatedClock()
+  const clock = new RunningClock(real)
+  const ticks = []
+  clock.onTick = () => ticks.push(real.monotonic())
+  const repeat = () => clock.after(60, repeat)
+  repeat()
+  await real.pass(300)
+  t.strictSame(ticks, [60, 120, 180, 240, 300])
+})
+
 t.test('a message that arrived during a pause is read before the timer that would have given up on it', async (t) => {
   const server = createServer().listen(0, '127.0.0.1')
   t.teardown(() => server.close())

@@ -172,6 +172,7 @@ function watchEventLoop(
   const runningClock = new RunningClock(clock)
   const turns = new Turns(clock, limits?.turnBudgetMs)
   const longTurns = ownsProcess ? new LongTurns({ clock, turns, logger }) : undefined
+  runningClock.onTick = (delayMs) => longTurns?.check(delayMs)
   ports.push(() => [runningClock, longTurns].forEach((part) => part?.close()))
   return { runningClock, turns }
 }

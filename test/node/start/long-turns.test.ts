@@ -1,23 +1,20 @@
 /** Tests the log line for a blocked event loop. */
 import { setImmediate as turn } from 'node:timers/promises'
 import t, { type Test } from 'tap'
-import { systemClock } from '../../../lib/common/system-deps.ts'
+import { RunningClock } from '../../../lib/io/running-clock.ts'
 import { Turns } from '../../../lib/io/turns.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { LongTurns } from '../../../lib/node/start/process/long-turns.ts'
+import { SimulatedClock } from '../../support/clock.ts'
 
 /** Starts a monitor. Its clock is simulated, so that the test does not depend on how busy the machine is. */
 function watch(t: Test) {
-  const timers = []
-  let nowMs = 0
-  const clock = {
-    ...systemClock,
-    monotonic: () => nowMs,
-    after: (ms, fire) => (timers.push([nowMs + ms, fire]), { cancel() {} }),
-  }
+  const clock = new SimulatedClock()
+  const running = new RunningClock(clock)
   const turns = new Turns(clock)
   const lines = []
   const monitor = new LongTurns({ clock, turns, logger: { ...silentLogger, warn: (fields) => lines.push(fields) } })
+  running.onTick = (delayMs) => monitor.check(delayMs)
   t.teardown(() => monitor.close())
   return {
     turns,
@@ -26,16 +23,13 @@ function watch(t: Test) {
     compute(ms: number): void {
       const before = process.cpuUsage()
       while (Object.values(process.cpuUsage(before)).reduce((sum, micros) => sum + micros) < ms * 1000);
-      nowMs += ms
+      clock.suspend(ms)
     },
-    suspend: (ms: number) => void (nowMs += ms),
+    suspend: (ms: number) => clock.suspend(ms),
     async check(): Promise<void> {
       await turn()
-      for (const _ of ['check', 'log']) {
-        const [at, fire] = timers.shift()
-        nowMs = Math.max(nowMs, at)
-        fire()
-      }
+      // Without real turns in between, which could bring an unrelated garbage collection.
+      for (const ms of [0, 1]) clock.advance(ms)
     },
   }
 }

@@ -5,7 +5,6 @@ import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { LogLimit } from '../../../common/log-limit.ts'
 import type { Turns } from '../../../io/turns.ts'
 
-const checkMs: Millis = 100
 /** A check that is this late is logged. The shortest default timeout, for Raft's fetches, is ten times as long. */
 const longMs: Millis = 100
 const linesPerMinute = 6
@@ -18,11 +17,14 @@ export interface LongTurnDeps {
   readonly logger: Logger
 }
 
-/** Watches the event loop of this process until `close`. */
+/** Watches the event loop of this process until `close`. Its owner calls `check` from a periodic timer. */
 export class LongTurns {
   readonly #deps: LongTurnDeps
   readonly #limit = new LogLimit(linesPerMinute)
+  /** The timer of a line that is about to be logged. */
   #timer: Timer | undefined
+  /** The CPU time of the process at the last check. */
+  #cpu = process.cpuUsage()
   /** The longest garbage collection since the last check. */
   #gcMs: Millis = 0
   readonly #collections = new PerformanceObserver((list) => {
@@ -32,7 +34,6 @@ export class LongTurns {
   constructor(deps: LongTurnDeps) {
     this.#deps = deps
     this.#collections.observe({ type: 'gc' })
-    this.#schedule()
   }
 
   close(): void {
@@ -40,22 +41,23 @@ export class LongTurns {
     this.#collections.disconnect()
   }
 
-  #schedule(): void {
-    const { clock, turns } = this.#deps
-    const due = clock.monotonic() + checkMs
-    const cpu = process.cpuUsage()
-    turns.takeLongest()
-    this.#gcMs = 0
-    this.#timer = clock.after(checkMs, () => {
-      const delayMs = clock.monotonic() - due
-      if (delayMs < longMs) return this.#schedule()
-      const { user, system } = process.cpuUsage(cpu)
-      // Node.js reports a garbage collection only in the turn after it.
-      this.#timer = clock.after(1, () => {
-        this.#log(delayMs, (user + system) / 1000)
-        this.#schedule()
-      })
+  /** Logs the time since the last check, if the timer of this one was `delayMs` late. */
+  check(delayMs: Millis): void {
+    if (this.#timer !== undefined) return
+    if (delayMs < longMs) return this.#reset()
+    const { user, system } = process.cpuUsage(this.#cpu)
+    // Node.js reports a garbage collection only in the turn after it.
+    this.#timer = this.#deps.clock.after(1, () => {
+      this.#log(delayMs, (user + system) / 1000)
+      this.#reset()
     })
+  }
+
+  #reset(): void {
+    this.#timer = undefined
+    this.#cpu = process.cpuUsage()
+    this.#gcMs = 0
+    this.#deps.turns.takeLongest()
   }
 
   #log(delayMs: Millis, cpuMs: Millis): void {
