@@ -4,7 +4,7 @@ import { parseBootstrap } from '../../lib/client/bootstrap.ts'
 import { Cluster } from '../../lib/client/cluster.ts'
 import { Connection } from '../../lib/client/connection.ts'
 import { ResponseError, ClientError } from '../../lib/client/errors.ts'
-import { listOffsets } from '../../lib/client/admin/offsets.ts'
+import { listOffsets, offsetsOfLeader } from '../../lib/client/admin/offsets.ts'
 import { errorCode } from '../../lib/common/errors.ts'
 import { encodeResponse, readRequestHeader } from '../../lib/protocol/frames.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
@@ -190,6 +190,14 @@ t.test('the error for an unreachable advertised address points to advertised.lis
     message:
       /Broker 1 is advertised as kafka.internal:9092, which this machine cannot reach: connection refused[^]*fake:9001 is reachable[^]*advertised.listeners/,
   })
+})
+
+t.test('the offsets of a leader with thousands of partitions are complete and in order', async (t) => {
+  const fake = new FakeCluster(1)
+  const expected = fake.addTopic('t', 2100).map((partition, index) => (partition.startOffset = index))
+  const queries = expected.map((partition) => ({ topic: 't', partition, timestamp: -2 }))
+  const offsets = (await offsetsOfLeader(fake.client(), queries, 5000)).map(({ offset }) => offset)
+  t.strictSame(offsets, expected)
 })
 
 t.test('requests are sent to the new leader after a leader change', async (t) => {

@@ -4,7 +4,7 @@ import type { Millis, NodeId, Offset, Timestamp } from '../../common/ids.ts'
 import { addTo } from '../../common/lists.ts'
 import { listOffsets as listOffsetsApi } from '../../protocol/schemas/02-list-offsets.ts'
 import type { Cluster } from '../cluster.ts'
-import { ResponseError } from '../errors.ts'
+import { ClientError, ResponseError } from '../errors.ts'
 import { groupByTopic, partitionKey } from '../topic-partition.ts'
 import { withTimeLimit } from '../time-limit.ts'
 
@@ -76,13 +76,18 @@ export function offsetsOfLeader(
 ): Promise<readonly OffsetResult[]> {
   const [{ topic, partition } = { topic: '', partition: 0 }] = queries
   const message = `The leader of ${topic}/${partition} did not respond within ${timeoutMs} ms.`
+  const { clock } = cluster.deps
+  const deadline = clock.monotonic() + timeoutMs
   const listInPages = async (): Promise<readonly OffsetResult[]> => {
     const results: OffsetResult[] = []
-    for (let start = 0; start < queries.length; start += pageSize)
-      results.push(...(await listOffsets(cluster, queries.slice(start, start + pageSize), timeoutMs, isolation)))
+    for (let start = 0; start < queries.length; start += pageSize) {
+      const leftMs = deadline - clock.monotonic()
+      if (leftMs <= 0) throw new ClientError('timeout', message)
+      results.push(...(await listOffsets(cluster, queries.slice(start, start + pageSize), leftMs, isolation)))
+    }
     return results
   }
-  return withTimeLimit(cluster.deps.clock, timeoutMs, message, listInPages())
+  return withTimeLimit(clock, timeoutMs, message, listInPages())
 }
 
 async function queryLeader(
