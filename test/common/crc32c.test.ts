@@ -2,6 +2,7 @@
 import { deepStrictEqual } from 'node:assert'
 import fc from 'fast-check'
 import t from 'tap'
+import { range } from '../support/range.ts'
 import { crc32c, crc32cOfRange, crc32cPortable } from '../../lib/common/crc32c.ts'
 import { loadFolding, smallestFoldedBytes } from '../../lib/common/crc32c-folding.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
@@ -20,7 +21,7 @@ function bitwise(data: Uint8Array): number {
 }
 
 t.test('the checksums match the test vectors of RFC 3720 and the standard check value', async (t) => {
-  const ascending = Uint8range(32)
+  const ascending = Uint8Array.from(range(32))
   const vectors: readonly [string, Uint8Array, number][] = [
     ['check', Buffer.from('123456789'), 0xe3069283],
     ['empty', Buffer.alloc(0), 0],

@@ -6,7 +6,7 @@ import { until } from '../../support/waiting.ts'
 
 t.test('a change that is made during a write is confirmed only by the next write', async (t) => {
   const writes: ((result: { error: string }) => void)[] = []
-  const owner = { snapshot: () => ({ state: {}, onStored: () => undefined }) }
+  const owner = { snapshot: () => ({ state: { startOffset: 0 }, onStored: () => undefined }) }
   const deps = { router: { call: () => new Promise((resolve) => writes.push(resolve)) }, clock: { monotonic: () => 0 } }
   const writer = new ProgressWriter({ groupId: 'workers', topicId: 'jobs', partition: 0 }, owner, deps)
   const confirmed: string[] = []

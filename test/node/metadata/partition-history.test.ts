@@ -14,6 +14,7 @@ import {
 import type { MetadataRecord, PartitionChangeRecord, PartitionState } from '../../../lib/node/metadata/records.ts'
 import { replay } from '../../../lib/node/metadata/replay.ts'
 import { assertMatch } from '../../support/assertions.ts'
+import { range } from '../../support/range.ts'
 import { noChange } from '../controller/cluster.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { brokerRecord, partitionRecord } from './plain-records.ts'

@@ -334,7 +334,7 @@ t.test('a write succeeds only if all its steps do, and any error other than a st
     const seen = new Set()
     const record = (step) => () => void seen.add(step)
     const write = (_, done) => void turn().then(() => done(writeError))
-    const flush = () => (flushError ? Promise.reject(flushError) : turn().then(record('flushed')))
+    const flush = () => (flushError ? Promise.reject(flushError as Error) : turn().then(record('flushed')))
     const log = { logEndOffset: 4, storedEndOffset: 5, write }
     const options = { flushMessages: flushError ? 1 : (row.flushMessages ?? 2) }
     const state = { log, options, role: { kind: 'leader', leaderEpoch: 3 }, flushed: { endOffset: 4 } }
