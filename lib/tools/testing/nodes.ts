@@ -203,8 +203,9 @@ export class TestNodes {
     const before = systemClock.now()
     while (systemClock.now() <= before) await delay(systemClock, 1)
     this.#skipped.skip(systemClock.now(), ms)
-    await Promise.all([...this.#agingClocks.values()].map((clock) => clock.advance(ms)))
-    await this.#sessions.expire(silentClient)
+    // Sessions expire in the same turn, because a silent client's next heartbeat would otherwise renew its session.
+    const expiring = this.#sessions.expire(silentClient)
+    await Promise.all([expiring, ...[...this.#agingClocks.values()].map((clock) => clock.advance(ms))])
   }
 
   /** Waits until every node has applied the latest metadata that is known to any node. */
