@@ -240,7 +240,7 @@ function play(
 ): Promise<void> {
   if (plan.restores) return playRestores(scene, deps)
   if (special === undefined) return runClients(seed, plan, scene, deps)
-  return 'mode' in special ? playPartialFault(special, scene, deps) : playWrongDisk(special, scene, deps)
+  return 'mode' in special ? playPartialFault(special, plan, scene, deps) : playWrongDisk(special, scene, deps)
 }
 
 /** Clients bootstrap from different brokers, so that they do not all depend on the first one. */

@@ -11,6 +11,7 @@ import { delay } from '../../../lib/io/delay.ts'
 import { longestGap, type Write, Writer } from '../../support/steady-writer.ts'
 import { clientPort, random, type SimulatedNode } from '../cluster.ts'
 import type { Scene } from '../faults/scene.ts'
+import type { Plan } from '../plan.ts'
 import { eventually, type JobDeps, readTopic } from '../jobs/job.ts'
 import { whyNotWhole } from '../progress.ts'
 import { limitOf, linkKinds, type PartialCase, replicasOf } from './cases.ts'
@@ -31,7 +32,7 @@ function clientAt(id: NodeId): Cluster {
   )
 }
 
-export async function playPartialFault(partial: PartialCase, scene: Scene, deps: JobDeps): Promise<void> {
+export async function playPartialFault(partial: PartialCase, plan: Plan, scene: Scene, deps: JobDeps): Promise<void> {
   const { clock, topic, choice } = deps
   const assignments = deps.brokerIds.map((id) => replicasOf(id, partial))
   const newTopic = { name: topic, partitions: -1, replicationFactor: -1, configs: {}, assignments }
@@ -51,7 +52,7 @@ export async function playPartialFault(partial: PartialCase, scene: Scene, deps:
   const faultAt = clock.monotonic()
   const acksAll = writers.map(({ all }) => all)
   if (partial.mode === 'noise') await makeNoise(partial, observer, scene, deps)
-  else await outlast(partial, observer, acksAll, scene, deps)
+  else await outlast(partial, observer, acksAll, plan, scene, deps)
   for (const { all, one } of writers) for (const writer of [all, one]) writer.stop()
   // A leader that is replaced loses the records with acks=1 that it has not replicated.
   const mayBeLost = (partition: number, { acks, sentAt }: Write) =>
@@ -81,6 +82,7 @@ async function outlast(
   partial: PartialCase,
   observer: Observer,
   writers: readonly Writer[],
+  plan: Plan,
   scene: Scene,
   deps: JobDeps,
 ): Promise<void> {
@@ -119,7 +121,8 @@ async function outlast(
   await delay(clock, 300)
   for (const [partition, { writes }] of writers.entries()) {
     const problem =
-      isProtected(partition) && (timingProblem(writes, faultAt, limitMs, endAt) ?? churnProblem(partition, observer))
+      isProtected(partition) &&
+      (timingProblem(writes, faultAt, limitMs, endAt, plan) ?? churnProblem(partition, observer))
     if (problem) fail(`partition ${partition}: ${problem}`)
   }
   end()
@@ -129,13 +132,20 @@ async function outlast(
   await eventually({ ...deps, fail }, recoveryMs, async () => whyNotWhole(scene))
 }
 
-function timingProblem(writes: readonly Write[], faultAt: Millis, limitMs: Millis, endAt: Millis): string | undefined {
+function timingProblem(
+  writes: readonly Write[],
+  faultAt: Millis,
+  limitMs: Millis,
+  endAt: Millis,
+  { flushes, diskMs }: Plan,
+): string | undefined {
   const gapMs = longestGap(writes, faultAt, endAt)
   if (gapMs > limitMs) return `no write was acknowledged for ${Math.round(gapMs)} ms`
   const latency = ({ sentAt, ackedAt = Infinity }: Write) => ackedAt - sentAt
   const usualMs = Math.max(...writes.filter(({ sentAt }) => sentAt < faultAt - 200).map(latency))
   const later = writes.filter(({ sentAt }) => sentAt > faultAt + limitMs + 1000 && sentAt < endAt)
-  const slow = later.filter((write) => latency(write) > 2 * usualMs + 50)
+  // A write that starts a segment file waits for more flushes, and the time before the fault is too short to show one.
+  const slow = later.filter((write) => latency(write) > 2 * usualMs + 50 + (flushes ? 3 * diskMs : 0))
   if (slow.length <= Math.ceil(later.length / 100)) return undefined
   return `${slow.length} of ${later.length} writes were still slow, such as ${JSON.stringify(slow[0])}; the fault began at ${faultAt}`
 }
