@@ -76,7 +76,10 @@ export class ScriptCluster {
       case 'elect':
         return this.#elect(args)
       case 'messages':
-        return this.#flying.forEach((m) => this.#print(m))
+        // Messages are ordered only within a link.
+        return this.#flying
+          .toSorted((a, b) => a.from.id - b.from.id || a.to.id - b.to.id)
+          .forEach((m) => this.#print(m))
       case 'cut':
         return this.#cutLinks(first)
       case 'isolate':

@@ -200,18 +200,19 @@ export class HistoryClassic extends HistoryMember {
         if (this.#assignor === 'cooperative' && had.some((place) => !places.includes(place))) this.#rejoin()
         return
       }
-      case 'REBALANCE_IN_PROGRESS':
-        return this.#rejoin()
-      case 'ILLEGAL_GENERATION':
-        return this.#lose()
-      case 'FENCED_INSTANCE_ID':
-        return this.end()
-      case 'UNKNOWN_MEMBER_ID':
       case 'GROUP_ID_NOT_FOUND':
         return this.#forget()
       default:
-        return unexpected(`SyncGroup of ${this.options.name}`, synced)
+        return this.#handleError('SyncGroup', synced)
     }
+  }
+
+  #handleError(api: string, response: { readonly error: string }): void {
+    if (response.error === 'REBALANCE_IN_PROGRESS') this.#rejoin()
+    else if (response.error === 'ILLEGAL_GENERATION') this.#lose()
+    else if (response.error === 'FENCED_INSTANCE_ID') this.end()
+    else if (response.error === 'UNKNOWN_MEMBER_ID') this.#forget()
+    else if (response.error !== 'NONE') unexpected(`${api} of ${this.options.name}`, response)
   }
 
   #heartbeat(): void {
@@ -220,22 +221,7 @@ export class HistoryClassic extends HistoryMember {
     this.send(
       'heartbeat',
       { groupId, generationId: this.#generation, memberId: this.memberId, groupInstanceId: instanceId },
-      (response) => {
-        switch (response.error) {
-          case 'NONE':
-            return
-          case 'REBALANCE_IN_PROGRESS':
-            return this.#rejoin()
-          case 'ILLEGAL_GENERATION':
-            return this.#lose()
-          case 'FENCED_INSTANCE_ID':
-            return this.end()
-          case 'UNKNOWN_MEMBER_ID':
-            return this.#forget()
-          default:
-            return unexpected(`Heartbeat of ${this.options.name}`, response)
-        }
-      },
+      (response) => this.#handleError('Heartbeat', response),
       () => undefined,
     )
   }

@@ -2,6 +2,7 @@
 import type { ConsumerGroupHeartbeatResponse } from '../../../lib/node/coordinator/groups/requests.ts'
 import type { TopicPartitions } from '../../../lib/node/coordinator/groups/records.ts'
 import { HistoryMember, type MemberOptions, type Place, placeOf, unexpected } from './history-member.ts'
+import { plainHeartbeat } from './plain-requests.ts'
 
 const beatEveryMs = 3000
 
@@ -58,7 +59,7 @@ export class HistoryConsumer extends HistoryMember {
 
   #part(memberEpoch: number): void {
     const { groupId, instanceId } = this.options
-    const request = { groupId, memberId: this.memberId, memberEpoch, instanceId, ...unchanged }
+    const request = { ...plainHeartbeat, groupId, memberId: this.memberId, memberEpoch, instanceId }
     this.hold([])
     this.send(
       'consumerGroupHeartbeat',
@@ -88,7 +89,7 @@ export class HistoryConsumer extends HistoryMember {
           subscribedTopicRegex: this.#regex ?? '',
           serverAssignor: this.#assignor,
         }
-      : unchanged
+      : {}
     const topicPartitions = all || this.#sendsOwned ? owned : null
     const regex = joins && this.#regex === null ? { subscribedTopicRegex: null } : {}
     this.#sendsAll = false
@@ -96,11 +97,11 @@ export class HistoryConsumer extends HistoryMember {
     this.send(
       'consumerGroupHeartbeat',
       {
+        ...plainHeartbeat,
         groupId,
         memberId: this.memberId,
         memberEpoch: this.#epoch,
         instanceId,
-        ...unchanged,
         ...fields,
         ...regex,
         topicPartitions,
@@ -155,13 +156,3 @@ export class HistoryConsumer extends HistoryMember {
     })
   }
 }
-
-const unchanged = {
-  rackId: null,
-  rebalanceTimeoutMs: -1,
-  subscribedTopicNames: null,
-  subscribedTopicRegex: null,
-  serverAssignor: null,
-  topicPartitions: null,
-  bringsMemberId: true,
-} as const

@@ -380,6 +380,22 @@ inBothFormats('a saved producer snapshot stays usable after a checkpoint fails t
   await store.close()
 })
 
+inBothFormats('a log keeps its records if its checkpoint fails and the next one succeeds', async (t, disk) => {
+  const store = await disk.open()
+  const [log, other] = [await store.logs.open(partition(0)), await store.logs.open(partition(1))]
+  await checkpoint(store)
+  await appendOne(log)
+  disk.faults.write = noSpace
+  await assertRejects(t, Promise.all([appendOne(other), checkpoint(store)]), { message: /no space/ })
+  disk.faults.write = undefined
+  await until('there is space', () => store.logs.state === 'open')
+  await appendOne(other)
+  await store.close()
+  const next = await disk.open()
+  t.equal((await readAll(await next.logs.open(partition(0)))).length, 1)
+  await next.close()
+})
+
 t.test('the next checkpoint writes the producer snapshot of a failed checkpoint', async (t) => {
   const state = new LogState(partition(0), 1, 0, await emptyPages())
   state.append(tinyBatch({ base: 0, producerId: 7, producerEpoch: 0, sequence: 0 }), 100)

@@ -30,10 +30,10 @@ t.test('each change is written once, or again after a failure, and format 3 has 
       failed()
     }
     assert.equal(state.recordedStart, 0)
-    const written = ['P0', 'P1', 'D0', 'B0', 'F7', 'S2', 'R0', '-A9', 'L', 'W']
+    const written = ['-A9', 'B0', 'D0', 'F7', 'L', 'P0', 'P1', 'R0', 'S2', 'W']
     assert.deepEqual(save(format), format === 4 ? written : written.filter((name) => !/[DBR]/.test(name)))
-    assert.deepEqual([save(format), state.recordedStart], [['P1', 'L'], 1])
-    assert.deepEqual(save(4), format === 4 ? ['P1', 'L'] : ['P1', 'D0', 'B0', 'L'], 'an upgrade saves the groups')
+    assert.deepEqual([save(format), state.recordedStart], [['L', 'P1'], 1])
+    assert.deepEqual(save(4), format === 4 ? ['L', 'P1'] : ['B0', 'D0', 'L', 'P1'], 'an upgrade saves the groups')
   })
 })
 
@@ -47,7 +47,7 @@ t.test('format 3 forgets the groups that were deleted', async (t) => {
 t.test('a deleted log loses its high watermark, and finally leaves a tombstone', async (t) => {
   const { state, save, apply, records } = savedIndex(sizes)
   state.dropped = true
-  t.strictSame([save(), apply([markGone(1)])], [['L', '-W'], ['L']])
+  t.strictSame([save(), apply([markGone(1)])], [['-W', 'L'], ['L']])
   t.strictSame(decodeJson(logKey(1), records.get('L'), 'the record'), { gone: true })
 })
 

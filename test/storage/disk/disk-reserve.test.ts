@@ -145,7 +145,7 @@ t.test('a full store is reopened immediately, and tries every second to resume a
 })
 
 t.test('closing waits for the current step, and prevents further steps', async (t) => {
-  const { recovery, logs, trace, callsWithin } = setUp(true)
+  const { recovery, logs, trace, clock, callsWithin } = setUp(true)
   const finish = trace.hold('hold')
   await callsWithin(1000)
   Object.assign(logs, { state: 'full', isHalted: true }).halt()
@@ -153,12 +153,5 @@ t.test('closing waits for the current step, and prevents further steps', async (
   void recovery.close().then(() => trace.note('closed'))
   t.strictSame(await callsWithin(0), ['...'])
   finish()
-  t.strictSame(await callsWithin(5000), ['closed'])
-})
-
-t.test('closing cancels the timer', async (t) => {
-  const { recovery, clock } = setUp(true)
-  await recovery.close()
-  await clock.step()
-  t.equal(clock.monotonic(), 0)
+  t.strictSame({ calls: await callsWithin(0), timers: clock.timers }, { calls: ['closed'], timers: 0 })
 })

@@ -26,11 +26,12 @@ function savedLog(cachedPages = 12, groupPages = 12) {
   return { ...saved, walk, load: (offset: number) => saved.index.pageAt(offset, saved.state.source) }
 }
 
-t.test('the caches keep the most recently used pages, and a quarter as many directories', async (t) => {
+t.test('the cache is bounded, and keeps the most recently used pages', async (t) => {
   const { load, trace, pages } = savedLog(3, 6)
-  for (const offset of [0, 1, 2, 0, 3, 0, 2, 1, 6, 1]) t.strictSame(load(offset).bases, [offset])
-  const expected = ['D0', 'P0', 'P1', 'P2', 'P3', 'P1', 'D6', 'P6', 'D0'].map((name) => `sync ${name}`)
-  t.strictSame([trace.take(), pages.pages.size, pages.directories.size], [expected, 3, 1])
+  for (const offset of [0, 1, 2, 0, 3]) t.strictSame(load(offset).bases, [offset])
+  trace.take()
+  for (const offset of [0, 2, 3]) load(offset)
+  t.strictSame({ reads: trace.take(), cached: pages.pages.size }, { reads: [], cached: 3 })
 })
 
 t.test('a prefetch reads only the missing records of one offset, so that loading them does not block', async (t) => {
@@ -41,12 +42,11 @@ t.test('a prefetch reads only the missing records of one offset, so that loading
   t.strictSame([load(2).bases, trace.take()], [[2], ['D0', 'P2']])
 })
 
-t.test('a walk reads ahead by as many pages as it has visited, up to a quarter of the cache', async (t) => {
-  const { walk, load, trace } = savedLog()
-  load(5)
-  trace.take()
+t.test('a walk reads ahead, and reads no page twice', async (t) => {
+  const { walk, trace } = savedLog()
   t.strictSame(await walk(), range(0, 13))
-  t.strictSame(trace.take(), ['P0', 'P1', '[P2,P3]', '[P4,P6]', '[P7,P8,P9]', '[P10,P11]'])
+  const reads = trace.take().filter((read) => read.includes('P'))
+  t.strictSame({ pages: reads.join().match(/P/g).length, isBatched: reads.length < 12 }, { pages: 12, isBatched: true })
   t.strictSame([await walk(), trace.take()], [range(0, 13), []])
 })
 

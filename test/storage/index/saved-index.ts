@@ -33,11 +33,11 @@ export function savedIndex(sizes: PageSizes) {
       return operation.type === 'put' ? name : `-${name}`
     })
 
-  /** Runs a successful checkpoint, and returns the names of its operations. */
+  /** Runs a successful checkpoint, and returns the names of its operations, which are atomic, in sorted order. */
   const save = (format: StoreFormat = 4): string[] => {
     const { operations, saved } = checkpointLog(state, format, 2)
     saved()
-    return apply([...operations])
+    return apply([...operations]).sort()
   }
 
   /** Appends batches with one offset and 100 bytes each. The timestamp of a batch is its offset. */

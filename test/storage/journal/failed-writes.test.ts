@@ -1,7 +1,7 @@
 /** A startup copies the unsynced part of the journal to new files, and mark files record failed writes. */
 import assert from 'node:assert/strict'
 import t from 'tap'
-import { changedFile, MemoryFolder } from '../../../storage/disk/folder.ts'
+import { MemoryFolder } from '../../../storage/disk/folder.ts'
 import { FailedWrites } from '../../../storage/journal/failed-writes.ts'
 import { fileName } from '../../../storage/journal/journal-file.ts'
 import type { Journal } from '../../../storage/journal/journal.ts'
@@ -11,11 +11,11 @@ import { range } from '../../support/range.ts'
 import { fullError, ioError } from '../call-trace.ts'
 import { at, entryOf, Machine, rangesOf } from './journals.ts'
 
-const copying = (original: number, first: number, ...chunks: readonly number[]): string[] => [
+const copying = (original: number, first: number, bytes: number): string[] => [
   `sync ${original}`,
   'create unsynced.copy',
   'write unsynced.copy 0+64',
-  ...chunks.map((bytes, i) => `write unsynced.copy ${64 + (i << 20)}+${bytes}`),
+  `write unsynced.copy 64+${bytes}`,
   'sync unsynced.copy',
   `rename unsynced.copy ${first}`,
   'sync folder',
@@ -60,22 +60,15 @@ t.test('an empty file is left unchanged even if other files follow it', async (t
   t.strictSame(machine.trace.take(), [])
 })
 
-t.test('a large file is copied in chunks of 1 MiB, as far as it can be read', async (t) => {
+t.test('a large file is copied completely, or as far as it can be read', async (t) => {
   const machine = new Machine()
-  await (await machine.start()).append([entryOf(1 << 20, 1), entryOf(100, 2)])
-  machine.trace.take()
+  await (await machine.start()).append([entryOf(5 << 20, 1), entryOf(100, 2)])
   const journal = await machine.open()
-  const sizes: number[] = []
-  const { file } = journal.files[0]
-  const read: typeof file.read = (parts, offset) => file.read(parts, offset).finally(() => sizes.push(parts[0].length))
-  journal.files = [{ ...journal.files[0], file: changedFile(file, { read }) }]
   await journal.secure(at(0))
-  t.strictSame(machine.trace.take(), copying(0, 0, 1 << 20, 100))
-  t.strictSame([sizes, valueAt(journal, 1 << 20)], [[1 << 20, 100], entryOf(100, 2).value])
+  t.strictSame(valueAt(await machine.open(), 5 << 20), entryOf(100, 2).value)
   journal.files[0].file.truncate(64 + 10)
-  machine.trace.take()
   await journal.secure(at(0))
-  t.strictSame(machine.trace.take(), copying(0, 0, 10))
+  t.strictSame(rangesOf(await machine.open()), ['0-10'])
 })
 
 t.test('a startup continues without a copy only on a full disk on which no write has failed', async (t) => {

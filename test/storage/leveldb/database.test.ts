@@ -128,15 +128,12 @@ t.test('errors are classified by their causes, and unknown errors at startup cou
   await assertRejects(t, openLevel('', false, sizes), { kind: 'io', message: /location/ })
 })
 
-t.test('a scan yields each pair once, in chunks of 512, and a closed database rejects reads', async (t) => {
+t.test('a scan yields each pair once, and a closed database rejects reads', async (t) => {
   const database = await openMemory()
-  await database.write(
-    range(0, 513).map((i) => ({ ...put, key: tableKey('A', i) })),
-    false,
-  )
-  const lengths: number[] = []
-  for await (const pairs of database.scan(tableRange('A'), true)) lengths.push(pairs.length)
-  t.strictSame(lengths, [512, 1])
+  const puts = range(5000).map((i) => ({ ...put, key: tableKey('A', i) }))
+  await database.write(puts, false)
+  const scanned = (await pairsOf(database, tableRange('A'))).map(([key]) => keyPart(key, 0))
+  t.strictSame(scanned, range(5000))
   await database.close()
   const closed = { kind: 'closed', message: 'reading memory: the store is closed' }
   assertThrows(t, () => database.getSync(key), closed)

@@ -138,7 +138,9 @@ class History {
     }
     const map = new OffsetMap(1 << 20, new KeyHash({ below: (bound) => this.#random.below(bound), uuid: () => '' }))
     const markers = await this.#markers()
-    await new CleaningRound(target, plan, map, new Throttler(systemClock, () => Infinity), this.#now, 1 << 20).run()
+    const sizes = { readBytes: 1 + this.#random.below(2000), replacementBytes: 1 + this.#random.below(1000) }
+    const throttler = new Throttler(systemClock, () => Infinity)
+    await new CleaningRound(target, plan, map, throttler, this.#now, 1 << 20, sizes).run()
     this.removedMarkers += markers - (await this.#markers())
     const after = await consumed(log)
     for (const [key, value] of before)

@@ -4,9 +4,12 @@
 import t from 'tap'
 import type { ErrorName } from '../../../../lib/common/errors.ts'
 import type { TopicPartition } from '../../../../lib/common/ids.ts'
+import { systemClock } from '../../../../lib/common/system-deps.ts'
+import { runCodecJob } from '../../../../lib/node/broker/codecs/jobs.ts'
 import type { Participation } from '../../../../lib/node/broker/transactions/types.ts'
+import { deferred } from '../../../../storage/deferred.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { batchOf } from '../batches.ts'
+import { batchOf, batchOfSize } from '../batches.ts'
 import { heldBroker, turns, watched } from '../fixture.ts'
 
 /** A coordinator that responds only when the test tells it to. */
@@ -105,24 +108,25 @@ t.test(
   },
 )
 
-t.test('a batch is rejected if a marker arrives between its transaction verification and its append', async (t) => {
-  const participation = new HeldCoordinator()
-  const f = await heldBroker({ participation })
-  const orders = await f.topic('orders')
-  const late = f.produce(orders, data(0), inTransaction)
-  await f.broker.writeMarkers({
-    producerId: 1,
-    producerEpoch: 0,
-    coordinatorEpoch: 1,
-    outcome: 'abort',
-    transactionVersion: 0,
-    partitions: [orders],
+for (const step of ['verified', 'decompressed'])
+  t.test(`a batch is rejected if a marker arrives while the batch is being ${step}`, async (t) => {
+    const [participation, thread] = [new HeldCoordinator(), deferred()]
+    const codecThread = { run: (request) => thread.promise.then(() => runCodecJob(request, systemClock)) }
+    const f = await heldBroker({ participation, codecThread })
+    const orders = await f.topic('orders')
+    const producer = { producerId: 1, producerEpoch: 0 }
+    const batch = batchOfSize(200_000, { ...producer, baseSequence: 0, transactional: true, codec: 'gzip' })
+    const late = f.produce(orders, batch, inTransaction)
+    await turns()
+    if (step === 'decompressed') await participation.answer('NONE')
+    const marker = { ...producer, coordinatorEpoch: 1, outcome: 'abort', transactionVersion: 0 }
+    await f.broker.writeMarkers({ ...marker, partitions: [orders] })
+    await participation.answer('NONE')
+    thread.resolve()
+    assertMatch(t, await late, { error: 'NOT_ENOUGH_REPLICAS' })
+    assertMatch(t, await f.fetch(orders, 0), { lastStableOffset: 1, highWatermark: 1 }, 'nothing hangs')
+    await f.broker.close()
   })
-  await participation.answer('NONE')
-  assertMatch(t, await late, { error: 'NOT_ENOUGH_REPLICAS' })
-  assertMatch(t, await f.fetch(orders, 0), { lastStableOffset: 1, highWatermark: 1 }, 'nothing hangs')
-  await f.broker.close()
-})
 
 t.test("the previous transaction's marker may arrive while the partition is added to the next one", async (t) => {
   const participation = new HeldCoordinator()
