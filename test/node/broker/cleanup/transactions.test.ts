@@ -89,7 +89,8 @@ class History {
 
   async #append(producer: number): Promise<void> {
     const [random, log] = [this.#random, this.#log]
-    const [key, value] = [`k${random.below(8)}`, `v${this.#count++}`]
+    // Some keys are written only once, so that their transactions survive all rounds.
+    const [key, value] = [`k${random.below(8) === 0 ? this.#count : random.below(8)}`, `v${this.#count++}`]
     const baseSequence = this.#sequences.get(producer) ?? 0
     this.#sequences.set(producer, baseSequence + 1)
     const baseOffset = log.logEndOffset
