@@ -117,7 +117,7 @@ export class SimulatedClock implements Clock {
   }
 }
 
-/** A clock that advances by itself: it jumps to the next timer in every turn of the event loop. */
+/** A clock that advances automatically: it jumps to the next timer in every turn of the event loop. */
 export class VirtualClock extends SimulatedClock {
   #isScheduled = false
 

@@ -56,7 +56,7 @@ function begin(fault: PlannedFault, step: Step, scene: Scene, endLoss: () => voi
     later(holdMs, inject({ ...held, holdMs }, scene))
     if (then !== undefined) later(holdMs, then)
   }
-  // The retry is released when its sender hears of the faulty node again, which then has no time to catch up.
+  // The retry is released when its sender sees the faulty node again, which then has no time to catch up.
   const awaitReturn = (): void => {
     const deadline = world.events.now + capped(longestReturnMs)
     later(capped(longestReturnMs), endLoss)

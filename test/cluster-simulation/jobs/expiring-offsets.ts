@@ -1,6 +1,6 @@
 /**
  * Groups with a short offset retention (KIP-211), which alternate between activity and silence. An offset must be kept
- * for the retention time after its last commit, and after its group last had a member. Then it must expire for good.
+ * for the retention time after its last commit, and after its group last had a member. Then it must expire permanently.
  */
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { commitOffsets, fetchOffsets } from '../../../lib/client/admin/group-offsets.ts'

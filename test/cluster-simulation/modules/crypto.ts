@@ -1,9 +1,9 @@
 /** Replaces node:crypto. Random values come from the seed, and nothing runs in the thread pool. */
-import { pbkdf2Sync } from 'node:crypto'
+import * as real from 'node:crypto'
 import { currentWorld } from '../world/world.ts'
 
-export { constants, createHash, createHmac, createPrivateKey, createPublicKey } from 'node:crypto'
-export { pbkdf2Sync, timingSafeEqual, verify, X509Certificate } from 'node:crypto'
+export const { constants, createHash, createHmac, createPrivateKey, createPublicKey } = real
+export const { pbkdf2Sync, timingSafeEqual, verify, X509Certificate } = real
 
 export const randomInt = (bound: number): number => currentWorld().events.current.random.below(bound)
 export const randomBytes = (count: number): Buffer => currentWorld().events.current.random.bytes(count)

@@ -184,7 +184,7 @@ export class MarkerSender {
 
   /** Queues a marker for the next retry, which also happens when leaders change. */
   #queueRetry(pending: PendingMarkers, { topicId, partition }: TopicPartition): void {
-    markReached('a marker is sent again')
+    markReached('a marker is resent')
     const marker = { topicId, partition }
     pending.partitions.set(partitionKey(marker), marker)
     addTo(this.#failed, pending, marker)
