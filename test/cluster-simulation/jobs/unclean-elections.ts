@@ -1,6 +1,6 @@
 /**
  * A topic that allows unclean elections, and therefore loses committed records. Its replicas must still converge, and a
- * consumer must detect every truncation (KIP-320), so that its copy of the partition equals the log in the end.
+ * consumer must detect every truncation (KIP-320), so that its copy of the partition finally equals the log.
  */
 import { throwError } from '../../../lib/client/admin/changes.ts'
 import { createTopics } from '../../../lib/client/admin/topics.ts'
