@@ -63,6 +63,7 @@ async function judge({ name, language, options: described }: Service, label: str
   await runChild('psql', [`${server}/${run}`, '-c', tables])
   const env = {
     ...process.env,
+    NODE_EXTRA_CA_CERTS: undefined, // Reading the certificates would delay every start of Node.js.
     SAMSA_DIR: cwd,
     DATABASE_URL: `${server}/${run}`,
     WEBHOOK_URL: `http://${host}:${endpointPort}/${run}`,

@@ -50,10 +50,16 @@ t.test('a process that has exited is started once, even if a fault restarts it t
 t.test('a kill waits for a pending start, so the transactions of a live process are not aborted', async (t) => {
   const { processes, log, exit, wait } = await supervise()
   exit()
-  await wait(1050)
+  await wait(100)
   await processes.kill(1)
   await processes.startAll()
   t.strictSame(log, ['abort transactions', 'start', 'kill', 'abort transactions', 'start'])
+})
+
+t.test('a process that exits again without a new fault is restarted only after a second', async (t) => {
+  const { log, exit, wait } = await supervise()
+  const startsAfterExit = () => (exit(), wait(500).then(() => log.splice(0).includes('start')))
+  t.strictSame([await startsAfterExit(), await startsAfterExit()], [true, false])
 })
 
 t.test('a process stays down until its fault is over, even if it had exited before the fault', async (t) => {

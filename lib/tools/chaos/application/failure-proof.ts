@@ -24,7 +24,7 @@ const intervalMs: Millis = 100
 /** The number of exits without progress that rules out a wait for a dead member's session. */
 const crashLoopExits = 3
 
-/** The proof of one run's failure. The caller pauses the input and the faults while it waits for a proof. */
+/** The proof of one run's failure. The caller injects no faults while it waits for a proof. */
 export class FailureProof {
   readonly #deps: FailureProofDeps
   readonly #proven = new AbortController()
@@ -56,11 +56,11 @@ export class FailureProof {
     const { recorder, groups, openTransactions, patienceMs } = this.#deps
     const { seen } = recorder
     if (seen.begun?.expect === 'at-most-once') return
-    let [progressAt, count] = [since, undefined as number | undefined]
+    let [progressAt, count] = [since, 0]
     for (; !isOver(); await this.#pause()) {
       const skipped = skippedInputs(seen, to)
       if (skipped.length === 0) return
-      if (skipped.length !== (count ?? skipped.length)) progressAt = recorder.now()
+      if (skipped.length < count) progressAt = recorder.now()
       count = skipped.length
       const quietSince = Math.max(progressAt, seen.processes.at(-1)?.t ?? 0)
       const lostAt = skipped

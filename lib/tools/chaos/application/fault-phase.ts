@@ -75,8 +75,8 @@ const crashPointShare = 0.75
  */
 const exhaustive = { randomMs: 15_000, lagMs: 700 } as const
 
-/** How often the backlog is measured, which examines all records. */
-const backlogCheckMs: Millis = 200
+/** How often the backlog is measured, and how long a record may take to be read back from its input topic. */
+const [backlogCheckMs, backlogMarginMs]: readonly [Millis, Millis] = [200, 3000]
 
 /** How long records are sent singly, so that the requests to a dependency are numbered from the start of a batch. */
 const singleMs: Millis = 1500
@@ -89,9 +89,9 @@ const catchUpMs: Millis = 1000
 
 /**
  * The input of `backlogMs` is sent in one burst before a crash point, so that the fault interrupts a batch of several
- * records. Before that, the application gets at least `minIdleMs` to finish its earlier records.
+ * records. Before that, the input pauses for at least `minIdleMs`, and until the earlier records are finished.
  */
-const [backlogMs, minIdleMs]: readonly [Millis, Millis] = [500, 100]
+const [backlogMs, minIdleMs]: readonly [Millis, Millis] = [500, 50]
 
 /**
  * Factors for the input rate. `aiming` applies before the `aimed` kill, because with more records in flight a commit is
@@ -143,7 +143,7 @@ export class FaultPhase {
     this.#plan = plan
     this.#deps = deps
     this.#hasOnlyState = deps.recorder.seen.destinations.length === 0
-    this.#fixedPace = plan.points.length > 0 ? { held: 1 } : 1
+    this.#fixedPace = plan.points.length > 0 ? 0 : 1
   }
 
   /** The pace at which input must be sent now. */
@@ -156,6 +156,7 @@ export class FaultPhase {
     // Later records could overwrite the effect of the fault before the state is read. A rebalance takes effect only at
     // the next heartbeat, so the input continues until then, or the application would have no work in progress.
     if (this.#hasOnlyState && isInjecting) return this.#isRebalance && requests.joinedAt <= this.#armedAt ? 1 : 0
+    if (this.#isRestarting()) return paces.lagging
     if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
     const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
     if (isExhaustive === true && Math.max(lagMs, this.#backlogAgeMs()) > exhaustive.lagMs + 2 * usualLagMs(profile))
@@ -165,14 +166,26 @@ export class FaultPhase {
   }
 
   /**
+   * Returns whether the application has received no records since it was restarted, so that more input would only delay
+   * its recovery. The first crash point keeps the full rate, which exposes `auto.offset.reset=latest`.
+   */
+  #isRestarting(): boolean {
+    const { recorder, requests, results } = this.#deps
+    if (this.#attempts.size <= 1 || recorder.seen.begun?.sendsRequests === true) return false
+    return Math.max(requests.deliveredAt, results.newestInputAt) < (recorder.seen.processes.at(-1)?.t ?? 0)
+  }
+
+  /**
    * Returns the age of the oldest record that is neither processed nor committed. The newest output does not show a
    * backlog, because an application can keep up with one partition while it falls behind in the others.
    */
   #backlogAgeMs(): Millis {
     const { recorder } = this.#deps
     if (recorder.now() - this.#backlog.checkedAt > backlogCheckMs) {
-      const oldest = pendingInputs(recorder.seen, -Infinity, Infinity).find((input) => !this.#isCommitted(input))
-      this.#backlog = { checkedAt: recorder.now(), ageMs: recorder.now() - (oldest?.t ?? Infinity) }
+      // Records that are much older than the last backlog are finished, and examining them would slow down a long run.
+      const from = this.#backlog.checkedAt - this.#backlog.ageMs - backlogMarginMs
+      const oldest = pendingInputs(recorder.seen, from, Infinity).find((input) => !this.#isCommitted(input))
+      this.#backlog = { checkedAt: recorder.now(), ageMs: oldest === undefined ? 0 : recorder.now() - oldest.t }
     }
     return this.#backlog.ageMs
   }
@@ -272,16 +285,17 @@ export class FaultPhase {
 
   /** Tries a crash point, waits until the application has recovered, and returns whether the point was reached. */
   async #try(point: CrashPoint): Promise<boolean> {
-    const { recorder, signal, startMs, patienceMs, until } = this.#deps
+    const { recorder, signal, startMs, patienceMs } = this.#deps
     const { only, profile, durationMs } = this.#plan
     const isProvoked = provocationOf(point) !== undefined
     const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? Math.min(patienceMs, durationMs) : 0
     const attempt = this.#nextAttempt(point)
     const isSingle = isCallPoint(point) && splitCallPoint(point).number > 1
-    const idleMs = Math.min(backlogMs, Math.max(minIdleMs, 2 * profile.latencyMs))
-    this.#fixedPace = isSingle ? 0 : { held: ((isBatchPoint(point) ? this.#batchFactor : 1) * backlogMs) / idleMs }
     // If only the state is checked, the application is idle here, so it needs a backlog for the fault to interrupt.
-    if (this.#hasOnlyState ? !isSingle : isCallPoint(point) || needsBacklog(point)) await until(() => false, idleMs)
+    const startsIdle = this.#hasOnlyState ? !isSingle : isCallPoint(point) || needsBacklog(point)
+    this.#fixedPace =
+      startsIdle && !isSingle ? { heldMs: (isBatchPoint(point) ? this.#batchFactor : 1) * backlogMs } : 0
+    if (startsIdle) await this.#untilIdle()
     await attempt.arm()
     this.#fixedPace = undefined
     this.#armedAt = recorder.now()
@@ -298,6 +312,17 @@ export class FaultPhase {
     this.#deps.proof.checkOutput()
     if (isBatchPoint(point)) this.#growBatch()
     return isReached
+  }
+
+  /** Gives the application up to twice its usual latency to finish the records that it has been sent. */
+  async #untilIdle(): Promise<void> {
+    const { recorder, results, until } = this.#deps
+    const isFinished = (): boolean =>
+      !results.hasUnreadInput &&
+      recorder.seen.begun?.sendsRequests !== true &&
+      pendingInputs(recorder.seen, this.#healedAt, Infinity).every((input) => this.#isCommitted(input))
+    await until(() => false, minIdleMs)
+    await until(isFinished, Math.min(backlogMs, 2 * this.#plan.profile.latencyMs) - minIdleMs)
   }
 
   #growBatch(): void {
@@ -365,9 +390,11 @@ export class FaultPhase {
     if (this.#plan.only !== undefined) return
     // Wait until the records without output are committed. An earlier kill would make the application read them again,
     // which would hide their loss.
-    await until(() => pending().every((input) => this.#isCommitted(input)), commitWaitMs(this.#plan.profile))
+    const areCommitted = (): boolean => pending().every((input) => this.#isCommitted(input))
+    await until(areCommitted, commitWaitMs(this.#plan.profile))
     proof.checkOutput()
-    this.#fixedPace = 0
+    // Without later records, a partition cannot show whether the application has skipped its records or is stuck.
+    this.#fixedPace = areCommitted() ? 0 : paces.lagging
     await proof.awaitSkipped(healedAt, recoveredAt, () => this.#isOver())
     this.#fixedPace = pace
   }

@@ -1,7 +1,7 @@
 /** Sends records to the topics of an application. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { BatchingProducer, type ProducerRecord } from '../../../client/producer/producer.ts'
-import type { Timestamp } from '../../../common/ids.ts'
+import type { Millis, Timestamp } from '../../../common/ids.ts'
 import type { MadeRecord, SampleRecord } from '../core/application/sample.ts'
 import { delay } from '../../../io/delay.ts'
 
@@ -9,14 +9,15 @@ import { delay } from '../../../io/delay.ts'
 type Encode = (topic: string, record: SampleRecord) => SampleRecord
 
 /**
- * A factor for the rate. Records that become due at a `held` factor are held back, and then sent in one burst. At the
- * pace `single`, records are far enough apart that each is a separate batch.
+ * A factor for the rate. At the pace `single`, records are far enough apart that each is a separate batch. `heldMs`
+ * pauses the input, and prepares the records of that duration for one burst when the pace changes.
  */
-export type Pace = number | { readonly held: number } | 'single'
+export type Pace = number | { readonly heldMs: Millis } | 'single'
 
-/** Returns the number of records per second that become due at a pace. */
-export function rateAt(pace: Pace, rate: number): number {
-  return typeof pace === 'object' ? pace.held * rate : pace === 'single' ? Math.min(rate, 4) : pace * rate
+/** Returns the number of unsent records after `elapsedMs` at a pace, if `unsent` records were due before. */
+export function dueAfter(unsent: number, elapsedMs: Millis, pace: Pace, rate: number): number {
+  if (typeof pace === 'object') return Math.max(unsent, (pace.heldMs / 1000) * rate)
+  return unsent + (elapsedMs / 1000) * (pace === 'single' ? Math.min(rate, 4) : pace * rate)
 }
 
 /** A record as an earlier run has sent it. */
@@ -47,7 +48,7 @@ export async function feed(cluster: Cluster, plan: Feed, isOver: () => boolean):
   let [accrued, accruedAt] = [0, clock.monotonic()]
   for (let number = 0; number < count && !isOver();) {
     const [factor, now] = [pace(), clock.monotonic()]
-    accrued += ((now - accruedAt) / 1000) * rateAt(factor, rate)
+    accrued = number + dueAfter(accrued - number, now - accruedAt, factor, rate)
     accruedAt = now
     const due = typeof factor === 'object' ? 0 : accrued
     for (; number < (due >= count - burst ? count : due); number++) {

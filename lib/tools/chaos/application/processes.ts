@@ -14,8 +14,8 @@ import type { RequestWatch } from './request-watch.ts'
 import type { GroupWatch } from './group-watch.ts'
 import type { ApplicationRecorder } from './recorder.ts'
 
-/** The delay before a process that has exited is restarted, as a supervisor would do. */
-const restartMs: Millis = 1000
+/** The delay before a process that has exited is restarted: after its first exit since a fault, and in a crash loop. */
+const restartMs = { first: 50, repeated: 1000 } as const
 
 /** How long a coordinator may need to notice closed connections. */
 const disconnectDetectionMs: Millis = 3000
@@ -158,11 +158,13 @@ export class WatchedProcesses implements ApplicationProcesses {
   #onExit(instance: number, code: number | undefined): void {
     if (this.#hasStopped || !this.#up.delete(instance)) return
     const isDead = this.#deadMemberFilter()
+    const faultAt = this.#recorder.seen.faults.at(-1)?.t ?? 0
+    const isRepeated = this.ended.some((earlier) => earlier.instance === instance && earlier.t >= faultAt)
     const exit = this.#record(instance, 'ended', code)
     this.ended.push(exit)
     this.#awaitingRestart.set(instance, exit)
     this.#removeMembers(isDead)
-    void delay(this.#clock, restartMs).then(async () => {
+    void delay(this.#clock, isRepeated ? restartMs.repeated : restartMs.first).then(async () => {
       if (this.#awaitingRestart.get(instance) === exit) await this.start(instance)
     })
   }

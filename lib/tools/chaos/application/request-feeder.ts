@@ -4,7 +4,7 @@ import { messageOf } from '../../../common/errors.ts'
 import type { Millis } from '../../../common/ids.ts'
 import type { MadeRecord } from '../core/application/sample.ts'
 import { delay } from '../../../io/delay.ts'
-import { type Feed, rateAt } from './feeder.ts'
+import { dueAfter, type Feed } from './feeder.ts'
 import type { Results } from './results.ts'
 
 /** Sends one record to the application. It rejects unless the application has accepted the record. */
@@ -44,7 +44,7 @@ export class RequestFeeder {
     let [due, dueAt] = [0, this.#clock.monotonic()]
     for (let sent = 0; sent < count && !isOver(); await delay(this.#clock, 10)) {
       const [current, now] = [pace(), this.#clock.monotonic()]
-      due = Math.min(maxInFlight, due + ((now - dueAt) / 1000) * rateAt(current, rate))
+      due = Math.min(maxInFlight, dueAfter(due, now - dueAt, current, rate))
       dueAt = now
       if (typeof current === 'object') continue
       for (; due >= 1 && inFlight.size < maxInFlight; due--, sent++) {

@@ -60,8 +60,8 @@ export class ResultPoller {
     await this.stop()
     for (;;) {
       try {
-        const ids = await this.#poll()
-        return this.#recorder.add({ e: 'printed', t: this.#recorder.now(), ids })
+        await this.#poll()
+        return this.#recorder.add({ e: 'printed', t: this.#recorder.now(), ids: this.#results.printedIds })
       } catch (error) {
         if (this.isFailing) throw error
         await delay(this.#clock, 200)
@@ -69,13 +69,12 @@ export class ResultPoller {
     }
   }
 
-  async #poll(): Promise<readonly string[]> {
+  async #poll(): Promise<void> {
     const startedAt = this.#recorder.now()
     try {
-      const ids = this.#results.takeLines(await this.#read(), this.#readAt)
+      this.#results.takeLines(await this.#read(), this.#readAt)
       this.#readAt = startedAt
       this.#failingSince = Infinity
-      return ids
     } catch (error) {
       this.#failingSince = Math.min(this.#failingSince, this.#recorder.now())
       throw error

@@ -29,6 +29,9 @@ export class Results {
   /** The wall-clock time at which the run started. */
   readonly #wallClock: Timestamp
   readonly #sent = new Map<number, SentRecord>()
+  /** The last output of the `--result` command, and how often each id occurs in it. */
+  readonly #printed: { readonly line: string; readonly ids: readonly string[] }[] = []
+  readonly #printedCounts = new Map<string, number>()
   /** The first records that were sent, or all of them if the state is checked. */
   readonly examples: MadeRecord[] = []
   readonly links: ReadonlyMap<string, Links>
@@ -140,25 +143,38 @@ export class Results {
     }
   }
 
-  /** Records the lines that the `--result` command printed, and returns their ids. Its last run started at `since`. */
-  takeLines(lines: readonly string[], since: Millis): readonly string[] {
+  /** The ids in the last output of the `--result` command. */
+  get printedIds(): readonly string[] {
+    return this.#printed.flatMap(({ ids }) => ids)
+  }
+
+  /**
+   * Records the lines that the `--result` command printed. Its last run started at `since`. Most outputs only extend
+   * the one before, so the lines that both start with are not examined again.
+   */
+  takeLines(lines: readonly string[], since: Millis): void {
     const t = this.#recorder.now()
     const links = this.links.get(commandDestination) as Links
-    const inputs = lines.map((line) => this.#recordsOf(serialsIn(line)))
-    for (const input of inputs.flat()) this.#noteInput(input)
-    const perLine = inputs.map((records) => records.map(({ id }) => id))
-    const unlinked = lines.filter((_, index) => perLine[index]?.length === 0)
+    const [printed, counts, { rows }] = [this.#printed, this.#printedCounts, this.#recorder.seen]
+    const changed = printed.findIndex(({ line }, index) => line !== lines[index])
+    for (const id of changed < 0 ? [] : printed.splice(changed).flatMap(({ ids }) => ids))
+      counts.set(id, (counts.get(id) ?? 0) - 1)
+    const added: string[] = []
+    for (const line of lines.slice(printed.length)) {
+      const inputs = this.#recordsOf(serialsIn(line))
+      printed.push({ line, ids: inputs.map(({ id }) => id) })
+      for (const input of inputs) {
+        this.#noteInput(input)
+        const before = counts.get(input.id) ?? 0
+        counts.set(input.id, before + 1)
+        if (before >= (rows.get(input.id)?.length ?? 0)) added.push(input.id)
+      }
+    }
+    const unlinked = printed.filter(({ ids }) => ids.length === 0)
     links.unlinked = unlinked.length
-    links.example = { key: null, value: Buffer.from(unlinked.at(-1) ?? ''), headers: [] }
-    const counts = new Map<string, number>()
-    const added = perLine.flat().filter((id) => {
-      const before = counts.get(id) ?? 0
-      counts.set(id, before + 1)
-      return before >= (this.#recorder.seen.rows.get(id)?.length ?? 0)
-    })
-    for (const id of added) this.#count(links, t, !this.#recorder.seen.rows.has(id))
+    links.example = { key: null, value: Buffer.from(unlinked.at(-1)?.line ?? ''), headers: [] }
+    for (const id of added) this.#count(links, t, !rows.has(id))
     if (added.length > 0) this.#recorder.add({ e: 'rows', t, since, ids: added })
-    return perLine.flat()
   }
 
   #count(links: Links, t: Millis, isFirst: boolean): void {

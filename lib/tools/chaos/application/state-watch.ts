@@ -99,8 +99,14 @@ export class StateWatch {
     let stableSince: Millis | undefined
     while (!signal.aborted && recorder.now() < deadline) {
       await delay(clock, intervalMs)
-      if (results.hasUnreadInput || !consumption.isFetched()) stableSince = undefined
-      else if (!(await this.poll()) || stableSince === undefined) stableSince = recorder.now()
+      if (results.hasUnreadInput || !consumption.isFetched()) {
+        stableSince = undefined
+        continue
+      }
+      const wasCommitted = consumption.isCommitted()
+      const isUnchanged = await this.poll()
+      if (wasCommitted && this.digest === expected) return true
+      if (!isUnchanged || stableSince === undefined) stableSince = recorder.now()
       else if (consumption.isCommitted() || this.digest === expected || recorder.now() - stableSince > waitMs)
         return true
     }

@@ -15,8 +15,8 @@ const preamble = `
 const fs = require('node:fs')
 const { Consumer, json, Producer } = require(${JSON.stringify(createRequire(import.meta.url).resolve('samsa'))})
 const bootstrapServers = process.env.KAFKA_BROKERS
-const consume = (groupId, topic) =>
-  new Consumer({ bootstrapServers, groupId, topics: [topic], autoOffsetReset: 'earliest', autoCommit: false, value: json() })
+const consume = (groupId, topic, autoOffsetReset = 'earliest') =>
+  new Consumer({ bootstrapServers, groupId, topics: [topic], autoOffsetReset, autoCommit: false, value: json() })
 const copy = async (outputsOf) => {
   const consumer = consume('billing', 'orders')
   const producer = new Producer({ bootstrapServers, transactionalId: 'billing', value: json() })
@@ -96,6 +96,18 @@ t.test('an application that commits its records before it flushes a batch fails'
       stdout: /RED {2}Missing output[^]*batches\.cjs was killed[^]*Commit an offset/,
     },
   )
+})
+
+t.test('a consumer that starts at the end has lost records, and is not reported as stuck', async (t) => {
+  const program = `
+    const [consumer, producer] = [consume('latest', 'orders', 'latest'), new Producer({ bootstrapServers, value: json() })]
+    for await (const batch of consumer.batches()) {
+      await Promise.all(batch.records.map(({ value }) => producer.send('invoices', { value })))
+      await consumer.commit(batch)
+    }`
+  const options = '--out invoices --expect at-least-once --partitions 6 --rate 5 --seconds 120'.split(' ')
+  const { stdout } = await check('latest', program, options)
+  t.strictSame(stdout.match(/^RED +\S+ \S+|auto\.offset\.reset/gm), ['RED  Missing output', 'auto.offset.reset'])
 })
 
 t.test(

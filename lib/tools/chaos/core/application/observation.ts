@@ -164,6 +164,7 @@ export class Observation {
     }))
     const rows = this.rows.get(input.id) ?? []
     const length = this.#printed === undefined ? rows.length : (this.#printed.get(input.id) ?? 0)
+    if (length === 0) return records
     const lines = Array.from({ length }, (_, index) => ({
       destination: out.length,
       from: Math.max(rows[index]?.since ?? 0, sentAt(input)),
@@ -188,7 +189,8 @@ export class Observation {
 
   /** Returns the times at which outputs were read, in order. */
   outputTimes(): readonly Millis[] {
-    const outputs = [...this.results.values(), ...this.rows.values()].flat()
-    return outputs.map(({ t }) => t).sort((a, b) => a - b)
+    const times: Millis[] = []
+    for (const outputs of [...this.results.values(), ...this.rows.values()]) for (const { t } of outputs) times.push(t)
+    return times.sort((a, b) => a - b)
   }
 }
