@@ -22,6 +22,8 @@ const slowestFirst = [
   'replication',
   'coordinator',
   'controller',
+  'web/http',
+  'tools',
 ]
 
 function rank({ name }: TestRun): number {

@@ -27,6 +27,8 @@ export class Checker {
   #uncleanEpoch = -1
   /** Whether the leader of an unclean election has yet to start, so that it is unknown which records survive. */
   #undecided = false
+  /** The records that each node had at its last check of P6. A change of another log is checked at that node. */
+  readonly #matched = new Map<ModelNode, readonly Entry[]>()
   readonly marks = new Map<string, number>()
 
   constructor(p: number, controller: ModelController, nodes: ReadonlyMap<number, ModelNode>) {
@@ -139,8 +141,7 @@ export class Checker {
     for (let offset = start; offset < this.committed.length; offset++) {
       const known = this.committed[offset]
       const entry = entries[offset - start]
-      if ((this.#committedIn[offset] ?? -1) >= before) continue
-      if (known !== undefined && known !== entry)
+      if (known !== entry && known !== undefined && (this.#committedIn[offset] ?? -1) < before)
         throw new Violation(
           rule,
           `${who} has ${entry === undefined ? 'nothing' : `${entry.name}@${entry.epoch}`} at ${offset}, where ${known.name}@${known.epoch} was acknowledged`,
@@ -186,7 +187,8 @@ export class Checker {
   /** P6: two logs with the same epoch at an offset are equal up to that offset. */
   #checkMatching(touched: ModelNode): void {
     const log = touched.logs.get(this.#p)
-    if (log === undefined) return
+    if (log === undefined || this.#matched.get(touched) === log.entries) return
+    this.#matched.set(touched, log.entries)
     for (const other of this.#nodes.values()) {
       const theirs = other.logs.get(this.#p)
       if (other === touched || theirs === undefined) continue
