@@ -101,7 +101,7 @@ const paces = { aiming: 5, lagging: 0.1 } as const
 
 /**
  * The factors for the backlog of a point in the middle of a batch. A fast application would finish a small batch before
- * the signal arrives, so the backlog doubles until the restarted application needs `quickMs` to work it off.
+ * the signal arrives, so the backlog grows until the restarted application needs `quickMs` to work it off.
  */
 const batchFactors = { min: 2, max: 24, quickMs: 700 } as const
 
@@ -264,6 +264,8 @@ export class FaultPhase {
       if (isDone()) return
       await injector.inject(fault)
       const healedAt = recorder.now()
+      // The full rate gives the next fault work to interrupt. After the last fault, it would only add to the backlog.
+      if (fault === faults.at(-1)) this.#fixedPace = paces.lagging
       await this.#untilRecovered()
       if (fault !== faults.at(-1)) await until(() => isDone() || isHealthy(healedAt), startMs)
     }
@@ -285,7 +287,7 @@ export class FaultPhase {
 
   /** Tries a crash point, waits until the application has recovered, and returns whether the point was reached. */
   async #try(point: CrashPoint): Promise<boolean> {
-    const { recorder, signal, startMs, patienceMs } = this.#deps
+    const { recorder, processes, signal, startMs, patienceMs } = this.#deps
     const { only, profile, durationMs } = this.#plan
     const isProvoked = provocationOf(point) !== undefined
     const extraMs = isProvoked ? startMs : this.#attempts.size === 0 ? Math.min(patienceMs, durationMs) : 0
@@ -307,6 +309,8 @@ export class FaultPhase {
     if (isReached) this.#reached.add(point)
     if (isReached || !signal.aborted) recorder.add({ e: 'point', t: recorder.now(), point, isReached })
     if (!isReached && !isProvoked) return false
+    // A process that kept exiting during the fault need not wait for the rest of its restart delay.
+    await processes.startAll()
     if (!this.#hasOnlyState) await this.#untilRecovered()
     await this.#checkpoint(point)
     this.#deps.proof.checkOutput()
@@ -332,7 +336,8 @@ export class FaultPhase {
       (all) => all.find(({ t }) => t > startedAt)?.t ?? Infinity,
     )
     const workMs = recorder.now() - Math.min(...fetchedAt) - usualLagMs(this.#plan.profile)
-    if (workMs < batchFactors.quickMs) this.#batchFactor = Math.min(batchFactors.max, 2 * this.#batchFactor)
+    const growth = Math.min(2, batchFactors.quickMs / Math.max(1, workMs))
+    if (growth > 1) this.#batchFactor = Math.min(batchFactors.max, growth * this.#batchFactor)
   }
 
   /** Pauses the input, and records the state that a crash point has left. */
