@@ -131,6 +131,8 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
     before: ['samsa up'],
     instead: {
       'samsa chaos run --seconds 300 --seed 7': 'samsa chaos run --seconds 3 --seed 7 --rate 100',
+      'samsa chaos run --hold 15s --max-outage 5s':
+        'samsa chaos run --hold 1s --max-outage 30s --seconds 3 --seed 7 --rate 100 && ! grep kill-all "$(ls -t .samsa/chaos/*.jsonl | head -1)"',
       'samsa chaos check .samsa/chaos/FILE': 'samsa chaos check "$(ls .samsa/chaos/*.jsonl | head -1)"',
     },
     omitted: {

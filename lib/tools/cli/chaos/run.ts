@@ -141,7 +141,11 @@ function optionsOf(state: ClusterState, flags: ChaosRunFlags): RunOptions {
   const replicas = flags.replicationFactor ?? Math.min(3, brokers.length)
   if (replicas > brokers.length)
     throw usageFailure(`--replication-factor ${replicas} needs ${replicas} brokers, but there are ${brokers.length}.`)
-  const kinds = nodeFaults(flags.faults, state.nodes.length, runFaultKinds)
+  // No cluster accepts writes while all of its nodes are down, so that outage would fail every run with a limit.
+  const omitsKillAll = flags.maxOutage !== undefined && flags.faults === undefined
+  const kinds = nodeFaults(flags.faults, state.nodes.length, runFaultKinds).filter(
+    (kind) => !omitsKillAll || kind !== 'kill-all',
+  )
   const seed = flags.seed ?? systemRandom.below(1_000_000_000)
   return {
     workload: flags.workload,
