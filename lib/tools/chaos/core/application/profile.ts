@@ -21,8 +21,8 @@ export function profileOf(seen: Observation): Profile {
   const times = [from, ...commits.sort((a, b) => a - b), to]
   const longestGapMs = times.reduce((longest, t, index) => Math.max(longest, t - (times[index - 1] ?? t)), 0)
   const steps = [...new Set(seen.steps.map(({ step }) => step))]
-  const mayAutoCommit = !steps.includes('acknowledge') && seen.begun?.sendsRequests !== true
-  const commitMs = longestGapMs < maxMeasuredMs ? longestGapMs : mayAutoCommit ? autoCommitMs : maxMeasuredMs
+  const commitMs =
+    longestGapMs < maxMeasuredMs ? longestGapMs : steps.includes('acknowledge') ? maxMeasuredMs : autoCommitMs
   const calls = Object.entries(seen.judged?.calls ?? {})
   return {
     steps,
