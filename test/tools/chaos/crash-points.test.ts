@@ -108,8 +108,9 @@ t.test('output after the commit is a warning, unless output was lost or may be l
 
 t.test('a repeat waits for a record until its offset is committed, even if later records have output', async (t) => {
   const history = new History().send(0, 0).write([1])
-  t.equal(arePendingFinal(history.seen), false)
-  t.equal(arePendingFinal(history.commit(2).seen), true)
+  const nothingSkipped = () => 0
+  t.equal(arePendingFinal(history.seen, nothingSkipped), false)
+  t.equal(arePendingFinal(history.commit(2).seen, nothingSkipped), true)
 })
 
 t.test('a record that is skipped during a shutdown names the stop, not a fault during its backlog', async (t) => {

@@ -1,6 +1,7 @@
-/** The input that an application gets during a fault, if only its state is checked. */
+/** The input that an application gets during and after a fault. */
 import t from 'tap'
 import { FaultPhase } from '../../../lib/tools/chaos/application/fault-phase.ts'
+import { InputPace } from '../../../lib/tools/chaos/application/input-pace.ts'
 
 /** Injects one fault, and returns the pace of the input before and after the application has joined its group again. */
 async function pacesDuring(point: string) {
@@ -32,3 +33,15 @@ async function pacesDuring(point: string) {
 
 t.strictSame(await pacesDuring('after-fetch:rebalance'), [1, 0], 'input flows until a rebalance takes effect')
 t.strictSame(await pacesDuring('after-fetch:kill'), [0, 0], 'no later record can overwrite the effect of a kill')
+
+function paceAfterRestart({ isFirst = false, deliveredAt = 0 }) {
+  const recorder = { now: () => 10, seen: { destinations: ['invoices'], processes: [{ t: 5 }] } }
+  const idle = { injector: { inForce: [] }, results: { newestInputAt: 0 }, proof: new AbortController() }
+  const pace = new InputPace({ profile: { latencyMs: 1 } }, { ...idle, recorder, requests: { deliveredAt } })
+  pace.arm({ pace: 1, isFirst })
+  return pace.current
+}
+
+t.ok(paceAfterRestart({}) < 1, 'the input slows down while the application restarts')
+t.equal(paceAfterRestart({ deliveredAt: 6 }), 1, 'the full rate returns once the application receives records')
+t.equal(paceAfterRestart({ isFirst: true }), 1, 'the first point keeps the full rate, for a consumer to skip')

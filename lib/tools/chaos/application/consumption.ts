@@ -13,7 +13,13 @@ export interface Consumption {
    * rebalance, so the application is ready only after the last one.
    */
   isAssigned(): boolean
+  /** Returns whether the application has committed or skipped all records. */
   isCommitted(): boolean
+  /**
+   * Returns the offset at which the application waits for records if it has never received the record before it, and 0
+   * otherwise. Such a consumer has nothing to commit, so only its fetch shows that it has skipped the earlier records.
+   */
+  readonly skippedTo: (name: string) => Offset
   /** Returns whether the running application has fetched all records. It may not have processed them yet. */
   isFetched(): boolean
 }
@@ -30,13 +36,22 @@ export function watchConsumption(
       const name = placeName(input)
       return Math.max(initialEnds.get(name) ?? 0, offsetOf(name) ?? 0) >= follower.positionOf(input)
     })
+  const skippedTo = (name: string): Offset => {
+    const fetch = requests.fetched.get(name)
+    const startedAt = seen.processes.findLast(({ what }) => what === 'started')?.t ?? 0
+    if (fetch === undefined || fetch.t < startedAt || !seen.hasAllDeliveries(startedAt, fetch.t)) return 0
+    const deliveries = seen.deliveries.get(name) ?? []
+    const previous = deliveries.findLast(({ offset, count }) => offset < fetch.offset && fetch.offset <= offset + count)
+    return previous === undefined ? Math.max(0, fetch.offset) : 0
+  }
   return {
+    skippedTo,
     isAssigned() {
       const { assigned, members } = groups
       const expected = Math.min(seen.begun?.processes ?? 1, inputs.length)
       return members.length >= expected && inputs.every((input) => assigned.has(placeName(input)))
     },
-    isCommitted: () => hasReached((name) => groups.committedOf(name)),
+    isCommitted: () => hasReached((name) => Math.max(groups.committedOf(name) ?? 0, skippedTo(name))),
     isFetched() {
       const restartedAt = seen.processes.findLast(({ what }) => what !== 'paused' && what !== 'resumed')?.t ?? 0
       // Ignore fetches from before the last restart, unless there are several processes. A process that kept running

@@ -14,8 +14,7 @@ import {
   provocationOf,
   type TestedKind,
 } from '../core/application/crash-points.ts'
-import type { Behaviour, InputEvent, Profile } from '../core/application/events.ts'
-import { placeName } from '../core/application/observation.ts'
+import type { Behaviour, Profile } from '../core/application/events.ts'
 import { commitWaitMs } from '../core/application/profile.ts'
 import { findLossWindow, looksWrong, pendingInputs, skippedInputs } from '../core/application/windows.ts'
 import { drawSchedule, type FaultKind, type PlannedFault, type SchedulePlan } from '../core/schedule.ts'
@@ -25,6 +24,7 @@ import { callAttempt } from './call-attempt.ts'
 import { clientAttempt } from './client-attempt.ts'
 import type { FailureProof } from './failure-proof.ts'
 import type { Pace } from './feeder.ts'
+import { backlogMs, InputPace, paces, usualLagMs } from './input-pace.ts'
 import { poisonAttempt } from './poison-attempt.ts'
 import { RequestAttempt } from './request-attempt.ts'
 import type { Results } from './results.ts'
@@ -69,17 +69,8 @@ export interface FaultPhaseDeps extends CrashPointDeps {
 /** The share of the run that crash points may take, if there are also random faults. */
 const crashPointShare = 0.75
 
-/**
- * An exhaustive run ends with the random faults of `randomMs`, without the pauses between them. The input rate drops
- * while the application lags by `lagMs` more than usual, so that its backlog does not keep growing.
- */
-const exhaustive = { randomMs: 15_000, lagMs: 700 } as const
-
-/** How often the backlog is measured, and how long a record may take to be read back from its input topic. */
-const [backlogCheckMs, backlogMarginMs]: readonly [Millis, Millis] = [200, 3000]
-
-/** How long records are sent singly, so that the requests to a dependency are numbered from the start of a batch. */
-const singleMs: Millis = 1500
+/** An exhaustive run ends with the random faults of this period, without the pauses between them. */
+const exhaustiveRandomMs: Millis = 15_000
 
 /** The crash point to retry, and how often, if the application commits offsets before it writes their output. */
 const aimed = { point: 'after-offset-commit:kill', attempts: 3 } as const
@@ -87,28 +78,14 @@ const aimed = { point: 'after-offset-commit:kill', attempts: 3 } as const
 /** After a recovery, stop waiting for delayed records once none of them has got its output for this long. */
 const catchUpMs: Millis = 1000
 
-/**
- * The input of `backlogMs` is sent in one burst before a crash point, so that the fault interrupts a batch of several
- * records. Before that, the input pauses for at least `minIdleMs`, and until the earlier records are finished.
- */
-const [backlogMs, minIdleMs]: readonly [Millis, Millis] = [500, 50]
-
-/**
- * Factors for the input rate. `aiming` applies before the `aimed` kill, because with more records in flight a commit is
- * more likely to be ahead of the output. `lagging` lets a lagging application work off its backlog.
- */
-const paces = { aiming: 5, lagging: 0.1 } as const
+/** Before a burst, the input pauses for at least this long, and until the earlier records are finished. */
+const minIdleMs: Millis = 50
 
 /**
  * The factors for the backlog of a point in the middle of a batch. A fast application would finish a small batch before
- * the signal arrives, so the backlog grows until the restarted application needs `quickMs` to work it off.
+ * the signal arrives, so the backlog doubles until the restarted application needs `quickMs` to work it off.
  */
 const batchFactors = { min: 2, max: 24, quickMs: 700 } as const
-
-/** Returns the lag that does not indicate a backlog. A long latency without faults is often a backlog itself. */
-function usualLagMs({ latencyMs }: Profile): Millis {
-  return Math.min(latencyMs, 400)
-}
 
 function needsBacklog(point: CrashPoint): boolean {
   return provocationOf(point) === undefined && ['kill', 'stop', 'rebalance'].includes(actionOf(point))
@@ -118,6 +95,7 @@ function needsBacklog(point: CrashPoint): boolean {
 export class FaultPhase {
   readonly #plan: FaultPlan
   readonly #deps: FaultPhaseDeps
+  readonly #pace: InputPace
   /** Whether only the state is checked, so that no output shows which records the application has processed. */
   readonly #hasOnlyState: boolean
   /** The number of attempts at each point, and the points that were reached. */
@@ -125,17 +103,8 @@ export class FaultPhase {
   readonly #reached = new Set<CrashPoint>()
   #startedAt: Millis = 0
   #endsAt: Millis = Infinity
-  /** The time at which the last breakpoint was set. */
-  #armedAt: Millis = 0
-  /** Whether the last crash point removes the members from their group. */
-  #isRebalance = false
   /** The time at which the last fault was over. */
   #healedAt: Millis = 0
-  /** A pace that overrides all others. Input is held at the start, so that no request can miss the first breakpoint. */
-  #fixedPace: Pace | undefined
-  /** The pace while a breakpoint is awaited. */
-  #armedPace: Pace = 1
-  #backlog = { checkedAt: 0, ageMs: 0 }
   #aimedKills = 0
   #batchFactor: number = batchFactors.min
 
@@ -143,55 +112,14 @@ export class FaultPhase {
     this.#plan = plan
     this.#deps = deps
     this.#hasOnlyState = deps.recorder.seen.destinations.length === 0
-    this.#fixedPace = plan.points.length > 0 ? 0 : 1
+    this.#pace = new InputPace(plan, deps)
+    // Input is held at the start, so that no request can miss the first breakpoint.
+    this.#pace.fixed = plan.points.length > 0 ? 0 : 1
   }
 
   /** The pace at which input must be sent now. */
   get pace(): Pace {
-    const { recorder, results, injector, requests, proof } = this.#deps
-    const { only, isExhaustive, profile } = this.#plan
-    if (proof.signal.aborted) return 0
-    if (this.#fixedPace !== undefined) return this.#fixedPace
-    const isInjecting = injector.inForce.length > 0
-    // Later records could overwrite the effect of the fault before the state is read. A rebalance takes effect only at
-    // the next heartbeat, so the input continues until then, or the application would have no work in progress.
-    if (this.#hasOnlyState && isInjecting) return this.#isRebalance && requests.joinedAt <= this.#armedAt ? 1 : 0
-    if (this.#isRestarting()) return paces.lagging
-    if (this.#armedPace === 'single') return isInjecting || recorder.now() - this.#armedAt > singleMs ? 1 : 'single'
-    const lagMs = recorder.now() - Math.max(results.newestInputAt, this.#armedAt)
-    if (isExhaustive === true && Math.max(lagMs, this.#backlogAgeMs()) > exhaustive.lagMs + 2 * usualLagMs(profile))
-      return paces.lagging
-    if (lagMs <= backlogMs + profile.latencyMs) return this.#armedPace
-    return only === undefined ? 1 : paces.lagging
-  }
-
-  /**
-   * Returns whether the application has received no records since it was restarted, so that more input would only delay
-   * its recovery. The first crash point keeps the full rate, which exposes `auto.offset.reset=latest`.
-   */
-  #isRestarting(): boolean {
-    const { recorder, requests, results } = this.#deps
-    if (this.#attempts.size <= 1 || recorder.seen.begun?.sendsRequests === true) return false
-    return Math.max(requests.deliveredAt, results.newestInputAt) < (recorder.seen.processes.at(-1)?.t ?? 0)
-  }
-
-  /**
-   * Returns the age of the oldest record that is neither processed nor committed. The newest output does not show a
-   * backlog, because an application can keep up with one partition while it falls behind in the others.
-   */
-  #backlogAgeMs(): Millis {
-    const { recorder } = this.#deps
-    if (recorder.now() - this.#backlog.checkedAt > backlogCheckMs) {
-      // Records that are much older than the last backlog are finished, and examining them would slow down a long run.
-      const from = this.#backlog.checkedAt - this.#backlog.ageMs - backlogMarginMs
-      const oldest = pendingInputs(recorder.seen, from, Infinity).find((input) => !this.#isCommitted(input))
-      this.#backlog = { checkedAt: recorder.now(), ageMs: oldest === undefined ? 0 : recorder.now() - oldest.t }
-    }
-    return this.#backlog.ageMs
-  }
-
-  #isCommitted(input: InputEvent): boolean {
-    return input.offset < (this.#deps.groups.committedOf(placeName(input)) ?? 0)
+    return this.#pace.current
   }
 
   /** Injects the faults until the time is over, or until an exhaustive run is complete. */
@@ -205,7 +133,7 @@ export class FaultPhase {
     if (only !== undefined) return this.#repeat(only)
     const randomKinds = kinds.filter(isRandomKind)
     const randomMs =
-      randomKinds.length === 0 ? 0 : isExhaustive ? exhaustive.randomMs : (1 - crashPointShare) * durationMs
+      randomKinds.length === 0 ? 0 : isExhaustive ? exhaustiveRandomMs : (1 - crashPointShare) * durationMs
     const pointsEndAt = this.#endsAt - randomMs
     await this.#tryInOrder(points, pointsEndAt)
     if (isExhaustive) {
@@ -217,7 +145,7 @@ export class FaultPhase {
       return this.#injectEach(this.#draw(randomKinds, randomMs), () => this.#isOver())
     }
     if (this.#isOver()) return
-    this.#fixedPace = 1
+    this.#pace.fixed = 1
     let hasEnded = false
     const injecting = injector.run(this.#draw(randomKinds, this.#endsAt - recorder.now()), this.#endsAt)
     const watch = async (): Promise<void> => {
@@ -259,13 +187,13 @@ export class FaultPhase {
   /** Injects each random fault as soon as the application and the cluster have recovered from the one before. */
   async #injectEach(faults: readonly PlannedFault[], isDone: () => boolean): Promise<void> {
     const { injector, recorder, isHealthy, until, startMs } = this.#deps
-    this.#fixedPace = 1
+    this.#pace.fixed = 1
     for (const fault of faults) {
       if (isDone()) return
       await injector.inject(fault)
       const healedAt = recorder.now()
       // The full rate gives the next fault work to interrupt. After the last fault, it would only add to the backlog.
-      if (fault === faults.at(-1)) this.#fixedPace = paces.lagging
+      if (fault === faults.at(-1)) this.#pace.fixed = paces.lagging
       await this.#untilRecovered()
       if (fault !== faults.at(-1)) await until(() => isDone() || isHealthy(healedAt), startMs)
     }
@@ -295,17 +223,18 @@ export class FaultPhase {
     const isSingle = isCallPoint(point) && splitCallPoint(point).number > 1
     // If only the state is checked, the application is idle here, so it needs a backlog for the fault to interrupt.
     const startsIdle = this.#hasOnlyState ? !isSingle : isCallPoint(point) || needsBacklog(point)
-    this.#fixedPace =
+    this.#pace.fixed =
       startsIdle && !isSingle ? { heldMs: (isBatchPoint(point) ? this.#batchFactor : 1) * backlogMs } : 0
     if (startsIdle) await this.#untilIdle()
     await attempt.arm()
-    this.#fixedPace = undefined
-    this.#armedAt = recorder.now()
-    this.#isRebalance = actionOf(point) === 'rebalance'
     const isAiming = point === aimed.point && (only !== undefined || this.#hasUnprovenWindow())
-    this.#armedPace = isSingle ? 'single' : isAiming ? paces.aiming : 1
+    this.#pace.arm({
+      pace: isSingle ? 'single' : isAiming ? paces.aiming : 1,
+      isRebalance: actionOf(point) === 'rebalance',
+      isFirst: this.#attempts.size <= 1,
+    })
     const isReached = await attempt.run(reachMs(profile) + extraMs)
-    this.#armedPace = 1
+    this.#pace.disarm()
     if (isReached) this.#reached.add(point)
     if (isReached || !signal.aborted) recorder.add({ e: 'point', t: recorder.now(), point, isReached })
     if (!isReached && !isProvoked) return false
@@ -324,7 +253,7 @@ export class FaultPhase {
     const isFinished = (): boolean =>
       !results.hasUnreadInput &&
       recorder.seen.begun?.sendsRequests !== true &&
-      pendingInputs(recorder.seen, this.#healedAt, Infinity).every((input) => this.#isCommitted(input))
+      pendingInputs(recorder.seen, this.#healedAt, Infinity).every((input) => this.#deps.groups.hasCommitted(input))
     await until(() => false, minIdleMs)
     await until(isFinished, Math.min(backlogMs, 2 * this.#plan.profile.latencyMs) - minIdleMs)
   }
@@ -336,15 +265,14 @@ export class FaultPhase {
       (all) => all.find(({ t }) => t > startedAt)?.t ?? Infinity,
     )
     const workMs = recorder.now() - Math.min(...fetchedAt) - usualLagMs(this.#plan.profile)
-    const growth = Math.min(2, batchFactors.quickMs / Math.max(1, workMs))
-    if (growth > 1) this.#batchFactor = Math.min(batchFactors.max, growth * this.#batchFactor)
+    if (workMs < batchFactors.quickMs) this.#batchFactor = Math.min(batchFactors.max, 2 * this.#batchFactor)
   }
 
   /** Pauses the input, and records the state that a crash point has left. */
   async #checkpoint(point: CrashPoint): Promise<void> {
     const { state, proof } = this.#deps
     if (state === undefined) return
-    this.#fixedPace = 0
+    this.#pace.fixed = 0
     const settle = (limitMs: Millis): Promise<boolean> => state.settle(this.#plan.profile, limitMs)
     if (!(await this.#awaitRecovery(settle, () => state.changedAt))) return
     await proof.awaitCheck(state, () => this.#isOver())
@@ -384,24 +312,24 @@ export class FaultPhase {
     const recoveredAt = recorder.now()
     const pending = () => pendingInputs(recorder.seen, previousAt, healedAt)
     // One partition can have new output while others still have a backlog, which must not grow from fault to fault.
-    const pace = this.#fixedPace
+    const pace = this.#pace.fixed
     let before: number
     do {
       before = pending().length
       await until(() => pending().length === 0, catchUpMs)
-      this.#fixedPace = paces.lagging
+      this.#pace.fixed = paces.lagging
     } while (pending().length < before && !this.#isOver())
-    this.#fixedPace = pace
+    this.#pace.fixed = pace
     if (this.#plan.only !== undefined) return
     // Wait until the records without output are committed. An earlier kill would make the application read them again,
     // which would hide their loss.
-    const areCommitted = (): boolean => pending().every((input) => this.#isCommitted(input))
+    const areCommitted = (): boolean => pending().every((input) => this.#deps.groups.hasCommitted(input))
     await until(areCommitted, commitWaitMs(this.#plan.profile))
     proof.checkOutput()
     // Without later records, a partition cannot show whether the application has skipped its records or is stuck.
-    this.#fixedPace = areCommitted() ? 0 : paces.lagging
+    this.#pace.fixed = areCommitted() ? 0 : paces.lagging
     await proof.awaitSkipped(healedAt, recoveredAt, () => this.#isOver())
-    this.#fixedPace = pace
+    this.#pace.fixed = pace
   }
 
   #isOver(untilMs: Millis = Infinity): boolean {

@@ -7,6 +7,7 @@ import { type NamedPartitions, readAssignment } from '../../../client/consumer/c
 import type { RecordChunk } from '../../../client/consumer/fetched-batches.ts'
 import { clientActivity } from '../../../client/explain/client-activity.ts'
 import { GroupCoordinator } from '../../../client/group-coordinator.ts'
+import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Millis, Offset, Timestamp, TopicId } from '../../../common/ids.ts'
 import { codec } from '../../../protocol/codec.ts'
 import {
@@ -140,6 +141,11 @@ export class GroupWatch {
       members.some(({ partitions }) => partitions.includes(partitionName)),
     )
     return owners.length === 0 ? [...offsets.values()].at(-1) : Math.min(...owners.map(([id]) => offsets.get(id) ?? 0))
+  }
+
+  /** Returns whether the committed offset of a record's partition is past the record. */
+  hasCommitted(record: NamedPartition & { readonly offset: Offset }): boolean {
+    return record.offset < (this.committedOf(placeName(record)) ?? 0)
   }
 
   /**

@@ -389,7 +389,7 @@ export class ApplicationRun {
       const isBroken = faults === undefined ? poller?.isFailing === true : isLooping
       const ending = isBroken
         ? 'stuck'
-        : this.#isFailureFinal(isRejoining)
+        : this.#isFailureFinal(watchers, isRejoining)
           ? 'idle'
           : endingOf(progress, patienceMs, faults !== undefined)
       if (ending === undefined && this.#phase !== 'blocked') {
@@ -426,16 +426,16 @@ export class ApplicationRun {
    * Returns whether a run that has proven or repeated a failure can end, because the application has moved past all
    * records that lack output. The proof or the original run has already shown that such output does not arrive late.
    */
-  #isFailureFinal(isRejoining: boolean): boolean {
+  #isFailureFinal({ consumption }: Watchers, isRejoining: boolean): boolean {
     const { isRepeat, faults } = this.#options
     const proven = this.#proof?.kind
     const isPlainRepeat = isRepeat === true && this.#state === undefined && this.#requestFeeder === undefined
     if ((proven === undefined && !isPlainRepeat) || isRejoining || this.#results.hasUnreadInput) return false
     if (proven === 'wrong state') return true
     if (proven === 'wrong output' && !isPlainRepeat) return completeness(this.seen, faults?.normal) === 'complete'
-    const latest = [[...this.seen.inputs.values()].at(-1), this.seen.processes.at(-1)].map((event) => event?.t ?? 0)
+    const latest = [this.seen.lastInput, this.seen.processes.at(-1)].map((event) => event?.t ?? 0)
     const quietMs = this.#recorder.now() - Math.max(...latest, this.#results.lastAt)
-    return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && arePendingFinal(this.seen)
+    return quietMs > 500 + 2 * (faults?.profile.latencyMs ?? 0) && arePendingFinal(this.seen, consumption.skippedTo)
   }
 
   /** Returns whether the application has shown no sign of reading its input. */

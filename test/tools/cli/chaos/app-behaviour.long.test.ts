@@ -105,9 +105,10 @@ t.test('a consumer that starts at the end has lost records, and is not reported 
       await Promise.all(batch.records.map(({ value }) => producer.send('invoices', { value })))
       await consumer.commit(batch)
     }`
-  const options = '--out invoices --expect at-least-once --partitions 6 --rate 5 --seconds 120'.split(' ')
+  const options = '--out invoices --expect at-least-once --partitions 24 --rate 10 --seconds 120'.split(' ')
   const { stdout } = await check('latest', program, options)
-  t.strictSame(stdout.match(/^RED +\S+ \S+|auto\.offset\.reset/gm), ['RED  Missing output', 'auto.offset.reset'])
+  const findings = [...new Set(stdout.match(/^RED +\S+ \S+|auto\.offset\.reset/gm))]
+  t.strictSame(findings, ['RED  Missing output', 'auto.offset.reset'], 'the findings', { stdout })
 })
 
 t.test(

@@ -207,11 +207,13 @@ function wasFetched({ seen, input }: Case, tenure: Tenure, to = tenure.to): bool
 /** Returns whether the owner wrote no output for the records that were waiting when it got the partition. */
 function skippedBacklog(subject: Case, tenure: Tenure, isLast: boolean): boolean {
   const { partition, input } = subject
-  if (wasFetched(subject, tenure) === true) return false
+  const isFetched = wasFetched(subject, tenure)
+  if (isFetched === true) return false
   const firstWaiting = partition.inputs.find(({ offset }) => offset >= (tenure.committed ?? 0))
-  // A consumer looks up the end offset some time after the assignment, so it may also skip later records.
-  if (firstWaiting === undefined || firstWaiting.t > tenure.from || sentAt(input) > tenure.from + aftermathMs)
-    return false
+  // A consumer looks up the end offset some time after the assignment, so it may also skip later records. Without an
+  // earlier backlog, only the deliveries can show that.
+  const hasBacklog = firstWaiting !== undefined && (firstWaiting.t <= tenure.from || isFetched === false)
+  if (!hasBacklog || sentAt(input) > tenure.from + aftermathMs) return false
   const [first] = processedDuring(subject, tenure)
   if (first === undefined) return isLast && tenure.down === undefined
   return first.offset > input.offset && first.t >= tenure.from - precisionMs

@@ -73,6 +73,7 @@ export class Observation {
   compared: ComparedEvent | undefined
   /** The input records. Within a partition, they are in offset order. */
   readonly inputs = new Map<string, InputEvent>()
+  lastInput: InputEvent | undefined
   readonly results = new Map<string, ResultEvent[]>()
   /** The times at which the lines of the `--result` command first appeared, by id. */
   readonly rows = new Map<string, { readonly since: Millis; readonly t: Millis }[]>()
@@ -99,6 +100,7 @@ export class Observation {
         return
       case 'input':
         this.inputs.set(event.id, event)
+        this.lastInput = event
         return
       case 'result':
         addTo(this.results, event.id, event)

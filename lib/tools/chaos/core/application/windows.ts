@@ -67,12 +67,14 @@ export function committedAt(seen: Observation, input: InputEvent): Millis {
 
 /**
  * Returns whether the application cannot return to any record that lacks output. In a consumer group, only a commit
- * shows that. The output of later records does not, because records may be processed concurrently or retried.
+ * or a skip shows that. Later output does not, because records may be processed concurrently or retried.
  */
-export function arePendingFinal(seen: Observation): boolean {
+export function arePendingFinal(seen: Observation, skippedTo: (name: string) => Offset): boolean {
   const endOf = (history: PartitionHistory): Offset =>
     seen.rebalances.length === 0 ? firstUnprocessed(seen, history) : (history.commits.at(-1)?.offset ?? 0)
-  const ends = new Map(partitionHistories(seen).map((history) => [history.name, endOf(history)]))
+  const ends = new Map(
+    partitionHistories(seen).map((history) => [history.name, Math.max(endOf(history), skippedTo(history.name))]),
+  )
   return pendingInputs(seen, -Infinity, Infinity).every((input) => input.offset < (ends.get(placeName(input)) ?? 0))
 }
 
