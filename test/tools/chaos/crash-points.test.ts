@@ -3,7 +3,7 @@ import t from 'tap'
 import { defaultKinds, planCrashPoints } from '../../../lib/tools/chaos/core/application/crash-points.ts'
 import { coverageLines, findingLines, greenText } from '../../../lib/tools/chaos/core/application/text.ts'
 import { faultToRepeat } from '../../../lib/tools/chaos/core/application/verdict.ts'
-import { arePendingFinal } from '../../../lib/tools/chaos/core/application/windows.ts'
+import { arePendingFinal, skippedByFetch } from '../../../lib/tools/chaos/core/application/windows.ts'
 import { History } from './application-history.ts'
 
 const profile = (steps: readonly string[], acks = [-1]) => ({ steps, acks, commitMs: 100, latencyMs: 10 })
@@ -111,6 +111,13 @@ t.test('a repeat waits for a record until its offset is committed, even if later
   const nothingSkipped = () => 0
   t.equal(arePendingFinal(history.seen, nothingSkipped), false)
   t.equal(arePendingFinal(history.commit(2).seen, nothingSkipped), true)
+})
+
+t.test('a fetch skips the earlier records unless the running process has received the last one', async (t) => {
+  const skipped = ({ seen }) => skippedByFetch(seen, 'orders/0', { t: 9000, offset: 2 })
+  t.equal(skipped(new History().send(0, 0).fetch(1)), 0, 'the record may be in progress')
+  t.equal(skipped(new History().send(0, 0).fetch(1).restart()), 2, 'only a killed process has received the record')
+  t.equal(skipped(new History().send(0, 0).fetch(0)), 2, 'no process has received the record')
 })
 
 t.test('a record that is skipped during a shutdown names the stop, not a fault during its backlog', async (t) => {

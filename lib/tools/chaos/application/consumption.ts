@@ -2,6 +2,7 @@
 import type { NamedPartition } from '../../../client/topic-partition.ts'
 import type { Offset } from '../../../common/ids.ts'
 import { type Observation, placeName } from '../core/application/observation.ts'
+import { skippedByFetch } from '../core/application/windows.ts'
 import type { Follower } from './follower.ts'
 import type { GroupWatch } from './group-watch.ts'
 import type { RequestWatch } from './request-watch.ts'
@@ -15,10 +16,7 @@ export interface Consumption {
   isAssigned(): boolean
   /** Returns whether the application has committed or skipped all records. */
   isCommitted(): boolean
-  /**
-   * Returns the offset at which the application waits for records if it has never received the record before it, and 0
-   * otherwise. Such a consumer has nothing to commit, so only its fetch shows that it has skipped the earlier records.
-   */
+  /** Returns the offset up to which the application has skipped a partition, according to its last fetch. */
   readonly skippedTo: (name: string) => Offset
   /** Returns whether the running application has fetched all records. It may not have processed them yet. */
   isFetched(): boolean
@@ -36,14 +34,7 @@ export function watchConsumption(
       const name = placeName(input)
       return Math.max(initialEnds.get(name) ?? 0, offsetOf(name) ?? 0) >= follower.positionOf(input)
     })
-  const skippedTo = (name: string): Offset => {
-    const fetch = requests.fetched.get(name)
-    const startedAt = seen.processes.findLast(({ what }) => what === 'started')?.t ?? 0
-    if (fetch === undefined || fetch.t < startedAt || !seen.hasAllDeliveries(startedAt, fetch.t)) return 0
-    const deliveries = seen.deliveries.get(name) ?? []
-    const previous = deliveries.findLast(({ offset, count }) => offset < fetch.offset && fetch.offset <= offset + count)
-    return previous === undefined ? Math.max(0, fetch.offset) : 0
-  }
+  const skippedTo = (name: string): Offset => skippedByFetch(seen, name, requests.fetched.get(name))
   return {
     skippedTo,
     isAssigned() {

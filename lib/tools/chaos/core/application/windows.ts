@@ -60,6 +60,23 @@ export function skippedInputs(seen: Observation, to: Millis): readonly InputEven
   return pendingInputs(seen, -Infinity, to).filter((input) => input.offset < (ends.get(placeName(input)) ?? 0))
 }
 
+/**
+ * Returns the offset of a fetch if no running process has received the record before it, and 0 otherwise. Such a
+ * consumer has nothing to commit, so only its fetch shows that it has skipped the earlier records of the partition.
+ */
+export function skippedByFetch(
+  seen: Observation,
+  name: string,
+  fetch: { readonly t: Millis; readonly offset: Offset } | undefined,
+): Offset {
+  const starts = seen.processes.filter(({ what }) => what === 'started')
+  const oldestStart = Math.min(...new Map(starts.map(({ instance, t }) => [instance, t])).values())
+  if (fetch === undefined || fetch.t < oldestStart || !seen.hasAllDeliveries(oldestStart, fetch.t)) return 0
+  const deliveries = seen.deliveries.get(name) ?? []
+  const previous = deliveries.findLast(({ offset, count }) => offset < fetch.offset && fetch.offset <= offset + count)
+  return previous !== undefined && previous.t >= oldestStart ? 0 : Math.max(0, fetch.offset)
+}
+
 /** Returns the time of the first commit past a record, or Infinity if there was none. */
 export function committedAt(seen: Observation, input: InputEvent): Millis {
   return seen.commits.get(placeName(input))?.find(({ offset }) => offset > input.offset)?.t ?? Infinity
