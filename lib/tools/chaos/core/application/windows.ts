@@ -67,14 +67,16 @@ export function skippedInputs(seen: Observation, to: Millis): readonly InputEven
 export function skippedByFetch(
   seen: Observation,
   name: string,
-  fetch: { readonly t: Millis; readonly offset: Offset } | undefined,
+  request: { readonly t: Millis; readonly offset: Offset } | undefined,
 ): Offset {
   const starts = seen.processes.filter(({ what }) => what === 'started')
   const oldestStart = Math.min(...new Map(starts.map(({ instance, t }) => [instance, t])).values())
-  if (fetch === undefined || fetch.t < oldestStart || !seen.hasAllDeliveries(oldestStart, fetch.t)) return 0
+  if (request === undefined || request.t < oldestStart || !seen.hasAllDeliveries(oldestStart, request.t)) return 0
   const deliveries = seen.deliveries.get(name) ?? []
-  const previous = deliveries.findLast(({ offset, count }) => offset < fetch.offset && fetch.offset <= offset + count)
-  return previous !== undefined && previous.t >= oldestStart ? 0 : Math.max(0, fetch.offset)
+  const previous = deliveries.findLast(
+    ({ offset, count }) => offset < request.offset && request.offset <= offset + count,
+  )
+  return previous !== undefined && previous.t >= oldestStart ? 0 : Math.max(0, request.offset)
 }
 
 /** Returns the time of the first commit past a record, or Infinity if there was none. */
