@@ -2,7 +2,8 @@
 import { zeroUuid } from '../../lib/common/ids.ts'
 import * as schemas from '../../lib/protocol/schemas/index.ts'
 import { until } from '../support/waiting.ts'
-import { type LargeCluster, patienceMs, range, timeoutMs, topicSizes } from './large-cluster.ts'
+import { range } from '../support/range.ts'
+import { type LargeCluster, patienceMs, timeoutMs, topicSizes } from './large-cluster.ts'
 
 type Steps = Record<string, (cluster: LargeCluster) => Promise<unknown>>
 

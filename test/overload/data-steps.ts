@@ -3,7 +3,8 @@ import { buildBatch } from '../../lib/protocol/records/batch-builder.ts'
 import { cutSteps } from '../../lib/protocol/schemas/10040-backup-cut.ts'
 import * as schemas from '../../lib/protocol/schemas/index.ts'
 import { until } from '../support/waiting.ts'
-import { type LargeCluster, patienceMs, range, timeoutMs } from './large-cluster.ts'
+import { range } from '../support/range.ts'
+import { type LargeCluster, patienceMs, timeoutMs } from './large-cluster.ts'
 
 const batchOf = (count: number) =>
   buildBatch(

@@ -7,7 +7,8 @@ import {
 import * as schemas from '../../lib/protocol/schemas/index.ts'
 import { Writer } from '../../lib/protocol/writer.ts'
 import { until } from '../support/waiting.ts'
-import { commitOf, groupIds, type LargeCluster, patienceMs, range } from './large-cluster.ts'
+import { range } from '../support/range.ts'
+import { commitOf, groupIds, type LargeCluster, patienceMs } from './large-cluster.ts'
 
 type Steps = Record<string, (cluster: LargeCluster) => Promise<unknown>>
 

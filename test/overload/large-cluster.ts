@@ -1,6 +1,7 @@
 /** A cluster with 10,000 partitions, 2,000 groups and 5,000 ACLs, which is filled through Kafka's protocol. */
 import { isRetriable } from '../../lib/common/errors.ts'
 import * as schemas from '../../lib/protocol/schemas/index.ts'
+import { range } from '../support/range.ts'
 import { errorsIn } from '../support/response-errors.ts'
 import { until } from '../support/waiting.ts'
 import { Wire } from '../support/wire.ts'
@@ -9,8 +10,6 @@ import { forEachLimited } from '../../lib/io/concurrency.ts'
 /** The limit of each wait. The cluster is large, and other tests may use the same cores. */
 export const patienceMs = 240_000
 export const timeoutMs = patienceMs
-
-export const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index)
 
 /** Half of the partitions are in one topic, and the other half in a thousand small ones. */
 export const topicSizes = new Map([['large', 5000], ...range(1000).map((index) => [`small-${index}`, 5])])

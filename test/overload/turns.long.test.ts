@@ -156,6 +156,10 @@ t.test(`no request or job blocks the event loop for more than ${limitMs} ms`, { 
   for (const [name, step] of Object.entries(steps)) {
     await step(cluster)
     const ms = longestTurn()
-    t.ok(ms <= limitMs, `${name}: the longest turn took ${ms < 10 ? 'less than 10' : ms} ms`)
+    // A step may overlap with background work of an earlier one, so a failure shows which work the nodes blame.
+    const causes = processes.nodes.map(
+      ({ log }) => ms > limitMs && log.match(/^.*event loop was blocked.*/gm)?.slice(-3),
+    )
+    t.ok(ms <= limitMs, `${name}: the longest turn took ${ms < 10 ? 'less than 10' : ms} ms`, { causes })
   }
 })

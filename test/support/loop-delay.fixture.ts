@@ -21,15 +21,28 @@ interface Sample {
   readonly waited: number
   /** Steal time of each CPU, during which the hypervisor did not run it. Linux charges most of it to the thread. */
   readonly stolen: readonly number[]
+  /** The time for which Linux has seen each CPU work or idle. */
+  readonly observed: readonly number[]
 }
 
 function sample(): Sample {
   const wall = performance.now()
-  if (!toldByLinux) return { wall, ran: wall, waited: 0, stolen: [] }
+  if (!toldByLinux) return { wall, ran: wall, waited: 0, stolen: [], observed: [] }
   const [ran, waited] = readFileSync(schedule, 'utf8').split(' ')
   const processors = readFileSync('/proc/stat', 'utf8').match(/^cpu\d.*/gm) ?? []
-  const stolen = processors.map((line) => 10 * Number(line.split(' ')[8]))
-  return { wall, ran: Number(ran) / 1e6, waited: Number(waited) / 1e6, stolen }
+  const times = processors.map((line) => line.match(/ \d+/g).map((ticks) => 10 * Number(ticks)))
+  const observed = times.map((columns) => columns.slice(0, 7).reduce((sum, ms) => sum + ms))
+  return { wall, ran: Number(ran) / 1e6, waited: Number(waited) / 1e6, stolen: times.map((all) => all[7]), observed }
+}
+
+/**
+ * Returns for how long a CPU was stopped between two samples. Steal time omits the time in which the host blocks a CPU,
+ * for example on a page fault, but that CPU misses its timer ticks. Ticks are coarse, so only a clear stop counts.
+ */
+function stoppedMs(from: Sample, to: Sample): number {
+  const elapsed = to.wall - from.wall
+  const missed = Math.max(0, ...to.observed.map((ms, at) => elapsed - (ms - from.observed[at])))
+  return missed > Math.max(100, elapsed / 2) ? missed : 0
 }
 
 /** The latest garbage collections. Node.js reports each one in the turn after it. */
@@ -50,7 +63,7 @@ if (file !== undefined) {
   const timer = setInterval(() => {
     // The hypervisor may pause the machine in the middle of a sample, so take steal time from the adjacent samples.
     const after = sample()
-    const stolen = Math.max(0, ...after.stolen.map((ms, at) => ms - (before.stolen[at] ?? ms)))
+    const stolen = Math.max(stoppedMs(from, to), ...after.stolen.map((ms, at) => ms - (before.stolen[at] ?? ms)))
     const held = to.wall - from.wall - (to.waited - from.waited) - stolen - everyMs
     if (held > 10) {
       const computing = Math.min(held + everyMs, to.ran - from.ran) * (1 - collectingShare(from, to))
