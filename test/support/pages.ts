@@ -55,3 +55,12 @@ export function pageCommands(path: string): PageCommand[] {
     return [{ text, isInline: true }]
   })
 }
+
+/** Returns the commands of a page that follow a prompt, each with its exact output. `file` is the argument of `cat`. */
+export function promptedSteps(page: string) {
+  const steps = [...page.matchAll(/^```\n([^]*?)^```/gm)].flatMap(([, block]) => block.split(/^\$ /m).slice(1))
+  return steps.map((step) => {
+    const [command, ...output] = step.split('\n')
+    return { command, expected: output.join('\n'), file: /^cat (\S+)$/.exec(command)?.[1] }
+  })
+}

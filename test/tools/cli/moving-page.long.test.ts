@@ -1,11 +1,12 @@
 /** Runs the examples in docs/moving.md, and compares their output with the page, ignoring sizes and times. */
-import { chmod, readFile, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { Admin, Producer } from '../../../lib/client/index.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { runChild } from '../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { promptedSteps } from '../../support/pages.ts'
 
 t.setTimeout(240_000)
 
@@ -33,16 +34,12 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
   await admin.alterGroupOffsets('billing', [{ topic: 'orders', partition: 0, nextOffset: 40 }])
   await admin.close()
 
-  await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`)
-  await chmod(join(folder, 'samsa'), 0o755)
+  await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`, { mode: 0o755 })
   const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}`, SAMSA_BOOTSTRAP: local.bootstrap }
   const page = await readFile('docs/moving.md', 'utf8')
-  const steps = [...page.matchAll(/^```\n([^]*?)^```/gm)].flatMap(([, block = '']) => block.split(/^\$ /m).slice(1))
+  const steps = promptedSteps(page)
   t.equal(steps.length, 6, 'all examples are found')
-  for (const step of steps) {
-    const [command = '', ...output] = step.split('\n')
-    const expected = output.join('\n')
-    const file = /^cat (\S+)$/.exec(command)?.[1]
+  for (const { command, expected, file } of steps) {
     if (file !== undefined) {
       await writeFile(join(folder, file), expected)
       continue

@@ -1,5 +1,5 @@
 /** Runs the commands in docs/connect.md and compares their output with the documented output. */
-import { appendFile, chmod, readFile, writeFile } from 'node:fs/promises'
+import { appendFile, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
@@ -7,6 +7,7 @@ import { Producer } from '../../../lib/client/index.ts'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { type Child, runChild, startChild } from '../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { promptedSteps } from '../../support/pages.ts'
 import { until } from '../../support/waiting.ts'
 import { valuesOf } from './workers.ts'
 
@@ -29,18 +30,14 @@ t.test('the commands in docs/connect.md print the documented output', async (t) 
   await producer.close()
   await appendFile(join(folder, 'access.log'), 'GET /\nGET /basket\n')
 
-  await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`)
-  await chmod(join(folder, 'samsa'), 0o755)
+  await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`, { mode: 0o755 })
   const url = `http://127.0.0.1:${port}`
   const own = { SAMSA_BOOTSTRAP: cluster.bootstrap, SAMSA_CONNECT: url, NO_COLOR: '1' }
   const env = { ...process.env, PATH: `${folder}:${process.env['PATH'] ?? ''}`, ...own }
   const page = await readFile('docs/connect.md', 'utf8')
-  const steps = [...page.matchAll(/^```\n([^]*?)^```/gm)].flatMap(([, block = '']) => block.split(/^\$ /m).slice(1))
+  const steps = promptedSteps(page)
   t.ok(steps.length >= 8, 'all examples are found')
-  for (const step of steps) {
-    const [command = '', ...output] = step.split('\n')
-    const expected = output.join('\n')
-    const file = /^cat (\S+)$/.exec(command)?.[1]
+  for (const { command, expected, file } of steps) {
     if (file !== undefined) {
       await writeFile(join(folder, file), expected)
       continue

@@ -1,6 +1,6 @@
 /** Runs the commands in docs/streams.md and compares their output, apart from times, with the documented output. */
 import { once } from 'node:events'
-import { chmod, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
 import { join, resolve } from 'node:path'
 import t from 'tap'
@@ -8,6 +8,7 @@ import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../support/assertions.ts'
 import { type Child, runChild, startChild } from '../../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../../support/node-process.ts'
+import { promptedSteps } from '../../support/pages.ts'
 import { until } from '../../support/waiting.ts'
 
 const plain = (output: string): string =>
@@ -25,8 +26,7 @@ t.test('runs, inspects and resets a program from the command line', async (t) =>
     for (const child of running) child.process.kill('SIGKILL')
     await Promise.all([cluster.stop(), removeFolder(state), rm(folder, { recursive: true })])
   })
-  await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`)
-  await chmod(join(folder, 'samsa'), 0o755)
+  await writeFile(join(folder, 'samsa'), `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`, { mode: 0o755 })
   const env = {
     ...process.env,
     PATH: `${folder}:${process.env['PATH'] ?? ''}`,
@@ -36,12 +36,9 @@ t.test('runs, inspects and resets a program from the command line', async (t) =>
   const run = (command: string) => runChild('/bin/sh', ['-c', `(${command}) 2>&1`], { cwd: folder, env })
 
   const page = (await readFile('docs/streams.md', 'utf8')).replaceAll(/^```ts\n[^]*?^```\n/gm, '')
-  const steps = [...page.matchAll(/^```\n([^]*?)^```/gm)].flatMap(([, block = '']) => block.split(/^\$ /m).slice(1))
+  const steps = promptedSteps(page)
   t.equal(steps.length, 7, 'all examples are found')
-  for (const step of steps) {
-    const [command = '', ...output] = step.split('\n')
-    const expected = output.join('\n')
-    const file = /^cat (\S+)$/.exec(command)?.[1]
+  for (const { command, expected, file } of steps) {
     if (file !== undefined) await writeFile(join(folder, file), expected)
     else if (command.endsWith(' &')) {
       const child = await startChild('/bin/sh', ['-c', `exec ${command.slice(0, -2)}`], { cwd: folder, env })
