@@ -34,6 +34,10 @@ const cases: Readonly<Record<string, readonly [ApplicationVerdict, string | read
     begun().process('killed').send(0).start().send(0).write([4]).commit(5).end(),
     'skipped-backlog',
   ],
+  'a consumer without a backlog seeks to the end, and never fetches a record that arrives meanwhile': [
+    begun().fetch(2).write([1, 2]).commit(3).restart().send(0, 0).fetch(4).write([4]).commit(5).end(),
+    'skipped-backlog',
+  ],
   'a table in memory is empty after a restart, so that every record is dropped': [
     begun().write([1, 2]).commit(3).process('killed').send(0).start().send(0).commit(5).end(),
     ['skipped-backlog', 'lost-state'],

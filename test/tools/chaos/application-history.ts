@@ -56,8 +56,8 @@ export class History {
     return this
   }
 
-  process(what: ProcessEvent['what']): this {
-    this.seen.add({ e: 'process', t: this.#next(), instance: 1, what })
+  process(what: ProcessEvent['what'], instance = 1): this {
+    this.seen.add({ e: 'process', t: this.#next(), instance, what })
     return this
   }
 

@@ -118,6 +118,9 @@ t.test('a fetch skips the earlier records unless the running process has receive
   t.equal(skipped(new History().send(0, 0).fetch(1)), 0, 'the record may be in progress')
   t.equal(skipped(new History().send(0, 0).fetch(1).restart()), 2, 'only a killed process has received the record')
   t.equal(skipped(new History().send(0, 0).fetch(0)), 2, 'no process has received the record')
+  const shared = new History().process('started', 2).send(0, 0).fetch(1).restart()
+  t.equal(skipped(shared), 0, 'the process that is still running may have received the record')
+  t.equal(skipped(shared.process('killed', 2).process('started', 2)), 2, 'both processes were killed since')
 })
 
 t.test('a record that is skipped during a shutdown names the stop, not a fault during its backlog', async (t) => {

@@ -8,8 +8,8 @@ function proofOf({ seen }: History, onTime: (now: number) => void = () => undefi
   const recorder = { seen, time: 1000, now: () => recorder.time }
   const proof = new FailureProof({
     recorder,
-    groups: { committedAt: 0, committedOf: (name: string) => seen.commits.get(name)?.at(-1)?.offset },
-    consumption: { isCommitted: () => true },
+    groups: { committedAt: 0, hasCommitted: ({ offset }) => offset < seen.commits.get('orders/0')?.at(-1).offset },
+    consumption: { isConsumed: () => true },
     until: async (_condition, ms: number) => onTime((recorder.time += ms)),
     openTransactions: async () => open,
     patienceMs: 30_000,

@@ -15,7 +15,7 @@ export interface Consumption {
    */
   isAssigned(): boolean
   /** Returns whether the application has committed or skipped all records. */
-  isCommitted(): boolean
+  isConsumed(): boolean
   /** Returns the offset up to which the application has skipped a partition, according to its last fetch. */
   readonly skippedTo: (name: string) => Offset
   /** Returns whether the running application has fetched all records. It may not have processed them yet. */
@@ -42,7 +42,7 @@ export function watchConsumption(
       const expected = Math.min(seen.begun?.processes ?? 1, inputs.length)
       return members.length >= expected && inputs.every((input) => assigned.has(placeName(input)))
     },
-    isCommitted: () => hasReached((name) => Math.max(groups.committedOf(name) ?? 0, skippedTo(name))),
+    isConsumed: () => hasReached((name) => Math.max(groups.committedOf(name) ?? 0, skippedTo(name))),
     isFetched() {
       const restartedAt = seen.processes.findLast(({ what }) => what !== 'paused' && what !== 'resumed')?.t ?? 0
       // Ignore fetches from before the last restart, unless there are several processes. A process that kept running

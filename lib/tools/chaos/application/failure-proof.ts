@@ -4,7 +4,6 @@
  */
 import type { Millis } from '../../../common/ids.ts'
 import { lateOutputMs, transactionMs } from '../core/application/ending.ts'
-import { placeName } from '../core/application/observation.ts'
 import { committedAt, hasWrongOutput, skippedInputs } from '../core/application/windows.ts'
 import type { CrashPointDeps } from './attempt.ts'
 import type { Consumption } from './consumption.ts'
@@ -64,7 +63,7 @@ export class FailureProof {
       count = skipped.length
       const quietSince = Math.max(progressAt, seen.processes.at(-1)?.t ?? 0)
       const lostAt = skipped
-        .filter((input) => input.offset < (groups.committedOf(placeName(input)) ?? 0))
+        .filter((input) => groups.hasCommitted(input))
         .reduce((first, input) => Math.min(first, committedAt(seen, input)), Infinity)
       const dueAt = Math.min(Math.max(quietSince, lostAt) + lateOutputMs(patienceMs), progressAt + patienceMs)
       if (recorder.now() <= dueAt) continue
@@ -79,7 +78,7 @@ export class FailureProof {
   async awaitCheck(state: StateWatch, isOver: () => boolean): Promise<void> {
     const { recorder, groups, consumption, patienceMs } = this.#deps
     for (; state.failsCheck && !isOver(); await this.#pause()) {
-      const waitMs = consumption.isCommitted() ? lateOutputMs(patienceMs) : patienceMs
+      const waitMs = consumption.isConsumed() ? lateOutputMs(patienceMs) : patienceMs
       const isDue = recorder.now() - Math.max(state.changedAt, groups.committedAt) > waitMs
       if ((await state.poll()) && isDue) return this.#prove('wrong state')
     }

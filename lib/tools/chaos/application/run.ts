@@ -373,13 +373,13 @@ export class ApplicationRun {
         throw new ApplicationNotReadingError()
       }
       const output = this.#completeness(watchers)
-      const isCommitted = this.#requestFeeder === undefined ? consumption.isCommitted() : output !== 'incomplete'
+      const isConsumed = this.#requestFeeder === undefined ? consumption.isConsumed() : output !== 'incomplete'
       // Ignore state changes long after the last commit. A state that contains the current time never stops changing.
-      const lastChangeAt = isCommitted ? Math.max(since, groups.committedAt) + patienceMs : Infinity
+      const lastChangeAt = isConsumed ? Math.max(since, groups.committedAt) + patienceMs : Infinity
       const changedAt = Math.min(this.#state?.changedAt ?? 0, lastChangeAt)
       const progress = {
         output,
-        isCommitted,
+        isConsumed,
         isRejoining,
         quietMs: now - Math.max(activeAt, this.#results.lastAt, groups.committedAt, changedAt),
         stagnantMs: now - Math.max(activeAt, this.#results.lastNewAt, Math.min(changedAt, groups.committedAt)),
@@ -415,7 +415,7 @@ export class ApplicationRun {
     const { faults } = this.#options
     const output = this.#results.hasUnreadInput ? 'incomplete' : completeness(this.seen, faults?.normal)
     if (this.#state === undefined || output === 'incomplete') return output
-    if (this.#state.passesCheck && consumption.isCommitted()) return output
+    if (this.#state.passesCheck && consumption.isConsumed()) return output
     // The application's state does not show whether all input was processed. After faults, report it as incomplete if
     // the application commits offsets, so that the run waits as long as it would for missing output.
     const awaitsCommit = faults !== undefined && this.seen.commits.size > 0

@@ -103,11 +103,11 @@ export class StateWatch {
         stableSince = undefined
         continue
       }
-      const wasCommitted = consumption.isCommitted()
+      const wasConsumed = consumption.isConsumed()
       const isUnchanged = await this.poll()
-      if (wasCommitted && this.digest === expected) return true
+      if (wasConsumed && this.digest === expected) return true
       if (!isUnchanged || stableSince === undefined) stableSince = recorder.now()
-      else if (consumption.isCommitted() || this.digest === expected || recorder.now() - stableSince > waitMs)
+      else if (consumption.isConsumed() || this.digest === expected || recorder.now() - stableSince > waitMs)
         return true
     }
     return false

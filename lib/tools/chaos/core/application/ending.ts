@@ -17,8 +17,8 @@ export interface Progress {
    * may be either normal behaviour or a delay.
    */
   readonly output: 'complete' | 'plausible' | 'incomplete'
-  /** Whether the offsets of all records are committed. */
-  readonly isCommitted: boolean
+  /** Whether the application has committed or skipped all records. */
+  readonly isConsumed: boolean
   /** Whether the application's consumers have lost their partitions, for example because it is restarting. */
   readonly isRejoining: boolean
   /** The time since the last output, commit or assignment. */
@@ -49,12 +49,12 @@ export function lateOutputMs(patienceMs: Millis): Millis {
 
 /** Returns why the run ends now, or undefined if it must keep waiting. `patienceMs` is the value of `--recovery`. */
 export function endingOf(progress: Progress, patienceMs: Millis, hadFaults: boolean): Ending | undefined {
-  const { output, isCommitted, isRejoining, quietMs, stagnantMs, mayHaveDeadMember } = progress
+  const { output, isConsumed, isRejoining, quietMs, stagnantMs, mayHaveDeadMember } = progress
   const longMs = lateOutputMs(patienceMs)
   const idleMs = {
-    complete: !hadFaults ? 1000 : isCommitted ? 2000 : longMs,
-    plausible: isCommitted ? 3000 : longMs,
-    incomplete: isCommitted ? longMs : Infinity,
+    complete: !hadFaults ? 1000 : isConsumed ? 2000 : longMs,
+    plausible: isConsumed ? 3000 : longMs,
+    incomplete: isConsumed ? longMs : Infinity,
   }[output]
   if (quietMs > idleMs && !isRejoining) return 'idle'
   return (quietMs > patienceMs && !mayHaveDeadMember) || stagnantMs > 10 * patienceMs ? 'stuck' : undefined

@@ -1,5 +1,5 @@
 /** Indexes the events of a run against an application, so that the timeline of a record can be reconstructed. */
-import type { Millis } from '../../../../common/ids.ts'
+import type { Millis, Offset } from '../../../../common/ids.ts'
 import { addTo } from '../../../../common/lists.ts'
 import type {
   ApplicationEvent,
@@ -178,10 +178,13 @@ export class Observation {
 
   /** Returns the times at which the brokers sent an input record to the application. */
   deliveriesOf(input: InputEvent): readonly Millis[] {
-    const deliveries = this.deliveries.get(placeName(input)) ?? []
-    return deliveries
-      .filter(({ offset, count }) => offset <= input.offset && input.offset < offset + count)
-      .map(({ t }) => t)
+    return this.deliveriesAt(placeName(input), input.offset)
+  }
+
+  /** Like `deliveriesOf`, for the record at an offset of a partition. */
+  deliveriesAt(name: string, at: Offset): readonly Millis[] {
+    const deliveries = this.deliveries.get(name) ?? []
+    return deliveries.filter(({ offset, count }) => offset <= at && at < offset + count).map(({ t }) => t)
   }
 
   /** Returns whether the history contains all deliveries of a period. Histories of version 0.2.0 contain none. */

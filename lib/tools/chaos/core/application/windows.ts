@@ -72,11 +72,7 @@ export function skippedByFetch(
   const starts = seen.processes.filter(({ what }) => what === 'started')
   const oldestStart = Math.min(...new Map(starts.map(({ instance, t }) => [instance, t])).values())
   if (request === undefined || request.t < oldestStart || !seen.hasAllDeliveries(oldestStart, request.t)) return 0
-  const deliveries = seen.deliveries.get(name) ?? []
-  const previous = deliveries.findLast(
-    ({ offset, count }) => offset < request.offset && request.offset <= offset + count,
-  )
-  return previous !== undefined && previous.t >= oldestStart ? 0 : Math.max(0, request.offset)
+  return seen.deliveriesAt(name, request.offset - 1).some((t) => t >= oldestStart) ? 0 : Math.max(0, request.offset)
 }
 
 /** Returns the time of the first commit past a record, or Infinity if there was none. */
