@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Test } from 'tap'
-import { type Child, runChild, startChild } from '../support/children.ts'
+import { type Child, runChild, startChild, stdoutOf } from '../support/children.ts'
 import { program, removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until, within } from '../support/waiting.ts'
 import type { ClientCalls } from './client.fixture.ts'
@@ -111,9 +111,7 @@ export class Deployment {
   /** Runs `samsa` on the client host and returns its output. Throws if it fails. */
   async samsa(...args: string[]): Promise<string> {
     const command = ['samsa', ...args, '--bootstrap', this.#bootstrap, '--timeout', '60']
-    const { code, stdout, stderr } = await this.exec(this.network.client, command)
-    if (code !== 0) throw new Error(`"samsa ${args.join(' ')}" exited with ${code}: ${stdout}${stderr}`)
-    return stdout
+    return stdoutOf(`"samsa ${args.join(' ')}"`, await this.exec(this.network.client, command))
   }
 
   /** Calls a function of client.fixture.ts on the client host. */

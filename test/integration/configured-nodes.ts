@@ -2,6 +2,7 @@
 import { cp } from 'node:fs/promises'
 import { Admin } from '../../lib/client/index.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { stdoutOf } from '../support/children.ts'
 import { ClusterNode } from '../support/cluster-processes.ts'
 import { runCommand } from '../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
@@ -48,9 +49,7 @@ export async function createNodes(t, roles, settingsOf) {
   const samsa = async (args, input) => {
     const bootstrap = nodes.filter((node) => node.running && node.roles.includes('broker'))
     const ports = bootstrap.map(({ port }) => `127.0.0.1:${port}`).join()
-    const { code, stdout, stderr } = await runCommand([...args, '--bootstrap', ports, '--timeout', '60'], { input })
-    if (code !== 0) throw new Error(`samsa ${args.join(' ')} failed: ${stderr}`)
-    return stdout
+    return stdoutOf(args.join(' '), await runCommand([...args, '--bootstrap', ports, '--timeout', '60'], { input }))
   }
   return {
     folder,

@@ -15,7 +15,7 @@ import { runCommand } from '../support/commands.ts'
 import { losePower, type Survival } from '../support/power.ts'
 import { chooseSeed, rounds, seeded, type Seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
-import { type PartitionSight, ReplicatedLoad, sightOf } from './replicated-load.ts'
+import { assertStored, type PartitionSight, ReplicatedLoad, sightOf } from './replicated-load.ts'
 
 const roundCount = rounds(2)
 const topic = 'kept'
@@ -79,13 +79,7 @@ async function startAll(nodes: readonly ClusterNode[]): Promise<void> {
 async function judge(t: Test, { cluster, load }: Trial): Promise<void> {
   await load.settle()
   await inSync(cluster)
-  t.strictSame(load.failed.slice(0, 10), [], 'no record failed')
-  const complaints = await load.complaints(brokersOf(cluster))
-  t.strictSame(
-    complaints.slice(0, 20),
-    [],
-    `${load.acknowledged} acknowledged records are there once, in order, on all three`,
-  )
+  await assertStored(t, load, brokersOf(cluster))
 }
 
 t.setTimeout(120_000 + roundCount * 180_000)

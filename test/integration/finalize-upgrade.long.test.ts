@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { stdoutOf } from '../support/children.ts'
 import { removeFolder, samsa, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { unpackFiles } from '../support/packed-files.ts'
 import { until } from '../support/waiting.ts'
@@ -11,11 +12,8 @@ t.test('a node keeps store format 3 until the operator finalizes the upgrade', a
   unpackFiles(JSON.parse(readFileSync('test/integration/node-0.3.0.json', 'utf8')), dataDir)
   let node = await startNodeProcess({ dataDir })
   t.teardown(() => node.kill().then(() => removeFolder(dataDir)))
-  const run = async (command, input?) => {
-    const { code, stdout, stderr } = await samsa([...command.split(' '), '--bootstrap', node.address], { input })
-    if (code !== 0) throw new Error(`samsa ${command} failed: ${stdout}${stderr}`)
-    return stdout
-  }
+  const run = async (command, input?) =>
+    stdoutOf(`samsa ${command}`, await samsa([...command.split(' '), '--bootstrap', node.address], { input }))
   const format = () => readFileSync(join(dataDir, 'samsa-format'), 'utf8')
   const advice = `run "samsa cluster finalize-upgrade --bootstrap ${node.address}"`
 

@@ -9,6 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { openCluster } from '../../lib/client/api/open-cluster.ts'
 import { Admin, Producer } from '../../lib/client/index.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
+import { stdoutOf } from '../support/children.ts'
 import { ClusterNode, ClusterProcesses } from '../support/cluster-processes.ts'
 import { runCommand } from '../support/commands.ts'
 import { recordsOf } from '../tools/backup/support.ts'
@@ -49,9 +50,7 @@ const [admin, producer] = [new Admin({ bootstrapServers }), new Producer({ boots
 let phase = 'start'
 
 async function samsa(line: string) {
-  const { code, stdout, stderr } = await runCommand([...line.split(' '), '--json', '-b', bootstrapServers])
-  if (code !== 0) throw new Error(`samsa ${line} exited with ${code}: ${stdout}${stderr}`)
-  return JSON.parse(stdout)
+  return JSON.parse(stdoutOf(`samsa ${line}`, await runCommand([...line.split(' '), '--json', '-b', bootstrapServers])))
 }
 
 async function leaderCounts(): Promise<number[]> {

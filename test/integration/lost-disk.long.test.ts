@@ -18,7 +18,7 @@ import { runCommand } from '../support/commands.ts'
 import { chooseSeed, seeded, type Seeded } from '../support/seed.ts'
 import { ResponseError, fetchOnce, readPartition } from '../support/topics.ts'
 import { until } from '../support/waiting.ts'
-import { ReplicatedLoad, sightOf } from './replicated-load.ts'
+import { assertStored, ReplicatedLoad, sightOf } from './replicated-load.ts'
 
 const topic = 'kept'
 
@@ -90,12 +90,7 @@ t.test(
     t.ok(has >= mustHave, `when it counts it has ${has} records; when it did not, ${mustHave} were committed`)
     await load.settle()
     await inSync(cluster)
-    t.strictSame(load.failed, [])
-    t.strictSame(
-      (await load.complaints(cluster.nodes)).slice(0, 20),
-      [],
-      `${load.acknowledged} acknowledged records are there once, in order, on all three`,
-    )
+    await assertStored(t, load, cluster.nodes)
   },
 )
 
@@ -226,11 +221,6 @@ t.test(
     await load.more(100)
     await load.settle()
     await inSync(cluster)
-    t.strictSame(load.failed, [])
-    t.strictSame(
-      (await load.complaints(cluster.nodes)).slice(0, 20),
-      [],
-      `${load.acknowledged} acknowledged records are there once, in order, on all three`,
-    )
+    await assertStored(t, load, cluster.nodes)
   },
 )

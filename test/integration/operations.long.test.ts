@@ -4,6 +4,7 @@ import t, { type Test } from 'tap'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
 import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch, containing } from '../support/assertions.ts'
+import { stdoutOf } from '../support/children.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
 import { runCommand } from '../support/commands.ts'
 import { until } from '../support/waiting.ts'
@@ -20,11 +21,7 @@ const patient = { 'broker.session.timeout.ms': '30000', 'controller.quorum.fetch
 function commandsFor(cluster: ClusterProcesses) {
   const env = { SAMSA_BOOTSTRAP: `127.0.0.1:${cluster.node(1).port}` }
   const run = (line: string, input = '') => runCommand(line.split(' '), { env, input, cwd: cluster.folder })
-  const ok = async (line: string, input = ''): Promise<string> => {
-    const { code, stdout, stderr } = await run(line, input)
-    if (code !== 0) throw new Error(`samsa ${line} exited with ${code}: ${stdout}${stderr}`)
-    return stdout
-  }
+  const ok = async (line: string, input = ''): Promise<string> => stdoutOf(`samsa ${line}`, await run(line, input))
   const json = async (line: string) => JSON.parse((await run(`${line} --json`)).stdout)
   const healthy = () => until('the cluster is healthy', async () => (await run('status')).code === 0)
   return { run, ok, json, healthy }

@@ -12,6 +12,7 @@ import { connectTcp } from '../../lib/client/tcp.ts'
 import { systemClock, systemRandom } from '../../lib/common/system-deps.ts'
 import { createCluster } from '../../lib/tools/testing/index.ts'
 import { assertMatch } from '../support/assertions.ts'
+import { stdoutOf } from '../support/children.ts'
 import { runCommand } from '../support/commands.ts'
 import { type ClusterProcesses, startCluster } from '../support/cluster-processes.ts'
 import { until } from '../support/waiting.ts'
@@ -139,9 +140,7 @@ function run(on: ClusterProcesses, text: string): ReturnType<typeof runCommand> 
 
 /** Runs a command, and fails if it does not succeed. */
 async function command(on: ClusterProcesses, text: string): Promise<string> {
-  const { code, stdout, stderr } = await run(on, text)
-  if (code !== 0) throw new Error(`samsa ${text}: ${String(code)}\n${stdout}${stderr}`)
-  return stdout
+  return stdoutOf(`samsa ${text}`, await run(on, text))
 }
 
 interface TopicDescription {

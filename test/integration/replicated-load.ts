@@ -2,6 +2,7 @@
  * Idempotent producers with acks=all that keep writing through node failures and record what was acknowledged. The
  * replicas are verified against those records afterwards.
  */
+import type { Test } from 'tap'
 import { Cluster } from '../../lib/client/cluster.ts'
 import { ClientError } from '../../lib/client/errors.ts'
 import { BatchingProducer } from '../../lib/client/producer/producer.ts'
@@ -226,4 +227,11 @@ function numbersByOffset(batches: readonly Buffer[]): Map<number, { readonly num
     }
   }
   return found
+}
+
+/** Asserts that no record has failed, and that the replicas on these nodes hold exactly the acknowledged records. */
+export async function assertStored(t: Test, load: ReplicatedLoad, nodes: readonly ClusterNode[]): Promise<void> {
+  t.strictSame(load.failed.slice(0, 10), [], 'no record failed')
+  const claim = `${load.acknowledged} acknowledged records are there once, in order, on all replicas`
+  t.strictSame((await load.complaints(nodes)).slice(0, 20), [], claim)
 }

@@ -4,7 +4,7 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import type { Test } from 'tap'
 import { assertExcludes, assertMatch, containing } from '../support/assertions.ts'
-import { runChild } from '../support/children.ts'
+import { runChild, stdoutOf } from '../support/children.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { until } from '../support/waiting.ts'
 
@@ -24,11 +24,8 @@ export async function testClusterLifecycle(t: Test, [program = '', ...before]: r
   const env = { ...process.env, NO_COLOR: '1', SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' }
   const run = (args: readonly string[], input = '') =>
     runChild(program, [...before, ...args], { cwd: project, env, input })
-  const samsa = async (words: string, input?: string): Promise<string> => {
-    const { code, stdout, stderr } = await run(words.split(' '), input)
-    if (code !== 0) throw new Error(`samsa ${words} exited with ${code}: ${stderr}`)
-    return stdout
-  }
+  const samsa = async (words: string, input?: string): Promise<string> =>
+    stdoutOf(`samsa ${words}`, await run(words.split(' '), input))
   const json = async (words: string) => JSON.parse(await samsa(`${words} --json`))
   const records = async (): Promise<string[]> => (await samsa('consume orders --exit-at-end')).split(/^/m).sort()
   t.teardown(async () => {

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { copyFile, mkdir, realpath, rename, symlink, writeFile } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import type { Test } from 'tap'
-import { runChild } from '../support/children.ts'
+import { runChild, stdoutOf } from '../support/children.ts'
 import { removeFolder, temporaryFolder } from '../support/node-process.ts'
 import { installing } from '../support/packed.ts'
 import type { OtherSystem } from '../support/page-run.ts'
@@ -23,9 +23,7 @@ export const withoutWine = !existsSync(loader) && 'Wine is not installed'
 const windowsPath = (path: string): string => `Z:${path.replaceAll('/', '\\')}`
 
 async function mustRun(program: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv): Promise<string> {
-  const { code, stdout, stderr } = await runChild(program, args, { cwd, env })
-  if (code !== 0) throw new Error(`${program} ${args.join(' ')} failed: ${stdout}${stderr}`)
-  return stdout
+  return stdoutOf(`${program} ${args.join(' ')}`, await runChild(program, args, { cwd, env }))
 }
 
 /** Returns the path of node.exe, which is downloaded from the npm registry only once. */

@@ -141,3 +141,9 @@ export async function runChild(
   const ending = await child.ended
   return { ...ending, stdout: child.stdout(), stderr: child.stderr() }
 }
+
+/** Returns the output of a command that has succeeded, and throws for any other. */
+export function stdoutOf(command: string, { code, stdout, stderr }): string {
+  if (code !== 0) throw new Error(`${command} exited with ${code}: ${stdout}${stderr}`)
+  return stdout
+}

@@ -141,3 +141,12 @@ export class VirtualClock extends SimulatedClock {
 export function hurriedClock(maxDelayMs: number): Clock {
   return { ...systemClock, after: (delayMs, call) => systemClock.after(Math.min(delayMs, maxDelayMs), call) }
 }
+
+/** Returns an `after` function whose timers wait in `timers`, whatever their delay, until the test calls them. */
+export function heldTimers(timers: Set<() => void>): Clock['after'] {
+  return (_, callback) => {
+    const fire = () => void (timers.delete(fire) && callback())
+    timers.add(fire)
+    return { cancel: () => void timers.delete(fire) }
+  }
+}

@@ -5,7 +5,7 @@
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { makeProgram } from '../../lib/tools/cli/program.ts'
-import { type Child, startChild } from './children.ts'
+import { type Child, startChild, stdoutOf } from './children.ts'
 import { samsa } from './node-process.ts'
 
 /** A command for the command server to run. */
@@ -72,4 +72,10 @@ export async function runCommand(
   server.process.channel?.unref()
   idle.push(server)
   return result
+}
+
+/** Returns functions that run a command line with these options. `output` throws if the command fails. */
+export function commandsWith(options: () => Parameters<typeof runCommand>[1]) {
+  const run = (command: string, input = '') => runCommand(command.split(' '), { ...options(), input })
+  return { run, output: async (command: string, input = '') => stdoutOf(command, await run(command, input)) }
 }

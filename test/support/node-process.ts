@@ -126,3 +126,9 @@ export function samsa(
   const { env, ...rest } = options
   return runChild(process.execPath, [program, ...args], { ...rest, env: { ...process.env, NO_COLOR: '1', ...env } })
 }
+
+/** Stops the cluster that `samsa up` has started in the subfolder `c`, and removes the folder. */
+export async function removeClusterFolder(folder: string): Promise<void> {
+  await samsa(['down', '--wipe', '--grace', '1', '--dir', join(folder, 'c')])
+  await removeFolder(folder)
+}

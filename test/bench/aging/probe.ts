@@ -11,6 +11,7 @@ import {
   startNodeProcess,
   temporaryFolder,
 } from '../../support/node-process.ts'
+import { stdoutOf } from '../../support/children.ts'
 import { createTopic, ResponseError } from '../../support/topics.ts'
 import { until } from '../../support/waiting.ts'
 import { Wire } from '../../support/wire.ts'
@@ -140,9 +141,7 @@ export class Probe {
   }
 
   async command(...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await samsa([...args, '--bootstrap', this.node.address])
-    if (code !== 0) throw new Error(`samsa ${args.join(' ')}: ${stdout}${stderr}`)
-    return stdout
+    return stdoutOf(`samsa ${args.join(' ')}`, await samsa([...args, '--bootstrap', this.node.address]))
   }
 
   /** Returns a number from a file in /proc/PID, such as `rchar` in `io`. */

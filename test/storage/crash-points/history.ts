@@ -10,6 +10,7 @@ import { baseOffset, nextOffset, storedCrc } from '../../../lib/common/record-ba
 import { systemClock } from '../../../lib/common/system-deps.ts'
 import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import { type PartitionLog, StorageError, type Store } from '../../../storage/types.ts'
+import { heldTimers } from '../../support/clock.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { drain, openTestStore, partition, tinyLimits, topicId } from '../stores.ts'
@@ -107,16 +108,8 @@ export class History {
   }
 
   #open(): Promise<Store> {
-    const timers = (this.#timers = new Set())
-    const clock: Clock = {
-      ...systemClock,
-      monotonic: () => this.#models.length * 700,
-      after(_, callback) {
-        const fire = () => void (timers.delete(fire) && callback())
-        timers.add(fire)
-        return { cancel: () => void timers.delete(fire) }
-      },
-    }
+    this.#timers = new Set()
+    const clock: Clock = { ...systemClock, monotonic: () => this.#models.length * 700, after: heldTimers(this.#timers) }
     return openTestStore(undefined, {
       ...this.#disk.start(),
       clock,

@@ -8,6 +8,7 @@ import type { Clock } from '../../../lib/common/deps.ts'
 import { baseOffset, nextOffset, storedCrc } from '../../../lib/common/record-batch.ts'
 import { systemClock } from '../../../lib/common/system-deps.ts'
 import type { PartitionLog, Store } from '../../../storage/types.ts'
+import { heldTimers } from '../../support/clock.ts'
 import { type Seeded, seeded } from '../../support/seed.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { FragileDisk } from '../crash-points/fragile-disk.ts'
@@ -228,16 +229,12 @@ export class Run {
   }
 
   async #open(): Promise<void> {
-    const timers = (this.#timers = new Set())
+    this.#timers = new Set()
     const clock: Clock = {
       ...systemClock,
       now: () => this.#now,
       monotonic: () => this.#now,
-      after(_, callback) {
-        const fire = () => void (timers.delete(fire) && callback())
-        timers.add(fire)
-        return { cancel: () => void timers.delete(fire) }
-      },
+      after: heldTimers(this.#timers),
     }
     const onFailure = (error: Error) => void (this.#failure ??= error)
     const opening = openTestStore(undefined, { ...this.#disk.start(), ...this.#setup.options, clock, onFailure })

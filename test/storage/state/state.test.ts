@@ -10,6 +10,7 @@ import { LogState } from '../../../storage/log/log-state.ts'
 import { ProducerStates } from '../../../storage/state/producer-states.ts'
 import type { MetadataEntry, PartitionLog, Store } from '../../../storage/types.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
+import { range } from '../../support/range.ts'
 import { tinyBatch } from '../../support/tiny-batch.ts'
 import { smallSizes } from '../leveldb/databases.ts'
 import {
@@ -295,11 +296,7 @@ t.test(
   async (t) => {
     const directory = temporaryDirectory()
     let store = await openTestStore(directory)
-    await store.metadata.write({
-      ...nothing,
-      quorumState: voted,
-      append: Array.from({ length: 30 }, (_, i) => entry(i)),
-    })
+    await store.metadata.write({ ...nothing, quorumState: voted, append: range(30).map((i) => entry(i)) })
     await store.close()
     await tamper(directory, (index) => index.write([{ type: 'del', key: tableKey(table.metadataEntry, 10) }], true))
     for (const time of ['first', 'second']) {
@@ -333,11 +330,7 @@ t.test(
   async (t) => {
     const directory = temporaryDirectory()
     let store = await openTestStore(directory)
-    await store.metadata.write({
-      ...nothing,
-      quorumState: voted,
-      append: Array.from({ length: 30 }, (_, i) => entry(i)),
-    })
+    await store.metadata.write({ ...nothing, quorumState: voted, append: range(30).map((i) => entry(i)) })
     await store.metadata.saveSnapshot({ endOffset: 20, epoch: 1, bytes: Buffer.from('snapshot') }, 5)
     await store.close()
     await tamper(directory, (index) =>

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { assertExcludes, assertMatch, containing } from '../../support/assertions.ts'
 import { runChild, startChild } from '../../support/children.ts'
-import { runCommand } from '../../support/commands.ts'
+import { commandsWith, runCommand } from '../../support/commands.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import {
   type NodeProcess,
@@ -31,17 +31,7 @@ t.teardown(async () => {
   await removeFolder(folder)
 })
 
-/** Runs a command on the node, with `input` as its stdin. */
-function run(command: string, input = ''): ReturnType<typeof runCommand> {
-  return runCommand(command.split(' '), { input, cwd: folder, env: { SAMSA_BOOTSTRAP: node.address } })
-}
-
-/** Runs a command that must succeed, and returns its output. */
-async function output(command: string, input = ''): Promise<string> {
-  const { code, stdout, stderr } = await run(command, input)
-  if (code !== 0) throw new Error(`${command}: ${String(code)}\n${stderr}`)
-  return stdout
-}
+const { run, output } = commandsWith(() => ({ cwd: folder, env: { SAMSA_BOOTSTRAP: node.address } }))
 
 const json = async (command: string, input = ''): Promise<unknown> => JSON.parse(await output(command, input))
 

@@ -130,13 +130,16 @@ t.test('reads lines and NDJSON with Windows line breaks and a byte-order mark', 
   )
 })
 
+const openCsvSink = (file: string) =>
+  fileSink.open({
+    ...{ name: 'file', task: 0, texts: new Map(), logger: silentLogger, clock: systemClock },
+    config: { file, format: 'csv', 'csv.delimiter': ',' },
+    ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
+  })
+
 t.test('the sink appends whole lines, and requests a retry when the disk is full', async (t) => {
   const write = async (path: string): Promise<void> => {
-    const sink = await fileSink.open({
-      ...{ name: 'file', task: 0, texts: new Map(), logger: silentLogger, clock: systemClock },
-      config: { file: path, format: 'csv', 'csv.delimiter': ',' },
-      ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
-    })
+    const sink = await openCsvSink(path)
     const record = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: { data: null } }
     await sink.write([{ ...record, value: { data: { id: 1, name: 'Ada' } } }], [])
     await sink.close?.()
@@ -157,11 +160,7 @@ t.test('the sink fsyncs each write, and repeats the whole write after a failed f
   t.capture(Object.getPrototypeOf(handle) as FileHandle, 'datasync', async () => {
     if (synced.push(await readFile(path, 'utf8')) === 1) throw new Error('EIO')
   })
-  const sink = await fileSink.open({
-    ...{ name: 'file', task: 0, texts: new Map(), logger: silentLogger, clock: systemClock },
-    config: { file: path, format: 'csv', 'csv.delimiter': ',' },
-    ...{ report: () => undefined, done: () => undefined, reject: (_, error) => Promise.reject(error) },
-  })
+  const sink = await openCsvSink(path)
   t.teardown(() => sink.close?.())
   const record = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: { data: null }, value: { data: { id: 1 } } }
   await assertRejects(t, sink.write([record], []), { name: 'RetryError' })

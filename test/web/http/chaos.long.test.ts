@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { Consumer } from '../../../lib/client/index.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
-import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
+import { removeClusterFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt, eventsUntil } from './node-http.ts'
 
@@ -16,10 +16,7 @@ interface Cluster {
 t.test('kills a leader through its own HTTP API, and watches and restarts it from another node', async (t) => {
   const folder = await temporaryFolder()
   const dir = ['--dir', join(folder, 'c')]
-  t.teardown(async () => {
-    await samsa(['down', '--wipe', '--grace', '1', ...dir])
-    await removeFolder(folder)
-  })
+  t.teardown(() => removeClusterFolder(folder))
   const up = await samsa(['up', '--port', '0', '--json', ...dir])
   t.equal(up.code, 0, up.stderr)
   const { bootstrap, nodes } = JSON.parse(up.stdout) as Cluster

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../support/assertions.ts'
+import { stdoutOf } from '../../support/children.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
 import { findChromium, startChromium } from './browser.ts'
 
@@ -9,11 +10,8 @@ const chromium = findChromium()
 
 t.test('the live view draws a cut link', { skip: chromium === undefined && 'there is no Chromium' }, async (t) => {
   const folder = await temporaryFolder()
-  const run = async (line: string) => {
-    const { code, stdout, stderr } = await samsa([...line.split(' '), '--json', '--dir', join(folder, 'c')])
-    if (code !== 0) throw new Error(`samsa ${line} exited with ${code}: ${stderr}`)
-    return JSON.parse(stdout)
-  }
+  const run = async (line: string) =>
+    JSON.parse(stdoutOf(line, await samsa([...line.split(' '), '--json', '--dir', join(folder, 'c')])))
   t.teardown(() => run('down --wipe --grace 1').then(() => removeFolder(folder)))
   const [{ nodes }, browser] = await Promise.all([run('up --port 0'), startChromium(chromium ?? '')])
   t.teardown(() => browser.close())

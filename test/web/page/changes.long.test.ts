@@ -5,7 +5,8 @@ import t from 'tap'
 import { standardAuthorizer } from '../../../lib/config/security-configs.ts'
 import { avro, optional } from '../../node/registry/support.ts'
 import { assertMatch, containing } from '../../support/assertions.ts'
-import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
+import { stdoutOf } from '../../support/children.ts'
+import { removeClusterFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from '../http/node-http.ts'
 import { accessibilityViolations, cells, findChromium, navigate, startChromium } from './browser.ts'
@@ -26,15 +27,9 @@ t.test('previews and makes changes', { skip: chromium === undefined && 'there is
 
 async function start(t) {
   const folder = await temporaryFolder()
-  const cli = async (line: string) => {
-    const { code, stdout, stderr } = await samsa([...line.split(' '), '--json', '--dir', join(folder, 'c')])
-    if (code !== 0) throw new Error(`samsa ${line}: ${stderr}`)
-    return JSON.parse(stdout)
-  }
-  t.teardown(async () => {
-    await samsa(['down', '--wipe', '--grace', '1', '--dir', join(folder, 'c')])
-    await removeFolder(folder)
-  })
+  const cli = async (line: string) =>
+    JSON.parse(stdoutOf(line, await samsa([...line.split(' '), '--json', '--dir', join(folder, 'c')])))
+  t.teardown(() => removeClusterFolder(folder))
   const [{ nodes }, browser] = await Promise.all([
     cli(
       `up --port 0 --timeout 120 --set authorizer.class.name=${standardAuthorizer} --set allow.everyone.if.no.acl.found=true`,

@@ -7,7 +7,7 @@ import type { Locator, Page } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { Consumer, Producer } from '../../../lib/client/index.ts'
 import { assertExcludes, assertMatch, containing } from '../../support/assertions.ts'
-import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
+import { removeClusterFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 import { findChromium, navigate, startChromium } from './browser.ts'
 
@@ -22,10 +22,7 @@ t.test(
   async (t) => {
     const folder = await temporaryFolder()
     const dir = ['--dir', join(folder, 'c')]
-    t.teardown(async () => {
-      await samsa(['down', '--wipe', '--grace', '1', ...dir])
-      await removeFolder(folder)
-    })
+    t.teardown(() => removeClusterFolder(folder))
     const [up, browser] = await Promise.all([
       samsa(['up', '--port', '0', '--json', ...dir]),
       startChromium(chromium ?? ''),

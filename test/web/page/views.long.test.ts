@@ -11,7 +11,7 @@ import { standardAuthorizer } from '../../../lib/config/security-configs.ts'
 import { freePort } from '../../../lib/tools/local-cluster/port-search.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { startChild } from '../../support/children.ts'
-import { program, removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
+import { program, removeClusterFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from '../http/node-http.ts'
 import { accessibilityViolations, cells, figure, findChromium, navigate, startChromium } from './browser.ts'
@@ -45,10 +45,7 @@ async function start(t) {
     if (stdout === '') throw new Error(`samsa ${line}: ${stderr}`)
     return JSON.parse(stdout)
   }
-  t.teardown(async () => {
-    await samsa(['down', '--wipe', '--grace', '1', '--dir', join(folder, 'c')])
-    await removeFolder(folder)
-  })
+  t.teardown(() => removeClusterFolder(folder))
   const set = [
     `authorizer.class.name=${standardAuthorizer}`,
     'super.users=User:ANONYMOUS',

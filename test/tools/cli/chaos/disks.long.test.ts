@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
+import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
@@ -20,9 +21,7 @@ t.teardown(async () => {
 })
 
 async function must(command: string, input?: string): Promise<string> {
-  const { code, stdout, stderr } = await run(command, input)
-  if (code !== 0) throw new Error(`samsa ${command}: ${String(code)}\n${stdout}${stderr}`)
-  return stdout
+  return stdoutOf(`samsa ${command}`, await run(command, input))
 }
 
 interface PartitionShape {

@@ -5,6 +5,7 @@ import { unzipSync } from 'fflate'
 import t from 'tap'
 import { clientConfigPath } from '../../../../lib/tools/local-cluster/cluster-files.ts'
 import { assertMatch, containing } from '../../../support/assertions.ts'
+import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
@@ -29,11 +30,7 @@ t.test('a bundle has every node that responds, and no secrets or records', async
   t.teardown(() => samsa(['down', '--dir', dir]).then(() => removeFolder(folder)))
   const run = (line: string | string[], input = '') =>
     runCommand([...(typeof line === 'string' ? line.split(' ') : line), '--dir', dir], { input, cwd: folder })
-  const ok = async (line: string | string[], input = '') => {
-    const { code, stdout, stderr } = await run(line, input)
-    if (code !== 0) throw new Error(`samsa ${line} exited with ${code}: ${stdout}${stderr}`)
-    return stdout
-  }
+  const ok = async (line: string | string[], input = '') => stdoutOf(`samsa ${line}`, await run(line, input))
   const configs = {
     'samsa.log.level': 'debug',
     'broker.session.timeout.ms': '30000',

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
+import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
@@ -12,9 +13,7 @@ t.test('a replica is reported for as long as a throttle stalls it', async (t) =>
   const folder = await temporaryFolder()
   const run = async (command: string, input = ''): Promise<string> => {
     const words = [...command.split(' '), '--dir', join(folder, 'c')]
-    const { code, stdout, stderr } = await runCommand(words, { input, env: { SAMSA_BOOTSTRAP: '' } })
-    if (code !== 0) throw new Error(`samsa ${command}: ${stderr}`)
-    return stdout
+    return stdoutOf(`samsa ${command}`, await runCommand(words, { input, env: { SAMSA_BOOTSTRAP: '' } }))
   }
   t.teardown(async () => {
     await run('down --wipe --grace 2')

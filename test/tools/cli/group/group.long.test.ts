@@ -5,7 +5,7 @@ import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
 import { type Child, startChild } from '../../../support/children.ts'
 import { type ClusterProcesses, startCluster } from '../../../support/cluster-processes.ts'
-import { runCommand } from '../../../support/commands.ts'
+import { commandsWith } from '../../../support/commands.ts'
 import { program } from '../../../support/node-process.ts'
 import { range } from '../../../support/range.ts'
 import { until, within } from '../../../support/waiting.ts'
@@ -36,14 +36,7 @@ const bootstrap = (): string =>
     .filter(({ running }) => running)
     .map(({ port }) => `127.0.0.1:${port}`)
     .join(',')
-const run = (command: string, input = ''): ReturnType<typeof runCommand> =>
-  runCommand(command.split(' '), { input, cwd: cluster.folder, env: { SAMSA_BOOTSTRAP: bootstrap() } })
-
-async function output(command: string, input = ''): Promise<string> {
-  const { code, stdout, stderr } = await run(command, input)
-  if (code !== 0) throw new Error(`${command}: ${String(code)}\n${stderr}`)
-  return stdout
-}
+const { run, output } = commandsWith(() => ({ cwd: cluster.folder, env: { SAMSA_BOOTSTRAP: bootstrap() } }))
 
 const json = async <T>(command: string, input = ''): Promise<T> =>
   JSON.parse(await output(`${command} --json`, input)) as T

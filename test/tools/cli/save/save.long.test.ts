@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch } from '../../../support/assertions.ts'
+import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { program, removeFolder, samsa, temporaryFolder } from '../../../support/node-process.ts'
 
@@ -12,11 +13,8 @@ t.test('copies of a cluster that was saved during writes contain all acknowledge
   const home = await temporaryFolder()
   const run = (command: string, input = '') =>
     runCommand(command.split(' '), { input, cwd: home, env: { SAMSA_BOOTSTRAP: '', SAMSA_DIR: '' } })
-  const must = async (command: string, input = ''): Promise<string> => {
-    const { code, stdout, stderr } = await run(command, input)
-    if (code !== 0) throw new Error(`samsa ${command}: ${String(code)}\n${stdout}${stderr}`)
-    return stdout
-  }
+  const must = async (command: string, input = ''): Promise<string> =>
+    stdoutOf(`samsa ${command}`, await run(command, input))
   t.teardown(async () => {
     await run('down --wipe --grace 1')
     await removeFolder(home)

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch, containing } from '../../../support/assertions.ts'
+import { stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until } from '../../../support/waiting.ts'
@@ -13,11 +14,7 @@ t.test(
     const folder = await temporaryFolder()
     const run = (command: string) =>
       runCommand([...command.split(' '), '--dir', join(folder, 'c')], { env: { SAMSA_BOOTSTRAP: '' } })
-    const must = async (command: string): Promise<string> => {
-      const { code, stdout, stderr } = await run(command)
-      if (code !== 0) throw new Error(`samsa ${command}: ${String(code)}\n${stdout}${stderr}`)
-      return stdout
-    }
+    const must = async (command: string): Promise<string> => stdoutOf(`samsa ${command}`, await run(command))
     const lacking = async (): Promise<unknown> =>
       (JSON.parse(await must('status --json')) as { readonly lackingTopics: unknown }).lackingTopics
     t.teardown(async () => {

@@ -2,20 +2,12 @@
 import t from 'tap'
 import { createCluster } from '../../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { runCommand } from '../../../support/commands.ts'
+import { commandsWith } from '../../../support/commands.ts'
 
 const cluster = await createCluster()
 t.teardown(() => cluster.stop())
 
-const run = (command: string, input = '') =>
-  runCommand(command.split(' '), { input, env: { SAMSA_BOOTSTRAP: cluster.bootstrap } })
-
-/** Runs a command that must succeed, and returns its output. */
-async function output(command: string, input = ''): Promise<string> {
-  const { code, stdout, stderr } = await run(command, input)
-  if (code !== 0) throw new Error(`${command}: ${String(code)}\n${stderr}`)
-  return stdout
-}
+const { run, output } = commandsWith(() => ({ env: { SAMSA_BOOTSTRAP: cluster.bootstrap } }))
 
 const json = async (command: string): Promise<unknown> => JSON.parse(await output(command))
 

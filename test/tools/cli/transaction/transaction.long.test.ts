@@ -3,13 +3,12 @@ import t from 'tap'
 import { Producer } from '../../../../lib/client/index.ts'
 import { createCluster } from '../../../../lib/tools/testing/index.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { runCommand } from '../../../support/commands.ts'
+import { commandsWith } from '../../../support/commands.ts'
 
 const cluster = await createCluster({ topics: { orders: { partitions: 1 } } })
 t.teardown(() => cluster.stop())
 
-const run = (command: string, input = '') =>
-  runCommand(command.split(' '), { input, env: { SAMSA_BOOTSTRAP: cluster.bootstrap } })
+const { run } = commandsWith(() => ({ env: { SAMSA_BOOTSTRAP: cluster.bootstrap } }))
 
 t.test('an open transaction is listed with the partition that it blocks, and can be aborted', async (t) => {
   assertMatch(t, await run('produce orders --transaction', 'a\nb\n'), { code: 0 })

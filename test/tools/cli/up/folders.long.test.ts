@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { ClusterState } from '../../../../lib/tools/local-cluster/cluster-state.ts'
 import { assertMatch, containing } from '../../../support/assertions.ts'
-import { isRunning } from '../../../support/children.ts'
+import { isRunning, stdoutOf } from '../../../support/children.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 
@@ -31,11 +31,8 @@ async function workshop(t: Test, names: readonly string[], below = '') {
   await mkdir(home, { recursive: true })
   const run = (name: string, command: string, input = '') =>
     runCommand([...command.split(' '), '--dir', join(home, name)], { input, env: { SAMSA_BOOTSTRAP: '' } })
-  const must = async (name: string, command: string, input = ''): Promise<string> => {
-    const { code, stdout, stderr } = await run(name, command, input)
-    if (code !== 0) throw new Error(`samsa ${command} in ${name}: ${String(code)}\n${stdout}${stderr}`)
-    return stdout
-  }
+  const must = async (name: string, command: string, input = ''): Promise<string> =>
+    stdoutOf(`samsa ${command} in ${name}`, await run(name, command, input))
   const shape = async (name: string, command: string) =>
     JSON.parse((await run(name, `${command} --json`)).stdout) as Shape
   const records = async (name: string) =>
