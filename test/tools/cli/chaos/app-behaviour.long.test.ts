@@ -49,7 +49,7 @@ t.test('an application that filters, writes to two topics and generates its own 
     paid ? [['invoices', { id: Math.random(), data: { order: id } }], ['emails', { text: 'Order ' + id + ' is paid.' }]] : [])`
   assertMatch(t, await check('filter', program, ['--out', 'invoices,emails', '--sample', sample]), {
     code: 0,
-    stdout: /[1-9] faults? in 8 s[^]*GREEN/,
+    stdout: / [1-9]\d* faults? in 8 s[^]*GREEN/,
     stderr: /sample record 1 is 1 record in invoices and 1 record in emails\.\n.*sample record 2 is nothing\./,
   })
 })
