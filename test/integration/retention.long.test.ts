@@ -4,6 +4,7 @@
  */
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { createTopics } from '../../lib/client/admin/topics.ts'
 import { Cluster } from '../../lib/client/cluster.ts'
@@ -24,10 +25,11 @@ import { Wire } from '../support/wire.ts'
 
 const mb = 1_000_000
 /**
- * The space that the store may use beyond the retained data in a short test, because space is freed only after a
- * checkpoint, which happens every 32 MB.
+ * The space that the store may use beyond the retained data: its reserve, its journal, and the writes of the three
+ * seconds between a deletion and the checkpoint that frees the space. The last part depends on the rate of the writes.
  */
 const slackBytes = 150 * mb
+const maxBytesPerSecond = 20 * mb
 const loadBytes = 300 * mb
 const restBytes = 70 * mb
 const retentionBytes = 4 * mb
@@ -55,7 +57,7 @@ function watch(folder: string): { stop(): Promise<number> } {
     while (!stopped) {
       most = Math.max(most, await bytesIn(folder))
       // This delay only limits the sampling rate, because the measurement competes for the same disk.
-      await new Promise((resolve) => setTimeout(resolve, 50))
+      await sleep(50)
     }
     return most
   })()
@@ -109,6 +111,8 @@ async function write(client: Cluster, bytes: number, key: (i: number) => string)
     onOutcome: ({ error }) => void (error === undefined || failures.push(error)),
   })
   for (let i = 0; i < bytes / 1000; i++) {
+    // Pause after each megabyte, so that the batches stay large.
+    if (i % 1000 === 0) await sleep((1000 * mb) / maxBytesPerSecond)
     const room = producer.append('t', {
       key: Buffer.from(key(i)),
       value: Buffer.alloc(980, `${i} `),
