@@ -28,7 +28,7 @@ const mb = 1_000_000
  * The space that the store may use beyond the retained data: its reserve, its journal, and the writes of the three
  * seconds between a deletion and the checkpoint that frees the space. The last part depends on the rate of the writes.
  */
-const slackBytes = 150 * mb
+const slackBytes = 130 * mb
 const maxBytesPerSecond = 20 * mb
 const loadBytes = 300 * mb
 const restBytes = 70 * mb
