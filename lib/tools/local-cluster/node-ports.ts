@@ -103,7 +103,9 @@ export async function withHttpPorts(
   for (const { id, port, peerPort, httpPort } of state.nodes) {
     if (!ids.includes(id)) continue
     const base = port ?? peerPort - peerPortDistance
-    ports.set(id, isOff ? null : await search.takeNear(choice === 'any' ? 0 : (httpPort ?? base + httpPortDistance)))
+    if (isOff) ports.set(id, null)
+    else if (choice === 'usual' && typeof httpPort === 'number') ports.set(id, await search.takeAgain(httpPort))
+    else ports.set(id, await search.takeNear(choice === 'any' ? 0 : base + httpPortDistance))
   }
   return withNodes(state, ids, ({ id }) => ({ httpPort: ports.get(id) ?? null }))
 }

@@ -52,9 +52,10 @@ const reservations: Socket[] = []
 
 /**
  * Reserves a port against concurrent searches by binding the UDP port with the same number, which leaves the TCP port
- * free for the node. Returns false if another search has reserved the port.
+ * free for the node. Returns false if another search has reserved the port. Only ports in the range are reserved.
  */
 function reserve(port: number): Promise<boolean> {
+  if (port < lowestFree || port > highestFree) return Promise.resolve(true)
   return new Promise((done) => {
     const socket = createSocket('udp4').unref()
     socket.once('error', (error: NodeJS.ErrnoException) => {
@@ -69,13 +70,18 @@ function reserve(port: number): Promise<boolean> {
   })
 }
 
+/** Reserves a port, and returns whether it is free. */
+async function claim(port: number): Promise<boolean> {
+  return (await reserve(port)) && typeof (await tryListen(port)) === 'number'
+}
+
 /** Returns a free port that no concurrent search returns. Other programs can still take it. */
 export async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < 1000; attempt++) {
     const step = Math.max(nextStep, Math.floor(Date.now() / msPerPort))
     nextStep = step + 1
     const port = lowestFree + (step % (highestFree + 1 - lowestFree))
-    if ((await reserve(port)) && typeof (await tryListen(port)) === 'number') return port
+    if (await claim(port)) return port
   }
   const port = await tryListen(0)
   if (typeof port === 'number') return port
@@ -90,15 +96,21 @@ export class PortSearch {
   async take(port: number, nodeId: number, what: 'client' | 'peer'): Promise<number> {
     if (port === 0) return this.#any()
     const got = this.#taken.has(port) ? 'EADDRINUSE' : await tryListen(port)
-    if (typeof got === 'number') return this.#add(got)
+    if (typeof got === 'number') return this.#keep(got)
     throw await this.#portFailure(port, nodeId, what, got)
   }
 
-  /** Takes the first free port at or after `preferred`, or any free port if it is 0. */
+  /** Takes a node's previous port, or else a port near it. The search that chose the port may still reserve it. */
+  async takeAgain(port: number): Promise<number> {
+    const isFree = !this.#taken.has(port) && typeof (await tryListen(port)) === 'number'
+    return isFree ? this.#keep(port) : this.takeNear(port)
+  }
+
+  /** Takes the first free and unreserved port at or after `preferred`, or any free port if it is 0. */
   async takeNear(preferred: number): Promise<number> {
     if (preferred === 0 || preferred > highestPort) return this.#any()
     for (let port = preferred; port <= Math.min(preferred + 200, highestPort); port++) {
-      if (!this.#taken.has(port) && typeof (await tryListen(port)) === 'number') return this.#add(port)
+      if (!this.#taken.has(port) && (await claim(port))) return this.#add(port)
     }
     return this.#any()
   }
@@ -106,6 +118,12 @@ export class PortSearch {
   async #any(): Promise<number> {
     let port = await freePort()
     while (this.#taken.has(port)) port = await freePort()
+    return this.#add(port)
+  }
+
+  /** Takes a port even if it is reserved already, because the caller's own search may have returned it. */
+  async #keep(port: number): Promise<number> {
+    await reserve(port)
     return this.#add(port)
   }
 
@@ -143,11 +161,11 @@ export async function clusterOnPort(port: number): Promise<string | undefined> {
   return undefined
 }
 
-/** Returns the first of `count` consecutive free ports, searching in steps of ten, or undefined if there are none. */
+/** Reserves `count` consecutive free ports, searching in steps of ten. Returns the first port, if it finds any. */
 export async function findFreePorts(from: number, count: number): Promise<number | undefined> {
   for (let first = from; first + count - 1 <= highestPort; first += 10) {
-    const all = await Promise.all(Array.from({ length: count }, (_, index) => tryListen(first + index)))
-    if (all.every((port) => typeof port === 'number')) return first
+    const all = await Promise.all(Array.from({ length: count }, (_, index) => claim(first + index)))
+    if (all.every(Boolean)) return first
   }
   return undefined
 }

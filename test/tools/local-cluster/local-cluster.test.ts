@@ -301,6 +301,10 @@ t.test('concurrent searches in different processes never return the same port', 
   t.teardown(() => searches.forEach((search) => search.process.stdin.end()))
   await until('all searches have finished', () => searches.every((search) => search.stdout().endsWith('\n')))
   t.equal(new Set(searches.flatMap((search) => JSON.parse(search.stdout()))).size, 3 * 60)
+  const [reserved] = JSON.parse(searches[0].stdout())
+  t.not(await findFreePorts(reserved, 1), reserved, 'a new client port avoids a reserved port')
+  t.not(await new PortSearch().takeNear(reserved), reserved, 'a new peer or HTTP port avoids a reserved port')
+  t.equal(await new PortSearch().takeAgain(reserved), reserved, 'a restarted node keeps its port')
 })
 
 t.test('concurrent changes to the state file are serialized, and none is lost', async (t) => {
