@@ -154,7 +154,7 @@ function causeOf(
     case 'leaderSlow':
       return `${node} was slow as the leader, and handed over. Its latest records with acks=1 may be lost`
     case 'leaderCutOff':
-      return `${node} was cut off from its followers, and handed over. Its latest records with acks=1 may be lost`
+      return `${node} was cut off from other brokers, and handed over. Its latest records with acks=1 may be lost`
     case 'brokerUnregistered':
       return `${node} was unregistered`
     case 'brokerShuttingDown':

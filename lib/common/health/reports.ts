@@ -16,7 +16,7 @@ export interface Verdict {
   readonly lateAgoMs: Millis
 }
 
-/** A broker's verdict about a peer with which it shares a partition. */
+/** A broker's verdict about another broker. */
 export interface PeerVerdict extends Verdict {
   readonly nodeId: NodeId
   /** The duration of the last ping with a response, or -1. */

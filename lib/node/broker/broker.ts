@@ -27,13 +27,14 @@ import {
 } from './groups/group-coordinator-service.ts'
 import { createMatchTopics } from './groups/match-topics.ts'
 import type { HealthMonitor } from './health/health-monitor.ts'
+import type { AuthorityWatch } from './leadership/authority.ts'
 import { respondToPoll } from './leadership/follower-polls.ts'
 import { type BrokerSession, LeadershipChecks } from './leadership/leadership-checks.ts'
 import { LocalReplicas } from './local-replicas.ts'
 import type { LogConfig } from './log-config.ts'
 import { inspectLogs } from './log-inspection.ts'
 import type { MetadataQuorum } from './metadata-quorum.ts'
-import type { ControllerContact, PartitionDeps } from './partition.ts'
+import type { PartitionDeps } from './partition.ts'
 import { activeProducers } from './produce/active-producers.ts'
 import { ProduceService } from './produce/produce.ts'
 import { ProducerIds } from './produce/producer-ids.ts'
@@ -132,6 +133,8 @@ export interface BrokerDeps {
   readonly health?: HealthMonitor | undefined
   /** The session with the controller. By default, it never expires. */
   readonly session?: BrokerSession | undefined
+  /** The broker's authority while it has no lease; undefined for a single broker. */
+  readonly authority?: Pick<AuthorityWatch, 'current'> | undefined
   /** Adds partitions to transactions. By default, it calls the transaction coordinators of this cluster. */
   readonly participation?: Participation | undefined
 }
@@ -154,7 +157,9 @@ const noReplicator: Replicator = {
 
 /** A broker, extended with the methods that its node calls. */
 export interface NodeBroker extends Broker {
-  readonly leadership: Pick<LeadershipChecks, 'contactChanged' | 'heartbeatOverdue' | 'isFollowed'>
+  readonly leadership: Pick<LeadershipChecks, 'contactChanged' | 'heartbeatOverdue' | 'isFollowed' | 'countLeaders'>
+  /** Makes all leaders check their followers, including the leaders of idle partitions. */
+  verdictsChanged(): void
   /** Responds to a leader that asks whether the local replicas still follow it. Throws if the request is invalid. */
   respondToPoll(payload: Payload): Payload
   /**
@@ -223,7 +228,8 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     inspection: inspectLogs(replicas, logs, shared.stalls),
     backups,
     leadership: contact,
-    respondToPoll: (poll) => respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, deps.health),
+    respondToPoll: (poll) => respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, deps.health, leasedEndOffset(deps)),
+    verdictsChanged: () => tickLeaders(replicas, shared.ticks),
     stopCoordinating,
     handlePeerRequest: (payload) => transactions.handlePeerRequest(payload),
     close: async () => {
@@ -238,6 +244,14 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
       await shared.highWatermarks.close()
     },
   }
+}
+
+function leasedEndOffset({ session, quorum }: BrokerDeps): Offset | undefined {
+  return session?.isHeartbeatOverdue === true || session?.confirmedAt === -Infinity ? undefined : quorum.image.endOffset
+}
+
+function tickLeaders(replicas: LocalReplicas, ticks: ReplicaTicks): void {
+  for (const { replica } of replicas.all()) if (replica?.role.kind === 'leader') ticks.add(replica)
 }
 
 function localReplicas(
@@ -277,7 +291,7 @@ function agingBy(clock: Clock): AgingClock {
 
 function leadershipChecks(
   { nodeId }: BrokerOptions,
-  { clock, turns, session, askFollowers: askNode }: BrokerDeps,
+  { clock, turns, session, authority, health, askFollowers: askNode }: BrokerDeps,
   replicas: () => LocalReplicas,
   coordinators: () => readonly { leadershipMayHaveChanged(): void }[],
 ): LeadershipChecks {
@@ -288,14 +302,15 @@ function leadershipChecks(
     )
     for (const coordinator of coordinators()) coordinator.leadershipMayHaveChanged()
   }
-  return new LeadershipChecks({ nodeId, clock, turns, session, askNode, partitions: () => replicas().all(), onChange })
+  const partitions = () => replicas().all()
+  return new LeadershipChecks({ nodeId, clock, turns, session, authority, health, askNode, partitions, onChange })
 }
 
 /** Creates the dependencies that all replicas of the broker share. */
 function replicaDeps(
   options: BrokerOptions,
   deps: BrokerDeps,
-  controllerContact: ControllerContact,
+  controllerContact: LeadershipChecks,
   findReplica: FindReplica,
 ): PartitionDeps & {
   readonly isrChanges: IsrChanges
@@ -304,6 +319,7 @@ function replicaDeps(
   const { nodeId, brokerEpoch, replicaLagMs: lagMs, highWatermarkSaveMs } = options
   const { quorum, logs, runningClock: clock = deps.clock, logger, onFailure, createReplicator } = deps
   const replicator = createReplicator?.(findReplica) ?? noReplicator
+  const verdicts = options.avoidsSlowBrokers ? deps.health : undefined
   return {
     nodeId,
     logs,
@@ -321,7 +337,7 @@ function replicaDeps(
     replicator,
     stalls: new StalledReplicas({ clock, logger, replicator }),
     health: deps.health,
-    replication: { lagMs, isrRetryMs, standingOf: options.avoidsSlowBrokers ? deps.health?.standingOf : undefined },
+    replication: { lagMs, isrRetryMs, standingOf: verdicts?.standingOf, isRecovered: verdicts?.isRecovered },
     resignations: new Resignations(recoveryDeps(options, deps)),
     resolveConflict: new LogConflicts(recoveryDeps(options, deps)).resolve,
   }

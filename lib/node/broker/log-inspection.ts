@@ -53,7 +53,7 @@ export function inspectLogs(replicas: LocalReplicas, logs: LogStore, stalls: Sta
     removeQuarantined: (ids) => replicas.removeQuarantined(ids),
     stalledReplicas: () => stalls.all,
     async read(topicPartition, from, maxBytes) {
-      const partition = replicas.find(topicPartition, 'anyReplica')
+      const partition = replicas.find(topicPartition, 'anyReplica', -1, 'local')
       if (typeof partition === 'string') return { error: partition, message: null }
       const { log, highWatermark } = partition
       const { logStartOffset, storedEndOffset, logEndOffset, sizeBytes, isDamaged, segments } = log

@@ -14,6 +14,7 @@ import type { ClusterView, ReplicationOptions, Role } from '../replication/state
 import { isCorruption, type PartitionLog, StorageError } from '../../../storage/types.ts'
 import { endOfEpoch } from './fetch/epoch-end.ts'
 import { type ReadListener, Readers } from './fetch/readers.ts'
+import type { ControllerContact, Need } from './leadership/controller-contact.ts'
 import { type LogConfig, segmentLimitsOf } from './log-config.ts'
 import { AckWaits, type WaitDone } from './produce/ack-waits.ts'
 import { type Appended, appendAsLeader, appendMarker } from './produce/leader-append.ts'
@@ -29,29 +30,12 @@ export interface PartitionDeps extends ReplicaDeps {
   readonly logger: Logger
   readonly highWatermarks: HighWatermarkCheckpoint
   readonly resignations: Pick<Resignations, 'add'>
-  readonly controllerContact: ControllerContact
+  readonly controllerContact: ControllerContact<Partition>
   readonly replication: Omit<ReplicationOptions, 'minInSyncReplicas' | 'flushMessages' | 'isCompacted'>
-}
-
-/** Whether this broker still receives leadership changes from the controller. */
-export interface ControllerContact {
-  /**
-   * True if the active controller has not responded for the session timeout, or this node cannot replay metadata. The
-   * partitions that this node leads may then have new leaders elsewhere.
-   */
-  readonly isLost: boolean
-  /** Whether contact is lost, and another replica of the partition may have been elected since. */
-  mayBeReplaced(partition: Partition): boolean
 }
 
 /** The replicas that may serve a client: the leader only, or followers too (KIP-392). */
 export type ReplicaChoice = 'leader' | 'anyReplica'
-
-/**
- * The guarantee that a client needs: a response from the current state, the ability to wait for new records or
- * acknowledgements, or a write with acks=all.
- */
-export type Need = 'now' | 'wait' | 'acksAll'
 
 const noCallbacks: readonly (() => void)[] = []
 
@@ -108,11 +92,11 @@ export class Partition implements ReplicaOwner {
     const isLeader = replica?.state.role.kind === 'leader'
     if ((!isLeader && !this.#isChosen(choice)) || this.#state === 'opening') return 'NOT_LEADER_OR_FOLLOWER'
     if (this.#state === 'offline') return 'KAFKA_STORAGE_ERROR'
-    if (need === 'now') return 'NONE'
+    if (need === 'local') return 'NONE'
     // A follower outside the ISR may never receive another record, so its consumers must return to the leader.
-    if (!isLeader && this.#image?.isr.includes(this.#deps.nodeId) !== true) return 'NOT_LEADER_OR_FOLLOWER'
+    if (!isLeader && need !== 'now' && this.#image?.isr.includes(this.#deps.nodeId) !== true) return 'NOT_LEADER_OR_FOLLOWER'
     const { controllerContact } = this.#deps
-    if (controllerContact.isLost && controllerContact.mayBeReplaced(this)) return 'NOT_LEADER_OR_FOLLOWER'
+    if (controllerContact.isLost && controllerContact.mayBeReplaced(this, need)) return 'NOT_LEADER_OR_FOLLOWER'
     return need === 'acksAll' && isLeader && isUnderMinIsr(replica.state, replica.state.role)
       ? 'NOT_ENOUGH_REPLICAS'
       : 'NONE'
@@ -136,6 +120,11 @@ export class Partition implements ReplicaOwner {
     this.#writeWaits?.clear()
     for (const done of writeWaits) done('NOT_LEADER_OR_FOLLOWER')
     this.#endWaits()
+  }
+
+  /** See `LeadershipChecks.confirmEnd`. */
+  confirmEnd(): Promise<ErrorName> | undefined {
+    return this.#deps.controllerContact.confirmEnd(this)
   }
 
   /** The open replica, for replication. */
@@ -362,10 +351,10 @@ export class Partition implements ReplicaOwner {
 
   #replicationOptions(): ReplicationOptions {
     const { minInSyncReplicas, flushMessages, compacted: isCompacted, restoreId } = this.config
-    const { lagMs, isrRetryMs, standingOf } = this.#deps.replication
+    const { lagMs, isrRetryMs, standingOf, isRecovered } = this.#deps.replication
     const isRestoring = restoreId !== undefined
     // With a spread, V8 gives each partition's options their own hidden class, and discards the compiled write path.
-    return { lagMs, isrRetryMs, minInSyncReplicas, flushMessages, isCompacted, isRestoring, standingOf }
+    return { lagMs, isrRetryMs, minInSyncReplicas, flushMessages, isCompacted, isRestoring, standingOf, isRecovered }
   }
 
   // Produce
@@ -396,7 +385,7 @@ export class Partition implements ReplicaOwner {
   whenReplicated(endOffset: Offset, leaderEpoch: LeaderEpoch, timeoutMs: Millis, done: WaitDone): void {
     const isReplicated = (this.#replica?.state.highWatermark ?? 0) >= endOffset
     if (
-      this.servingError('leader', isReplicated ? 'now' : 'wait') !== 'NONE' ||
+      this.servingError('leader', isReplicated ? 'local' : 'wait') !== 'NONE' ||
       leaderEpoch !== this.#image?.leaderEpoch
     )
       done('NOT_LEADER_OR_FOLLOWER')

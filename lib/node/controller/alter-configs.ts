@@ -42,7 +42,7 @@ export function* alterConfigs(
   })
   const { before, after } = validateOnly
     ? { before: [], after: [] }
-    : yield* partitionChangesForConfigs(image, records, inputs.config)
+    : yield* partitionChangesForConfigs(image, records, inputs)
   return {
     records: validateOnly ? [] : [...before, ...records, ...after],
     atomic: false,

@@ -9,7 +9,7 @@ import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { registeredBroker } from './brokers.ts'
 import { type Decision, type DecisionInputs, itemError } from './decision.ts'
-import { leaderRules, type LeaderRules } from './leader-rules.ts'
+import { rulesWithVerdicts, type LeaderRules } from './leader-rules.ts'
 import { partitionChange } from './partition-change.ts'
 import { completeReassignment } from './reassignment.ts'
 import type { ItemError } from './item-error.ts'
@@ -21,10 +21,10 @@ type Request = Extract<DecidedRequest, { kind: 'alterPartition' }>
 export function alterPartition(
   image: MetadataImage,
   { brokerId, brokerEpoch, partitions }: Request,
-  { config }: DecisionInputs,
+  inputs: DecisionInputs,
 ): Decision<ControllerResponses['alterPartition']> {
   registeredBroker(image, brokerId, brokerEpoch)
-  const rules = leaderRules(image, config)
+  const rules = rulesWithVerdicts(image, inputs)
   const records: MetadataRecord[] = []
   const seen = new Set<string>()
   const results = partitions.map((change) => {

@@ -10,7 +10,10 @@ import type { MetadataImage } from '../metadata/image.ts'
 const standing: Type<Standing> = wordOf(...standings)
 
 /** The wire format of `Verdicts`. */
-export const verdicts = message({ own: [1, standing], slowPeers: [2, list(sint32)], goodPeers: [3, list(sint32)] })
+export const verdicts = message({
+ own: [1, standing], slowPeers: [2, list(sint32)], goodPeers: [3, list(sint32)],
+  /** The brokers that are good again, and count as slow only because of a probation. It may include the sender. */
+ recovered: [4, list(sint32)] })
 
 /** A broker's standing in its own view, and the peers that it considers slow and good. */
 export type Verdicts = ValueOf<typeof verdicts>
@@ -37,6 +40,21 @@ export class BrokerVerdicts {
       const [latest, broker] = [this.#latest.get(id), image.brokers.get(id)]
       const isCurrent = broker?.fenced === false && latest?.brokerEpoch === broker.brokerEpoch
       return isCurrent && now - latest.at < this.#maxAgeMs ? latest.verdicts : undefined
+    }
+  }
+}
+
+/** Returns the verdicts as they would be if all probations had ended. */
+export function withoutProbations(verdictsOf: VerdictsOf): VerdictsOf {
+  return (id) => {
+    const reported = verdictsOf(id)
+    if (reported === undefined || reported.recovered.length === 0) return reported
+    const { own, slowPeers, goodPeers, recovered } = reported
+    return {
+      own: recovered.includes(id) ? 'good' : own,
+      slowPeers: slowPeers.filter((peer) => !recovered.includes(peer)),
+      goodPeers: [...goodPeers, ...recovered.filter((peer) => peer !== id)],
+      recovered: [],
     }
   }
 }

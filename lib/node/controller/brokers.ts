@@ -146,7 +146,7 @@ export function* brokerHeartbeat(
     shouldShutDown: boolean,
   ): Decision<ControllerResponses['brokerHeartbeat']> => ({
     ...group(records),
-    response: { isFenced, isCaughtUp, shouldShutDown, handoverEndOffset: undefined },
+    response: { isFenced, isCaughtUp, shouldShutDown, handoverEndOffset: undefined, committedEndOffset: undefined },
   })
   if (wantShutDown) {
     if (broker.fenced) return respond([], true, true)

@@ -5,11 +5,11 @@
  * maintenance mode hands over its leaderships.
  */
 import { maintenanceConfig } from '../../common/maintenance.ts'
-import type { BrokerConfig } from '../../config/resolve.ts'
 import type { MetadataImage, TopicImage } from '../metadata/image.ts'
 import type { ConfigRecord, PartitionChangeRecord } from '../metadata/records.ts'
 import { replay } from '../metadata/replay.ts'
-import { leaderRules } from './leader-rules.ts'
+import type { DecisionInputs } from './decision.ts'
+import { rulesWithVerdicts } from './leader-rules.ts'
 import { hasChanges, partitionChange } from './partition-change.ts'
 import type { Steps } from '../../common/steps.ts'
 
@@ -32,12 +32,12 @@ const concerned: ReadonlySet<string> = new Set([
 export function* partitionChangesForConfigs(
   image: MetadataImage,
   configs: readonly ConfigRecord[],
-  config: BrokerConfig,
+  inputs: DecisionInputs,
 ): Steps<ConfigEffects> {
   const effective = configs.filter(({ name }) => concerned.has(name))
   const [before, after]: [PartitionChangeRecord[], PartitionChangeRecord[]] = [[], []]
   if (effective.length === 0) return { before, after }
-  const rules = leaderRules(replay(image, [{ epoch: image.epoch, records: effective }]).image, config)
+  const rules = rulesWithVerdicts(replay(image, [{ epoch: image.epoch, records: effective }]).image, inputs)
   for (const topic of topicsOf(image, effective)) {
     for (const partition of topic.partitions) {
       // Without a leader nothing is acknowledged, so the ELR stays valid regardless of the config.

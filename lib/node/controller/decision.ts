@@ -22,6 +22,8 @@ export interface DecisionInputs {
   readonly reportsOf: ReportsOf
   /** The verdicts that brokers have sent. By default, there are none. */
   readonly verdictsOf?: VerdictsOf
+  /** The brokers that must not lead because of a bad link. By default, there are none. */
+  readonly demoted?: readonly number[]
   /** The wall-clock time. The default is 0. */
   readonly now?: Timestamp
 }

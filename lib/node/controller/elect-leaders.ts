@@ -52,7 +52,7 @@ function elect(
   rules: LeaderRules,
   { topic: name, partition: index }: { readonly topic: string; readonly partition: number },
   election: ElectionType,
-  { reportsOf, verdictsOf }: DecisionInputs,
+  { reportsOf, verdictsOf, demoted = [] }: DecisionInputs,
 ): ItemResult<MetadataRecord> {
   const topic = image.topicsByName.get(name)
   if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `No such topic as ${name}`)
@@ -66,7 +66,7 @@ function elect(
       return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader is in maintenance mode.')
     if (!isr.includes(first) || rules.brokerState(first) !== 'active')
       return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader was not available.')
-    if (hasComplaint(verdictsOf?.(first), isr))
+    if (demoted.includes(first) || hasComplaint(verdictsOf?.(first), isr))
       return failure('PREFERRED_LEADER_NOT_AVAILABLE', 'The preferred leader is slow, or has a slow link to a replica.')
     return {
       value: partitionChange(

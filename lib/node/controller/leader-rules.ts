@@ -2,6 +2,7 @@
 import type { NodeId } from '../../common/ids.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
+import type { DecisionInputs } from './decision.ts'
 import { isElrEnabled } from './features.ts'
 import { type BrokerState, brokerStateOf, nodesInMaintenance } from './broker-state.ts'
 
@@ -10,6 +11,8 @@ export interface LeaderRules {
   readonly brokerState: (id: NodeId) => BrokerState
   /** Whether a broker is in maintenance mode. It stays in sync, but leads only if no other replica can. */
   readonly isInMaintenance: (id: NodeId) => boolean
+  /** Whether a broker is slow or at a bad link. A broker in maintenance mode does not hand over to such a broker. */
+  readonly isUnfit?: (id: NodeId) => boolean
   /**
    * Whether eligible leader replicas are enabled (KIP-966). If so, the ISR may become empty, because its last members
    * are tracked in the ELR. If not, the last member stays in the ISR even while it is offline.
@@ -43,4 +46,12 @@ export function leaderRules(image: MetadataImage, config: BrokerConfig, changed?
     minInSync: (topic) => Number(minInSync(topic)),
     isUnclean: (topic) => isUnclean(topic).toLowerCase() === 'true',
   }
+}
+
+/** Returns the rules for `image`, including the brokers' verdicts. */
+export function rulesWithVerdicts(
+  image: MetadataImage,
+  { config, verdictsOf, demoted = [] }: Pick<DecisionInputs, 'config' | 'verdictsOf' | 'demoted'>,
+): LeaderRules {
+  return { ...leaderRules(image, config), isUnfit: (id) => demoted.includes(id) || verdictsOf?.(id)?.own === 'slow' }
 }

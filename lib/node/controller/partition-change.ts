@@ -4,7 +4,7 @@
  *
  * - The leader is alive and in sync. Fenced brokers are not in the ISR, except for its last member if ELR is disabled.
  * - If any replica in the ISR or ELR may lead, the partition has a leader.
- * - A broker in maintenance mode leads only if no other active broker is in sync.
+ * - A broker in maintenance mode leads only if no other active broker is in sync and fit to lead.
  * - Replicas in the ELR have all acknowledged records (KIP-966). They left the ISR when it shrank below
  *   min.insync.replicas, and the high watermark has not advanced since. The ELR is therefore empty when the ISR is
  *   large enough.
@@ -155,12 +155,13 @@ function nextState(rules: LeaderRules, topic: string, partition: PartitionImage,
 
 /** Replaces a leader that is in maintenance mode with another in-sync replica, if there is one. */
 function avoidingMaintenance<Elected extends { readonly leader: NodeId }>(
-  { brokerState: stateOf, isInMaintenance }: LeaderRules,
+  { brokerState: stateOf, isInMaintenance, isUnfit }: LeaderRules,
   isr: readonly NodeId[],
   elected: Elected,
 ): Elected {
   if (!isInMaintenance(elected.leader)) return elected
-  return { ...elected, leader: isr.find((id) => stateOf(id) === 'active' && !isInMaintenance(id)) ?? elected.leader }
+  const successor = isr.find((id) => stateOf(id) === 'active' && !isInMaintenance(id) && isUnfit?.(id) !== true)
+  return { ...elected, leader: successor ?? elected.leader }
 }
 
 /** Returns the effective min.insync.replicas. As on the leader, replicas that are being added are not counted. */

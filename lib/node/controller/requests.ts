@@ -255,6 +255,8 @@ const decidedApis = {
       shouldShutDown: [3, bool],
       /** Until the broker has replayed the metadata up to this offset, it may consider itself the leader in error. */
       handoverEndOffset: [20, optional(offset)],
+      /** The broker renews its lease once it has applied the metadata up to this offset. */
+      committedEndOffset: [21, optional(offset)],
     },
   ),
   /** Moves leadership away from a broker that is slow or cut off. Sent by the active controller itself. */

@@ -112,6 +112,7 @@ export class ActiveController {
       compare: () => void this.#decideOwn({ kind: 'compareLogs' }),
     })
     this.#slowLeaders = new SlowLeaders(config['broker.session.timeout.ms'], {
+      nodeId,
       clock,
       replace: (brokerId) => this.#decideOwn({ kind: 'replaceSlowLeader', brokerId }),
     })
@@ -225,6 +226,7 @@ export class ActiveController {
       session: (broker) => this.#sessions.state(broker),
       reportsOf: this.#comparisons.reportsOf,
       verdictsOf: this.#slowLeaders.verdictsOf(state.image),
+      demoted: this.#slowLeaders.demoted,
       now: this.#deps.clock.now(),
     })
   }
@@ -240,12 +242,13 @@ export class ActiveController {
       if (proposed.kind === 'notLeader') return { outcome: notActive, records: [], epoch }
       state.advance(image, proposed.baseOffset)
       this.#comparisons.schedule()
-      if (request.kind === 'replaceSlowLeader') this.#slowLeaders.handedOver(request.brokerId, state.endOffset)
+      this.#slowLeaders.appended(request, state.endOffset)
     }
     this.#touchSession(request, response)
     if (request.kind === 'brokerHeartbeat') {
       this.#slowLeaders.received(request, image)
       const handoverEndOffset = this.#slowLeaders.handoverEndOf(request.brokerId) ?? 0
+      response = { ...response, committedEndOffset: this.#deps.replica.status().highWatermark }
       if (handoverEndOffset > request.metadataEndOffset) response = { ...response, handoverEndOffset }
     }
     return { outcome: { kind: 'answered', response, endOffset: state.endOffset }, records, epoch }

@@ -60,6 +60,10 @@ export interface NodeQuorum extends Quorum {
   describeIfLeader(): QuorumView | undefined
   /** Whether a write to the metadata log is stalled, which stops this node from receiving metadata changes. */
   readonly isStalled: boolean
+  /** See `MetadataReplica.appliedEndOffset`. */
+  readonly appliedEndOffset: Offset
+  /** Resolves when all listeners have applied the metadata below `endOffset`, or the quorum has closed. */
+  whenApplied(endOffset: Offset): Promise<void>
   /** See `MetadataReplica.markUnverified`. */
   markUnverified(): void
   /** Called when role, epoch, leader or voters have changed. */
@@ -165,6 +169,14 @@ export class ClusterQuorum implements NodeQuorum {
 
   get isStalled(): boolean {
     return this.#deps.replica.stall !== undefined
+  }
+
+  get appliedEndOffset(): Offset {
+    return this.#deps.replica.appliedEndOffset
+  }
+
+  whenApplied(endOffset: Offset): Promise<void> {
+    return this.#deps.replica.replayed(endOffset).done.catch(() => undefined)
   }
 
   raftStatus(): RaftStatus {

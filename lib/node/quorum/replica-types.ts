@@ -30,6 +30,8 @@ export interface MetadataReplica {
    * `image`.
    */
   status(): RaftStatus
+  /** The end of the metadata that all listeners have applied. A large change reaches `image` earlier. */
+  readonly appliedEndOffset: Offset
   /** The reason why the current disk write is stalled, or undefined. A stalled replica cannot vote or lead. */
   readonly stall: 'full' | 'slow' | undefined
   readonly lineage: Pick<LogLineage, 'stored' | 'recent'>

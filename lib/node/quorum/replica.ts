@@ -157,6 +157,10 @@ class Replica implements MetadataReplica {
     return this.#loader.image
   }
 
+  get appliedEndOffset(): Offset {
+    return this.#loader.appliedEndOffset
+  }
+
   get stall(): 'full' | 'slow' | undefined {
     return this.#writer.stall
   }

@@ -1,13 +1,16 @@
 /** Collects the verdicts of brokers on the active controller, and starts the handover from a leader that complains. */
 import type { Clock } from '../../common/deps.ts'
 import type { Millis, NodeId, Offset } from '../../common/ids.ts'
+import { demotedBrokers } from '../controller/bad-links.ts'
 import { isUnfenced } from '../controller/broker-state.ts'
 import { BrokerVerdicts, type VerdictsOf } from '../controller/broker-verdicts.ts'
 import type { Heartbeat } from '../controller/brokers.ts'
+import type { DecidedRequest } from '../controller/requests.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 
 /** Dependencies of `SlowLeaders`. */
 export interface SlowLeaderDeps {
+  readonly nodeId: NodeId
   readonly clock: Clock
   /** Decides `replaceSlowLeader`. Never rejects. */
   readonly replace: (brokerId: NodeId) => Promise<void>
@@ -15,6 +18,8 @@ export interface SlowLeaderDeps {
 
 /** The handovers of one controller. */
 export class SlowLeaders {
+  /** The brokers that must not lead because of a bad link. */
+  demoted: readonly NodeId[] = []
   readonly #deps: SlowLeaderDeps
   readonly #verdicts: BrokerVerdicts
   readonly #deciding = new Set<NodeId>()
@@ -33,14 +38,24 @@ export class SlowLeaders {
   received({ brokerId, brokerEpoch, verdicts }: Heartbeat, image: MetadataImage): void {
     this.#verdicts.set(brokerId, brokerEpoch, verdicts, this.#deps.clock.monotonic())
     const complains = verdicts?.own === 'slow' || verdicts?.slowPeers.some((id) => isUnfenced(image, id)) === true
-    if (!complains || this.#deciding.has(brokerId)) return
+    const before = this.demoted
+    if (complains || before.length > 0)
+      this.demoted = demotedBrokers(image, this.verdictsOf(image), this.#deps.nodeId, before)
+    if (complains) this.#replace(brokerId)
+    for (const id of this.demoted) if (id === brokerId || !before.includes(id)) this.#replace(id)
+  }
+
+  #replace(brokerId: NodeId): void {
+    if (this.#deciding.has(brokerId)) return
     this.#deciding.add(brokerId)
     queueMicrotask(() => void this.#deps.replace(brokerId).then(() => this.#deciding.delete(brokerId)))
   }
 
-  /** Records a handover whose entries end at `endOffset`. */
-  handedOver(brokerId: NodeId, endOffset: Offset): void {
-    this.#handoverEnds.set(brokerId, endOffset)
+  /** Records the end of a decision's entries, if the decision takes leaderships from a broker because of a fault. */
+  appended(request: DecidedRequest, endOffset: Offset): void {
+    const { kind } = request
+    if (kind === 'replaceSlowLeader' || kind === 'fenceBroker' || (kind === 'brokerHeartbeat' && request.isDiskFull))
+      this.#handoverEnds.set(request.brokerId, endOffset)
   }
 
   /** The offset up to which a broker must replay the metadata to know of its last handover. */
@@ -51,5 +66,6 @@ export class SlowLeaders {
   /** Discards the offsets when the controller becomes inactive, because their entries may never be committed. */
   end(): void {
     this.#handoverEnds.clear()
+    this.demoted = []
   }
 }

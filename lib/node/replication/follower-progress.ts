@@ -25,6 +25,8 @@ export interface FollowerProgress {
   emptyInEpoch: BrokerEpoch
   /** The last time at which the follower had all records that the leader had. */
   caughtUpAt: Millis
+  /** The last time at which the follower acknowledged further records. */
+  advancedAt: Millis
   /**
    * Records that the leader's log ended at `endOffset` at time `at`. A follower that reaches this offset was caught up
    * as of that time. Undefined while the follower has all records.
@@ -46,6 +48,7 @@ export function initialProgress(id: NodeId, inSync: boolean, endOffset: Offset, 
     logStartOffset: -1,
     emptyInEpoch: -1,
     caughtUpAt: inSync ? now : -Infinity,
+    advancedAt: -Infinity,
     mark,
   }
 }
@@ -60,6 +63,7 @@ export function recordFetch(
 ): void {
   assert(position.fetchOffset >= 0, 'a follower must fetch at a valid offset')
   const held = Math.min(position.heldEndOffset, position.fetchOffset)
+  if (held > progress.heldEndOffset && progress.heldEndOffset >= 0) progress.advancedAt = now
   const { partitionEpoch } = position
   const start = position.heldStartOffset ?? position.logStartOffset
   if (

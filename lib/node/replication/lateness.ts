@@ -81,7 +81,12 @@ export class Lateness {
 
   standing(now: Millis): Standing {
     if (now < this.#slowUntil) return 'slow'
-    return now - this.#lateUntil > lateAfterMs && this.#lateMs(now) < this.#limits.goodMs ? 'good' : 'undecided'
+    return this.isOnTime(now) ? 'good' : 'undecided'
+  }
+
+  /** Whether the source is good, or would be good without its probation. */
+  isOnTime(now: Millis): boolean {
+    return now - this.#lateUntil > lateAfterMs && this.#lateMs(now) < this.#limits.goodMs
   }
 
   verdict(now: Millis): Verdict {

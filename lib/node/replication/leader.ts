@@ -169,6 +169,7 @@ export function followerHolds(
 ): void {
   const { storedEndOffset } = state.log
   assert(heldEnd <= storedEndOffset, 'a follower cannot hold records that were not pushed')
+  if (heldEnd > progress.heldEndOffset) progress.advancedAt = now
   progress.heldEndOffset = Math.max(progress.heldEndOffset, heldEnd)
   updateCaughtUp(progress, storedEndOffset, now)
   offsetsRose(state, role, now, effects)
@@ -368,12 +369,14 @@ export function isEndKnown(state: State, role: Leader): boolean {
 }
 
 /**
- * Whether ticks have no effect: no ISR change is pending, no member can start lagging, and no replica is about to join.
+ * Whether ticks have no effect: no ISR change is pending, no member is slow or can start lagging, and no replica is
+ * about to join.
  */
 export function isSettled(state: State, role: Leader): boolean {
   if (role.isr.kind !== 'committed') return false
   for (const progress of role.followers.values()) {
     const isMember = role.isr.isr.includes(progress.id)
+    if (isMember && state.options.standingOf?.(progress.id) === 'slow') return false
     if (isMember ? progress.heldEndOffset < state.log.storedEndOffset : isEligible(state, progress)) return false
   }
   return true

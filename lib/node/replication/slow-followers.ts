@@ -14,33 +14,45 @@ export function joiningLagOf({ options }: State): Millis {
 }
 
 /**
- * Returns the in-sync followers that are late while another one is on time. If all followers are late, the cause may be
- * the load or the leader. A follower that has not fetched in this epoch may still be opening its log.
+ * Returns the in-sync followers that are late, and whether another one is on time. If none is, the cause may be the
+ * load or the leader. A follower that has not fetched in this epoch may still be opening its log.
  */
-export function stragglers(role: Leader, now: Millis): readonly FollowerProgress[] {
+export function lateFollowers(role: Leader, now: Millis): { late: readonly FollowerProgress[]; isAnyOnTime: boolean } {
   const members = membersOf(role)
   const late = members.filter((progress) => isLate(progress, now))
-  return late.length === members.length ? [] : late.filter(({ brokerEpoch }) => brokerEpoch >= 0)
+  return { late: late.filter(({ brokerEpoch }) => brokerEpoch >= 0), isAnyOnTime: late.length < members.length }
 }
 
 /**
  * Returns the followers to remove from the ISR before `replica.lag.time.max.ms` has passed. The remaining replicas must
  * be good, not just undecided. If the leader's own network fails, one follower looks slow first, and removing it would
- * leave no successor.
+ * leave no successor. Idle partitions remove a slow follower too, because deletions, stable reads and elections rely on
+ * the ISR as writes do.
  */
 export function removableEarly(state: State, role: Leader, now: Millis): readonly NodeId[] {
   const { standingOf } = state.options
   if (standingOf === undefined) return []
-  const slow = membersOf(role).filter((progress) => isLate(progress, now) && standingOf(progress.id) === 'slow')
-  if (slow.length === 0 || standingOf(state.self) !== 'good') return []
+  const slow = membersOf(role)
+    .filter((progress) => standingOf(progress.id) === 'slow' && (isLate(progress, now) || !isReliable(state, progress.id)))
+    .map(({ id }) => id)
+  if (slow.length === 0 || !isReliable(state, state.self)) return []
   const { isr } = role.isr
-  const good = isr.filter((id) => standingOf(id) === 'good')
-  return isEnough(state, good, isr) ? slow.map(({ id }) => id) : []
+  const good = isr.filter((id) => !slow.includes(id) && isReliable(state, id))
+  return isEnough(state, good, isr) ? slow : []
 }
 
-/** Whether a replica must stay out of the ISR, because its broker is slow and the ISR can do without it. */
-export function isKeptOut(state: State, role: Leader, id: NodeId): boolean {
-  return state.options.standingOf?.(id) === 'slow' && isEnough(state, role.isr.isr, state.replicas)
+/**
+ * Whether a replica must stay out of the ISR, because its broker is slow and the ISR can do without it. The probation
+ * of a broker that has recovered yields as soon as the good members do not meet the floor.
+ */
+export function isKeptOut(state: State, { isr: { isr } }: Leader, id: NodeId): boolean {
+  if (state.options.standingOf?.(id) !== 'slow') return false
+  const members = isReliable(state, id) ? isr.filter((member) => isReliable(state, member)) : isr
+  return isEnough(state, members, state.replicas)
+}
+
+function isReliable({ options }: State, id: NodeId): boolean {
+  return options.standingOf?.(id) === 'good' || options.isRecovered?.(id) === true
 }
 
 function isEnough(state: State, members: readonly NodeId[], spread: readonly NodeId[]): boolean {

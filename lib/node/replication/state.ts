@@ -25,6 +25,8 @@ export interface ReplicationOptions {
   readonly isrRetryMs: Millis
   /** Returns this broker's verdict about itself or a peer. Without it, a leader waits for slow followers. */
   readonly standingOf?: ((id: NodeId) => Standing) | undefined
+  /** Whether a broker is good again, and counts as slow only because of a probation. */
+  readonly isRecovered?: ((id: NodeId) => boolean) | undefined
 }
 
 /** A partition in the metadata. */

@@ -97,6 +97,8 @@ export interface Services {
    * Returns recently fenced brokers that seem to be unresponsive. Clients should keep them in their metadata for now.
    */
   hungBrokers?(): ReadonlySet<NodeId>
+  /** Whether this broker sends its clients to other brokers. */
+  readonly isOutdated?: (() => boolean) | undefined
   /** Returns this broker's verdicts about itself and its peers. */
   readonly health?: (() => BrokerHealth | undefined) | undefined
   /** Undefined unless `chaos.enabled` is true. */

@@ -1,6 +1,7 @@
 /** The view of this node that its HTTP listener serves. Each startup phase adds the components that it has started. */
 import type { NodeBroker } from '../broker/broker.ts'
 import type { HealthMonitor } from '../broker/health/health-monitor.ts'
+import type { AuthorityWatch } from '../broker/leadership/authority.ts'
 import { ClientError } from '../../client/errors.ts'
 import { type Address, formatAddress } from '../../common/address.ts'
 import type { NodeId } from '../../common/ids.ts'
@@ -34,6 +35,7 @@ export interface NodeParts {
   readonly registration?: BrokerRegistration
   readonly broker?: NodeBroker
   readonly health?: HealthMonitor
+  readonly authority?: AuthorityWatch
   /** The endpoints at which this node serves clients. */
   readonly endpoints?: readonly Endpoint[]
   /** Whether the node is currently serving clients. */

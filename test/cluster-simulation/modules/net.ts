@@ -164,7 +164,7 @@ export class Socket extends Duplex {
     // TCP has no message boundaries, so a single write may arrive in several parts.
     const cut = random.below(16) === 0 ? random.below(bytes.length) : 0
     if (cut > 0) network.send(this.#way, () => other.#arrived(bytes.subarray(0, cut)))
-    network.send(this.#way, () => other.#arrived(cut === 0 ? bytes : bytes.subarray(cut)))
+    network.send(this.#way, () => other.#arrived(cut === 0 ? bytes : bytes.subarray(cut)), bytes.length)
     if (other.#pendingBytes <= network.bufferBytes) return done()
     // The receiver owns `bytes`, and may change them.
     const written = Buffer.from(bytes)

@@ -2,43 +2,30 @@
 import type { Millis, NodeId } from '../../../lib/common/ids.ts'
 import type { Seeded } from '../../support/seed.ts'
 import type { Plan } from '../plan.ts'
+import { type FaultKind, faultKinds as kinds } from './faults.ts'
 
 /** `faults` injects one lasting fault. `noise` injects only disturbances to which the cluster must not react. */
 export type PartialMode = 'faults' | 'noise'
 
-export const nodeKinds = [
-  'kill',
-  'hang',
-  'power loss',
-  'isolation',
-  'only sends',
-  'only receives',
-  'stalled disk',
-  'full disk',
-  'slow disk',
-  'slow CPU',
-  'slow links',
-] as const
-export const linkKinds = ['cut link', 'one-way link', 'slow link', 'lossy link'] as const
-
-export type PartialKind = (typeof nodeKinds | typeof linkKinds)[number]
+export interface PartialFault {
+  readonly kind: FaultKind
+  /** Whether the faulty node, or one end of the link, is the active controller. */
+  readonly hitsController: boolean
+}
 
 /** A cluster and its fault. */
-export interface PartialCase {
+export interface PartialCase extends PartialFault {
   readonly mode: PartialMode
   readonly nodes: number
   readonly replicas: number
   readonly minIsr: number
   /** The rack of each node, or none. */
   readonly racks: readonly string[]
-  readonly kind: PartialKind
-  /** Whether the faulty node, or one end of the link, is the active controller. */
-  readonly hitsController: boolean
+  /** A fault that begins soon after the first one has healed, while its probation still lasts. */
+  readonly second: PartialFault | undefined
   /** The delay of a slow disk, or of each direction of a slow link. */
   readonly delayMs: Millis
 }
-
-const kinds: readonly PartialKind[] = [...nodeKinds, ...linkKinds]
 
 /** The number of cells in the matrix. The seeds up to this number run each cell on the default cluster. */
 export const cellCount = 2 * kinds.length
@@ -55,16 +42,21 @@ export function drawCase(mode: PartialMode, choice: Seeded): PartialCase {
     replicas,
     minIsr: isDefault ? 2 : choice.pick([1, 2, 2, Math.max(2, replicas - 1)]),
     racks: rackCount === 0 ? [] : Array.from({ length: nodes }, (_, at) => `rack-${at % rackCount}`),
-    kind: kinds[cell % kinds.length] as PartialKind,
+    kind: kinds[cell % kinds.length] as FaultKind,
     hitsController: cell >= kinds.length,
     delayMs: choice.pick([500, 600, 750, 1000, 1500, 2500, 5000]),
+    second: isDefault || choice.below(2) === 0 ? undefined : { kind: choice.pick(kinds), hitsController: choice.below(2) === 0 },
   }
 }
 
 /** Returns the longest allowed time between two acknowledgements. Slow paths have the higher limit. */
-export function limitOf({ kind, hitsController }: PartialCase): Millis {
-  const isSlowPath = kind === 'slow link' || kind === 'lossy link' ? hitsController : kind === 'slow links'
-  return isSlowPath || (kind === 'slow CPU' && hitsController) ? 5000 : 3000
+export function limitOf({ kind: { isSlowPath }, hitsController }: PartialFault): Millis {
+  return isSlowPath === 'always' || (isSlowPath !== undefined && hitsController) ? 5000 : 3000
+}
+
+/** Returns the clients' request timeout, which is Java's default unless a node stops responding to them. */
+export function requestTimeoutOf({ mode, kind, second }: PartialCase): Millis {
+  return mode === 'faults' && (kind.isSilent ?? second?.kind.isSilent) ? 2500 : 30_000
 }
 
 /** Returns the replicas of the partition that a node leads at first. */
@@ -79,6 +71,7 @@ export function partialPlan(plan: Plan, { nodes, minIsr }: PartialCase): Plan {
     shape: nodes === 3 ? 'three nodes' : nodes === 4 ? 'four nodes' : 'five nodes',
     configs: {
       'chaos.enabled': 'true',
+      'group.initial.rebalance.delay.ms': '0',
       'min.insync.replicas': String(minIsr),
       'log.flush.before.ack': String(plan.flushes),
       'samsa.tail.cache.bytes': String(plan.tailCacheBytes),

@@ -9,7 +9,7 @@ import type { SimulatedNode } from '../cluster.ts'
 import { othersOf, type Scene } from '../faults/scene.ts'
 import type { JobDeps } from '../jobs/job.ts'
 import { type PartialCase, replicasOf } from './cases.ts'
-import { retransmissionMs } from './inject.ts'
+import { retransmissionMs } from './faults.ts'
 import type { Observer } from './observer.ts'
 
 const pauseIntervalMs: Millis = 5000

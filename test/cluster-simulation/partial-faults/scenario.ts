@@ -14,15 +14,32 @@ import type { Scene } from '../faults/scene.ts'
 import type { Plan } from '../plan.ts'
 import { eventually, type JobDeps, readTopic } from '../jobs/job.ts'
 import { whyNotWhole } from '../progress.ts'
-import { limitOf, linkKinds, type PartialCase, replicasOf } from './cases.ts'
-import { inject } from './inject.ts'
+import { limitOf, type PartialCase, type PartialFault, replicasOf, requestTimeoutOf } from './cases.ts'
+import { watchEndOffsets } from './end-offsets.ts'
+import { inject } from './faults.ts'
 import { addDistance, makeNoise } from './noise.ts'
 import { type Change, isEnough, Observer } from './observer.ts'
+import { Workload } from './workload.ts'
 
 /** The probation, the time to reconnect and restart, and the time to copy. */
 const recoveryMs: Millis = 12_000
 /** One history in this many holds its fault for ten minutes. */
 const longEvery = 101
+
+/** The time after which a node closes a silent connection to a peer, less the interval of its messages. */
+const keepAliveMs: Millis = 4500
+
+/** The parts of a running history. */
+interface Stage {
+  readonly partial: PartialCase
+  readonly plan: Plan
+  readonly scene: Scene
+  readonly deps: JobDeps
+  readonly observer: Observer
+  readonly workload: Workload
+  /** The time at which each isolated node lost its peers. */
+  readonly isolatedAt: Map<NodeId, Millis>
+}
 
 function clientAt(id: NodeId): Cluster {
   const bootstrap = [{ host: '127.0.0.1', port: clientPort(id) }]
@@ -40,7 +57,8 @@ export async function playPartialFault(partial: PartialCase, plan: Plan, scene: 
   const admin = deps.newClient()
   throwError(await createTopics(admin, [newTopic], 10_000))
   const observer = new Observer(scene, topic, partial, deps.fail)
-  await delay(clock, 1000)
+  const workload = new Workload(deps)
+  await workload.start(partial)
   observer.image = scene.cluster.nodes[0]?.running?.quorum.image ?? observer.image
   const writers = assignments.map((_, partition) => ({
     all: new Writer({ topic, partition, acks: -1 }, partial.mode === 'noise' ? 250 : 100, clientAt),
@@ -51,8 +69,17 @@ export async function playPartialFault(partial: PartialCase, plan: Plan, scene: 
   await delay(clock, 700 + choice.below(500))
   const faultAt = clock.monotonic()
   const acksAll = writers.map(({ all }) => all)
+  const stage: Stage = { partial, plan, scene, deps, observer, workload, isolatedAt: new Map() }
+  const isAlone = (id: NodeId) => clock.monotonic() > (stage.isolatedAt.get(id) ?? Infinity) + keepAliveMs
+  const stopWatching = watchEndOffsets(deps, clientAt, isAlone)
   if (partial.mode === 'noise') await makeNoise(partial, observer, scene, deps)
-  else await outlast(partial, observer, acksAll, plan, scene, deps)
+  else {
+    await outlast(stage, acksAll)
+    if (partial.second !== undefined) await outlastSecond(partial.second, stage)
+    await eventually(deps, (partial.second ? 2 : 1) * recoveryMs, async () => whyNotWhole(scene))
+  }
+  stopWatching()
+  workload.stop()
   for (const { all, one } of writers) for (const writer of [all, one]) writer.stop()
   // A leader that is replaced loses the records with acks=1 that it has not replicated.
   const mayBeLost = (partition: number, { acks, sentAt }: Write) =>
@@ -63,7 +90,7 @@ export async function playPartialFault(partial: PartialCase, plan: Plan, scene: 
         change.kind === 'leader' &&
         change.partition === partition &&
         sentAt <= change.at &&
-        change.at - sentAt < limitOf(partial),
+        change.at - sentAt < Math.max(limitOf(partial), limitOf(partial.second ?? partial)),
     )
   for (const [partition, { all, one }] of writers.entries())
     await eventually(deps, 10_000, async () => {
@@ -78,30 +105,22 @@ export async function playPartialFault(partial: PartialCase, plan: Plan, scene: 
     })
 }
 
-async function outlast(
-  partial: PartialCase,
-  observer: Observer,
-  writers: readonly Writer[],
-  plan: Plan,
-  scene: Scene,
-  deps: JobDeps,
-): Promise<void> {
+/** Injects a fault at a random place. */
+function begin(fault: PartialFault, { partial, scene, deps, workload, isolatedAt }: Stage) {
   const { clock, choice } = deps
   const { nodes } = scene.cluster
-  const controller = nodes[0]?.running?.quorum.leader
-  const node = choice.pick(nodes.filter(({ id }) => (id === controller) === partial.hitsController))
+  const { kind, hitsController } = fault
+  const controller = nodes.find(({ id, running }) => running?.quorum.leader === id)?.id
+  const node = choice.pick(nodes.filter(({ id }) => (id === controller) === hitsController))
   const peer = choice.pick(nodes.filter((other) => other !== node && other.id !== controller))
-  const suspects = linkKinds.some((kind) => kind === partial.kind) ? [node.id, peer.id] : [node.id]
-  const title = `${partial.kind} of node ${suspects.join(' and ')}, with controller ${controller}, ${JSON.stringify(partial)}`
+  const suspects = kind.isOfLink ? [node.id, peer.id] : [node.id]
+  const shape = JSON.stringify({ ...partial, kind: partial.kind.name, second: partial.second?.kind.name })
+  const title = `${kind.name} of node ${suspects.join(' and ')}, with controller ${controller}, ${shape}`
   const fail = (why: string) => deps.fail(`${why} (${title})`)
   deps.trace(title)
-  const [faultAt, limitMs] = [clock.monotonic(), limitOf(partial)]
-  const end = inject(partial, node, peer, scene)
-  await delay(clock, Math.max(5000, limitMs + 1000))
-  const misnamed = await checkNaming(partial, suspects, controller, observer, scene, deps)
-  if (misnamed !== undefined) fail(misnamed)
-  await delay(clock, faultAt + limitMs + 4000 - clock.monotonic())
-  const isLong = choice.seed % longEvery === 0
+  const [faultAt, limitMs] = [clock.monotonic(), limitOf(fault)]
+  if (kind.isolates && !isolatedAt.has(node.id)) isolatedAt.set(node.id, faultAt)
+  const end = inject(kind, partial.delayMs, node, peer, scene)
   const isProtected = (partition: number) => {
     const replicas = replicasOf(partition + 1, partial)
     return suspects.every((id) =>
@@ -112,9 +131,52 @@ async function outlast(
       ),
     )
   }
+  const checkOperations = (): void => {
+    // An operation may need any partition, because transactions span all of them.
+    if (!nodes.every(({ id }) => isProtected(id - 1))) return
+    const problem = workload.pauseProblem(faultAt, limitMs + (kind.isSilent ? requestTimeoutOf(partial) : 0))
+    if (problem !== undefined) fail(problem)
+  }
+  const heal = async (): Promise<void> => {
+    end()
+    // A slow link is healthy only once the messages that it has delayed have arrived.
+    if (kind.name.startsWith('slow link')) await delay(clock, partial.delayMs)
+    await workload.progress()
+  }
+  return { controller, suspects, faultAt, limitMs, fail, isProtected, checkOperations, heal }
+}
+
+/** Injects another fault as soon as all nodes have been on time for a second. */
+async function outlastSecond(fault: PartialFault, stage: Stage): Promise<void> {
+  const { scene, deps, observer } = stage
+  await eventually(deps, recoveryMs, async () => {
+    const reports = await reportsOf(scene, deps)
+    const verdicts = reports.flatMap(({ own, peers }) => [...Object.values(own), ...peers])
+    const isHealed =
+      reports.length === deps.brokerIds.length &&
+      verdicts.every(({ lateAgoMs }) => lateAgoMs < 0 || lateAgoMs > 1000) &&
+      [...observer.image.brokers.values()].every(({ fenced, isDiskFull }) => !fenced && !isDiskFull)
+    return isHealed ? undefined : 'the first fault does not heal'
+  })
+  const { limitMs, checkOperations, heal } = begin(fault, stage)
+  await delay(deps.clock, limitMs + 4000)
+  checkOperations()
+  await heal()
+}
+
+async function outlast(stage: Stage, writers: readonly Writer[]): Promise<void> {
+  const { partial, plan, scene, deps, observer, workload } = stage
+  const { clock, choice } = deps
+  const { controller, suspects, faultAt, limitMs, fail, isProtected, checkOperations, heal } = begin(partial, stage)
+  await delay(clock, Math.max(5000, limitMs + 1000))
+  const misnamed = await checkNaming(partial, suspects, controller, observer, scene, deps)
+  if (misnamed !== undefined) fail(misnamed)
+  await delay(clock, faultAt + limitMs + 4000 - clock.monotonic())
+  checkOperations()
+  const isLong = choice.seed % longEvery === 0 && partial.second === undefined
   // One late failover, which a lossy link to the controller can cause, is more than 1% of so few writes.
   if (
-    partial.kind === 'lossy link' &&
+    partial.kind.name === 'lossy link' &&
     partial.hitsController &&
     writers.some(
       ({ writes }, at) => isProtected(at) && timingProblem(writes, faultAt, limitMs, clock.monotonic() - 300, plan),
@@ -124,6 +186,7 @@ async function outlast(
   const endAt = clock.monotonic()
   // Without a spare replica, the lag limit eventually shrinks the ISR below the floor, as it does in Kafka.
   if (isLong && writers.every((_, partition) => isProtected(partition))) {
+    workload.stop()
     for (const writer of writers) writer.intervalMs = 1000
     await delay(clock, 600_000)
   }
@@ -134,11 +197,10 @@ async function outlast(
       (timingProblem(writes, faultAt, limitMs, endAt, plan) ?? churnProblem(partition, observer))
     if (problem) fail(`partition ${partition}: ${problem}`)
   }
-  end()
   for (const writer of writers) writer.intervalMs = 500
-  // A slow link is healthy only once the messages that it has delayed have arrived.
-  if (partial.kind.startsWith('slow link')) await delay(clock, partial.delayMs)
-  await eventually({ ...deps, fail }, recoveryMs, async () => whyNotWhole(scene))
+  await heal()
+  // The wait for the probation would take most of the history's events.
+  if (partial.second === undefined) workload.stop()
 }
 
 function timingProblem(
@@ -169,23 +231,23 @@ function churnProblem(partition: number, { changes }: Observer): string | undefi
   return isCalm ? undefined : `a constant fault caused ${JSON.stringify(own)}`
 }
 
+function reportsOf({ cluster }: Scene, deps: JobDeps) {
+  const client = deps.newClient()
+  const brokers = cluster.brokers.map((broker) => ({ ...broker, fenced: true }))
+  return collectHealth(client, brokers, 1000).finally(() => client.close())
+}
+
 /** Checks that health names the node or the link, and nothing else. */
 async function checkNaming(
   partial: PartialCase,
   suspects: readonly NodeId[],
   controller: NodeId | undefined,
   observer: Observer,
-  { cluster }: Scene,
+  scene: Scene,
   deps: JobDeps,
 ): Promise<string | undefined> {
   const brokers = [...observer.image.brokers.values()]
-  const client = deps.newClient()
-  const reports = await collectHealth(
-    client,
-    cluster.brokers.map((broker) => ({ ...broker, fenced: true })),
-    1000,
-  )
-  client.close()
+  const reports = await reportsOf(scene, deps)
   const problems = healthProblems({
     fenced: brokers.filter(({ fenced }) => fenced).map(({ brokerId }) => brokerId),
     fullDisks: brokers.filter(({ isDiskFull }) => isDiskFull).map(({ brokerId }) => brokerId),
@@ -196,6 +258,6 @@ async function checkNaming(
     return `${text}, which blames the wrong node`
   // A link between two brokers that share no partition matters only if the controller is at one end.
   const shares = (node: SimulatedNode) => suspects.every((id) => replicasOf(node.id, partial).includes(id))
-  const isUsed = cluster.nodes.some(shares) || (suspects.includes(controller ?? -1) && partial.kind === 'cut link')
+  const isUsed = scene.cluster.nodes.some(shares) || (suspects.includes(controller ?? -1) && partial.kind.name === 'cut link')
   return isUsed && problems.length === 0 ? `${text}, although the fault has lasted 5 s` : undefined
 }

@@ -25,6 +25,8 @@ export class Way {
   readonly stalled: (() => void)[] = []
   /** The link has healed, and the delivery of `stalled` is scheduled. */
   isResuming = false
+  /** The size of the largest write among `stalled`. */
+  stalledBytes = 0
 
   constructor(from: Process, to: Process) {
     this.from = from
@@ -39,6 +41,8 @@ interface LinkFault {
   readonly delayMs: Millis
   /** Returns the delay of one packet, instead of a random one around `delayMs`. */
   readonly extraMs?: () => Millis
+  /** Larger writes are lost, and hold back the rest of their connection. */
+  readonly maxBytes?: number
 }
 
 /** Maximum TCP retransmission timeout. */
@@ -67,9 +71,9 @@ export class Network {
   }
 
   /** Sends a packet: runs `happen` at the receiver, after everything that was sent earlier on `way`. */
-  send(way: Way, happen: () => void): void {
+  send(way: Way, happen: () => void, bytes = 0): void {
     way.lastAt = Math.max(way.lastAt, this.#events.now + this.delay(way.from.machine, way.to.machine))
-    this.#events.after(way.lastAt - this.#events.now, () => this.#arrive(way, happen), way.to)
+    this.#events.after(way.lastAt - this.#events.now, () => this.#arrive(way, happen, bytes), way.to)
   }
 
   /** Returns a random latency from one machine to another. */
@@ -104,6 +108,18 @@ export class Network {
     return () => this.#heal(fault)
   }
 
+  /** Drops the large packets of a link, as a wrong MTU does. Returns a function that ends this fault. */
+  limitPackets(from: Machine, to: Machine, maxBytes: number): () => void {
+    const fault = { from, to, delayMs: 0, maxBytes }
+    this.#faults = [...this.#faults, fault]
+    return () => this.#heal(fault)
+  }
+
+  #drops({ from, to }: Way, bytes: number): boolean {
+    if (this.isCut(from.machine, to.machine)) return true
+    return this.#faultsOf(from.machine, to.machine).some(({ maxBytes = Infinity }) => bytes > maxBytes)
+  }
+
   /** Whether the link was cut or slow at any time after `since`. */
   wasDisturbed(from: Machine, to: Machine, since: Millis): boolean {
     return this.#faultsOf(from, to).length > 0 || (this.#healedAt.get(linkOf(from, to)) ?? -1) >= since
@@ -119,7 +135,8 @@ export class Network {
     this.#faults = this.#faults.filter((other) => other !== fault)
     this.#healedAt.set(linkOf(fault.from, fault.to), this.#events.now)
     for (const way of this.#stalled) {
-      if (this.isCut(way.from.machine, way.to.machine)) continue
+      if (this.#drops(way, way.stalledBytes)) continue
+      way.stalledBytes = 0
       this.#stalled.delete(way)
       way.lastAt = Math.max(way.lastAt, this.#events.now + this.#random.below(retransmissionMs))
       way.isResuming = true
@@ -151,8 +168,9 @@ export class Network {
     this.#orphans.delete(machine)
   }
 
-  #arrive(way: Way, happen: () => void): void {
-    if (way.stalled.length === 0 && !this.isCut(way.from.machine, way.to.machine)) return happen()
+  #arrive(way: Way, happen: () => void, bytes: number): void {
+    if (way.stalled.length === 0 && !this.#drops(way, bytes)) return happen()
+    way.stalledBytes = Math.max(way.stalledBytes, bytes)
     way.stalled.push(happen)
     if (!way.isResuming) this.#stalled.add(way)
   }

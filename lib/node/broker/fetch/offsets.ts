@@ -45,6 +45,8 @@ export async function listOffset(
   await replicas.opened(topicPartition)
   const partition = replicas.find(topicPartition, fromFollower ? 'anyReplica' : 'leader', currentLeaderEpoch)
   if (typeof partition === 'string') return notFound(partition)
+  const confirming = fromFollower || timestamp === specialTimestamps.earliest ? undefined : partition.confirmEnd()
+  if (confirming !== undefined && (await confirming) !== 'NONE') return notFound('NOT_LEADER_OR_FOLLOWER')
   const { isEndKnown } = partition
   // Debugging clients see the whole log of the replica, as in Kafka.
   const endOffset = fromFollower

@@ -13,6 +13,9 @@ import {
 import type { BrokerEpoch, Millis, NodeId } from '../../../common/ids.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { lateAfterMs, Lateness, type LatenessLimits } from '../../replication/lateness.ts'
+import { lateFollowers } from '../../replication/slow-followers.ts'
+import type { Leader } from '../../replication/state.ts'
+import type { PingResponse } from '../leadership/follower-polls.ts'
 import { costOf } from './peer-costs.ts'
 
 /** Options that are fixed at startup. */
@@ -31,8 +34,8 @@ export interface HealthDeps {
   readonly logger: Logger
   readonly image: () => MetadataImage
   readonly isConnected: (nodeId: NodeId) => boolean
-  /** Resolves with the peer's standing in its own view, or with undefined if it has not responded. */
-  readonly ping: (nodeId: NodeId, timeoutMs: Millis, slowBroker: NodeId | undefined) => Promise<Standing | undefined>
+  /** Resolves with undefined if the peer has not responded. */
+  readonly ping: (nodeId: NodeId, timeoutMs: Millis, slowBroker: NodeId | undefined) => Promise<PingResponse | undefined>
 }
 
 interface Peer {
@@ -42,6 +45,10 @@ interface Peer {
   pings: Millis[]
   /** The peer's standing in its own view. */
   own: Standing
+  /** Whether the peer considers itself slow only because of a probation. */
+  isOwnRecovered: boolean
+  /** The last time at which the peer acknowledged records of any partition. */
+  advancedAt: Millis
   roundTripMs: Millis
   pingedAt: Millis
   /** The last time at which a wait for the peer was unusually long, even if it was not late. */
@@ -72,6 +79,8 @@ export class HealthMonitor {
   #image: MetadataImage | undefined
   /** The brokers that were slow at the last check, which may include this one. */
   #slow: readonly NodeId[] = []
+  /** The members of `#slow` that had not recovered. */
+  #faulty: readonly NodeId[] = []
   #onSlow = (): void => undefined
   #pingTimer: Timer | undefined
   #checkTimer: Timer | undefined
@@ -105,6 +114,26 @@ export class HealthMonitor {
     return peer === undefined ? 'undecided' : worseOf(peer.lateness.standing(clock.monotonic()), peer.own)
   }
 
+  /** Whether this broker or a peer is good again, and counts as slow only because of a probation. */
+  readonly isRecovered = (nodeId: NodeId): boolean => {
+    if (this.standingOf(nodeId) !== 'slow') return false
+    const now = this.#deps.clock.monotonic()
+    const peer = this.#peerOf(nodeId)
+    if (peer !== undefined) return peer.lateness.isOnTime(now) && (peer.own === 'good' || peer.isOwnRecovered)
+    return this.#own.disk.isOnTime(now) && this.#own.eventLoop.isOnTime(this.#deps.realClock.monotonic())
+  }
+
+  /** Whether this broker and all its live peers are good, so that the controller has no reason to replace it. */
+  get isUntroubled(): boolean {
+    const { brokers } = this.#deps.image()
+    const isGood = (id: NodeId): boolean => brokers.get(id)?.fenced !== false || this.standingOf(id) === 'good'
+    return this.ownStanding === 'good' && [...this.#peers.keys()].every(isGood)
+  }
+
+  get isOwnRecovered(): boolean {
+    return this.isRecovered(this.#options.nodeId)
+  }
+
   get ownStanding(): Standing {
     return this.standingOf(this.#options.nodeId)
   }
@@ -112,7 +141,7 @@ export class HealthMonitor {
   /** Records that a peer considers itself slow, until its response to a ping reports otherwise. */
   reportedSlow(nodeId: NodeId): void {
     const peer = this.#peerOf(nodeId)
-    if (peer !== undefined) peer.own = 'slow'
+    if (peer !== undefined) Object.assign(peer, { own: 'slow', isOwnRecovered: false })
   }
 
   get report(): HealthReport {
@@ -135,12 +164,32 @@ export class HealthMonitor {
   }
 
   /** The verdicts for a heartbeat. */
-  get verdicts(): { own: Standing; slowPeers: readonly NodeId[]; goodPeers: readonly NodeId[] } {
-    return { own: this.ownStanding, slowPeers: this.#peersThatAre('slow'), goodPeers: this.#peersThatAre('good') }
+  get verdicts(): { own: Standing } & Record<'slowPeers' | 'goodPeers' | 'recovered', readonly NodeId[]> {
+    const slowPeers = this.#peersThatAre('slow')
+    const recovered = [this.#options.nodeId, ...slowPeers].filter(this.isRecovered)
+    return { own: this.ownStanding, slowPeers, goodPeers: this.#peersThatAre('good'), recovered }
   }
 
   #peersThatAre(standing: Standing): readonly NodeId[] {
     return [...this.#peers.keys()].filter((id) => this.standingOf(id) === standing)
+  }
+
+  /**
+   * Counts the unacknowledged records of a partition against its followers. If all of them are late, that may be load,
+   * so a follower is blamed only after it has acknowledged nothing in any partition for the time of a complete stall.
+   */
+  watchFollowers(role: Leader): void {
+    for (const { id, advancedAt } of role.followers.values()) {
+      const peer = this.#peers.get(id)
+      if (peer !== undefined) peer.advancedAt = Math.max(peer.advancedAt, advancedAt)
+    }
+    const now = this.#deps.clock.monotonic()
+    const { late, isAnyOnTime } = lateFollowers(role, now)
+    for (const { id, mark: { at } = { at: now } } of late) {
+      const stuckSince = Math.max(at, this.#peers.get(id)?.advancedAt ?? now)
+      if (isAnyOnTime) this.awaits(id, at)
+      else if (now - stuckSince >= lateAfterMs + this.#options.limits.slowMs) this.awaits(id, stuckSince)
+    }
   }
 
   /** Records that an in-sync follower has not acknowledged a record that was stored at `since`. */
@@ -190,6 +239,8 @@ export class HealthMonitor {
       lateness: new Lateness(this.#options.limits),
       pings: [],
       own: 'good',
+      isOwnRecovered: false,
+      advancedAt: -Infinity,
       roundTripMs: -1,
       pingedAt: -Infinity,
       delayedAt: -Infinity,
@@ -219,13 +270,15 @@ export class HealthMonitor {
     // The oldest ping measures the wait. A response to any later one ends it.
     if (peer.pings.push(sentAt) > maxPendingPings) peer.pings.splice(1, 1)
     const { nodeId: self, limits } = this.#options
-    void ping(nodeId, limits.windowMs, this.#slow.includes(self) ? self : undefined).then((own) => {
+    void ping(nodeId, limits.windowMs, this.#faulty.includes(self) ? self : undefined).then((response) => {
       const [oldest = Infinity] = peer.pings
-      if (own === undefined || oldest > sentAt) return
+      if (response === undefined || oldest > sentAt) return
+      const { standing: own = 'good', isRecovered = false } = response
       this.#waitedFor(peer, oldest)
       peer.pings = peer.pings.filter((at) => at > sentAt)
       const isNews = peer.own !== own
       peer.own = own
+      peer.isOwnRecovered = isRecovered
       peer.roundTripMs = Math.round(clock.monotonic() - sentAt)
       if (peer.roundTripMs <= lateAfterMs)
         peer.distanceMs = Math.min(peer.roundTripMs, peer.distanceMs + distanceStepMs, maxDistanceMs)
@@ -244,13 +297,12 @@ export class HealthMonitor {
     const image = this.#deps.image()
     if (image === this.#image) return
     this.#image = image
-    const sharing = brokersSharingWith(this.#options.nodeId, image)
-    for (const nodeId of this.#peers.keys()) if (!sharing.has(nodeId)) this.#peers.delete(nodeId)
-    for (const nodeId of sharing) {
-      const broker = image.brokers.get(nodeId)
-      if (broker?.brokerEpoch === this.#peers.get(nodeId)?.brokerEpoch) continue
+    for (const nodeId of this.#peers.keys()) if (!image.brokers.has(nodeId)) this.#peers.delete(nodeId)
+    // Brokers without a common partition are peers too, because leaders and coordinators call each other.
+    for (const [nodeId, broker] of image.brokers) {
+      if (nodeId === this.#options.nodeId || broker.brokerEpoch === this.#peers.get(nodeId)?.brokerEpoch) continue
       // A broker that has just registered responds only after it has opened its logs.
-      if (broker?.fenced === false) this.#peers.set(nodeId, this.#newPeer(broker.brokerEpoch))
+      if (!broker.fenced) this.#peers.set(nodeId, this.#newPeer(broker.brokerEpoch))
       else this.#peers.delete(nodeId)
     }
   }
@@ -294,19 +346,10 @@ export class HealthMonitor {
       if (waitMs === undefined) logger.warn({ brokerId, ...own }, 'this broker is slow')
       else logger.warn({ brokerId, waitMs }, 'a broker or the link to it is slow')
     }
+    const wasFaulty = this.#faulty
+    this.#faulty = this.#slow.filter((id) => !this.isRecovered(id))
     // Tell the peers before the controller, so that a successor does not let this broker rejoin the ISR.
     if (added.includes(this.#options.nodeId)) for (const [nodeId, peer] of this.#peers) this.#ping(nodeId, peer)
-    if (added.length > 0) this.#onSlow()
+    if (added.length > 0 || this.#faulty.join() !== wasFaulty.join()) this.#onSlow()
   }
-}
-
-function brokersSharingWith(nodeId: NodeId, { topicsById, brokers }: MetadataImage): ReadonlySet<NodeId> {
-  const sharing = new Set<NodeId>()
-  for (const { partitions } of topicsById.values()) {
-    for (const { replicas } of partitions) {
-      if (replicas.includes(nodeId)) for (const id of replicas) if (id !== nodeId && brokers.has(id)) sharing.add(id)
-      if (sharing.size >= brokers.size - 1) return sharing
-    }
-  }
-  return sharing
 }

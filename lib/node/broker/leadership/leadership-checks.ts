@@ -7,17 +7,22 @@ import type { ErrorName } from '../../../common/errors.ts'
 import type { LeaderEpoch, Millis, NodeId } from '../../../common/ids.ts'
 import type { Clock, Timer } from '../../../common/deps.ts'
 import { maximalIsr } from '../../replication/isr.ts'
-import type { ControllerContact, Partition } from '../partition.ts'
+import type { Partition } from '../partition.ts'
 import type { AskNode } from '../transactions/transaction-coordinator-service.ts'
+import type { AuthorityWatch } from './authority.ts'
+import type { ControllerContact, Need } from './controller-contact.ts'
 import { FollowerPolls } from './follower-polls.ts'
 import { forEachStep, type Steps } from '../../../common/steps.ts'
 import type { Turns } from '../../../io/turns.ts'
 
-/** The broker's session with the controller. Both values are read from the clock, because timers may fire late. */
+/** The broker's session with the controller. The flags are read from the clock, because timers may fire late. */
 export interface BrokerSession {
   readonly isSessionExpired: boolean
   /** True once half of the session has passed without a successful heartbeat. */
   readonly isHeartbeatOverdue?: boolean
+  /** The latest time at which the broker's metadata is known to have been current. */
+  readonly confirmedAt?: Millis
+  heartbeatSoon?(): void
 }
 
 /** Dependencies of the checks. */
@@ -27,6 +32,9 @@ export interface LeadershipDeps {
   readonly clock: Clock
   readonly turns: Turns
   readonly session: BrokerSession | undefined
+  /** Undefined for a single broker, as is `health`. */
+  readonly authority?: Pick<AuthorityWatch, 'current'> | undefined
+  readonly health?: { readonly isUntroubled: boolean } | undefined
   readonly askNode: AskNode | undefined
   readonly partitions: () => Iterable<Partition>
   /** Called when leaders may have lost or regained the ability to serve clients. */
@@ -44,9 +52,10 @@ const pollIntervalMs: Millis = 250
 const confirmationMs: Millis = 1500
 /** The interval at which `confirm` repeats a poll, and notices that a follower has left the ISR. */
 const retryMs: Millis = 50
+const endOffsetTimeoutMs: Millis = 5000
 
 /** The leadership checks of one broker. */
-export class LeadershipChecks implements ControllerContact {
+export class LeadershipChecks implements ControllerContact<Partition> {
   readonly #deps: LeadershipDeps
   readonly #polls: FollowerPolls
   readonly #confirmations = new WeakMap<Partition, Confirmations>()
@@ -64,8 +73,14 @@ export class LeadershipChecks implements ControllerContact {
     return this.#isReportedLost || this.#deps.session?.isSessionExpired === true
   }
 
-  mayBeReplaced(partition: Partition): boolean {
+  get #isSurvivor(): boolean {
+    return (this.#deps.authority?.current ?? 'survivor') === 'survivor'
+  }
+
+  mayBeReplaced(partition: Partition, need: Need = 'wait'): boolean {
     if (!this.isLost) return false
+    // A follower promises no particular end, and its consumers are redirected once they would wait.
+    if (need === 'now' && (partition.role !== 'leader' || this.#isSurvivor || this.#deps.session?.isSessionExpired !== true)) return false
     const confirmations = this.#confirmations.get(partition)
     const sentAt = confirmations?.leaderEpoch === partition.leaderEpoch ? confirmations.sentAt : undefined
     const oldest = this.#deps.clock.monotonic() - confirmationMs
@@ -79,6 +94,13 @@ export class LeadershipChecks implements ControllerContact {
   get isFollowed(): boolean {
     const replicated = this.#led().filter((partition) => this.#candidates(partition).length > 0)
     return replicated.length > 0 && !replicated.some((partition) => this.mayBeReplaced(partition))
+  }
+
+  /** Counts the local leaders that cannot have been replaced, and those that may have been. */
+  countLeaders(): { readonly certain: number; readonly doubtful: number } {
+    const led = this.#led()
+    const doubtful = led.filter((partition) => this.mayBeReplaced(partition)).length
+    return { certain: led.length - doubtful, doubtful }
   }
 
   contactChanged(isLost: boolean): void {
@@ -107,7 +129,31 @@ export class LeadershipChecks implements ControllerContact {
    * Resolves with NONE once every in-sync follower has confirmed `leaderEpoch` after this call, as in Raft's ReadIndex.
    * This proves that this broker was still the leader at the time of the call.
    */
-  async confirm(partition: Partition, leaderEpoch: LeaderEpoch, timeoutMs: Millis): Promise<ErrorName> {
+  confirm(partition: Partition, leaderEpoch: LeaderEpoch, timeoutMs: Millis): Promise<ErrorName> {
+    return this.#confirm(partition, leaderEpoch, timeoutMs, 'wait', (isr) => isr)
+  }
+
+  /**
+   * Confirms a leadership before its end offset is reported, or returns undefined if the lease suffices. During a fault,
+   * the controller replaces leaders without waiting for their leases. A later heartbeat is as good as the followers.
+   */
+  confirmEnd(partition: Partition): Promise<ErrorName> | undefined {
+    const { clock, session, health } = this.#deps
+    if (this.#isSurvivor || (!this.isLost && health?.isUntroubled !== false)) return undefined
+    const askedAt = clock.monotonic()
+    session?.heartbeatSoon?.()
+    return this.#confirm(partition, partition.leaderEpoch, endOffsetTimeoutMs, 'now', () =>
+      this.#isSurvivor || (session?.confirmedAt ?? -Infinity) >= askedAt ? [] : this.#candidates(partition),
+    )
+  }
+
+  async #confirm(
+    partition: Partition,
+    leaderEpoch: LeaderEpoch,
+    timeoutMs: Millis,
+    need: Need,
+    required: (isr: readonly NodeId[]) => readonly NodeId[],
+  ): Promise<ErrorName> {
     const { clock, nodeId } = this.#deps
     const deadline = clock.monotonic() + timeoutMs
     const confirmed = new Set([nodeId])
@@ -123,9 +169,9 @@ export class LeadershipChecks implements ControllerContact {
     }
     for (;;) {
       const role = partition.replica?.role
-      if (role?.kind !== 'leader' || partition.servingError('leader', 'wait', leaderEpoch) !== 'NONE')
+      if (role?.kind !== 'leader' || partition.servingError('leader', need, leaderEpoch) !== 'NONE')
         return 'NOT_LEADER_OR_FOLLOWER'
-      const missing = maximalIsr(role.isr).filter((id) => !confirmed.has(id))
+      const missing = required(maximalIsr(role.isr)).filter((id) => !confirmed.has(id))
       if (missing.length === 0) return 'NONE'
       if (clock.monotonic() >= deadline) return 'REQUEST_TIMED_OUT'
       for (const id of missing) if (!asked.has(id)) void ask(id)

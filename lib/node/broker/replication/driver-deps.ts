@@ -47,7 +47,7 @@ export interface ReplicaDeps {
   readonly flushes: FlushScheduler
   readonly ticks: ReplicaTicks
   readonly stalls: StalledReplicas
-  readonly health?: Pick<HealthMonitor, 'awaits' | 'awaitsDisk'> | undefined
+  readonly health?: Pick<HealthMonitor, 'watchFollowers' | 'awaitsDisk'> | undefined
   readonly replicator: Replicator
   readonly isrChanges: Pick<IsrChanges, 'request'>
   readonly resolveConflict: ResolveConflict

@@ -132,7 +132,7 @@ export class TransactionJoins {
   /** Whether this node leads the partition, or may lead it once its log has opened. */
   #mayLead(topicPartition: TopicPartition): boolean {
     const partition = this.#deps.replicas.get(topicPartition)
-    return partition?.isOpening === true || partition?.servingError('leader', 'now') === 'NONE'
+    return partition?.isOpening === true || partition?.servingError('leader', 'wait') === 'NONE'
   }
 
   #stateOf(topicPartition: TopicPartition, { producerId }: TransactionalProducer): ProducerState | undefined {

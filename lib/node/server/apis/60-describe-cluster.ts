@@ -13,7 +13,7 @@ import { controllerOf, endpointOf } from './shared/topics.ts'
 const brokers = 1
 const controllers = 2
 
-export function describeClusterApi({ quorum, nodeId, clusterId }: Services): ApiHandler {
+export function describeClusterApi({ quorum, nodeId, clusterId, isOutdated }: Services): ApiHandler {
   return defineApi({
     schema: describeCluster,
     handle(request, context) {
@@ -28,7 +28,7 @@ export function describeClusterApi({ quorum, nodeId, clusterId }: Services): Api
       return {
         errorCode: 0,
         clusterId,
-        controllerId: controllerOf({ quorum, nodeId }),
+        controllerId: controllerOf({ quorum, nodeId, isOutdated }),
         brokers: shown.flatMap((broker) => {
           const endpoint = endpointOf(broker, context.listener)
           if (endpoint === undefined) return []

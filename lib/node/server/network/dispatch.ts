@@ -26,6 +26,7 @@ import type { ApiResponse, ApiHandler, Eventually, RequestContext } from '../han
 import { messageOf } from '../apis/shared/error-messages.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
 import type { Steps } from '../../../common/steps.ts'
+import { isRequestWithin, type Scope } from './request-scope.ts'
 
 /** The buffers of a response frame, no response, or an instruction to close the connection. */
 export type Reply = readonly Buffer[] | 'none' | 'close'
@@ -84,6 +85,8 @@ export class Dispatcher {
   readonly #loggedRejections = new Set<string>()
   /** Decides how every request is handled. It is set only while client faults are active. */
   filter: ((request: PendingRequest) => Eventually<Reply>) | undefined
+  /** The widest scope that this broker may serve. Any other request closes its connection. */
+  scope: Scope = 'cluster'
 
   constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling }: DispatcherDeps) {
     this.install(handlers)
@@ -126,6 +129,7 @@ export class Dispatcher {
       throw error
     }
     const { apiVersion, clientId } = header
+    if (this.scope !== 'cluster' && !isRequestWithin(this.scope, handler.schema.name, apiVersion, request)) return 'close'
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
     const { principal, host, listener, remote, signal, releaseWhenSent } = connection

@@ -12,6 +12,7 @@ import type { Dispatcher } from './dispatch.ts'
 import { SaslAuthenticator, type SaslOptions } from '../security/sasl/authenticator.ts'
 import type { UnauthenticatedConnections } from './unauthenticated-connections.ts'
 import type { RequestMemory } from './request-memory.ts'
+import { isApiWithin, type Scope } from './request-scope.ts'
 import { TlsConnectionSlot } from './tls-connection-slot.ts'
 
 const anonymous = 'User:ANONYMOUS'
@@ -104,6 +105,12 @@ export class Listener {
       closed: (connection) => this.#closed(connection),
     }
     if (this.#options.maxIdleMs >= 0) this.#scheduleSweep()
+  }
+
+  /** Closes the connections whose latest request is outside a scope, without waiting for their responses. */
+  disconnectOutside(scope: Scope): void {
+    for (const connection of this.#connections)
+      if (connection.latestApi !== undefined && !isApiWithin(scope, connection.latestApi)) connection.destroy()
   }
 
   /** Closes all connections immediately; no more responses are sent. */

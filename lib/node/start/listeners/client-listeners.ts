@@ -18,6 +18,7 @@ import { Listener, type ListenerOptions } from '../../server/network/listener.ts
 import { credentialsIn } from '../../server/security/sasl/credentials.ts'
 import { UnauthenticatedConnections } from '../../server/network/unauthenticated-connections.ts'
 import { RequestMemory } from '../../server/network/request-memory.ts'
+import type { Scope } from '../../server/network/request-scope.ts'
 import type { Throttling } from '../../server/throttling/throttling.ts'
 import { bindHost, bindProblem, clientListeners, endpointFor } from './addresses.ts'
 import { type ListenerSecurityDeps, loginOptions, tlsOptions } from '../security/listener-security.ts'
@@ -30,6 +31,8 @@ export interface ClientListeners {
   readonly requestMemory: Pick<RequestMemory, 'heldBytes'>
   /** Serves early and new connections, within the limits that the config and the metadata currently set. */
   serve(dispatcher: Dispatcher, nodeId: NodeId, quorum: NodeQuorum, throttling: Throttling): void
+  /** See `Listener.disconnectOutside`. */
+  disconnectOutside(scope: Scope): void
   stop(graceMs: Millis): Promise<void>
   /** Closes the ports and all connections immediately. */
   cut(): void
@@ -96,6 +99,7 @@ export async function bindListeners(
       unsubscribe = quorum.subscribe((_, image) => apply(image))
       apply(quorum.image)
     },
+    disconnectOutside: (scope) => listeners.forEach(({ listener }) => listener.disconnectOutside(scope)),
     stop: async (graceMs) => {
       unsubscribe()
       await Promise.all(listeners.map(({ listener }) => listener.stop(graceMs)))

@@ -4,7 +4,7 @@
  */
 import { delay } from '../../../io/delay.ts'
 import { ApiError, isRetriable } from '../../../common/errors.ts'
-import type { BrokerEpoch, DirectoryId, Millis, NodeId, Uuid } from '../../../common/ids.ts'
+import type { BrokerEpoch, DirectoryId, Millis, NodeId, Offset, Uuid } from '../../../common/ids.ts'
 import type { Clock, Logger, Timer } from '../../../common/deps.ts'
 import { markReached } from '../../../common/mark.ts'
 import type { Verdicts } from '../../controller/broker-verdicts.ts'
@@ -16,6 +16,7 @@ import { type LogStore, StorageError, type Store } from '../../../../storage/typ
 import type { DirectoryCheck } from '../disk/directory-check.ts'
 import { returnedPartitions } from '../disk/returned-partitions.ts'
 import { duplicateNode, StartError, stoppedEarly } from '../types.ts'
+import { Lease } from './lease.ts'
 
 /** The broker's registration data and timeouts. */
 export interface RegistrationOptions {
@@ -31,7 +32,7 @@ export interface RegistrationOptions {
 
 /** Dependencies of a broker registration. */
 export interface RegistrationDeps {
-  readonly quorum: Quorum
+  readonly quorum: Quorum & { readonly appliedEndOffset: Offset }
   readonly store: Pick<Store, 'keptLogs' | 'lossReported'> & {
     readonly logs: Pick<LogStore, 'state' | 'onFull' | 'partitions'>
   }
@@ -48,6 +49,8 @@ export interface ContactListener {
   contactChanged(isLost: boolean): void
   /** Called when `isHeartbeatOverdue` becomes true. */
   heartbeatOverdue(): void
+  /** Called with the end of the committed metadata after each heartbeat. */
+  controllerResponded(endOffset: Offset): void
 }
 
 type Heartbeat = ControllerResponses['brokerHeartbeat']
@@ -75,15 +78,19 @@ export class BrokerRegistration {
   #stopping = false
   #listener: ContactListener | undefined
   #isContactLost = false
-  #sessionEndMs: Millis = Infinity
-  #sessionTimer: Timer | undefined
-  #overdueTimer: Timer | undefined
+  readonly #lease: Lease
   /** The error of the last heartbeat, so that a repeated error is logged only once. */
   #lastError: string | undefined
 
   constructor(options: RegistrationOptions, deps: RegistrationDeps) {
     this.#options = options
     this.#deps = deps
+    this.#lease = new Lease(options, {
+      clock: deps.clock,
+      appliedEndOffset: () => deps.quorum.appliedEndOffset,
+      onChange: (isExpired) => this.#setContactLost(isExpired || this.#reportedFull),
+      onOverdue: () => this.#listener?.heartbeatOverdue(),
+    })
   }
 
   /** The broker epoch, or -1 before `register` has completed. */
@@ -92,27 +99,26 @@ export class BrokerRegistration {
   }
 
   /**
-   * Sets the listener for losing and regaining contact with the active controller. Contact is lost when a session
-   * timeout has passed since the last successful heartbeat was sent, because other leaders may have been elected by
-   * then. It is also lost while the disk is full or stalled, because the metadata log cannot be written, and until
-   * this broker has replayed a handover of its leaderships.
+   * Sets the listener for losing and regaining contact with the active controller. Contact is lost when the lease
+   * expires, and while the disk is full or stalled, because the metadata log cannot be written.
    */
   onControllerContact(listener: ContactListener): void {
     this.#listener = listener
   }
 
-  /**
-   * Whether the session has expired. This reads the clock instead of relying on the timer. After a suspended process
-   * resumes, requests arrive before its timers fire, and this broker must not serve partitions that others may lead by
-   * now.
-   */
+  /** See `Lease.confirmedAt`. */
+  get confirmedAt(): Millis {
+    return this.#lease.confirmedAt
+  }
+
+  /** Whether the lease has expired, so that other brokers may lead this broker's partitions by now. */
   get isSessionExpired(): boolean {
-    return this.#deps.clock.monotonic() >= this.#sessionEndMs
+    return this.#deps.clock.monotonic() >= this.#lease.endsAt
   }
 
   /** Whether half of the session has passed without a successful heartbeat. */
   get isHeartbeatOverdue(): boolean {
-    return !this.#stopping && this.#deps.clock.monotonic() >= this.#sessionEndMs - this.#options.sessionTimeoutMs / 2
+    return !this.#stopping && this.#deps.clock.monotonic() >= this.#lease.endsAt - this.#options.sessionTimeoutMs / 2
   }
 
   /** Registers the broker, which starts out fenced. Throws StartError if the registration is rejected or times out. */
@@ -195,16 +201,18 @@ export class BrokerRegistration {
 
   /** Reports the active controller. A new controller waits only half a session for the first heartbeat. */
   controllerSeen(controller: NodeId | undefined): void {
-    if (controller === undefined || controller === this.#controller) return
+    if (controller === this.#controller || this.#stopping) return
+    const { nodeId, sessionTimeoutMs } = this.#options
+    // A controller that is cut off keeps renewing its own lease until it resigns, while its successor is being elected.
+    if (this.#controller === nodeId && this.#lease.endsAt < Infinity) this.#lease.shorten(sessionTimeoutMs / 4)
     this.#controller = controller
-    queueMicrotask(() => this.heartbeatSoon())
+    if (controller !== undefined) queueMicrotask(() => this.heartbeatSoon())
   }
 
   stop(): void {
     this.#stopping = true
     this.#heartbeatTimer?.cancel()
-    this.#sessionTimer?.cancel()
-    this.#overdueTimer?.cancel()
+    this.#lease.close()
   }
 
   /** Ends the heartbeats and asks the controller to move this broker's leaderships; waits for at most `limitMs`. */
@@ -288,11 +296,10 @@ export class BrokerRegistration {
         timeoutMs,
       )
       this.#reportedFull = isDiskFull
-      const isReplaced = quorum.image.endOffset < (response.handoverEndOffset ?? 0)
-      // The next heartbeat notifies a slow broker of a handover, or restores its contact after it has replayed one.
-      this.#hasNews ||= isReplaced || (verdicts?.own === 'slow' && !this.#reportedSlow)
+      // The next heartbeat notifies a slow broker of a handover.
+      this.#hasNews ||= verdicts?.own === 'slow' && !this.#reportedSlow
       this.#reportedSlow = verdicts?.own === 'slow'
-      if (!response.isFenced) this.#renewSession(sentAt, isDiskFull || isReplaced)
+      if (!response.isFenced && !this.#stopping) this.#renewLease(sentAt, response)
       if (this.#lastError !== undefined)
         logger.info({ brokerId, isFenced: response.isFenced }, 'heartbeats are succeeding again')
       this.#lastError = undefined
@@ -310,20 +317,12 @@ export class BrokerRegistration {
     }
   }
 
-  #renewSession(sentAt: Millis, isMetadataStale: boolean): void {
-    const { clock } = this.#deps
-    const { sessionTimeoutMs, heartbeatMs } = this.#options
-    const leftMs = sessionTimeoutMs - (clock.monotonic() - sentAt)
-    // Do not restore contact after a slow response, because the session would expire before the next heartbeat.
-    if (this.#stopping || leftMs < heartbeatMs) return
-    this.#sessionTimer?.cancel()
-    this.#overdueTimer?.cancel()
-    this.#sessionEndMs = sentAt + sessionTimeoutMs
-    this.#setContactLost(isMetadataStale)
-    this.#overdueTimer = clock.after(Math.max(0, leftMs - sessionTimeoutMs / 2), () =>
-      this.#listener?.heartbeatOverdue(),
-    )
-    this.#sessionTimer = clock.after(leftMs, () => this.#setContactLost(true))
+  #renewLease(sentAt: Millis, { handoverEndOffset = 0, committedEndOffset = 0 }: Heartbeat): void {
+    const { quorum } = this.#deps
+    // This node's own controller is no witness that a quorum exists.
+    if (this.#controller !== this.#options.nodeId) this.#listener?.controllerResponded(committedEndOffset)
+    if (quorum.image.endOffset < handoverEndOffset) this.#lease.shorten(0)
+    this.#lease.renew({ sentAt, endOffset: Math.max(handoverEndOffset, committedEndOffset) })
   }
 
   #setContactLost(isLost: boolean): void {

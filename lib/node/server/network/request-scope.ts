@@ -1,0 +1,48 @@
+/**
+ * Classifies requests by the state that they rely on. A broker with outdated metadata closes the connection of a request
+ * that is outside its scope, because a disconnect is the only signal on which all clients try another broker in every
+ * API. An API that is not listed here has the widest scope, so a new API is safe by default.
+ */
+import type { RequestOf } from '../../../protocol/schema.ts'
+import type { metadata } from '../../../protocol/schemas/03-metadata.ts'
+import type { describeConfigs } from '../../../protocol/schemas/32-describe-configs.ts'
+
+const scopes = ['node', 'partitions', 'cluster'] as const
+
+/** The state that a request relies on: this node's own, the partitions that it leads, or the cluster's metadata. */
+export type Scope = (typeof scopes)[number]
+
+/** The APIs that connect, find other brokers, or inspect this node. No other broker could respond in its place. */
+const ofNode = `ApiVersions SaslHandshake SaslAuthenticate DescribeCluster DescribeQuorum DescribeLogDirs ListGroups
+  ListTransactions InjectFaults InterceptRequests DumpLog VerifyLog DescribeThrottledClients DescribeQuarantine
+  RemoveQuarantine DescribeStalledReplicas DescribeStore DescribeTraffic DescribeHealth DescribeNode DescribeTrends
+  DescribeGroupActivity BackupCut`
+
+/** The APIs of leaders and coordinators, for which `Partition.servingError` decides. */
+const ofPartitions = `Produce Fetch ListOffsets OffsetForLeaderEpoch DeleteRecords DescribeProducers BackupRead
+  OffsetCommit OffsetFetch JoinGroup Heartbeat LeaveGroup SyncGroup DescribeGroups ConsumerGroupHeartbeat
+  ConsumerGroupDescribe InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn TxnOffsetCommit ShareGroupHeartbeat
+  ShareFetch ShareAcknowledge`
+
+const scopeByApi = new Map<string, Scope>([
+  ...ofNode.split(/\s+/).map((name) => [name, 'node'] as const),
+  ...ofPartitions.split(/\s+/).map((name) => [name, 'partitions'] as const),
+])
+
+/** Kafka's resource types for the configs and the loggers of a broker. */
+const brokerResources: readonly number[] = [4, 8]
+
+/** Whether a broker that serves `scope` may handle every request of an API. */
+export function isApiWithin(scope: Scope, api: string): boolean {
+  return scopes.indexOf(scopeByApi.get(api) ?? 'cluster') <= scopes.indexOf(scope)
+}
+
+/** Whether a broker that serves `scope` may handle a request. */
+export function isRequestWithin(scope: Scope, api: string, version: number, request: unknown): boolean {
+  if (isApiWithin(scope, api)) return true
+  // A client that knows only this broker needs the addresses of the others. In version 0, no topics means all topics.
+  if (api === 'Metadata') return version > 0 && (request as RequestOf<typeof metadata>).topics?.length === 0
+  if (api !== 'DescribeConfigs') return false
+  const { resources } = request as RequestOf<typeof describeConfigs>
+  return resources.every(({ resourceType, resourceName }) => brokerResources.includes(resourceType) && resourceName !== '')
+}
