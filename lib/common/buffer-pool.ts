@@ -7,9 +7,9 @@
  * not reused. All functions accept other buffers too, and ignore them.
  */
 import { assert } from './assert.ts'
+import { smallestPooledBytes } from './sizes.ts'
 
-/** Only buffers within this size range are pooled. */
-const smallestBytes = 16 << 10
+/** Larger buffers are not pooled. */
 const largestBytes = 8 << 20
 
 interface Block {
@@ -59,7 +59,7 @@ export function allocate(bytes: number): Buffer {
 
 /** Returns an uninitialized buffer with one reference. */
 export function takeBuffer(bytes: number): Buffer {
-  if (bytes < smallestBytes || bytes > largestBytes) return allocate(bytes)
+  if (bytes < smallestPooledBytes || bytes > largestBytes) return allocate(bytes)
   // There are four size classes per power of two, because batches are often slightly larger than a power of two.
   const step = 1 << (29 - Math.clz32(bytes))
   const size = Math.ceil(bytes / step) * step

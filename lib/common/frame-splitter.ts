@@ -3,6 +3,7 @@
  * framing. After a BadFrameError, the rest of the stream cannot be read.
  */
 import { heldBytesOf, release, retain, takeBuffer, viewOf } from './buffer-pool.ts'
+import { readBufferBytes } from './sizes.ts'
 
 /** A frame whose length or content is invalid. */
 export class BadFrameError extends Error {
@@ -23,8 +24,6 @@ export class BadFrameError extends Error {
 const preallocatedBytes = 1280 << 10
 const trustedBytes = 8 << 20
 
-/** The size of the buffer for chunks that are not read directly into their frame. */
-const readBufferBytes = 64 << 10
 /**
  * The size of the first read after a large frame. A busy producer sends several requests together, and copying them
  * costs less than handling each one in its own pass, with its own writes to the journal and the followers.

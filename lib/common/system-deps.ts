@@ -2,6 +2,7 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { zeroUuid } from './ids.ts'
 import type { Clock, Random } from './deps.ts'
+import { uuidsPerFetch } from './sizes.ts'
 
 /** The real clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = {
@@ -27,28 +28,7 @@ export function keepProcessAlive(): () => void {
   return () => clearInterval(timer)
 }
 
-const exitCallbacks = new Set<() => void>()
-
-function runExitCallbacks(): void {
-  for (const callback of exitCallbacks) callback()
-}
-
-/**
- * Registers a callback that runs when the event loop becomes empty, but not on a signal or `process.exit`. Work that it
- * starts keeps the process alive as usual. Call the returned function to unregister it.
- */
-export function beforeProcessEnds(callback: () => void): () => void {
-  // Share one listener, because Node.js warns about more than ten.
-  if (exitCallbacks.size === 0) process.on('beforeExit', runExitCallbacks)
-  exitCallbacks.add(callback)
-  return () => {
-    exitCallbacks.delete(callback)
-    if (exitCallbacks.size === 0) process.off('beforeExit', runExitCallbacks)
-  }
-}
-
 const uuidBytes = 16
-/** Fetching random bytes in bulk is much cheaper than fetching them for each UUID. */
 let spare = Buffer.alloc(0)
 
 /** A cryptographically secure random source. */
@@ -56,7 +36,7 @@ export const systemRandom: Random = {
   below: (bound) => randomInt(bound),
   uuid() {
     for (;;) {
-      if (spare.length < uuidBytes) spare = randomBytes(256 * uuidBytes)
+      if (spare.length < uuidBytes) spare = randomBytes(uuidsPerFetch * uuidBytes)
       const text = spare.toString('base64url', 0, uuidBytes)
       spare = spare.subarray(uuidBytes)
       if (text !== zeroUuid && !text.startsWith('-')) return text

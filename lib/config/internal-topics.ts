@@ -10,7 +10,7 @@
  *   operator sets it back to true. Replicas are never removed.
  */
 import { type BrokerConfig, explicit } from './resolve.ts'
-import { minSegmentBytes } from './topic-configs.ts'
+import { minSegmentBytes } from '../common/sizes.ts'
 
 /** The configs that apply to each topic. */
 const settings = {

@@ -1,6 +1,7 @@
 /** Broker configs for topics and their logs: topic defaults, retention and compaction. */
 import { type ConfigDefinition, define, maxLongText, noClasses } from './define.ts'
-import { gzipLevels, maxRecordBytesText, minSegmentBytes } from './topic-configs.ts'
+import { gzipLevels, maxRecordBytesText } from './topic-configs.ts'
+import { minSegmentBytes } from '../common/sizes.ts'
 
 /** The definitions, which are merged into `brokerConfigs`. */
 export const logConfigs = {

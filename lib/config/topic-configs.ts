@@ -1,11 +1,9 @@
 /** All topic configs, with the names and defaults of Kafka 4, and the broker configs that provide their defaults. */
 import { type ConfigDefinition, type ConfigValues, define, maxLongText } from './define.ts'
+import { minSegmentBytes } from '../common/sizes.ts'
 
 /** Valid values of `compression.gzip.level`. */
 export const gzipLevels = ['-1', '1', '2', '3', '4', '5', '6', '7', '8', '9'] as const
-
-/** The minimum value of segment.bytes. */
-export const minSegmentBytes = 1048576
 
 /** Default of max.decompressed.message.bytes, which is the maximum size of a Java array. */
 export const maxRecordBytesText = '2147483639'

@@ -4,11 +4,10 @@
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Plugin } from 'esbuild'
 import { bundleMutant, type Edit } from '../support/mutation.ts'
-import { longTimeouts, usualEdits } from './edits.ts'
 import type { Simulate } from './run.ts'
 
 const folder = 'test/cluster-simulation'
@@ -53,23 +52,36 @@ const simulatedMachine: Plugin = {
     bundler.onResolve({ filter: /\/write-markers\.ts$/ }, ({ importer }) =>
       importer === resolve('lib/node/broker/broker.ts') ? { path: resolve(folder, 'invariants/probes.ts') } : undefined,
     )
-    bundler.onResolve({ filter: /\/common\/mark\.ts$/ }, () => ({ path: join(modules, 'mark.ts') }))
+    bundler.onResolve({ filter: /\/common\/(mark|process-exit)\.ts$/ }, ({ path }) => ({
+      path: join(modules, basename(path)),
+    }))
     bundler.onLoad({ filter: /./, namespace: 'absent' }, ({ path }) => ({ contents: absentModule(path) }))
   },
 }
 
-/** Bundles and loads the simulator with these edits applied. Throws unless each text to replace occurs exactly once. */
-export async function loadSimulator(
-  name = 'plain',
-  edits: readonly Edit[] = [],
-  pace: 'long timeouts' | 'default timeouts' = 'long timeouts',
-): Promise<Simulate> {
-  const all = [...edits, ...usualEdits, ...(pace === 'long timeouts' ? longTimeouts : [])]
-  return (await loadSimulated<{ readonly simulate: Simulate }>('run.ts', name, all)).simulate
+const smallSizes: Plugin = {
+  name: 'small-sizes',
+  setup(bundler) {
+    bundler.onResolve({ filter: /\/sizes\.ts$/ }, ({ path, resolveDir }) =>
+      resolve(resolveDir, path) === resolve('lib/common/sizes.ts')
+        ? { path: resolve(folder, 'modules/sizes.ts') }
+        : undefined,
+    )
+  },
 }
 
-/** Bundles and loads a module of this folder with only these edits applied. */
-export async function loadSimulated<Module>(entry: string, name: string, edits: readonly Edit[]): Promise<Module> {
+/** Bundles and loads the simulator with these edits applied. Throws unless each text to replace occurs exactly once. */
+export async function loadSimulator(name = 'plain', edits: readonly Edit[] = []): Promise<Simulate> {
+  return (await loadSimulated<{ readonly simulate: Simulate }>('run.ts', name, edits, [smallSizes])).simulate
+}
+
+/** Bundles and loads a module of this folder with these edits applied. */
+export async function loadSimulated<Module>(
+  entry: string,
+  name: string,
+  edits: readonly Edit[],
+  plugins: readonly Plugin[] = [],
+): Promise<Module> {
   // The bundle must be inside the project directory, so that its imports of packages resolve.
   mkdirSync('dist-test', { recursive: true })
   const outdir = mkdtempSync(resolve('dist-test/simulated-'))
@@ -82,7 +94,7 @@ export async function loadSimulated<Module>(entry: string, name: string, edits: 
       // The simulated machines run Linux, whichever system runs the test.
       define: { 'process.platform': '"linux"' },
       packages: 'external',
-      plugins: [simulatedMachine],
+      plugins: [simulatedMachine, ...plugins],
       sourcemap: true,
     })
     return (await import(pathToFileURL(outfile).href)) as Module

@@ -6,6 +6,7 @@ import type { Seeded } from '../support/seed.ts'
 import { drawMoments, drawSteadyMoments } from './moments.ts'
 import { drawFaults, drawLastingFault, drawUpgrade } from './planned-fault.ts'
 import { replicationConfigs, type ShapeName, shapes } from './shape.ts'
+import { quorumTimes } from './pace.ts'
 
 /** The jobs that can run alongside the chaos workload. */
 export const jobNames = ['offset', 'config', 'keys', 'group', 'trimmed log', 'topics', 'ledger', 'sequences'] as const
@@ -182,6 +183,8 @@ function drawNodeLimits(choice: Seeded): NodeLimits {
     // Simulated time does not advance during an event, so only a budget of 0 makes work wait for later turns.
     turnBudgetMs: choice.pick([0, 10]),
     peers: { pingAfterMs: 4000, closeAfterMs: 9000, minBackoffMs: 250 },
+    quorum: quorumTimes,
+    expiringGroups,
   }
 }
 

@@ -59,6 +59,7 @@ import type { WrongDiskCase } from './wrong-disks/cases.ts'
 import { playWrongDisk } from './wrong-disks/scenario.ts'
 import { Causes } from './world/causes.ts'
 import { currentWorld, World } from './world/world.ts'
+import { simulatedPace } from './pace.ts'
 
 /** The result of a history. */
 export interface Outcome {
@@ -91,7 +92,7 @@ export interface SimulationOptions {
   readonly wrongDisk?: WrongDiskCase
   /** Runs the restore scenario instead of the seed's workload and faults. */
   readonly restores?: boolean
-  /** Runs a case of the partial faults instead. It needs a simulator with the default timeouts. */
+  /** Runs a case of the partial faults instead. */
   readonly partial?: PartialMode | undefined
   /** Whether to count events by cause, which slows down the run. */
   readonly wantsCauses?: boolean
@@ -109,6 +110,7 @@ const restartMs: Millis = 1000
 /** Options of the chaos run that are the same in all histories. */
 const runOptions = {
   recoveryMs,
+  hasExternalFaults: true,
   kinds: [],
   pauseMs: 1000,
   rate: 0,
@@ -138,15 +140,12 @@ const jobs: Readonly<Record<JobName, Job>> = {
 interface Hooks {
   plantedBug?: string | undefined
   simulatedPlan?: Plan
-  untilNextMoment?: () => Millis
 }
 
 function setHooks(plan: Plan, bug: string | undefined): void {
-  const writingMoments = [...plan.moments, ...plan.steadyMoments].sort((a, b) => a - b)
   const hooks = globalThis as Hooks
   hooks.plantedBug = bug
   hooks.simulatedPlan = plan
-  hooks.untilNextMoment = () => untilNext(writingMoments, durationMs, currentWorld().events.now)
 }
 
 export const simulate: Simulate = async (seed, options = {}) => {
@@ -246,7 +245,11 @@ function play(
 /** Clients bootstrap from different brokers, so that they do not all depend on the first one. */
 function newClient({ brokers }: SimulatedCluster, connect = connectTcp): Cluster {
   const first = random.below(brokers.length)
-  return chaosClient([...brokers.slice(first), ...brokers.slice(0, first)], { connect, clock: systemClock, random })
+  return chaosClient(
+    [...brokers.slice(first), ...brokers.slice(0, first)],
+    { connect, clock: systemClock, random },
+    simulatedPace.client,
+  )
 }
 
 function jobDeps(scene: Scene, plan: Plan, choice: Seeded, fail: (why: string) => void): JobDeps {
@@ -326,7 +329,7 @@ async function runClients(seed: number, plan: Plan, scene: Scene, deps: JobDeps)
   }
   const nodes = cluster.nodes.map(({ id }) => id)
   const options = { ...runOptions, ...plan, observation, durationMs, seed, replicas, nodes, brokers }
-  const running = new ChaosRun(options, chaosDeps(cluster, append), new AbortController().signal).run()
+  const running = new ChaosRun(options, chaosDeps(cluster, plan, append), new AbortController().signal).run()
   const finishes = await startJobs(plan.jobs, deps)
   const verdict = await running
   if (!verdict.passed) {
@@ -366,9 +369,12 @@ async function startJobs(names: readonly JobName[], deps: JobDeps): Promise<read
 }
 
 /** Returns the dependencies of the chaos run, which injects no faults itself. */
-function chaosDeps(cluster: SimulatedCluster, append: (line: string) => void): ChaosDeps {
+function chaosDeps(cluster: SimulatedCluster, plan: Plan, append: (line: string) => void): ChaosDeps {
   const nothing = (): Promise<void> => Promise.resolve()
+  const writingMoments = [...plan.moments, ...plan.steadyMoments].sort((a, b) => a - b)
+  const writeDelayMs = () => untilNext(writingMoments, durationMs, currentWorld().events.now)
   return {
+    pace: { ...simulatedPace, writeDelayMs, recordsPerWrite: plan.recordsPerMoment },
     client: { connect: connectTcp, clock: systemClock, random },
     actions: {
       kill: nothing,

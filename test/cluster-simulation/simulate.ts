@@ -61,11 +61,10 @@ if (partial !== undefined && partial !== 'faults' && partial !== 'noise')
 if (bug !== undefined && !mutants.some(({ name }) => name === bug))
   throw new Error(`no planted bug is called ${bug}; there are ${mutants.map(({ name }) => name).join(', ')}`)
 
-const simulate = await loadSimulator(
-  bug,
-  [...(bug === undefined ? [] : switchable(mutants)), ...(upgrade === undefined ? [] : earlierRelease(upgrade))],
-  partial === undefined ? 'long timeouts' : 'default timeouts',
-)
+const simulate = await loadSimulator(bug, [
+  ...(bug === undefined ? [] : switchable(mutants)),
+  ...(upgrade === undefined ? [] : earlierRelease(upgrade)),
+])
 const given =
   (restores ? ' --restores' : '') +
   (partial === undefined ? '' : ` --partial ${partial}`) +

@@ -304,8 +304,8 @@ export const pureFolders: readonly string[] = [
   'lib/tools/streams/core',
 ]
 
-/** The file that provides the system clock and random number generator. */
-export const realWorldFile = 'lib/common/system-deps.ts'
+/** The files that provide the system clock, the random number generator and the exit of the process. */
+export const realWorldFiles: readonly string[] = ['lib/common/system-deps.ts', 'lib/common/process-exit.ts']
 
 /** Folders that may use the system clock and randomness directly. All others receive them as constructor arguments. */
 export const realWorldFolders: readonly string[] = [

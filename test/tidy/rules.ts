@@ -13,7 +13,7 @@ import {
   publicEntryPoint,
   pureExceptions,
   pureFolders,
-  realWorldFile,
+  realWorldFiles,
   realWorldFolders,
   registries,
   storageLayers,
@@ -150,14 +150,14 @@ export const purity: Rule = (files) =>
   files.flatMap((file) => {
     const folder = folderOf(file.path)
     const pure = within(file.path, pureFolders)
-    if (file.path === realWorldFile || (!pure && realWorldFolders.includes(folder))) return []
+    if (realWorldFiles.includes(file.path) || (!pure && realWorldFolders.includes(folder))) return []
     return [...impureImports(file, pure), ...impureSyntax(file, pure)]
   })
 
 function impureImports(file: SourceFile, pure: boolean): string[] {
   return file.imports.flatMap((one) => {
     const where = `${file.path}:${one.line}`
-    if (pure && one.target === realWorldFile)
+    if (pure && realWorldFiles.includes(one.target))
       return [`${where}: a pure folder imports the system clock; return effects instead`]
     if (
       pure &&

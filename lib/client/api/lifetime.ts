@@ -2,7 +2,8 @@
  * Lifecycle shared by all clients. A client closes once, either explicitly or through an abort signal. It keeps the
  * process alive only while the application is awaiting it, and closes automatically before the process exits.
  */
-import { beforeProcessEnds, keepProcessAlive } from '../../common/system-deps.ts'
+import { beforeProcessEnds } from '../../common/process-exit.ts'
+import { keepProcessAlive } from '../../common/system-deps.ts'
 import { ClientError } from '../errors.ts'
 
 /** Tracks a client from its construction until it is closed. */

@@ -8,7 +8,6 @@ import type { MetadataSnapshot, MetadataStore, MetadataWrite, QuorumState } from
 import type { EntryCache } from './entry-cache.ts'
 import type { LogLineage } from './lineage.ts'
 import { epochOfEntry } from './raft-sender.ts'
-import { tickMs } from './replica-options.ts'
 
 /** The time after which a write is considered stalled if the disk is known to be full. */
 const fullDiskStallMs: Millis = 2000
@@ -23,6 +22,7 @@ export interface LogWriterDeps {
   readonly isDiskFull: () => boolean
   /** The time after which a write is considered stalled. */
   readonly stallMs: Millis
+  readonly tickMs: Millis
   /** Called when the write of `ready` is durable. */
   readonly onPersisted: (ready: Ready) => void
   readonly onFailure: (error: unknown) => void
@@ -57,7 +57,7 @@ export class LogWriter {
     if (this.#writeTicks === undefined) return undefined
     const isFull = this.#deps.isDiskFull()
     const limitMs = isFull ? Math.min(this.#deps.stallMs, fullDiskStallMs) : this.#deps.stallMs
-    if (this.#writeTicks * tickMs < limitMs) return undefined
+    if (this.#writeTicks * this.#deps.tickMs < limitMs) return undefined
     return isFull ? 'full' : 'slow'
   }
 
@@ -70,7 +70,7 @@ export class LogWriter {
   resignIfStalled(): void {
     const { raft, logger } = this.#deps
     if (raft.role.kind !== 'leader' || this.stall === undefined) return
-    const stalledMs = (this.#writeTicks ?? 0) * tickMs
+    const stalledMs = (this.#writeTicks ?? 0) * this.#deps.tickMs
     markReached('the leader of the quorum has a stalled disk')
     logger.error({ epoch: raft.epoch, stalledMs, reason: this.stall }, 'disk write stalled: resigning as leader')
     raft.resign()

@@ -16,7 +16,7 @@ import { VoterJoin, type VotingHistory } from './voter-join.ts'
 /** The identity and settings of the node. */
 export interface OpenOptions extends Pick<
   ReplicaOptions,
-  'self' | 'clusterId' | 'epochId' | 'initialVoters' | 'bootstrap'
+  'self' | 'clusterId' | 'epochId' | 'initialVoters' | 'bootstrap' | 'times'
 > {
   /** Whether the node may vote, which requires "controller" in process.roles. */
   readonly isController: boolean
@@ -46,6 +46,7 @@ export async function openQuorum(options: OpenOptions, deps: OpenDeps): Promise<
         electionMs: config['controller.quorum.election.timeout.ms'],
         fetchTimeoutMs,
         checkQuorumMs: fetchTimeoutMs * 1.5,
+        ...options.times,
       },
       maxFetchBytes: config['controller.quorum.fetch.max.bytes'],
       maxSnapshotChunkBytes: config['controller.quorum.fetch.snapshot.max.bytes'],

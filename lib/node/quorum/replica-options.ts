@@ -10,6 +10,8 @@ import type { Turns } from '../../io/turns.ts'
 
 /** Timeouts of the quorum. */
 export interface ReplicaTimes {
+  /** The length of a tick, which is the precision of the timeouts in an election. */
+  readonly tickMs: Millis
   /** The minimum election timeout. The actual timeout is random, between this value and twice this value. */
   readonly electionMs: Millis
   /** A follower considers its leader lost after this long without a response. */
@@ -31,6 +33,7 @@ export interface ReplicaTimes {
  * leader in 1 to 1.3 s. An idle follower fetches two or three times a second.
  */
 export const defaultReplicaTimes: ReplicaTimes = {
+  tickMs: 20,
   electionMs: 500,
   fetchTimeoutMs: 1000,
   checkQuorumMs: 1500,
@@ -89,14 +92,11 @@ export interface ReplicaDeps {
   readonly onFailure: (error: Error) => void
 }
 
-/** The length of a tick, which is the precision of the timeouts in an election. */
-export const tickMs = 20
-
 /**
  * Returns how often a replica wakes up while it knows a leader. These wakeups are the largest cost of an idle node, and
  * the timeouts that apply then are long enough to be checked less often.
  */
-export function steadyWakeupMs({ fetchTimeoutMs, stallMs }: ReplicaTimes): Millis {
+export function steadyWakeupMs({ tickMs, fetchTimeoutMs, stallMs }: ReplicaTimes): Millis {
   return tickMs * Math.min(3, Math.max(1, Math.floor(Math.min(fetchTimeoutMs, stallMs) / (16 * tickMs))))
 }
 
@@ -113,7 +113,7 @@ export function bootstrapIndex(id: number): number {
 
 /** Converts `times` to ticks, and adjusts them to satisfy the constraints of `optionErrors`. */
 export function raftOptions(times: ReplicaTimes, bootstrapCount: number): RaftOptions {
-  const ticks = (ms: Millis): number => Math.max(1, Math.round(ms / tickMs))
+  const ticks = (ms: Millis): number => Math.max(1, Math.round(ms / times.tickMs))
   const fetchTimeoutTicks = Math.max(3, ticks(times.fetchTimeoutMs))
   // A follower must not time out while its fetch is waiting at the leader, even if one fetch is lost.
   const fetchWaitTicks = Math.max(1, Math.min(ticks(times.fetchWaitMs), Math.floor(fetchTimeoutTicks * 0.5)))

@@ -27,7 +27,6 @@ import {
   type ReplicaOptions,
   type ReplicaDeps,
   steadyWakeupMs,
-  tickMs,
 } from './replica-options.ts'
 import { LeadershipLostError, type MetadataReplica, type ProposedEntry, type ProposeResult } from './replica-types.ts'
 import { restoreReplica, type RestoredReplica } from './restore.ts'
@@ -73,6 +72,7 @@ class Replica implements MetadataReplica {
   #drainState: 'idle' | 'scheduled' | 'running' | 'again' = 'idle'
   /** The last epoch and the last voter set offset for which `#encodeOwnEntries` has created the bytes. */
   #encoded = { epoch: -1, voterSet: -1 }
+  readonly #tickMs: number
   readonly #steadyWakeupMs: number
   #tickedMs: number
   #timer: Timer | undefined
@@ -103,6 +103,7 @@ class Replica implements MetadataReplica {
         logger,
         isDiskFull,
         stallMs: times.stallMs,
+        tickMs: times.tickMs,
         onPersisted: (ready) => this.#do(() => raft.persisted(ready)),
         onFailure,
       },
@@ -125,6 +126,7 @@ class Replica implements MetadataReplica {
       send: (envelope) => this.#sender.send(envelope),
       onFork: (proof, leader) => this.#forked(proof, leader),
     })
+    this.#tickMs = times.tickMs
     this.#steadyWakeupMs = steadyWakeupMs(times)
     this.#tickedMs = clock.monotonic()
     // A single voter elects itself immediately.
@@ -171,7 +173,7 @@ class Replica implements MetadataReplica {
   }
 
   silentMs({ silentTicks }: { readonly silentTicks: Ticks }): Millis {
-    return silentTicks * tickMs + this.#deps.clock.monotonic() - this.#tickedMs
+    return silentTicks * this.#tickMs + this.#deps.clock.monotonic() - this.#tickedMs
   }
 
   subscribe(listener: MetadataListener): () => void {
@@ -458,13 +460,13 @@ class Replica implements MetadataReplica {
   #scheduleTick(): void {
     if (this.#state !== 'open') return
     const { kind } = this.#raft.role
-    const delayMs = kind === 'leader' || kind === 'follower' ? this.#steadyWakeupMs : tickMs
+    const delayMs = kind === 'leader' || kind === 'follower' ? this.#steadyWakeupMs : this.#tickMs
     this.#timer = this.#deps.clock.after(delayMs, () => this.#tick())
   }
 
   #tick(): void {
-    const ticks = Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / tickMs)
-    this.#tickedMs += ticks * tickMs
+    const ticks = Math.floor((this.#deps.clock.monotonic() - this.#tickedMs) / this.#tickMs)
+    this.#tickedMs += ticks * this.#tickMs
     this.#do(() => {
       for (let i = 0; i < (this.#isStarting ? ticks * startupTickFactor : ticks); i++) this.#raft.tick()
       this.#writer.tick(ticks)

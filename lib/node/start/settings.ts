@@ -13,6 +13,7 @@ import type { ReplicationSettings } from '../broker/replication/replication-serv
 import type { GroupSettings } from '../coordinator/groups/shard-types.ts'
 import type { TransactionSettings } from '../coordinator/transactions/shard-types.ts'
 import { configKey, type MetadataImage } from '../metadata/image.ts'
+import type { NodeLimits } from './types.ts'
 
 /**
  * Returns a function that applies the dynamic configs to the node's config. The result is cached until the configs
@@ -204,6 +205,7 @@ const msPerMinute = 60_000
 export function groupSettings(
   nodeId: NodeId,
   node: BrokerConfig,
+  { expiringGroups }: NodeLimits = {},
 ): (groupId: string, image: MetadataImage) => GroupSettings {
   const configOf = effectiveConfig(nodeId, node)
   let madeFor = node
@@ -213,6 +215,8 @@ export function groupSettings(
     if (madeFor !== broker) plain = settingsOf(broker)
     madeFor = broker
     const own = image.configs.get(configKey('group', groupId))
+    if (expiringGroups !== undefined && groupId.startsWith(expiringGroups.prefix))
+      return { ...plain, offsetsRetentionMs: expiringGroups.retentionMs }
     if (own === undefined) return plain
     return {
       ...plain,

@@ -274,6 +274,7 @@ async function joinQuorum(
       initialVoters: identity.initialVoters,
       bootstrap,
       config,
+      times: context.limits?.quorum ?? {},
     },
     {
       store: store.metadata,

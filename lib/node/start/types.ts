@@ -11,11 +11,15 @@ import type { LogControl } from './process/logger.ts'
 import type { MemoryDisk } from '../../../storage/memory-disk.ts'
 import type { InitialVoter, Store } from '../../../storage/types.ts'
 import type { StoreOptions } from '../../../storage/open.ts'
+import type { ReplicaTimes } from '../quorum/replica-options.ts'
 
 /** The limits and intervals of a node that have no config. */
 export interface NodeLimits {
   readonly replication?: ReplicationLimits
   readonly peers?: Partial<PeerLimits>
+  readonly quorum?: Partial<ReplicaTimes>
+  /** Replaces the retention of committed offsets for the groups whose ids have this prefix. */
+  readonly expiringGroups?: { readonly prefix: string; readonly retentionMs: Millis }
   readonly store?: Pick<StoreOptions, 'limits' | 'journalFileBytes' | 'checkpointBytes'>
   /** The time for which a node keeps store format 3 after it has learned that the upgrade is finalized. */
   readonly storeUpgradeDelayMs?: Millis

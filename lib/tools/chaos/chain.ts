@@ -16,6 +16,7 @@ import { delay } from '../../io/delay.ts'
 import { Processor, type ProcessorRole } from './processor.ts'
 import { readingOptions } from './reader.ts'
 import type { Recorder } from './recorder.ts'
+import type { RunPace } from './pace.ts'
 
 const stages = [1, 2] as const
 const processorsPerStage = 2
@@ -36,7 +37,7 @@ export class Chain {
   readonly #partitions: readonly number[]
   readonly #newClient: () => Cluster
   readonly #recorder: Recorder
-  readonly #deps: ClientDeps
+  readonly #deps: ClientDeps & { readonly pace: RunPace }
   readonly #random: SeededRandom
   readonly #processors = new Set<Processor>()
   /** The number of copies that the reader of the last stage has read, keyed by partition. */
@@ -51,7 +52,7 @@ export class Chain {
     { topic, partitions }: { readonly topic: string; readonly partitions: number },
     newClient: () => Cluster,
     recorder: Recorder,
-    deps: ClientDeps,
+    deps: ClientDeps & { readonly pace: RunPace },
     random: SeededRandom,
   ) {
     this.#topic = topic
@@ -147,7 +148,7 @@ export class Chain {
         })
       // A suspended processor is still alive when its successors start.
       this.#work.push(running)
-      await Promise.race([running, delay(clock, this.#random.between(500, 10_000))])
+      await Promise.race([running, delay(clock, this.#random.between(500, this.#deps.pace.processorLifeMs))])
       if (this.#isFinishing) await running
       else if (isRunning && this.#random.chance(0.5)) {
         this.#recorder.trouble(role.name, 'killed')
@@ -168,7 +169,7 @@ export class Chain {
     const positions = new Map(this.#partitions.map((partition) => [partition, 0]))
     const cluster = this.#newClient()
     while (!this.#hasStopped) {
-      const consumer = new Fetcher(cluster, { ...readingOptions, isolation: 'readCommitted' })
+      const consumer = new Fetcher(cluster, { ...readingOptions(this.#deps.pace), isolation: 'readCommitted' })
       this.#followers = [...this.#followers, consumer]
       consumer.assign(Array.from(positions, ([partition, offset]) => ({ topic, partition, offset })))
       try {
@@ -192,7 +193,11 @@ export class Chain {
     const queries = this.#partitions.map((partition) => ({ topic, partition, timestamp: latestTimestamp }))
     const ends = await listOffsets(cluster, queries, limitMs, 'readCommitted')
     const open = new Map(ends.filter(({ offset }) => offset > 0).map(({ partition, offset }) => [partition, offset]))
-    const consumer = new Fetcher(cluster, { ...readingOptions, isolation: 'readCommitted', retryTimeoutMs: limitMs })
+    const consumer = new Fetcher(cluster, {
+      ...readingOptions(this.#deps.pace),
+      isolation: 'readCommitted',
+      retryTimeoutMs: limitMs,
+    })
     const timer = this.#deps.clock.after(limitMs, () => consumer.close())
     consumer.assign([...open.keys()].map((partition) => ({ topic, partition, offset: 0 })))
     try {

@@ -4,20 +4,19 @@ import type { Address } from '../../common/address.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import { toolClientIds } from '../../common/client-faults.ts'
 import type { Millis } from '../../common/ids.ts'
+import { defaultPace } from './pace.ts'
 
 /** The timeout of every request. */
 export const answerTimeoutMs: Millis = 2000
 
 /** Creates a client with its own connections. */
-export function chaosClient(bootstrap: readonly Address[], deps: ClientDeps): Cluster {
+export function chaosClient(bootstrap: readonly Address[], deps: ClientDeps, pace = defaultPace.client): Cluster {
   const options = {
     bootstrap,
     clientId: toolClientIds.chaos,
     connectTimeoutMs: 1000,
     requestTimeoutMs: answerTimeoutMs,
-    retryBackoffMs: 20,
-    retryBackoffMaxMs: 250,
-    metadataMaxAgeMs: 5000,
+    ...pace,
   }
   return new Cluster(options, deps)
 }

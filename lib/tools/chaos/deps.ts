@@ -4,6 +4,7 @@ import type { Millis, NodeId } from '../../common/ids.ts'
 import type { ClientDeps } from '../../client/deps.ts'
 import type { Phase } from '../../common/request-steps.ts'
 import type { NodeUsage } from './core/mixed/statistics.ts'
+import type { RunPace } from './pace.ts'
 
 /** Direction in which frames between a node and its peers are lost. */
 export type CutDirection = 'both' | 'in' | 'out'
@@ -103,6 +104,7 @@ export interface Dependency {
 /** Dependencies of a chaos run. */
 export interface ChaosDeps {
   readonly client: ClientDeps
+  readonly pace?: RunPace
   readonly actions: ChaosActions
   readonly controller: FindController
   processes(): Promise<ReadonlyMap<NodeId, ProcessState>>

@@ -18,6 +18,7 @@ import {
 } from './core/schedule.ts'
 import { delay } from '../../io/delay.ts'
 import type { ChaosDeps } from './deps.ts'
+import { defaultPace } from './pace.ts'
 
 /** The part of a run's history that the fault injector writes to. */
 export interface FaultLog {
@@ -404,7 +405,8 @@ export class FaultInjector {
   }
 
   async #until(condition: () => boolean): Promise<void> {
-    while (!this.#signal.aborted && !condition()) await delay(this.#clock, 20)
+    const { injectorPollMs } = this.#deps.pace ?? defaultPace
+    while (!this.#signal.aborted && !condition()) await delay(this.#clock, injectorPollMs)
   }
 }
 

@@ -16,6 +16,7 @@ import { decodeCopy, encodeCopy } from './core/record-value.ts'
 import { delay } from '../../io/delay.ts'
 import { readingOptions } from './reader.ts'
 import type { Recorder } from './recorder.ts'
+import type { RunPace } from './pace.ts'
 
 /** The identity and the work of a processor, which its successors inherit. */
 export interface ProcessorRole {
@@ -30,8 +31,6 @@ export interface ProcessorRole {
   readonly newTransaction: () => number
 }
 
-/** A transaction includes the records that arrive within this time. */
-const gatherMs: Millis = 40
 /** The percentage of transactions that are aborted on purpose. */
 const abortedPercent = 5
 
@@ -42,6 +41,7 @@ export class Processor {
   readonly #recorder: Recorder
   readonly #clock: Clock
   readonly #random: Random
+  readonly #pace: RunPace
   readonly #transactions: TransactionalProducer
   readonly #timeoutMs: Millis
   #consumer: Fetcher | undefined
@@ -54,7 +54,7 @@ export class Processor {
     role: ProcessorRole,
     timeoutMs: Millis,
     recorder: Recorder,
-    { clock, random }: { readonly clock: Clock; readonly random: Random },
+    { clock, random, pace }: { readonly clock: Clock; readonly random: Random; readonly pace: RunPace },
   ) {
     this.#cluster = cluster
     this.#role = role
@@ -62,6 +62,7 @@ export class Processor {
     this.#recorder = recorder
     this.#clock = clock
     this.#random = random
+    this.#pace = pace
     this.#transactions = new TransactionalProducer(cluster, role.name, timeoutMs, {
       requestTimeoutMs: answerTimeoutMs,
       responseGraceMs: 500,
@@ -109,7 +110,7 @@ export class Processor {
     this.#consumer?.close()
     const inputPartitions = partitions.map((partition) => ({ topic: input, partition }))
     const committed = await fetchOffsets(new GroupCoordinator(this.#cluster, group), inputPartitions, this.#timeoutMs)
-    this.#consumer = new Fetcher(this.#cluster, { ...readingOptions, isolation: 'readCommitted' })
+    this.#consumer = new Fetcher(this.#cluster, { ...readingOptions(this.#pace), isolation: 'readCommitted' })
     this.#upcoming = undefined
     this.#consumer.assign(
       inputPartitions.map((inputPartition) => ({
@@ -134,7 +135,7 @@ export class Processor {
       this.#upcoming = undefined
       if (chunk === undefined) return undefined
       chunks.push(chunk)
-      if (chunk.records.length > 0) late ??= delay(this.#clock, gatherMs).then(() => 'late')
+      if (chunk.records.length > 0) late ??= delay(this.#clock, this.#pace.gatherMs).then(() => 'late')
     }
   }
 

@@ -11,6 +11,8 @@ import type { ReadRun } from './core/events.ts'
 import { decodeValue } from './core/record-value.ts'
 import { delay } from '../../io/delay.ts'
 import type { Recorder } from './recorder.ts'
+import type { RunPace } from './pace.ts'
+import type { ConsumerOptions } from '../../client/consumer/consumer-options.ts'
 
 /** The access pattern of a reader. */
 export type ReadingStyle = 'follow' | 'replay' | 'random'
@@ -21,20 +23,21 @@ export interface ReaderSetting {
   readonly style: ReadingStyle
   readonly topic: string
   readonly partitions: number
+  readonly pace: RunPace
   /** The rate limit of `replay` and `random`, in records per second. */
   readonly rereadRate: number
   /** Returns the highest end offset that any leader has reported. */
   readonly endOf: (partition: number) => Offset
 }
 
-/** Consumer options with short waits, so that readers notice faults quickly. */
-export const readingOptions = {
-  maxWaitMs: 250,
+/** Returns the options of a run's consumers. */
+export const readingOptions = (pace: Pick<RunPace, 'fetchWaitMs'>): Partial<ConsumerOptions> => ({
+  maxWaitMs: pace.fetchWaitMs,
   maxBytes: 512 * 1024,
   partitionMaxBytes: 128 * 1024,
   maxBufferedBytes: 1024 * 1024,
   retryTimeoutMs: 30_000,
-} as const
+})
 
 /** A range of read records is written to the history when it reaches this age or size. */
 const spanMs: Millis = 50
@@ -102,7 +105,7 @@ export class Reader {
     }
     if (style !== 'follow' && goals.size === 0) return delay(this.#clock, 500)
     const consumer = new Fetcher(this.#cluster, {
-      ...readingOptions,
+      ...readingOptions(this.#options.pace),
       onRetry: (error) => this.#recorder.trouble(name, error),
     })
     this.#consumer = consumer

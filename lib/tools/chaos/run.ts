@@ -25,6 +25,7 @@ import { Recorder } from './recorder.ts'
 import { defaultObservationRates, mixedObservationRates, type ObservationRates } from './observation-rates.ts'
 import { type PartitionView, type WatchedBroker, Watcher } from './watcher.ts'
 import { Workload } from './workload.ts'
+import { defaultPace, type RunPace } from './pace.ts'
 
 /** Workload, faults and cluster of a run. */
 export interface RunOptions {
@@ -53,6 +54,8 @@ export interface RunOptions {
   readonly isPeer?: boolean
   /** How intensively the cluster is polled and read. The default depends on the workload. */
   readonly observation?: ObservationRates
+  /** Whether the caller injects the faults. They may then be active at any time from the start until `durationMs`. */
+  readonly hasExternalFaults?: boolean
 }
 
 /** Returns the fault schedule, which depends only on the options. */
@@ -114,6 +117,7 @@ function observationOf({ observation, workload }: RunOptions): ObservationRates 
 export class ChaosRun {
   readonly #options: RunOptions
   readonly #deps: ChaosDeps
+  readonly #pace: RunPace
   readonly #recorder: Recorder
   readonly #watcher: Watcher
   readonly #injector: FaultInjector
@@ -128,11 +132,13 @@ export class ChaosRun {
   constructor(options: RunOptions, deps: ChaosDeps, signal: AbortSignal) {
     this.#options = options
     this.#deps = deps
+    this.#pace = deps.pace ?? defaultPace
     this.#signal = signal
     this.#recorder = new Recorder(deps.client.clock, (line) => deps.append(line), new HistoryChecker())
     if (options.workload === 'mixed')
       this.#mixed = new MixedWorkload({ ...options, scale: options.rate / runDefaults.rate }, deps, this.#recorder)
-    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, deps.client, observationOf(options))
+    const monitoring = { ...observationOf(options), ...this.#pace }
+    this.#watcher = new Watcher(options.brokers, options.topic, this.#recorder, deps.client, monitoring)
     const cluster = {
       nodes: options.nodes,
       brokers: options.brokers.map(({ id }) => id),
@@ -175,7 +181,7 @@ export class ChaosRun {
 
   /** Runs the workload and the faults. Throws if the run cannot start, for example if the topic cannot be created. */
   async run(): Promise<Verdict> {
-    const { durationMs } = this.#options
+    const { durationMs, hasExternalFaults = false } = this.#options
     try {
       await this.#createTopic()
       await this.#mixed?.createTopics()
@@ -186,9 +192,9 @@ export class ChaosRun {
       const reading = this.#readers()
       const reads = reading.map((reader) => reader.run())
       const isHealthy = await this.#until(() => this.#isHealthy(0), this.#options.recoveryMs)
-      if (!this.#signal.aborted && !isHealthy) throw this.#unhealthyError()
+      if (!this.#signal.aborted && !isHealthy && !hasExternalFaults) throw this.#unhealthyError()
       this.#phase = 'running'
-      await this.#injector.run(scheduleOf(this.#options), this.#recorder.now() + durationMs)
+      await this.#injector.run(scheduleOf(this.#options), (hasExternalFaults ? 0 : this.#recorder.now()) + durationMs)
       this.#phase = 'recovering'
       const recovered = await this.#recover(workload)
       for (const reader of reading) reader.stop()
@@ -247,7 +253,17 @@ export class ChaosRun {
     }
     const names = this.#mixed === undefined ? topicsOf(this.#options) : [topic]
     const topics = names.map((name) => ({ name, partitions, replicationFactor: this.#options.replicas, configs }))
-    throwError(await createTopics(this.#client(), topics, 15_000))
+    const client = this.#client()
+    if (this.#options.hasExternalFaults !== true) return throwError(await createTopics(client, topics, 15_000))
+    for (; ; await delay(this.#deps.client.clock, 1000)) {
+      try {
+        const outcomes = await createTopics(client, topics, 15_000)
+        // An earlier attempt may have succeeded without a response.
+        return throwError(outcomes.filter(({ error }) => error?.error !== 'TOPIC_ALREADY_EXISTS'))
+      } catch (error) {
+        if (this.#recorder.now() > durationMs + this.#options.recoveryMs) throw error
+      }
+    }
   }
 
   async #startWorkload(): Promise<Workload> {
@@ -264,14 +280,16 @@ export class ChaosRun {
         () => cluster.topic(topic),
         () => true,
       )
-    const workload = new Workload(clusters, { topic, partitions, rate }, this.#recorder, this.#deps.client.clock)
+    const options = { topic, partitions, rate, pace: this.#pace }
+    const workload = new Workload(clusters, options, this.#recorder, this.#deps.client.clock)
     workload.start()
     return workload
   }
 
   #startChain(): void {
     const random = new SeededRandom(this.#options.seed)
-    this.#chain = new Chain(this.#options, () => this.#client(), this.#recorder, this.#deps.client, random)
+    const deps = { ...this.#deps.client, pace: this.#pace }
+    this.#chain = new Chain(this.#options, () => this.#client(), this.#recorder, deps, random)
     this.#chain.start()
   }
 
@@ -286,7 +304,7 @@ export class ChaosRun {
       ([name, style]) =>
         new Reader(
           this.#client(),
-          { name, style, topic, partitions, rereadRate, endOf },
+          { name, style, topic, partitions, rereadRate, endOf, pace: this.#pace },
           this.#recorder,
           clock,
           source,
@@ -342,7 +360,10 @@ export class ChaosRun {
   }
 
   async #readPartition(partition: number, start: Offset, end: Offset): Promise<boolean> {
-    const consumer = new Fetcher(this.#client(), { ...readingOptions, retryTimeoutMs: this.#options.recoveryMs })
+    const consumer = new Fetcher(this.#client(), {
+      ...readingOptions(this.#pace),
+      retryTimeoutMs: this.#options.recoveryMs,
+    })
     consumer.assign([{ topic: this.#options.topic, partition, offset: start }])
     const timer = this.#deps.client.clock.after(this.#options.recoveryMs + end - start, () => consumer.close())
     let position = start
@@ -388,7 +409,7 @@ export class ChaosRun {
   }
 
   #client(): Cluster {
-    const client = chaosClient(this.#options.brokers, this.#deps.client)
+    const client = chaosClient(this.#options.brokers, this.#deps.client, this.#pace.client)
     this.#clients.push(client)
     return client
   }
@@ -399,7 +420,7 @@ export class ChaosRun {
     const deadline = clock.monotonic() + timeoutMs
     while (!condition()) {
       if (clock.monotonic() > deadline || (this.#signal.aborted && !mustWait)) return false
-      await delay(clock, 20)
+      await delay(clock, this.#pace.recoveryPollMs)
     }
     return true
   }

@@ -16,6 +16,7 @@ import { readFromFollower } from './follower-read.ts'
 import { delay } from '../../io/delay.ts'
 import type { Recorder } from './recorder.ts'
 import type { ObservationRates } from './observation-rates.ts'
+import type { RunPace } from './pace.ts'
 
 /** A broker with its client address. */
 export interface WatchedBroker extends Address {
@@ -37,16 +38,13 @@ interface BrokerView {
   readonly partitions: readonly PartitionView[]
 }
 
-/** Views that are older than this are ignored. */
-const freshMs: Millis = 1500
-
 /** Polls all brokers of a run. */
 export class Watcher {
   readonly #brokers: readonly WatchedBroker[]
   readonly #topic: string
   readonly #recorder: Recorder
   readonly #deps: ClientDeps
-  readonly #monitoring: ObservationRates
+  readonly #monitoring: ObservationRates & RunPace
   readonly #views = new Map<NodeId, BrokerView>()
   readonly #ends = new Map<number, Offset>()
   readonly #stopped = new AbortController()
@@ -56,7 +54,7 @@ export class Watcher {
     topic: string,
     recorder: Recorder,
     deps: ClientDeps,
-    monitoring: ObservationRates,
+    monitoring: ObservationRates & RunPace,
   ) {
     this.#brokers = brokers
     this.#topic = topic
@@ -82,7 +80,7 @@ export class Watcher {
   /** Returns the brokers that have responded recently. */
   answering(): readonly NodeId[] {
     const now = this.#recorder.now()
-    return [...this.#views].filter(([, { at }]) => now - at < freshMs).map(([id]) => id)
+    return [...this.#views].filter(([, { at }]) => now - at < this.#monitoring.viewMaxAgeMs).map(([id]) => id)
   }
 
   /** Returns the newest view of each partition. */
@@ -121,7 +119,7 @@ export class Watcher {
         connection.close()
       } catch {
         // Expected: the broker is down, paused or busy.
-        await delay(this.#deps.clock, 250)
+        await delay(this.#deps.clock, this.#monitoring.reconnectMs)
       }
     }
   }

@@ -11,6 +11,7 @@ import type { Clock, Timer } from '../../common/deps.ts'
 import { answerTimeoutMs } from './clients.ts'
 import { encodeValue } from './core/record-value.ts'
 import type { Recorder } from './recorder.ts'
+import type { RunPace } from './pace.ts'
 
 /** The topic and the rate of the workload. */
 export interface WorkloadOptions {
@@ -18,6 +19,7 @@ export interface WorkloadOptions {
   readonly partitions: number
   /** Records per second over all producers and partitions. */
   readonly rate: number
+  readonly pace: RunPace
 }
 
 /** Errors that prove that a record was not stored. */
@@ -32,7 +34,6 @@ const certainErrors: ReadonlySet<ErrorName> = new Set([
   'CLUSTER_AUTHORIZATION_FAILED',
 ])
 
-const tickMs: Millis = 25
 /** The maximum number of records in flight, per producer and partition. */
 const maxInFlight = 500
 
@@ -106,7 +107,8 @@ export class Workload {
 
   #tick(): void {
     const now = this.#clock.monotonic()
-    const due = (this.#options.rate * (now - this.#tickedAt)) / 1000 / this.#lanes.length
+    const { rate, pace } = this.#options
+    const due = pace.recordsPerWrite ?? (rate * (now - this.#tickedAt)) / 1000 / this.#lanes.length
     this.#tickedAt = now
     for (const lane of this.#lanes) {
       // Records that could not be sent in time are skipped, so that the rate stays constant.
@@ -114,7 +116,7 @@ export class Workload {
       for (; lane.credit >= 1; lane.credit--) if (lane.unanswered < maxInFlight) this.#send(lane)
     }
     this.#recorder.flush()
-    if (!this.#stopped) this.#timer = this.#clock.after(tickMs, () => this.#tick())
+    if (!this.#stopped) this.#timer = this.#clock.after(pace.writeDelayMs(), () => this.#tick())
   }
 
   #send(lane: Lane): void {

@@ -5,6 +5,7 @@ import { GroupConsumer } from '../../../lib/client/consumer/group-consumer.ts'
 import type { Millis, Offset } from '../../../lib/common/ids.ts'
 import { readingOptions } from '../../../lib/tools/chaos/reader.ts'
 import { eventually, type Job, type JobDeps } from './job.ts'
+import { simulatedPace } from '../pace.ts'
 
 const members = 2
 
@@ -63,7 +64,7 @@ class Group {
         autoCommitMs: 3000,
         sessionTimeoutMs: 6000,
         commitTimeoutMs: 5000,
-        consumer: readingOptions,
+        consumer: readingOptions(simulatedPace),
         onAssigned: (partitions) => trace(`${name} gets ${partitions.map(({ partition }) => partition).join(', ')}`),
         onRevoked: (partitions) => trace(`${name} gives up ${partitions.map(({ partition }) => partition).join(', ')}`),
         onLost: (partitions) => trace(`${name} loses ${partitions.map(({ partition }) => partition).join(', ')}`),

@@ -145,7 +145,7 @@ export async function readTopic(
   const start = await offsetAt(earliestTimestamp)
   const end = await offsetAt(latestTimestamp)
   // Keep the wait short, because the last fetch blocks the next request on the connection.
-  const consumer = new Fetcher(cluster, { ...readingOptions, maxWaitMs: 50, isolation })
+  const consumer = new Fetcher(cluster, { ...readingOptions({ fetchWaitMs: 50 }), isolation })
   consumer.assign([{ ...place, offset: start }])
   const records: ConsumedRecord[] = []
   try {

@@ -14,6 +14,7 @@ import { produce } from '../../../lib/protocol/schemas/00-produce.ts'
 import { chaosClient } from '../../../lib/tools/chaos/clients.ts'
 import { saslPort } from '../cluster.ts'
 import { createTopic, eventually, hasCode, type Job, repeat } from './job.ts'
+import { simulatedPace } from '../pace.ts'
 
 const topic = 'permissions'
 const mechanism = 'SCRAM-SHA-256'
@@ -67,7 +68,11 @@ export const permissions: Job = async (deps) => {
   const runSession = async (password: string): Promise<boolean> => {
     const id = choice.pick(brokerIds)
     const login = loginOf({ mechanism, username: 'alice', password }, admin.deps.random)
-    const client = chaosClient([{ host: '127.0.0.1', port: saslPort(id) }], { ...admin.deps, login })
+    const client = chaosClient(
+      [{ host: '127.0.0.1', port: saslPort(id) }],
+      { ...admin.deps, login },
+      simulatedPace.client,
+    )
     try {
       if (!(await authenticate(id, client, password))) {
         await setPassword(admin, { name: 'alice', password, salt: Buffer.from(password) }, 5000)

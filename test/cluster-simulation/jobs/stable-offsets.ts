@@ -13,6 +13,7 @@ import { clientPort } from '../cluster.ts'
 import { eventually, type Job, repeat } from './job.ts'
 import { Register } from './register.ts'
 import { SentRequests } from './sent-requests.ts'
+import { simulatedPace } from '../pace.ts'
 
 const groupId = 'stable'
 
@@ -24,7 +25,7 @@ export const stableOffsets: Job = async (deps) => {
   const register = new Register('the stable offset')
   // Each broker has two readers, so that one asks while the leadership check of the other is in flight.
   const readers = [...brokerIds, ...brokerIds].map((id) =>
-    chaosClient([{ host: '127.0.0.1', port: clientPort(id) }], writer.deps),
+    chaosClient([{ host: '127.0.0.1', port: clientPort(id) }], writer.deps, simulatedPace.client),
   )
 
   /** Returns whether the broker has responded with an offset. */

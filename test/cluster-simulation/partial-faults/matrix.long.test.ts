@@ -5,7 +5,7 @@ import { loadSimulator } from '../bundle.ts'
 import { cellCount } from './cases.ts'
 
 t.setTimeout(3_600_000)
-const simulate = await loadSimulator('plain', [], 'default timeouts')
+const simulate = await loadSimulator()
 const first = chooseSeed(1)
 for (const [partial, count] of [
   ['faults', rounds(cellCount)],

@@ -6,7 +6,7 @@ import { emptyImage } from '../../../lib/node/metadata/image.ts'
 import { encodeMessage, noAttachment } from '../../../lib/node/quorum/raft-codec.ts'
 import { encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
 import { openReplica } from '../../../lib/node/quorum/replica.ts'
-import { defaultReplicaTimes, raftOptions, tickMs } from '../../../lib/node/quorum/replica-options.ts'
+import { defaultReplicaTimes, raftOptions } from '../../../lib/node/quorum/replica-options.ts'
 import { Raft } from '../../../raft/raft.ts'
 import { assertMatch, assertRejects, assertThrows, between, checkMatch } from '../../support/assertions.ts'
 import { SimulatedClock } from '../../support/clock.ts'
@@ -133,7 +133,9 @@ t.test('timeouts are shortened only while a replica searches for its first leade
 
 t.test('a fetch waits as long as configured, but at most half as long as the fetch timeout', async (t) => {
   const waitMs = (fetchTimeoutMs) =>
-    tickMs * raftOptions({ ...defaultReplicaTimes, fetchWaitMs: 600, fetchTimeoutMs }, 0).fetchWaitTicks
+    defaultReplicaTimes.tickMs *
+    raftOptions({ ...defaultReplicaTimes, fetchWaitMs: 600, fetchTimeoutMs }, 0).fetchWaitTicks
+  const { tickMs } = defaultReplicaTimes
   assertMatch(t, waitMs(5000), between(600 - tickMs, 600 + tickMs))
   assertMatch(t, waitMs(600), between(tickMs, 300))
   t.equal(waitMs(1), tickMs)

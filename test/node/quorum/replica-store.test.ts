@@ -8,7 +8,7 @@ import { LogLineage } from '../../../lib/node/quorum/lineage.ts'
 import { LogWriter } from '../../../lib/node/quorum/log-writer.ts'
 import { PendingCommits } from '../../../lib/node/quorum/pending-commits.ts'
 import { encodeRecords } from '../../../lib/node/quorum/record-codec.ts'
-import { tickMs } from '../../../lib/node/quorum/replica-options.ts'
+import { defaultReplicaTimes } from '../../../lib/node/quorum/replica-options.ts'
 import { restoreReplica } from '../../../lib/node/quorum/restore.ts'
 import { encodeSnapshot } from '../../../lib/node/quorum/snapshot-codec.ts'
 import { silentLogger } from '../../../lib/node/start/process/logger.ts'
@@ -20,7 +20,7 @@ import { Turns } from '../../../lib/io/turns.ts'
 function recordingWriter({ raft = {}, recovering = false, ...deps }) {
   const writes = []
   const store = { write: async (write) => writes.push(write), latestSnapshot: async () => ({ endOffset: 9 }) }
-  const defaults = { raft, store, lineage: {}, logger: silentLogger, onPersisted() {} }
+  const defaults = { ...defaultReplicaTimes, raft, store, lineage: {}, logger: silentLogger, onPersisted() {} }
   return { writes, writer: new LogWriter({ ...defaults, ...deps }, { epoch: 1, recovering }) }
 }
 
@@ -30,7 +30,7 @@ t.test('a write is stalled after the configured time, and after at most two seco
     const raft = { role: { kind }, resign: () => (raft.role.kind = 'resigned') }
     const { writer } = recordingWriter({ raft, stallMs, isDiskFull: () => isFull })
     writer.write({}, {})
-    writer.tick(Math.ceil((isFull ? Math.min(stallMs, 2000) : stallMs) / tickMs) - ticksLeft)
+    writer.tick(Math.ceil((isFull ? Math.min(stallMs, 2000) : stallMs) / defaultReplicaTimes.tickMs) - ticksLeft)
     writer.resignIfStalled()
     const stalled = { stall: isFull ? 'full' : 'slow', kind: kind === 'leader' ? 'resigned' : kind }
     deepStrictEqual({ stall: writer.stall, ...raft.role }, ticksLeft === 0 ? stalled : { stall: undefined, kind })

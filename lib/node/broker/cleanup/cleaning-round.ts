@@ -18,6 +18,7 @@ import type { OffsetMap } from './offset-map.ts'
 import type { Throttler } from './throttler.ts'
 import { cleanBatch, type CleaningRules, isExpired } from './rewrite-batch.ts'
 import { ReplacementBuilder } from './replacement-builder.ts'
+import { cleaningSizes } from '../../../common/sizes.ts'
 
 /** The log to compact. */
 export interface CleaningTarget {
@@ -51,8 +52,6 @@ export interface CleaningSizes {
   readonly replacementBytes: number
 }
 
-/** The default step sizes. They are small, because appends wait for reads and replacements. */
-const defaultSizes: CleaningSizes = { readBytes: 256 << 10, replacementBytes: 512 << 10 }
 /** The number of records between two checks of whether to yield to the event loop. */
 const recordsPerStep = 256
 
@@ -83,7 +82,7 @@ export class CleaningRound {
     throttler: Throttler,
     now: Timestamp,
     maxSectionBytes: number,
-    sizes = defaultSizes,
+    sizes: CleaningSizes = cleaningSizes,
   ) {
     this.#target = target
     this.#plan = plan
