@@ -55,6 +55,7 @@ import { stayOut } from './disk/stay-out.ts'
 import { RunningClock } from '../../io/running-clock.ts'
 import { Turns } from '../../io/turns.ts'
 import { LongTurns } from './process/long-turns.ts'
+import { watchProcessUsage } from './process/process-usage.ts'
 
 /** How long a stopping active controller waits for its successor. */
 const resignMs: Millis = 1000
@@ -171,7 +172,7 @@ function watchEventLoop(
 ): Pick<NodeContext, 'runningClock' | 'turns'> {
   const runningClock = new RunningClock(clock)
   const turns = new Turns(clock, limits?.turnBudgetMs)
-  const longTurns = ownsProcess ? new LongTurns({ clock, turns, logger }) : undefined
+  const longTurns = ownsProcess ? new LongTurns({ clock, turns, usage: watchProcessUsage(), logger }) : undefined
   runningClock.onTick = (delayMs) => longTurns?.check(delayMs)
   ports.push(() => [runningClock, longTurns].forEach((part) => part?.close()))
   return { runningClock, turns }

@@ -7,28 +7,38 @@ import { silentLogger } from '../../../lib/node/start/process/logger.ts'
 import { LongTurns } from '../../../lib/node/start/process/long-turns.ts'
 import { SimulatedClock } from '../../support/clock.ts'
 
-/** Starts a monitor. Its clock is simulated, so that the test does not depend on how busy the machine is. */
+/** Starts a monitor. Its clock, CPU time and garbage collections are simulated. */
 function watch(t: Test) {
   const clock = new SimulatedClock()
   const running = new RunningClock(clock)
   const turns = new Turns(clock)
   const lines = []
-  const monitor = new LongTurns({ clock, turns, logger: { ...silentLogger, warn: (fields) => lines.push(fields) } })
+  let cpuMs = 0
+  const collections = []
+  const usage = { cpuMs: () => cpuMs, takeLongestGcMs: () => Math.max(0, ...collections.splice(0)), close() {} }
+  const compute = (ms: number) => {
+    cpuMs += ms
+    clock.suspend(ms)
+  }
+  const monitor = new LongTurns({
+    clock,
+    turns,
+    usage,
+    logger: { ...silentLogger, warn: (fields) => lines.push(fields) },
+  })
   running.onTick = (delayMs) => monitor.check(delayMs)
   t.teardown(() => monitor.close())
   return {
     turns,
     lines,
-    /** Uses `ms` of real CPU time, while as much simulated time passes. */
-    compute(ms: number): void {
-      const before = process.cpuUsage()
-      while (Object.values(process.cpuUsage(before)).reduce((sum, micros) => sum + micros) < ms * 1000);
-      clock.suspend(ms)
+    compute,
+    collect(ms: number): void {
+      collections.push(ms)
+      compute(ms)
     },
     suspend: (ms: number) => clock.suspend(ms),
     async check(): Promise<void> {
       await turn()
-      // Without real turns in between, which could bring an unrelated garbage collection.
       for (const ms of [0, 1]) clock.advance(ms)
     },
   }
@@ -58,6 +68,22 @@ t.test('a request is not blamed for a suspension, or for other work in the same 
   t.strictSame(
     lines.map(({ cause }) => cause),
     ['the process was suspended, had no free CPU, or waited for the operating system', 'no single request or job'],
+  )
+})
+
+t.test('a garbage collection is blamed only for the turn that it has interrupted', async (t) => {
+  const { turns, lines, compute, collect, check } = watch(t)
+  for (const block of [collect, compute]) {
+    turns.measure('Metadata')
+    block(250)
+    await check()
+  }
+  t.strictSame(
+    lines.map(({ cause, cpuMs, gcMs }) => ({ cause, cpuMs, gcMs })),
+    [
+      { cause: 'garbage collection', cpuMs: 250, gcMs: 250 },
+      { cause: 'Metadata', cpuMs: 250, gcMs: 0 },
+    ],
   )
 })
 
