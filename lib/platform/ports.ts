@@ -1,5 +1,7 @@
 /** The rules for TCP ports that differ between systems. */
 import { connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { isLinux, isWindows } from './system.ts'
 
 /**
@@ -19,6 +21,9 @@ export function isServedByWildcard(host: string, port: number): Promise<boolean>
     socket.once('error', () => end(false))
   })
 }
+
+/** The folder of this user's port reservations. It ignores TMPDIR, because ports belong to the whole machine. */
+export const portFolder = isWindows ? join(tmpdir(), 'samsa-ports') : `/tmp/.samsa-ports-${process.getuid?.()}`
 
 /** Explains why binding a port fails with EACCES. */
 export const deniedPortReason = isWindows

@@ -14,6 +14,7 @@ import { escapeProperty } from '../../lib/config/parse.ts'
 import { program, removeFolder, temporaryFolder } from './node-process.ts'
 import { until, within } from './waiting.ts'
 import { Wire } from './wire.ts'
+import { holdPorts, portsOf } from '../../lib/tools/local-cluster/port-reservations.ts'
 
 export interface ClusterOptions {
   /** Roles of nodes 1, 2, …. The default is three combined nodes. The controllers are the initial voters. */
@@ -185,12 +186,14 @@ export class ClusterProcesses {
   readonly nodes: readonly ClusterNode[]
   readonly clusterId = systemRandom.uuid()
   readonly folder: string
+  readonly #heldPorts: Promise<() => void>
   readonly #set: (id: number) => Readonly<Record<string, string>>
 
   constructor(folder: string, nodes: readonly ClusterNode[], set: (id: number) => Readonly<Record<string, string>>) {
     this.folder = folder
     this.nodes = nodes
     this.#set = set
+    this.#heldPorts = holdPorts(portsOf(nodes))
   }
 
   node(id: number): ClusterNode {
@@ -236,6 +239,7 @@ export class ClusterProcesses {
   async end(): Promise<void> {
     if (!withoutSignals) for (const node of this.nodes) node.signal('SIGCONT')
     await Promise.all(this.nodes.map((node) => node.kill()))
+    await this.#heldPorts.then((release) => release())
     await removeFolder(this.folder)
   }
 }

@@ -7,6 +7,7 @@ import { removePath, renamePath, restrictToOwner } from '../../platform/files.ts
 import { dataPath, dirFlag, statePath } from './cluster-files.ts'
 import type { FolderIdentity } from './folder-identity.ts'
 import { runningNodesIn } from './processes.ts'
+import { recordPorts } from './port-reservations.ts'
 
 /** A node, as `--json` prints it. */
 export interface NodeEntry {
@@ -128,6 +129,7 @@ export function requireNode({ dir, nodes }: ClusterState, id: number): NodeState
 export async function writeState(state: ClusterState): Promise<void> {
   await mkdir(state.dir, { recursive: true })
   await writeAtomically(statePath(state.dir), `${JSON.stringify(state, undefined, 2)}\n`)
+  await recordPorts(state.dir, state.nodes)
 }
 
 /** Replaces a file atomically. Hard links to the old file, as in a backup, keep the old content. Throws Failure. */

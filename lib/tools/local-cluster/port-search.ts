@@ -1,5 +1,4 @@
 /** Finds free ports on this machine, and the owners of ports in use. */
-import { createSocket, type Socket } from 'node:dgram'
 import { createServer } from 'node:net'
 import { exit, Failure } from '../common/failure.ts'
 import { ownerOfPort } from '../../platform/port-owner.ts'
@@ -7,6 +6,7 @@ import { deniedPortReason, isServedByWildcard } from '../../platform/ports.ts'
 import { dirFlag } from './cluster-files.ts'
 import { readState } from './cluster-state.ts'
 import { runningNodes } from './processes.ts'
+import { highestFree, isPortOfCluster, lowestFree, reserve } from './port-reservations.ts'
 
 /** The address on which all nodes started by `samsa up` listen. */
 export const host = '127.0.0.1'
@@ -36,43 +36,15 @@ function tryBind(port: number, address: string): Promise<number | string> {
 }
 
 /**
- * The range to search. It is below the ephemeral range, where the kernel could assign a port to an outgoing connection
- * before the node listens on it.
- */
-const [lowestFree, highestFree] = [10_000, 32_767]
-/**
- * The search advances through the range with the wall clock, which all processes share. A port is therefore not chosen
- * again for several minutes, even if its node is stopped for a while.
+ * The search advances through the range with the wall clock, which all processes share. It therefore rarely meets
+ * the reservations of earlier searches.
  */
 const msPerPort = 20
 let nextStep = 0
 
-const maxReservations = 64
-const reservations: Socket[] = []
-
-/**
- * Reserves a port against concurrent searches by binding the UDP port with the same number, which leaves the TCP port
- * free for the node. Returns false if another search has reserved the port. Only ports in the range are reserved.
- */
-function reserve(port: number): Promise<boolean> {
-  if (port < lowestFree || port > highestFree) return Promise.resolve(true)
-  return new Promise((done) => {
-    const socket = createSocket('udp4').unref()
-    socket.once('error', (error: NodeJS.ErrnoException) => {
-      socket.close()
-      // The search also works, without reservations, where UDP is forbidden.
-      done(error.code !== 'EADDRINUSE')
-    })
-    socket.bind({ address: host, port, exclusive: true }, () => {
-      if (reservations.push(socket) > maxReservations) reservations.shift()?.close()
-      done(true)
-    })
-  })
-}
-
 /** Reserves a port, and returns whether it is free. */
 async function claim(port: number): Promise<boolean> {
-  return (await reserve(port)) && typeof (await tryListen(port)) === 'number'
+  return (await reserve(port)) && !(await isPortOfCluster(port)) && typeof (await tryListen(port)) === 'number'
 }
 
 /** Returns a free port that no concurrent search returns. Other programs can still take it. */
@@ -91,6 +63,10 @@ export async function freePort(): Promise<number> {
 /** Finds free ports, and never returns the same port twice. */
 export class PortSearch {
   readonly #taken = new Set<number>()
+
+  get taken(): readonly number[] {
+    return [...this.#taken]
+  }
 
   /** Takes `port`, or any free port if it is 0. If the port is in use, throws a Failure that identifies its owner. */
   async take(port: number, nodeId: number, what: 'client' | 'peer'): Promise<number> {

@@ -254,14 +254,14 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
         await create?.(nodes)
         await nodes.synchronize()
       } catch (error) {
-        await nodes.kill()
+        await nodes.close()
         throw error
       }
     }
     await finish()
     const triggers = new Set<Trigger>()
     const cancelTriggers = () => Promise.all([...triggers].map((trigger) => trigger.cancel()))
-    const stop = (): Promise<void> => cancelTriggers().then(() => nodes.kill())
+    const stop = (): Promise<void> => cancelTriggers().then(() => nodes.close())
     return {
       bootstrap: nodes.addresses.join(),
       brokers: [...nodes.addresses],

@@ -14,6 +14,7 @@ import {
   rejectReservedKeys,
   testSettings,
 } from '../local-cluster/node-config.ts'
+import { holdPorts } from '../local-cluster/port-reservations.ts'
 import { PortSearch } from '../local-cluster/port-search.ts'
 import { type BrokerConfig, explicit, resolveConfig } from '../../config/resolve.ts'
 import { separateStore } from '../../node/start/disk/copied-data.ts'
@@ -67,6 +68,7 @@ export class TestNodes {
   readonly #registryUrls = new Map<NodeId, string>()
   readonly #running = new Map<NodeId, RunningNode>()
   #skipped = new SkippedTime()
+  #releasePorts: (() => void) | undefined
   readonly #paused = new Map<NodeId, Pause>()
   readonly #agingClocks = new Map<NodeId, TestAgingClock>()
   readonly errors = new ForcedErrors((topic) => this.#topicId(topic))
@@ -92,10 +94,12 @@ export class TestNodes {
       const nodes = new TestNodes({ clusterId: systemRandom.uuid(), nodes: planned, settings }, saved)
       for (const { id, host } of planned)
         nodes.#registryUrls.set(id, `http://${formatAddress({ host, port: await search.takeNear(0) })}`)
+      nodes.#releasePorts = await holdPorts(search.taken)
       try {
         await nodes.#startAfresh()
         return nodes
       } catch (error) {
+        nodes.#releasePorts()
         if (start === maxStarts || !isPortTaken(error)) throw error
       }
     }
@@ -138,6 +142,11 @@ export class TestNodes {
   /** Kills nodes immediately, as in a crash. */
   async kill(ids = this.ids): Promise<void> {
     await this.#end(ids, (node) => node.kill())
+  }
+
+  /** Kills all nodes, and releases their ports. */
+  async close(): Promise<void> {
+    await this.kill().finally(this.#releasePorts)
   }
 
   /** Shuts nodes down gracefully, so that they hand over the leadership of their partitions first. */
