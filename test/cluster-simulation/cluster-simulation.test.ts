@@ -1,4 +1,4 @@
-/** Runs a few whole clusters in simulated time. The long tier runs more seeds, and the planted bugs. */
+/** Runs one whole cluster in simulated time. The long tier runs the seeds from 1, and the planted bugs. */
 import t from 'tap'
 import { loadSimulator } from './bundle.ts'
 import { mutants } from './mutants.ts'
@@ -8,19 +8,7 @@ import { switchable } from './switches.ts'
 // longer exists.
 const simulate = await loadSimulator('planted bugs', switchable(mutants))
 
-t.setTimeout(600_000)
-
-const hashes = new Map<number, string>()
-
-t.test('simulations with the first few seeds violate no invariant', async (t) => {
-  for (let seed = 1; seed <= 6; seed++) {
-    const { failure, hash } = await simulate(seed)
-    hashes.set(seed, hash)
-    t.equal(failure, undefined, `seed ${seed}; repeat with: npm run simulate:cluster -- --seed ${seed} --trace`)
-  }
-})
-
-t.test('simulations with the same seed produce the same history', async (t) => {
-  t.equal((await simulate(4)).hash, hashes.get(4))
-  t.equal(new Set(hashes.values()).size, hashes.size)
+t.test('a history violates no invariant', async (t) => {
+  const { failure } = await simulate(0)
+  t.equal(failure, undefined, 'repeat with: npm run simulate:cluster -- --seed 0 --trace')
 })

@@ -1,12 +1,13 @@
 /**
- * Searches the seeds in order, starting at 1, for one that detects a planted bug. Bugs have no fixed seeds, because
- * most changes to Samsa change the history of every seed.
+ * Searches for a seed that detects a planted bug. Many changes to Samsa change the history of every seed, so the seed
+ * that detected a bug last time is only the first candidate.
  */
 import { seeded } from '../support/seed.ts'
 import { drawPlan, type JobName, type Plan } from './plan.ts'
 import type { FaultKind } from './planned-fault.ts'
 import { withRareHistories } from './rare-plan.ts'
 import type { Simulate } from './run.ts'
+import { range } from '../support/range.ts'
 
 /** A precondition for triggering a bug. The search skips seeds whose plan does not meet it. */
 type Need = (plan: Plan) => boolean
@@ -91,9 +92,14 @@ export interface Sighting {
   readonly failure: string
 }
 
-/** Runs the seeds up to `lastSeed` that meet the bug's preconditions, until one fails. */
-export async function findBug(simulate: Simulate, bug: string, lastSeed: number): Promise<Sighting | undefined> {
-  for (let seed = 1; seed <= lastSeed; seed++) {
+/** Runs `firstSeed` and then the seeds up to `lastSeed` that meet the bug's preconditions, until one fails. */
+export async function findBug(
+  simulate: Simulate,
+  bug: string,
+  lastSeed: number,
+  firstSeed = 1,
+): Promise<Sighting | undefined> {
+  for (const seed of new Set([firstSeed, ...range(lastSeed).map((index) => index + 1)])) {
     const plan = withRareHistories(drawPlan(seeded(seed)), seed)
     if (needs[bug]?.every((has) => has(plan)) === false) continue
     const { failure } = await simulate(seed, { bug, restores: restoreBugs.includes(bug) })

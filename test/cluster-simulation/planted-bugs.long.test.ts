@@ -1,4 +1,5 @@
 /** Checks that the simulator detects every planted bug, with a seed that passes without the bug. */
+import { readFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 import { loadSimulator } from './bundle.ts'
 import { findBug, ordinarySeeds, restoreBugs } from './find-bug.ts'
@@ -13,8 +14,14 @@ const simulate = await loadSimulator('planted bugs', switchable(mutants))
 /** Any change of the product changes all histories, so a rare bug is not always found by the ordinary seeds. */
 const lastSeed = 10 * ordinarySeeds
 
+/** The seed that last detected each bug. With UPDATE=1, this test rewrites the file. */
+const seedsPath = 'test/cluster-simulation/detecting-seeds.json'
+const lastSeeds = JSON.parse(readFileSync(seedsPath, 'utf8'))
+const seeds = {}
+
 for (const { name, about } of mutants) {
-  const found = await findBug(simulate, name, lastSeed)
+  const found = await findBug(simulate, name, lastSeed, lastSeeds[name])
+  seeds[name] = found?.seed
   t.not(found, undefined, `${name}: ${about}; found by seed ${found?.seed}`)
   t.notOk(found?.failure.includes('ReferenceError'), 'the edit still fits the source')
   // histories.long.test.ts runs the ordinary seeds without a bug.
@@ -22,3 +29,4 @@ for (const { name, about } of mutants) {
   if (found !== undefined && (restores || found.seed > ordinarySeeds))
     t.equal((await simulate(found.seed, { restores })).failure, undefined, `seed ${found.seed} passes without ${name}`)
 }
+if (process.env['UPDATE'] === '1') writeFileSync(seedsPath, `${JSON.stringify(seeds, null, 2)}\n`)

@@ -16,6 +16,8 @@ import { type Plan, uncleanTopic } from '../plan.ts'
 import { earlier } from '../releases.ts'
 import type { Fail, Internals, Invariants, LiveReplica } from './internals.ts'
 import type { SegmentFile } from '../../../storage/segment-files/segment-file.ts'
+import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
+import type { MetadataImage } from '../../../lib/node/metadata/image.ts'
 
 /** The journal entry of a batch. */
 interface BatchEntry {
@@ -36,8 +38,8 @@ export class Durability implements Invariants {
   readonly #fail: Fail
   readonly #committed = new Map<string, Committed>()
   readonly #incompleteLeaders = new Map<Partition, { readonly end: Offset; readonly problem: string }>()
-  /** The newest leader epoch of the unclean topic that began with a single ISR member, as an unclean one does. */
-  #uncleanEpoch: LeaderEpoch = -1
+  /** The leader epochs of the unclean topic's only partition whose election the controller has recorded as unclean. */
+  readonly #uncleanEpochs = new Set<LeaderEpoch>()
   /** Batches whose durability has not been checked yet. */
   readonly #unchecked = new Map<LogState, readonly BatchEntry[]>()
   readonly #checkedTo = new Map<Journal, Position>()
@@ -69,15 +71,24 @@ export class Durability implements Invariants {
     ])
   }
 
+  recordsProposed(records: readonly MetadataRecord[], image: MetadataImage): void {
+    const topic = image.topicsByName.get(uncleanTopic)
+    let epoch = topic?.partitions[0]?.leaderEpoch ?? 0
+    for (const record of records) {
+      if (record.type !== 'partitionChange' || record.topicId !== topic?.topicId || record.leader === undefined)
+        continue
+      epoch++
+      if (record.election === 'unclean') this.#uncleanEpochs.add(epoch)
+    }
+  }
+
   roleChanged(partition: Partition): void {
-    const { role, topicPartition, leaderEpoch, log, name, topicName, image } = partition
+    const { role, topicPartition, leaderEpoch, log, name, topicName } = partition
     const committed = this.#committed.get(partitionKey(topicPartition))
     this.#incompleteLeaders.delete(partition)
     if (role !== 'leader' || committed === undefined || leaderEpoch < committed.leaderEpoch) return
-    if (topicName === uncleanTopic) {
-      if (image?.isr.length === 1) this.#uncleanEpoch = Math.max(this.#uncleanEpoch, leaderEpoch)
-      if (committed.leaderEpoch < this.#uncleanEpoch) return
-    }
+    const isBetween = (epoch: LeaderEpoch) => epoch > committed.leaderEpoch && epoch <= leaderEpoch
+    if (topicName === uncleanTopic && [...this.#uncleanEpochs].some(isBetween)) return
     if (log.logEndOffset >= committed.end) return
     const { id, machine } = this.#internals.node
     const problem = `node ${id} leads ${name} with a log that ends at ${log.logEndOffset}, but the records below ${committed.end} are committed`

@@ -30,6 +30,8 @@ import { StoredMetadata } from '../../../storage/metadata/metadata-store.ts'
 import type { SegmentFile } from '../../../storage/segment-files/segment-file.ts'
 import { FileCopy } from '../../../storage/drain/file-copy.ts'
 import { currentWorld } from '../world/world.ts'
+import { UncommittedState } from '../../../lib/node/quorum/uncommitted-state.ts'
+import type { MetadataRecord } from '../../../lib/node/metadata/records.ts'
 
 /** Events inside a node. Each is reported while that node's process is the current one. */
 export interface Probes {
@@ -63,6 +65,8 @@ export interface Probes {
   leaderConfirmed(follower: NodeId, askedAt: number): void
   metadataOpened(store: StoredMetadata): void
   raftMessageSent(envelope: Envelope): void
+  /** The active controller proposes records, which apply to `image`. */
+  recordsProposed(records: readonly MetadataRecord[], image: MetadataImage): void
   metadataReplayed(image: MetadataImage): void
   producerIdIssued(id: ProducerId): void
   /** The node has recorded the current run of another node. */
@@ -147,6 +151,7 @@ after(PeerRouter.prototype, 'serveReplicas', (_, [service]) =>
   report('replicationServed', service as ReplicationService | undefined),
 )
 after(ProducerIds.prototype, 'next', (_, __, issuing) => onSuccess(issuing, (id) => report('producerIdIssued', id)))
+after(UncommittedState.prototype, 'entries', ({ image }, [records]) => report('recordsProposed', records, image))
 
 const followed = new WeakSet<MetadataLoader>()
 for (const name of ['commitTo', 'install'] as const)
