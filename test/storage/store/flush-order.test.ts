@@ -105,8 +105,6 @@ for (const [name, rule] of Object.entries(rules)) {
 t.test('the marker of a clean shutdown follows the last commit, and is flushed', async (t) => {
   const operations = await operationsOf({ batches: 'journal', action: ({ store }) => store.close() })
   const order = ['index write', 'journal write', 'journal sync']
-  t.strictSame(
-    order.toSorted((a, b) => operations.lastIndexOf(a) - operations.lastIndexOf(b)),
-    order,
-  )
+  const lastOfEach = operations.filter((name, at) => order.includes(name) && at === operations.lastIndexOf(name))
+  t.strictSame(lastOfEach, order)
 })
