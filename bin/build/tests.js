@@ -2,7 +2,9 @@
  * Builds tests into dist-test/. Arguments such as `controller` or `cli/group` select folders and files of test/.
  *
  *   --run                 also runs the tests
- *   --tier fast|long      selects one tier: files named `*.long.test.ts` are long, and all others are fast
+ *   --tier quick|long     selects one tier: files named `*.long.test.ts` are long, and all others are quick
+ *   --record              with --run, records the durations that determine the order of later runs
+ *   --stress              runs the named or changed tests --runs times under load; a change begins at --since
  *   --soak                runs the randomized tests with new seeds for --minutes, with --factor times the rounds
  */
 import { readdirSync, rmSync } from 'node:fs'
@@ -10,6 +12,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { build, stop } from 'esbuild'
+import { changedTests } from './changed-tests.js'
 
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)))
 const { values: options, positionals: names } = parseArgs({
@@ -17,11 +20,23 @@ const { values: options, positionals: names } = parseArgs({
   options: {
     run: { type: 'boolean' },
     tier: { type: 'string' },
+    record: { type: 'boolean' },
+    stress: { type: 'boolean' },
+    runs: { type: 'string', default: '20' },
+    since: { type: 'string' },
     soak: { type: 'boolean' },
     minutes: { type: 'string', default: '10' },
     factor: { type: 'string', default: '2' },
   },
 })
+const isRunning = options.run || options.soak || options.stress
+
+function refuse(message) {
+  console.error(message)
+  process.exit(1)
+}
+
+if (!/^[1-9]\d*$/.test(options.runs)) refuse(`--runs must be a positive integer, but is "${options.runs}".`)
 const shared = { bundle: true, format: 'esm', platform: 'node', target: 'node20', logLevel: 'warning' }
 
 /** The tap plugins that no test uses. Bundled without them, tap loads three times as fast. */
@@ -50,20 +65,26 @@ const withLightTap = {
 const files = readdirSync('test', { recursive: true }).map((path) => path.replaceAll('\\', '/'))
 const isNamed = (path, name) =>
   `/${path}`.includes(`/${name}/`) || ['.test.ts', '.long.test.ts'].some((end) => `/${path}`.endsWith(`/${name}${end}`))
-const tierOf = (path) => (path.endsWith('.long.test.ts') ? 'long' : 'fast')
-const tests = files.filter(
-  (path) => path.endsWith('.test.ts') && (names.length === 0 || names.some((name) => isNamed(path, name))),
-)
-const selected = tests.filter((path) => options.tier === undefined || options.tier === tierOf(path))
-if (selected.length === 0) {
-  console.error(
-    `No ${options.tier ?? 'matching'} tests are in a folder or file "${names.join('", "')}" of test/. Name files without ".test.ts".`,
-  )
-  process.exit(1)
+const tierOf = (path) => (path.endsWith('.long.test.ts') ? 'long' : 'quick')
+let tests = files.filter((path) => path.endsWith('.test.ts'))
+if (names.length > 0) {
+  const unknown = names.find((name) => !tests.some((path) => isNamed(path, name)))
+  if (unknown !== undefined)
+    refuse(`No tests are in a folder or file "${unknown}" of test/. Name files without ".test.ts".`)
+  tests = tests.filter((path) => names.some((name) => isNamed(path, name)))
+} else if (options.stress) {
+  const advice = 'Name the tests, or the commit before your change with --since.'
+  const changed = changedTests(options.since) ?? refuse(`Git does not know "${options.since ?? 'main'}". ${advice}`)
+  tests = tests.filter((path) => changed.includes(path))
+  if (tests.length === 0) refuse(`No test file has changed. ${advice}`)
 }
+const selected = tests.filter((path) => options.tier === undefined || options.tier === tierOf(path))
+if (selected.length === 0) refuse(`None of the selected tests is in the tier "${options.tier}".`)
+// The failed seeds may belong to tests of either tier.
+const repeatsFailedSeeds = options.tier === 'long' && names.length === 0
 // Tests start some fixtures as processes.
 const others = files.filter(
-  (path) => path.endsWith('.fixture.ts') || (names.length === 0 && path.endsWith('.bench.ts')),
+  (path) => path.endsWith('.fixture.ts') || (names.length === 0 && !isRunning && path.endsWith('.bench.ts')),
 )
 
 // See test/support/commands.ts.
@@ -71,7 +92,7 @@ rmSync('dist-test/known-commands', { recursive: true, force: true })
 await Promise.all([
   build({
     ...shared,
-    entryPoints: ['node_modules/tap/dist/esm/index.js'],
+    entryPoints: ['test/support/runner/tap.ts'],
     outfile: lightTap,
     plugins: [withoutUnusedPlugins],
     alias: { 'async-hook-domain': './test/support/error-domain.ts' },
@@ -81,7 +102,7 @@ await Promise.all([
   }),
   build({
     ...shared,
-    entryPoints: [...tests, ...others].map((path) => `test/${path}`),
+    entryPoints: [...(repeatsFailedSeeds ? tests : selected), ...others].map((path) => `test/${path}`),
     splitting: true,
     packages: 'external',
     sourcemap: true,
@@ -93,12 +114,11 @@ await Promise.all([
 
 await stop()
 
-if (options.run || options.soak) {
-  const runner = await import(pathToFileURL(resolve('dist-test/support/run-tests.fixture.js')).href)
+if (isRunning) {
+  const runner = await import(pathToFileURL(resolve('dist-test/support/runner/run-tests.fixture.js')).href)
   const selectedNames = selected.map((path) => path.replace(/\.test\.ts$/, '')).sort()
   if (options.soak) await runner.soak(selectedNames, Number(options.minutes), Number(options.factor))
-  else {
-    const failedSeeds = options.tier === 'long' && names.length === 0 ? runner.readFailedSeeds() : []
-    await runner.runOnce([...selectedNames.map((name) => ({ name })), ...failedSeeds])
-  }
+  else if (options.stress) await runner.stress(selectedNames, Number(options.runs))
+  else if (options.record) await runner.record(selectedNames)
+  else await runner.runOnce(selectedNames, repeatsFailedSeeds ? runner.readFailedSeeds() : [])
 }

@@ -423,6 +423,7 @@ export const entries: readonly RegExp[] = [
   /^test\/.*\.fixture\.ts$/,
   /^test\/cluster-simulation\/modules\//, // the bundler substitutes them for Node.js modules
   /^test\/support\/error-domain\.ts$/, // the bundler substitutes it for a dependency of tap
+  /^test\/support\/runner\/tap\.ts$/, // the bundler substitutes it for tap
   publicEntryPoint,
   /^lib\/web\/page\/main\.tsx$/,
 ]

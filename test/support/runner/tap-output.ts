@@ -43,3 +43,8 @@ export function summarize(output: string, exitCode: number | null): TapSummary {
 export function extractFailures(output: string): string {
   return output.match(/^( *)not ok .*\n(?:\1 +---\n[^]*?\n\1 +\.\.\.\n)?/gm)?.join('') ?? output.slice(-10_000)
 }
+
+/** Returns the titles of the failed tests at the top level, which are the files of a shared process. */
+export function failedTopLevelTests(output: string): string[] {
+  return [...output.matchAll(/^not ok \d+ - (.*?)(?: # time=.*)?$/gm)].map(([, title]) => title)
+}

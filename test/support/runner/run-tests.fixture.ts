@@ -1,37 +1,13 @@
 /** The entry point of the test runner. bin/build/tests.js selects and builds the files, and then calls one function. */
 import { randomInt } from 'node:crypto'
 import { appendFileSync, readFileSync } from 'node:fs'
-import { isExclusive, runTests, type TestRun } from './test-runs.ts'
+import { isExclusive, runTests, type TestResult, type TestRun } from './test-runs.ts'
+import { range } from '../range.ts'
+import { withBusyProcesses } from './disturbances.ts'
+import { longestFirst, recordDurations } from './durations.ts'
+import { groupFiles } from './grouping.ts'
 
 const failedSeedsPath = 'test/support/failed-seeds.txt'
-
-/** Slow tests start first, so that none of them runs alone at the end. */
-const slowestFirst = [
-  'cluster-simulation',
-  'cli/pages',
-  'testing/verify',
-  'platform',
-  'integration/package',
-  'tidy/lint',
-  'simulation',
-  'cli',
-  'integration',
-  'connect',
-  'fuzz',
-  'storage',
-  'replication',
-  'coordinator',
-  'controller',
-  'web/http',
-  'tools',
-]
-
-function rank({ name }: TestRun): number {
-  // At the start, an exclusive test does not have to wait for others.
-  if (isExclusive({ name })) return -1
-  const index = slowestFirst.findIndex((part) => new RegExp(`/${part}([/.]|$)`).test(`/${name}`))
-  return index === -1 ? slowestFirst.length : index
-}
 
 /** Returns the runs that failed in a soak test. The long tier repeats them. */
 export function readFailedSeeds(): TestRun[] {
@@ -44,13 +20,33 @@ export function readFailedSeeds(): TestRun[] {
     })
 }
 
-/** Executes each run once. */
-export function runOnce(runs: readonly TestRun[]): Promise<void> {
-  return runTests(runs.toSorted((a, b) => rank(a) - rank(b)).values())
+/** Runs each file once, and repeats the runs in `failedSeeds`. */
+export function runOnce(names: readonly string[], failedSeeds: readonly TestRun[]): Promise<TestResult[]> {
+  const runs = longestFirst([...groupFiles(names), ...failedSeeds])
+  // At the start, an exclusive test does not have to wait for others.
+  return runTests([...runs.filter(isExclusive), ...runs.filter((run) => !isExclusive(run))].values())
+}
+
+/** Runs each file once, and records how long each run took. */
+export async function record(names: readonly string[]): Promise<void> {
+  recordDurations(await runOnce(names, []))
+}
+
+/** Runs each file `count` times next to busy processes, and with short pauses. */
+export function stress(names: readonly string[], count: number): Promise<TestResult[]> {
+  const runs = longestFirst(groupFiles(names)).map((run) => ({ ...run, isPaused: true }))
+  process.stdout.write(`Running these files ${count} times under load: ${names.join(', ')}\n`)
+  return withBusyProcesses(() =>
+    runTests(
+      range(count)
+        .flatMap(() => runs)
+        .values(),
+    ),
+  )
 }
 
 /** Runs the randomized tests among `names` in turn with new seeds until the time is up, and records failing seeds. */
-export function soak(names: readonly string[], minutes: number, factor: number): Promise<void> {
+export function soak(names: readonly string[], minutes: number, factor: number): Promise<TestResult[]> {
   const randomized = names.filter((name) => /\bchooseSeed\(/.test(readFileSync(`test/${name}.test.ts`, 'utf8')))
   if (randomized.length === 0) throw new Error('None of the selected tests is randomized.')
   const deadline = performance.now() + minutes * 60_000

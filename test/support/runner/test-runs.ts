@@ -1,5 +1,5 @@
 /**
- * Runs test files from dist-test/, each in a separate process. The `tap` command is not used because it loads hooks
+ * Runs test files from dist-test/ in separate processes. The `tap` command is not used because it loads hooks
  * into every process that a test starts, which triples the CPU time of that process.
  */
 import { spawn } from 'node:child_process'
@@ -7,18 +7,27 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs
 import { SourceMap, type SourceMapPayload } from 'node:module'
 import { availableParallelism } from 'node:os'
 import { dirname, relative, resolve } from 'node:path'
-import { extractFailures, summarize, type TapSummary } from './tap-output.ts'
+import { extractFailures, failedTopLevelTests, summarize, type TapSummary } from './tap-output.ts'
+import { pauseRepeatedly } from './disturbances.ts'
 
-/** One run of a test file. */
+/** One process that runs a test file, or several. */
 export interface TestRun {
-  /** The path below test/, without `.test.ts`. */
+  /** The path below test/, without `.test.ts`, or the folder of `files`. */
   readonly name: string
+  /** The names of the files that share the process. */
+  readonly files?: readonly string[]
+  /** Whether the process is paused at random times. */
+  readonly isPaused?: boolean
   /** Replaces the fixed seed and multiplies the round counts; see seed.ts. */
   readonly variation?: { readonly seed: number; readonly factor: number }
 }
 
 /** A finished run. */
-export interface TestResult extends TestRun, TapSummary {}
+export interface TestResult extends TestRun, TapSummary {
+  readonly seconds: number
+  /** The files that have failed, or the name of the run if the output does not identify them. */
+  readonly failedFiles: readonly string[]
+}
 
 const timeoutSeconds = 600
 const resultsPath = 'dist-test/results.tap'
@@ -32,11 +41,9 @@ const jobsWith = ({ name }: TestRun): number =>
 
 /**
  * Whether a test must run while no other test does. The mixed workload is a constant load that can need most of two
- * cores, so its cluster might never catch up next to another test. The overload test measures CPU time, which other
- * processes on the same cores inflate.
+ * cores, so its cluster might never catch up next to another test.
  */
-export const isExclusive = ({ name }: TestRun): boolean =>
-  ['tools/cli/chaos/mixed.long', 'overload/turns.long'].includes(name)
+export const isExclusive = ({ name }: TestRun): boolean => name === 'tools/cli/chaos/mixed.long'
 
 /** Node.js parses these certificates at every start, which is slow. Only package managers need them; see packed.ts. */
 const { NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env
@@ -56,13 +63,20 @@ function applySourceMaps(output: string): string {
   })
 }
 
-function repeatCommand({ name, variation }: TestRun): string {
-  return `${variation === undefined ? '' : `SEED=${variation.seed} ROUNDS_FACTOR=${variation.factor} `}npm run unit ${name}`
+function repeatCommand({ name, files, variation, isPaused }: TestRun): string {
+  const variables = variation === undefined ? '' : `SEED=${variation.seed} ROUNDS_FACTOR=${variation.factor} `
+  return `${variables}npm run ${isPaused ? 'test:stress' : 'unit'} ${files ? '-- --tier quick ' : ''}${name}`
 }
 
-async function execute({ name, variation }: TestRun): Promise<{ output: string; exitCode: number | null }> {
+async function execute({
+  name,
+  files,
+  variation,
+  isPaused,
+}: TestRun): Promise<{ output: string; exitCode: number | null }> {
   const limitSeconds = timeoutSeconds * Math.max(1, variation?.factor ?? Number(process.env['ROUNDS_FACTOR'] ?? 1))
-  const child = spawn(process.execPath, [`dist-test/${name}.test.js`], {
+  const args = files ? ['dist-test/support/runner/shared-process.fixture.js', ...files] : [`dist-test/${name}.test.js`]
+  const child = spawn(process.execPath, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: {
       ...environment,
@@ -72,6 +86,7 @@ async function execute({ name, variation }: TestRun): Promise<{ output: string; 
       NPM_CA_CERTS: certificates,
     },
   })
+  if (isPaused) void pauseRepeatedly(child)
   const chunks: Buffer[] = []
   child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
   child.stderr.on('data', (chunk: Buffer) => chunks.push(chunk))
@@ -87,15 +102,18 @@ async function runAndReport(run: TestRun): Promise<TestResult> {
   const startedAt = performance.now()
   const { output, exitCode } = await execute(run)
   const summary = summarize(output, exitCode)
-  const seconds = ((performance.now() - startedAt) / 1000).toFixed(1)
+  const seconds = (performance.now() - startedAt) / 1000
+  const count = run.files === undefined ? '' : ` (${run.files.length} files)`
   const seed = run.variation === undefined ? '' : ` (seed ${run.variation.seed})`
-  const line = `${summary.failed === 0 ? 'ok' : 'not ok'} - ${run.name}${seed} # ${seconds} s\n`
+  const line = `${summary.failed === 0 ? 'ok' : 'not ok'} - ${run.name}${count}${seed} # ${seconds.toFixed(1)} s\n`
   // A soak run may last for days, so the output of its successful runs is not kept.
   if (summary.failed > 0 || run.variation === undefined)
     appendFileSync(resultsPath, `# Subtest: ${run.name}\n${output.replace(/^(?=.)/gm, '    ')}${line}\n`)
   process.stdout.write(line)
   if (summary.failed > 0) process.stdout.write(`${applySourceMaps(extractFailures(output))}\n`)
-  return { ...run, ...summary }
+  const named = failedTopLevelTests(output).filter((title) => run.files?.includes(title))
+  const failedFiles = summary.failed > 0 && named.length === 0 ? [run.name] : named
+  return { ...run, ...summary, seconds, failedFiles }
 }
 
 /** Prints every skip and every failed file. `.ci/run` reads the lines about skips and the last line. */
@@ -107,16 +125,19 @@ function printSummary(results: readonly TestResult[]): void {
     .filter(({ failed }) => failed > 0)
     .map(
       (run) =>
-        `Failed: ${run.name}\n  ${run.firstFailure ?? 'no assertion failed'}\n  Repeat it with: ${repeatCommand(run)}\n`,
+        `Failed: ${run.failedFiles.join(' ')}\n  ${run.firstFailure ?? 'no assertion failed'}\n  Repeat it with: ${repeatCommand(run)}\n`,
     )
   const sum = (key: 'cases' | 'passed' | 'failed'): number => results.reduce((total, result) => total + result[key], 0)
   const cases = `${sum('cases')} test cases with ${sum('passed') + sum('failed')} assertions\n`
-  const counts = `${results.length} files: ${sum('passed')} passed, ${sum('failed')} failed, ${skips.length} skipped\n`
+  const counts = `${results.flatMap(({ name, files }) => files ?? name).length} files: ${sum('passed')} passed, ${sum('failed')} failed, ${skips.length} skipped\n`
   process.stdout.write(`\n${[...new Set(skips), ...failures, cases, counts].join('')}`)
 }
 
 /** Executes the runs concurrently, prints a summary, and sets the exit code of this process. */
-export async function runTests(runs: IterableIterator<TestRun>, onFailure?: (run: TestRun) => void): Promise<void> {
+export async function runTests(
+  runs: IterableIterator<TestRun>,
+  onFailure?: (run: TestRun) => void,
+): Promise<TestResult[]> {
   writeFileSync(resultsPath, 'TAP version 14\n')
   const results: TestResult[] = []
   const running = new Set<Promise<void>>()
@@ -135,4 +156,5 @@ export async function runTests(runs: IterableIterator<TestRun>, onFailure?: (run
   appendFileSync(resultsPath, `1..${results.length}\n`)
   printSummary(results)
   process.exitCode = results.length > 0 && results.every(({ failed }) => failed === 0) ? 0 : 1
+  return results
 }

@@ -1,0 +1,19 @@
+/** Orders runs by their recorded durations, so that no long run is left to finish alone. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import type { TestResult, TestRun } from './test-runs.ts'
+
+const path = 'test/support/runner/durations.json'
+/** The order of shorter runs does not matter. */
+const minSeconds = 5
+
+const read = (): Record<string, number> => JSON.parse(readFileSync(path, 'utf8'))
+
+export function longestFirst(runs: readonly TestRun[], seconds = read()): TestRun[] {
+  return runs.toSorted((a, b) => (seconds[b.name] ?? 0) - (seconds[a.name] ?? 0))
+}
+
+export function recordDurations(results: readonly TestResult[]): void {
+  const measured = Object.fromEntries(results.map(({ name, seconds }) => [name, Math.round(seconds)]))
+  const entries = Object.entries({ ...read(), ...measured }).filter(([, seconds]) => seconds >= minSeconds)
+  writeFileSync(path, `${JSON.stringify(Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1))), null, 2)}\n`)
+}
