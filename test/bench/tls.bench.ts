@@ -5,8 +5,8 @@
  *
  *   --program FILE   another build   --rounds 5   --set KEY=VALUE
  */
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { clientDeps } from '../../lib/client/api/open-cluster.ts'
 import { Connection } from '../../lib/client/connection.ts'
@@ -18,6 +18,7 @@ import { Authority } from '../support/certificates.ts'
 import { program, removeFolder, startNodeProcess, temporaryFolder } from '../support/node-process.ts'
 import { cpuSeconds, createTopicOn, median } from './target.ts'
 import { writeFast } from './throughput.ts'
+import { startTurnMeter } from '../support/counting/turn-meter.ts'
 
 const { values: options } = parseArgs({
   options: {
@@ -33,7 +34,7 @@ const largeBytes = 100_000_000
 const folder = await temporaryFolder()
 const authority = await Authority.create(folder)
 const [port, tlsPort] = [await freePort(), await freePort()]
-const delays = join(folder, 'delays')
+const meter = await startTurnMeter('times')
 const node = await startNodeProcess({
   program: options.program,
   dataDir: join(folder, 'data'),
@@ -44,9 +45,9 @@ const node = await startNodeProcess({
     'message.max.bytes': largeBytes + 1000,
     ...(Object.fromEntries(options.set.map((one) => one.split(/=(.*)/s).slice(0, 2))) as Record<string, string>),
   },
-  nodeArgs: ['--import', resolve('dist-test/support/loop-delay.fixture.js')],
-  env: { LOOP_DELAY_FILE: delays },
+  nodeArgs: meter.nodeOptions.nodeArgs,
 })
+meter.watch(node.pid)
 const target = { name: 'samsa', addresses: [node.address], pids: [node.pid] }
 const ssl = { ca: readFileSync(authority.path, 'utf8') }
 const ways = { plain: { bootstrapServers: node.address }, TLS: { bootstrapServers: `${host}:${tlsPort}`, ssl } }
@@ -78,12 +79,11 @@ async function read(way: Way, topic: string, bytes: number): Promise<void> {
   for await (const { value } of consumer) if ((left -= value?.length ?? 0) <= 0) break
 }
 
-/** Returns the longest time for which the node's event loop was blocked during `work`, in ms. */
+/** Returns the CPU time of the longest turn of the node's event loop during `work`, in ms. */
 async function longestHold(work: () => Promise<void>): Promise<number> {
-  writeFileSync(delays, '')
+  meter.takeLongest()
   await work()
-  const lines = readFileSync(delays, 'utf8').split('\n')
-  return Math.max(...lines.map((line) => Number(line.split(' ')[0])))
+  return meter.takeLongest()
 }
 
 const figures = new Map<string, number[]>()
@@ -114,7 +114,7 @@ try {
   }
 } finally {
   await node.stop()
-  await removeFolder(folder)
+  await Promise.all([meter.close(), removeFolder(folder)])
   release()
 }
 for (const [name, values] of figures) {

@@ -17,7 +17,6 @@ import {
 import { lz4OutputBytes } from '../../lib/protocol/records/lz4-bytes.ts'
 import { loadWasmZstd, loadZstd, zstdCompress, zstdDecompress } from '../../lib/protocol/records/zstd.ts'
 import { assertThrows } from '../support/assertions.ts'
-import { startCpuTime } from '../support/cpu-time.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 
 const seed = chooseSeed()
@@ -137,10 +136,12 @@ t.test('decompression bombs are rejected early, without allocating much memory',
     ['zstd', compress('zstd', zeros)],
   ]
   for (const [codec, bomb] of bombs) {
-    const cpuTime = startCpuTime()
     assertThrows(t, () => decompress(codec, bomb, 32 * mebibyte), { name: 'CodecError', kind: 'tooLarge' })
-    const spent = cpuTime()
-    t.ok(spent < 500, `${codec}: ${bomb.length} bytes stopped after ${spent.toFixed(1)} ms`)
+    // A decoder that reaches the corrupt end has decompressed everything before it.
+    // For zstd, these bytes are a last block with a valid header.
+    bomb.write('0d0000ff', bomb.length - 4, 'hex')
+    assertThrows(t, () => decompress(codec, bomb, 32 * mebibyte), { kind: 'tooLarge' }, `${codec} stops early`)
+    assertThrows(t, () => decompress(codec, bomb, 512 * mebibyte), { kind: 'garbage' }, `${codec} has a corrupt end`)
   }
 })
 

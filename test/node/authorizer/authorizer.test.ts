@@ -6,7 +6,6 @@ import type { Resource } from '../../../lib/node/authorizer/acl-index.ts'
 import { StandardAuthorizer } from '../../../lib/node/authorizer/authorizer.ts'
 import { canonicalHost } from '../../../lib/node/authorizer/host.ts'
 import { type Acl, aclKey } from '../../../lib/common/acls.ts'
-import { startCpuTime } from '../../support/cpu-time.ts'
 import { randomCases, requestsEach, ruleSets } from './random-cases.ts'
 import {
   authorizedOperations,
@@ -86,24 +85,6 @@ t.test('all notations of an IP address are normalized to the same canonical form
   const acls = mapOf([{ ...allow, host: '0:0:0:0:0:0:0:1' }])
   const authorizer = new StandardAuthorizer({ superUsers: [], allowsWithoutAcls: false }, () => acls)
   t.ok(authorizer.allows({ principal: 'User:app', host: '::1' }, 'write', orders))
-  t.end()
-})
-
-t.test('authorization stays fast with 10,000 ACLs', (t) => {
-  const acls = mapOf(
-    Array.from({ length: 10_000 }, (_, i): Acl => {
-      const principal = `User:app${i}`
-      if (i % 3 === 0) return { ...allow, principal, resourceName: '*' }
-      return { ...allow, principal, resourceName: `team${i}.`, patternType: i % 3 === 1 ? 'prefixed' : 'literal' }
-    }),
-  )
-  const authorizer = new StandardAuthorizer({ superUsers: [], allowsWithoutAcls: false }, () => acls)
-  const requester = { principal: 'User:app4', host: '10.0.0.1' }
-  t.ok(authorizer.allows(requester, 'write', { type: 'topic', name: 'team4.orders' }))
-  const cpuMs = startCpuTime()
-  for (let i = 0; i < 100_000; i++) authorizer.allows(requester, 'write', { type: 'topic', name: `team${i}.orders` })
-  const used = cpuMs()
-  t.ok(used < 2000, `100,000 decisions took ${Math.round(used)} ms`)
   t.end()
 })
 

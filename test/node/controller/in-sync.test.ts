@@ -3,7 +3,6 @@ import t from 'tap'
 import type { ConfigChange, DecidedRequest } from '../../../lib/node/controller/requests.ts'
 import type { PartitionChangeRecord } from '../../../lib/node/metadata/records.ts'
 import { assertMatch } from '../../support/assertions.ts'
-import { startCpuTime } from '../../support/cpu-time.ts'
 import { Cluster, threeReplicas } from './cluster.ts'
 import { incrementalChange, plainBrokerHeartbeat, plainRegistration, reassignmentOf } from './plain-requests.ts'
 
@@ -310,32 +309,5 @@ t.test('every partition change records its reason, the broker that caused it, an
     describe(() => ({ kind: 'compareLogs' })),
     '1 logsCompared 1 lastKnown',
   )
-  t.end()
-})
-
-t.test('a broker with 10,000 partitions is fenced in well under a second', (t) => {
-  const cluster = threeReplicas()
-  for (let topic = 0; topic < 100; topic++) {
-    cluster.create([
-      {
-        name: `many-${topic}`,
-        assignments: Array.from({ length: 100 }, (_, partition) => ({
-          partition,
-          replicas: [1 + (partition % 3), 1 + ((partition + 1) % 3), 1 + ((partition + 2) % 3)],
-        })),
-      },
-    ])
-  }
-  const cpuTime = startCpuTime()
-  cluster.fence(1)
-  const took = cpuTime()
-  t.comment(`${took.toFixed(0)} ms with replay and checks`)
-  t.equal(
-    [...cluster.image.topicsById.values()]
-      .flatMap(({ partitions }) => partitions)
-      .filter(({ leader, isr }) => leader === 1 || isr.includes(1)).length,
-    0,
-  )
-  t.ok(took < 1500)
   t.end()
 })

@@ -8,8 +8,8 @@ import type {
 } from '../../../lib/node/coordinator/groups/consumer/assignors/assignor.ts'
 import { assignByRange } from '../../../lib/node/coordinator/groups/consumer/assignors/range.ts'
 import { assignUniformly } from '../../../lib/node/coordinator/groups/consumer/assignors/uniform.ts'
-import { startCpuTime } from '../../support/cpu-time.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
+import { countOperations, loadCounted } from '../../support/counting/operations.ts'
 
 const seed = chooseSeed()
 
@@ -239,17 +239,11 @@ function checkBalance(group: AssignorInput, result: ReadonlyMap<string, Partitio
   }
 }
 
-t.test('large groups are assigned in less than a second', (t) => {
+t.test('10,000 partitions are assigned to 500 members without comparing all pairs', async (t) => {
+  const folder = 'lib/node/coordinator/groups/consumer/assignors'
+  const { assignUniformly, assignByRange } = await loadCounted(`${folder}/uniform.ts`, `${folder}/range.ts`)
   const names = Array.from({ length: 200 }, (_, index) => `t${index}`)
   const counts = Object.fromEntries(names.map((name) => [name, 50]))
-  const time = (label: string, members: readonly AssignorMember[], assign: Assignor): number => {
-    const cpuTime = startCpuTime()
-    const result = assign(input(counts, members))
-    const took = cpuTime()
-    check(input(counts, members), counts, result)
-    t.comment(`${label}: ${took.toFixed(1)} ms`)
-    return took
-  }
   const all = new Set(names)
   const same = Array.from({ length: 500 }, (_, index): AssignorMember => ({
     memberId: `m${index}`,
@@ -264,12 +258,14 @@ t.test('large groups are assigned in less than a second', (t) => {
       names.filter((_, index) => index === at % 200 || random.below(10) === 0),
     ),
   )
-  for (const assign of [assignUniformly, assignByRange]) assign(input(counts, same)) // warm up the JIT
-  const took = [
-    time('uniform, 10,000 partitions, 500 members', same, assignUniformly),
-    time('range, 10,000 partitions, 500 members', same, assignByRange),
-    time('uniform, 10,000 partitions, 500 members with different subscriptions', odd, assignUniformly),
-  ]
-  t.ok(Math.max(...took) < 1000, 'the limit holds even on a slow machine')
-  t.end()
+  for (const [members, assign] of [
+    [same, assignUniformly],
+    [same, assignByRange],
+    [odd, assignUniformly],
+  ]) {
+    let result
+    const operations = await countOperations(() => (result = assign(input(counts, members))))
+    check(input(counts, members), counts, result)
+    t.ok(operations <= 2_500_000, `${assign.name}: ${operations} operations`)
+  }
 })

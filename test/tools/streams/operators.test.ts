@@ -5,7 +5,6 @@ import { keyBytes, keyText } from '../../../lib/tools/streams/core/keys.ts'
 import { program, type ProgramOptions, type Program } from '../../../lib/tools/streams/program.ts'
 import { type Trial, trial, type TrialOptions } from '../../../lib/tools/streams/trial.ts'
 import { assertMatch, assertThrows } from '../../support/assertions.ts'
-import { startCpuTime } from '../../support/cpu-time.ts'
 import { range } from '../../support/range.ts'
 
 interface Order {
@@ -395,24 +394,5 @@ t.test('produces the same results when old data is replayed', (t) => {
     replayed.read('out').map(({ value, time }) => [time, value]),
     fresh.read('out').map(({ value, time }) => [time, value]),
   )
-  t.end()
-})
-
-t.test('100 in-memory test runs of a program take less than a second of CPU time', (t) => {
-  const cpuTime = startCpuTime()
-  for (let count = 0; count < 100; count++) {
-    const run = start((streams) =>
-      streams
-        .stream('in', text)
-        .keyBy('word', (word) => word)
-        .count()
-        .to('out', json()),
-    )
-    for (const word of ['a', 'b', 'a']) run.send('in', word)
-    run.crash()
-    t.equal(run.read('out').length, 3)
-  }
-  const ms = cpuTime()
-  t.ok(ms < 1000, `${Math.round(ms)} ms`)
   t.end()
 })

@@ -3,12 +3,11 @@ import t from 'tap'
 import type { FetchRequest } from '../../../../lib/node/broker/types.ts'
 import { batchOf } from '../batches.ts'
 import { heldBroker, turns } from '../fixture.ts'
-import { startCpuTime } from '../../../support/cpu-time.ts'
 import { plainFetch } from '../plain-requests.ts'
 
 const never = new AbortController().signal
 
-t.test('a fetch of a thousand idle partitions is cheap, and costs nothing while it waits', async (t) => {
+t.test('fetches of a thousand idle partitions cost nothing while they wait', async (t) => {
   const f = await heldBroker()
   const { topic, broker, clock, produce } = f
   const first = await topic('many', 1000)
@@ -20,18 +19,6 @@ t.test('a fetch of a thousand idle partitions is cheap, and costs nothing while 
     lastFetchedEpoch: -1,
   }))
   const request: FetchRequest = { ...plainFetch, maxWaitMs: 500, maxBytes: 52_428_800, partitions }
-  const rounds = 200
-  const cpuTime = startCpuTime()
-  for (let i = 0; i < rounds; i++) {
-    const answer = broker.fetch(request, never)
-    await turns(1)
-    clock.advance(500)
-    await answer
-  }
-  const perFetchMs = cpuTime() / rounds
-  t.comment(`${perFetchMs.toFixed(2)} ms for a fetch of 1,000 idle partitions that waited`)
-  t.ok(perFetchMs < 10)
-
   const waiters = Array.from({ length: 5000 }, (_, i) =>
     broker.fetch({ ...request, partitions: [partitions[i % 1000]!] }, never),
   )

@@ -5,8 +5,10 @@ import { createMatchTopics } from '../../../../lib/node/broker/groups/match-topi
 import { patternSize } from '../../../../lib/node/broker/groups/pattern-size.ts'
 import type { MatchTopics } from '../../../../lib/node/coordinator/groups/shard-types.ts'
 import { assertMatch } from '../../../support/assertions.ts'
-import { startCpuTime } from '../../../support/cpu-time.ts'
 import { chooseSeed, seeded } from '../../../support/seed.ts'
+import { countOperations, loadCounted } from '../../../support/counting/operations.ts'
+
+const counted = await loadCounted('lib/node/broker/groups/match-topics.ts')
 
 const nested = (depth: number): string => `${'('.repeat(depth)}a${')'.repeat(depth)}`
 
@@ -87,8 +89,8 @@ t.test('an invalid pattern is rejected with a reason', (t) => {
   t.end()
 })
 
-t.test('expensive patterns are rejected before they are compiled', (t) => {
-  const match = createMatchTopics()
+t.test('expensive patterns are rejected before they are compiled', async (t) => {
+  const match = counted.createMatchTopics()
   const patterns = [
     'a{1000}'.repeat(500),
     '(a{31}){32}'.repeat(300),
@@ -100,12 +102,11 @@ t.test('expensive patterns are rejected before they are compiled', (t) => {
     '(?i)' + '[\\pL]'.repeat(800),
     `(?i)[${'\\pL\\pN\\pP\\pS\\pM\\PZ'.repeat(220)}]`,
   ]
-  match('a', []) // warm up: the first pattern compiles slowly
   for (const pattern of patterns) {
-    const cpuTime = startCpuTime()
-    assertMatch(t, match(pattern, []), { error: /compiles to more/ }, pattern.slice(0, 30))
-    const took = cpuTime()
-    t.ok(took < 50, `${pattern.slice(0, 30)} took ${took.toFixed(1)} ms`)
+    const operations = await countOperations(() =>
+      assertMatch(t, match(pattern, []), { error: /compiles to more/ }, pattern.slice(0, 30)),
+    )
+    t.ok(operations <= 7 * pattern.length, `${operations} operations for ${pattern.length} characters`)
   }
   const many = Array.from({ length: 150 }, (_, at) => `team-${at % 7}\\.some-topic-${at}`).join('|')
   t.strictSame(
@@ -167,15 +168,12 @@ t.test('matching a pattern against many topics pauses after 10 ms and resumes in
   t.end()
 })
 
-t.test('matching takes linear time, even for patterns that make other engines backtrack', (t) => {
-  const match = createMatchTopics()
+t.test('matching takes linear time, even for patterns that make other engines backtrack', async (t) => {
+  const match = counted.createMatchTopics()
   const names = Array.from({ length: 5000 }, (_, at) => `${'a'.repeat(200)}${at}`)
   for (const pattern of ['(a+)+$', '(a|aa)+b', '(.*)*x', '([a-z]+\\d?)*y', '(a?){200}a{200}z']) {
-    const cpuTime = startCpuTime()
-    t.ok('topics' in match(pattern, names))
-    const took = cpuTime()
-    t.comment(`${pattern} over 5,000 names of 200 characters: ${took.toFixed(0)} ms`)
-    t.ok(took < 5000)
+    const operations = await countOperations(() => t.ok('topics' in match(pattern, names)))
+    t.ok(operations <= 15 * names.join('').length, `${pattern}: ${operations} operations`)
   }
   const many = topicsOf(createMatchTopics())
   for (let at = 0; at < 1000; at++) many(`p${at}.*`, ['p1'])

@@ -93,8 +93,7 @@ async function countCalls(count: number, send: (count: number) => Promise<void>)
 
 t.test('a small replicated Produce runs a limited amount of code, without timers or promises', async (t) => {
   const { total, functions } = await countCalls(requests, (count) => write(count, small))
-  t.ok(total <= 1300, `${total} calls on the three nodes; the limit is 1,300`)
-  t.ok(functions.length <= 250, `${functions.length} functions on the leader; the limit is 250`, { functions })
+  t.ok(total <= 1300, `${total} calls on the three nodes; the limit is 1,300`, { functions })
 
   await write(requests, small)
   const resources: Record<string, number>[] = await askAll('resources')

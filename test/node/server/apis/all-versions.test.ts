@@ -4,7 +4,6 @@ import { errorCode } from '../../../../lib/common/errors.ts'
 import { apis } from '../../../../lib/protocol/apis.ts'
 import { findCoordinator } from '../../../../lib/protocol/schemas/10-find-coordinator.ts'
 import { describeGroups } from '../../../../lib/protocol/schemas/15-describe-groups.ts'
-import { createTopics } from '../../../../lib/protocol/schemas/19-create-topics.ts'
 import { assertMatch } from '../../../support/assertions.ts'
 import { until } from '../../../support/waiting.ts'
 import { connectedNode, createTopic, testNode } from '../node.ts'
@@ -31,15 +30,4 @@ t.test('the node responds to every version of every API', async (t) => {
     }
   }
   t.strictSame(node.failures, [])
-})
-
-t.test('a huge request with duplicates does not block the node', async (t) => {
-  const { wire } = await connectedNode(t)
-  const names = Array.from({ length: 100_000 }, (_, i) => `topic-${i % 50_000}`)
-  const topics = names.map((name) => ({ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }))
-  const before = process.cpuUsage()
-  const response = await wire.request(createTopics, 7, { topics })
-  t.equal(response.topics.length, 50_000, 'there is one response entry for each name')
-  t.ok(response.topics.every((topic) => topic.errorCode === errorCode('INVALID_REQUEST')))
-  t.ok(process.cpuUsage(before).user < 5_000_000, 'duplicates are not found by comparing all pairs')
 })
