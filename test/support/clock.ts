@@ -137,6 +137,26 @@ export class VirtualClock extends SimulatedClock {
   }
 }
 
+const paceMs = 2
+let paced: Clock | undefined
+
+/**
+ * Returns a clock that follows real time, but advances by at most 2 ms per turn of the event loop. A slow or paused
+ * process therefore does not reach a timeout with less work done. It suits tests whose sockets have both ends in this
+ * process. All callers share one clock, and its timers do not keep the process alive.
+ */
+export function pacedClock(): Clock {
+  if (paced !== undefined) return paced
+  const [clock, startedAt] = [new SimulatedClock(), Date.now()]
+  setInterval(() => clock.advance(paceMs), paceMs).unref()
+  paced = {
+    now: () => startedAt + clock.monotonic(),
+    monotonic: () => clock.monotonic(),
+    after: (delayMs, call) => clock.after(delayMs, call),
+  }
+  return paced
+}
+
 /** Returns the system clock, but with no timer longer than `maxDelayMs`, so that background work runs often. */
 export function hurriedClock(maxDelayMs: number): Clock {
   return { ...systemClock, after: (delayMs, call) => systemClock.after(Math.min(delayMs, maxDelayMs), call) }

@@ -1,5 +1,5 @@
 /**
- * Three replicas with real disks and clocks: commits, restarts and snapshots, with timings reported as TAP comments.
+ * Three replicas with real disks: commits, restarts and snapshots, with timings reported as TAP comments.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,6 +14,7 @@ import type { Peers } from '../../../lib/node/rpc/types.ts'
 import type { Voter } from '../../../raft/replica.ts'
 import { openStore } from '../../../storage/open.ts'
 import type { Store } from '../../../storage/types.ts'
+import { pacedClock } from '../../support/clock.ts'
 import { until } from '../../support/waiting.ts'
 import { set, settings } from './replica-world.ts'
 import { Turns } from '../../../lib/io/turns.ts'
@@ -54,7 +55,7 @@ async function start(self: Voter): Promise<void> {
   const deps = {
     store: store.metadata,
     peers: peersOf(self),
-    clock: systemClock,
+    clock: pacedClock(),
     turns: new Turns(systemClock),
     random: systemRandom,
     logger: silent,

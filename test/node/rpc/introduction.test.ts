@@ -1,8 +1,9 @@
 /** Introduction requests, before and after a node knows its cluster, and alongside ordinary connections. */
 import t from 'tap'
-import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
+import { systemRandom } from '../../../lib/common/system-deps.ts'
 import type { Introduction } from '../../../lib/node/rpc/introduction.ts'
 import { createPeers } from '../../../lib/node/rpc/peers.ts'
+import { pacedClock } from '../../support/clock.ts'
 import { until } from '../../support/waiting.ts'
 import { silentLogger, startPeer, testCluster } from './peer-nodes.ts'
 import { RawPeer } from './raw-peer.ts'
@@ -14,11 +15,11 @@ const own: Introduction = {
   isFormatted: false,
   voters: [{ id: 1, directoryId: systemRandom.uuid(), address: 'a:1' }],
 }
-const asker = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
+const asker = createPeers({}, { clock: pacedClock(), random: systemRandom, logger: silentLogger })
 const ask = (port: number): Promise<Introduction | undefined> => asker.askIntroduction(`127.0.0.1:${port}`)
 
 t.test('a node responds to identity requests from peers both before and after serve()', async (t) => {
-  const peers = createPeers({}, { clock: systemClock, random: systemRandom, logger: silentLogger })
+  const peers = createPeers({}, { clock: pacedClock(), random: systemRandom, logger: silentLogger })
   t.teardown(() => peers.cut())
   const port = await peers.listen('127.0.0.1', 0)
   const early = ask(port)
@@ -50,7 +51,7 @@ t.test('a node responds to identity requests from peers both before and after se
 })
 
 t.test('connections abandoned before serve() do not block new connections', async (t) => {
-  const deps = { clock: systemClock, random: systemRandom, logger: silentLogger }
+  const deps = { clock: pacedClock(), random: systemRandom, logger: silentLogger }
   const peers = createPeers({ maxPendingHandshakes: 2, handshakeTimeoutMs: 100 }, deps)
   t.teardown(() => peers.cut())
   const port = await peers.listen('127.0.0.1', 0)

@@ -3,6 +3,7 @@ import t, { type Test } from 'tap'
 import type { FaultDecision, PeerFaults } from '../../../lib/node/rpc/deps.ts'
 import type { PeerError, Payload } from '../../../lib/node/rpc/types.ts'
 import { assertMatch, assertRejects } from '../../support/assertions.ts'
+import { pacedClock } from '../../support/clock.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 import { type PeerNodeOptions, startPeer, type TestPeer, text, textOf } from './peer-nodes.ts'
@@ -233,7 +234,7 @@ t.test('faults: a slow connection preserves frame order', async (t) => {
   const faults = new Faults()
   const [one, two] = [await start(t, 1, { faults }), await start(t, 2)]
   t.equal(await request(one, two, 'x'), 'x')
-  const begun = performance.now()
+  const begun = pacedClock().monotonic()
   faults.sends = { delayMs: 60 }
   one.peers.send(two.target, 'raft', text('0'))
   faults.sends = { delayMs: 20 }
@@ -241,7 +242,7 @@ t.test('faults: a slow connection preserves frame order', async (t) => {
   faults.sends = 'pass'
   one.peers.send(two.target, 'raft', text('2'))
   t.equal(await request(one, two, 'y'), 'y')
-  t.ok(performance.now() - begun >= 59)
+  t.ok(pacedClock().monotonic() - begun >= 60)
   t.strictSame(two.events.slice(1), ['raft from 1: 0', 'raft from 1: 1', 'raft from 1: 2'])
 })
 

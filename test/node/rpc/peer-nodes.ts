@@ -1,10 +1,11 @@
 /** Test peers on loopback that record events and respond as the test specifies. */
-import { systemClock, systemRandom } from '../../../lib/common/system-deps.ts'
+import { systemRandom } from '../../../lib/common/system-deps.ts'
 import type { Clock, Logger } from '../../../lib/common/deps.ts'
 import { type PeerTlsOptions, TlsTransport } from '../../../lib/node/rpc/tls-transport.ts'
 import { createPeers, type PeerNode } from '../../../lib/node/rpc/peers.ts'
 import type { LocalPeer, PeerFaults, PeerLimits } from '../../../lib/node/rpc/deps.ts'
 import type { Payload, PeerHandlers, PeerTarget } from '../../../lib/node/rpc/types.ts'
+import { pacedClock } from '../../support/clock.ts'
 
 /** Discards all messages. */
 export const silentLogger: Logger = {
@@ -70,7 +71,7 @@ export async function startPeer(
   teardown: (close: () => void) => void,
   options: PeerNodeOptions = {},
 ): Promise<TestPeer> {
-  const { nodeId = 1, clusterId = testCluster, clock = systemClock, faults } = options
+  const { nodeId = 1, clusterId = testCluster, clock = pacedClock(), faults } = options
   const warnings: string[] = []
   const events: string[] = []
   const reasons: string[] = []

@@ -296,7 +296,7 @@ t.test('a peer request that arrives before serve() is called is processed afterw
 })
 
 t.test('a killed process is detected immediately, and a hung one by timeout', async (t) => {
-  const one = await start(t, 1, { limits: { pingAfterMs: 100, closeAfterMs: 1200 } })
+  const one = await start(t, 1, { limits: { connectTimeoutMs: 60_000, pingAfterMs: 100, closeAfterMs: 1200 } })
   const fixture = resolve('dist-test/node/rpc/peer-process.fixture.js')
   const open = async (nodeId: number): Promise<{ readonly target: PeerTarget; kill(signal: NodeJS.Signals): void }> => {
     const child = await startChild(process.execPath, [fixture, testCluster, String(nodeId)])
