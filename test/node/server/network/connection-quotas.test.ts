@@ -1,5 +1,6 @@
 /** Connection limits: total, per address, creation rate and file descriptors. Also connections made before startup. */
 import t from 'tap'
+import { pacedClock } from '../../../support/clock.ts'
 import { until } from '../../../support/waiting.ts'
 import { Fixture, produceFrame, versionsFrame } from './listener-fixture.ts'
 
@@ -31,7 +32,7 @@ t.test('connections above max.connections wait for a slot, unless their client d
 })
 
 t.test('at the file descriptor limit, only the longest-idle connection is closed', async (t) => {
-  const fixture = await Fixture.start(t, { maxSockets: 2 })
+  const fixture = await Fixture.start(t, { maxSockets: 2, clock: pacedClock() })
   const busy = await fixture.client(t)
   busy.send(produceFrame(1))
   const idle = await fixture.client(t)

@@ -9,6 +9,7 @@ import { decodeResponse, encodeRequest } from '../../../../lib/protocol/frames.t
 import { produce } from '../../../../lib/protocol/schemas/00-produce.ts'
 import { apiVersions } from '../../../../lib/protocol/schemas/18-api-versions.ts'
 import { describeCluster } from '../../../../lib/protocol/schemas/60-describe-cluster.ts'
+import { pacedClock } from '../../../support/clock.ts'
 import { range } from '../../../support/range.ts'
 import { until } from '../../../support/waiting.ts'
 import {
@@ -267,7 +268,7 @@ t.test('reading stops when a connection or the node has too many pending request
 })
 
 t.test('the idle timeout closes only idle connections', async (t) => {
-  const fixture = await Fixture.start(t, { maxIdleMs: 150 })
+  const fixture = await Fixture.start(t, { maxIdleMs: 150, clock: pacedClock() })
   const idle = await fixture.client(t)
   const waiting = await fixture.client(t)
   waiting.send(produceFrame(1))
@@ -279,7 +280,7 @@ t.test('the idle timeout closes only idle connections', async (t) => {
 })
 
 t.test('shutdown waits for requests in flight until its timeout expires', async (t) => {
-  const fixture = await Fixture.start(t)
+  const fixture = await Fixture.start(t, { clock: pacedClock() })
   const client = await fixture.client(t)
   const stuck = await fixture.client(t)
   const idle = await fixture.client(t)

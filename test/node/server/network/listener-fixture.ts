@@ -43,6 +43,7 @@ export type Cluster = { throttleTimeMs: number; errorCode: number; clusterId: st
 export const cluster = (clusterId: string): Cluster => ({ throttleTimeMs: 0, errorCode: 0, clusterId, brokers: [] })
 
 interface FixtureOptions extends Partial<ListenerOptions> {
+  readonly clock?: Clock
   readonly memoryBytes?: number
   readonly maxSockets?: number
   /** Another listener's connection quotas, which are shared as if both listeners were on one broker. */
@@ -73,7 +74,8 @@ export class Fixture {
       if (fields.reason !== undefined) this.reasons.push(fields.reason)
     }
     const logger: Logger = { ...silentLogger, error: note, warn: note, debug: note }
-    const clock: Clock = { ...systemClock, monotonic: () => systemClock.monotonic() + this.aheadMs }
+    const { clock: base = systemClock } = options
+    const clock: Clock = { ...base, monotonic: () => base.monotonic() + this.aheadMs }
     this.quotas = options.quotas ?? new ConnectionQuotas(options.maxSockets ?? 100, { clock, logger })
     this.memory = new RequestMemory(options.memoryBytes ?? 64 * 1024 * 1024)
     const turns = new Turns(clock)

@@ -25,6 +25,7 @@ import { alterUserScramCredentials } from '../../../../lib/protocol/schemas/51-a
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { Authority, withoutOpenssl } from '../../../support/certificates.ts'
 import { clientHello } from '../../../support/client-hello.ts'
+import { pacedClock } from '../../../support/clock.ts'
 import { removeFolder, temporaryFolder } from '../../../support/node-process.ts'
 import { until, within } from '../../../support/waiting.ts'
 import { Wire } from '../../../support/wire.ts'
@@ -73,6 +74,7 @@ async function topicsOf(port: number, ca: string | undefined, sasl: SASLOptions 
   const kafka = new Kafka({
     brokers: [`127.0.0.1:${port}`],
     logLevel: logLevel.NOTHING,
+    connectionTimeout: 60_000,
     retry: { retries: 0 },
     ...(ca === undefined ? {} : { ssl: { ca: readFileSync(ca) } }),
     ...(sasl === undefined ? {} : { sasl }),
@@ -118,12 +120,16 @@ t.test('clients authenticate over TLS with every mechanism, and invalid credenti
 
 t.test('unauthenticated connections time out, and do not lock out other clients', skip, async (t) => {
   const { authority, keystore } = await certificates(t)
-  const node = await testNode(t, {
-    ...twoListeners('SASL_SSL'),
-    'ssl.keystore.location': keystore,
-    'samsa.login.max.connections': '5',
-    'samsa.login.timeout.ms': '1000',
-  })
+  const node = await testNode(
+    t,
+    {
+      ...twoListeners('SASL_SSL'),
+      'ssl.keystore.location': keystore,
+      'samsa.login.max.connections': '5',
+      'samsa.login.timeout.ms': '1000',
+    },
+    { clock: pacedClock() },
+  )
   await createUser(await node.wire(), 'app', 'secret')
   const port = portOf(node, 'CLIENTS')
   const silent = await Promise.all(Array.from({ length: 12 }, () => Wire.open(port)))
@@ -161,7 +167,7 @@ t.test('a client that connects before the node is ready completes its handshake 
   await until('it waits', () => fixture.quotas.waitingCount === 1)
   for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate)
   fixture.serve()
-  assertMatch(t, await within('the handshake continues', once(client, 'data'), 5000), [Buffer])
+  assertMatch(t, await within('the handshake continues', once(client, 'data')), [Buffer])
 })
 
 t.test('clients authenticate with certificates, and certificates can be renewed', skip, async (t) => {
@@ -265,14 +271,18 @@ t.test('only valid tokens from the provider authenticate, and only until they ex
 t.test(
   'only ApiVersions and the handshake are served before authentication, and a session expires unless it is renewed',
   async (t) => {
-    const node = await testNode(t, {
-      ...twoListeners('SASL_PLAINTEXT'),
-      'listener.name.clients.sasl.enabled.mechanisms': 'PLAIN',
-      'listener.name.clients.plain.sasl.jaas.config':
-        'org.apache.kafka.common.security.plain.PlainLoginModule required user_app="secret" user_other="more";',
-      'connections.max.reauth.ms': '500',
-      'connection.failed.authentication.delay.ms': '0',
-    } as Partial<Record<BrokerConfigName, string>>)
+    const node = await testNode(
+      t,
+      {
+        ...twoListeners('SASL_PLAINTEXT'),
+        'listener.name.clients.sasl.enabled.mechanisms': 'PLAIN',
+        'listener.name.clients.plain.sasl.jaas.config':
+          'org.apache.kafka.common.security.plain.PlainLoginModule required user_app="secret" user_other="more";',
+        'connections.max.reauth.ms': '500',
+        'connection.failed.authentication.delay.ms': '0',
+      } as Partial<Record<BrokerConfigName, string>>,
+      { clock: pacedClock() },
+    )
     const port = portOf(node, 'CLIENTS')
     const open = async (): Promise<Wire> => {
       const wire = await Wire.open(port)
