@@ -8,8 +8,8 @@ import { createCluster } from '../../lib/tools/testing/index.ts'
 import { chooseSeed, rounds, seeded } from '../support/seed.ts'
 import { until } from '../support/waiting.ts'
 
-const seconds = rounds(4)
-t.setTimeout((seconds + 180) * 1000)
+const faultCount = rounds(6)
+t.setTimeout((5 * faultCount + 180) * 1000)
 const random = seeded(chooseSeed())
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
@@ -113,7 +113,7 @@ t.test('each record is copied exactly once and in order while nodes and workers 
   const [faultsEnded, copied] = [new AbortController(), new AbortController()]
   const writing = write(faultsEnded.signal)
   const copying = [0, 1].map((id) => copy(id, copied.signal))
-  for (const end = Date.now() + seconds * 1000; Date.now() < end;) await injectFault()
+  for (let fault = 0; fault < faultCount; fault++) await injectFault()
   faultsEnded.abort()
   const written = await writing
 

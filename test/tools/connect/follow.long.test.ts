@@ -12,7 +12,8 @@ import { startWorker } from './workers.ts'
 const rows = Number(process.env['ROWS'] ?? 5000)
 const seconds = rounds(6)
 const killEveryMs = 1000 * Math.max(2, Math.min(20, seconds / 12))
-t.setTimeout((seconds + 240) * 1000 + rows)
+const killCount = Math.ceil((seconds * 1000) / killEveryMs)
+t.setTimeout((seconds + 10 * killCount + 240) * 1000 + rows)
 
 const columns = 'id, name, amount, at, note'
 const table = `(id bigint primary key, name text, amount numeric(12,2), at timestamptz, note text)`
@@ -129,9 +130,8 @@ t.test(
 
     let isDone = false
     const changing = change(server, () => isDone)
-    const end = performance.now() + seconds * 1000
     let kills = 0
-    while (performance.now() < end) {
+    while (kills < killCount) {
       await new Promise((resolve) => setTimeout(resolve, killEveryMs))
       const turn = kills++ % 3
       const which = Math.floor(kills / 3)

@@ -22,6 +22,7 @@ import { openStore } from '../../../../storage/open.ts'
 import type { Identity, Store } from '../../../../storage/types.ts'
 import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { VirtualClock } from '../../../support/clock.ts'
+import { until } from '../../../support/waiting.ts'
 
 const clusterId = systemRandom.uuid()
 const voters = [1, 2, 3].map((id) => ({ id, directoryId: systemRandom.uuid(), address: `127.0.0.1:${9090 + id}` }))
@@ -129,29 +130,40 @@ t.test('the listed voters bootstrap a cluster together', async (t) => {
     const identity = await establishIdentity(
       store,
       { ...wanted, nodeId: id, clusterId: undefined, voters: listed, bootstrap, address, ...changes },
-      portsOf(network, address, () => stopped.has(store)),
+      portsOf(network, address, () => {
+        attempts.push(store)
+        return stopped.has(store)
+      }),
     )
     network.set(address, () => ({ ...identity, isFormatted: true, voters: identity.initialVoters }))
     return identity
   }
   const stopped = new Set<Store>()
+  /** The store of each attempt to find the cluster. A node checks after every attempt whether it was stopped. */
+  const attempts: Store[] = []
+  const untilAttempts = (store: Store, count: number) => {
+    const from = attempts.length
+    const made = () => attempts.slice(from).filter((other) => other === store).length
+    return until(`${count} more attempts`, () => made() >= count || isFormatted(store))
+  }
   const [first, second, third] = stores as [Store, Store, Store]
-  void start(1, first)
+  const firstStart = start(1, first)
   void start(2, second)
-  await new Promise((resolve) => setTimeout(resolve, 100))
+  await Promise.all([untilAttempts(first, 30), untilAttempts(second, 30)])
   t.notOk(isFormatted(first), 'two of three wait for the third')
   t.notOk(isFormatted(second))
   const stored = second.identity?.directoryId
   stopped.add(second)
+  await untilAttempts(second, 1)
   network.delete(bootstrap[1] ?? '')
 
   const starts = [start(3, third)]
-  await new Promise((resolve) => setTimeout(resolve, 100))
+  await untilAttempts(third, 30)
   t.notOk(isFormatted(third), 'and for the second, which has stopped')
   stopped.clear()
   starts.push(start(2, second))
   const [c, b] = await Promise.all(starts)
-  await new Promise((resolve) => setTimeout(resolve, 50))
+  await firstStart
   const a = first.identity
   t.equal(b?.directoryId, stored, 'a restart does not change the directory id')
   assertMatch(t, a?.clusterId, /^[\w][\w-]{21}$/)
