@@ -111,14 +111,19 @@ t.test('a producer whose transactional id has expired reports that it must be re
   const small = await createCluster({
     topics: { orders: { partitions: 1 } },
     set: {
-      'transactional.id.expiration.ms': 500,
+      'transactional.id.expiration.ms': 60_000,
       'transaction.remove.expired.transaction.cleanup.interval.ms': 100,
     },
   })
   const options = { bootstrapServers: small.bootstrap, transactionalId: 'idle' }
   const idle = new Producer(options)
   await commit(idle, 'orders', 'first')
-  await until('the id is forgotten', () => isForgotten(small.bootstrap, 'idle'))
+  // The clock advances repeatedly, because the coordinator completes the commit after its response.
+  let skewMs = 0
+  await until('the id is forgotten', async () => {
+    await small.chaos('skew', 'all', { by: `+${(skewMs += 60_000)}ms` })
+    return isForgotten(small.bootstrap, 'idle')
+  })
   // The producer must not continue, because it could repeat the work of a successor whose state has also expired.
   await assertRejects(t, commit(idle, 'orders', 'late'), { code: 'INVALID_PRODUCER_ID_MAPPING' })
   t.equal(await remedyOf(idle.beginTransaction()), 'close')
