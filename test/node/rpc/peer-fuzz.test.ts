@@ -1,6 +1,7 @@
 /** Invalid input must not crash a node, block its other connections, or leak memory. */
 import t from 'tap'
 import { encodeFrame, frameKinds } from '../../../lib/node/rpc/peer-frames.ts'
+import { collectGarbage } from '../../support/memory.ts'
 import { chooseSeed, seeded, type Seeded } from '../../support/seed.ts'
 import { until, within } from '../../support/waiting.ts'
 import { startPeer, text, textOf } from './peer-nodes.ts'
@@ -89,6 +90,7 @@ t.test('a node survives random input from peers', async (t) => {
 })
 
 function memory(): number {
+  collectGarbage()
   const { heapUsed, arrayBuffers, external } = process.memoryUsage()
   return heapUsed + arrayBuffers + external
 }
