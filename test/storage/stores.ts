@@ -95,6 +95,13 @@ export async function drain({ logs }: Store): Promise<void> {
   await maintenance.deleter.settled()
 }
 
+/** Saves the deletions and reports them to the drain, as the store does a few seconds after a deletion. */
+export async function reportDeletions({ logs }: Store): Promise<void> {
+  const { maintenance } = logs as NodeLogStore
+  await maintenance.checkpoint()
+  maintenance.drain?.batchesDeleted()
+}
+
 /** Small journal files, so that little data produces several files and checkpoints. */
 export const small: Partial<StoreOptions> = {
   tailCacheBytes: 64 << 10,

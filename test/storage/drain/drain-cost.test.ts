@@ -14,7 +14,7 @@ import { range } from '../../support/range.ts'
 import { chooseSeed, seeded } from '../../support/seed.ts'
 import { until } from '../../support/waiting.ts'
 import { noSpace } from '../failing-disk.ts'
-import { appendOne, drain, openTestStore, partition, readAll, topicId } from '../stores.ts'
+import { appendOne, drain, openTestStore, partition, readAll, reportDeletions, topicId } from '../stores.ts'
 
 const append = (log: PartitionLog, bytes = 1000) => appendOne(log, { payload: Buffer.alloc(bytes - 61) })
 
@@ -171,12 +171,11 @@ t.test('a large journal still starts a round after records were deleted during t
   for (let i = 0; i < 20; i++) await append(deleted)
   while (io.written === 0) await append(log).then(nextTurn)
   await deleted.deleteTo(20)
-  for (const delayMs of clock.delays.filter((delayMs) => delayMs < 5000)) clock.fire(delayMs)
-  for (let i = 0; i < 200; i++) await nextTurn()
+  await reportDeletions(store)
   disk.resolve()
   await until('the first round has ended', () => store.layout().journalBytes < 30_000)
   for (let i = 0; i < 300; i++) await append(log).then(nextTurn)
-  await until('another round has run', () => store.layout().journalBytes < 100_000, 10_000)
+  await until('another round has run', () => store.layout().journalBytes < 100_000)
   t.equal((await readAll(log)).length, log.logEndOffset)
 })
 
