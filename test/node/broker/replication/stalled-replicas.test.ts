@@ -10,17 +10,18 @@ function watching(sendState = 'backoff') {
   const levels: string[] = []
   const logger = { warn: () => levels.push('warn'), info: () => levels.push('info') }
   const stalls = new StalledReplicas({ clock, logger, replicator: { sendStateOf: () => sendState ?? undefined } })
-  const leaders = []
   const broker = { fenced: false }
-  const followers = [0, 1].map((partition) => {
-    const follower = { id: 2, heldEndOffset: 10 }
-    const role = { kind: 'leader', followers: new Map([[2, follower]]), isr: { isr: [1, 2] } }
-    const state = { role, log: { storedEndOffset: 100 }, cluster: { brokers: new Map([[2, broker]]) } }
-    leaders.push({ topicName: 'orders', topicPartition: { partition }, state })
-    stalls.watch(leaders[partition])
-    return follower
-  })
-  return { clock, levels, stalls, broker, followers, leaders }
+  /** Watches a partition with one follower. Only node 2 is in sync. */
+  const watch = (partition: number, id: number) => {
+    const follower = { id, heldEndOffset: 10 }
+    const role = { kind: 'leader', followers: new Map([[id, follower]]), isr: { isr: [1, 2] } }
+    const state = { role, log: { storedEndOffset: 100 }, cluster: { brokers: new Map([[id, broker]]) } }
+    const leader = { topicName: 'orders', topicPartition: { partition }, state }
+    stalls.watch(leader)
+    return { leader, follower }
+  }
+  const followers = [0, 1].map((partition) => watch(partition, 2).follower)
+  return { clock, levels, stalls, broker, followers, watch }
 }
 
 t.test('a follower is stalled after five seconds at one offset, but not while it advances slowly', async (t) => {
@@ -80,22 +81,41 @@ t.test('a stall is blamed on what the partition is waiting for in the session', 
     }
 })
 
-t.test('the longest stall comes first, each node is logged separately, and a removed leader is dropped', async (t) => {
-  const { clock, levels, stalls, broker, leaders } = watching()
+t.test('the longest stall comes first', async (t) => {
+  const { clock, stalls, followers } = watching()
   await clock.pass(4000)
-  const { role, cluster } = leaders[0].state
-  role.followers = new Map([[3, { id: 3, heldEndOffset: 10 }]])
-  cluster.brokers.set(3, broker)
+  followers[0].heldEndOffset++
+  await clock.pass(8000)
+  assertMatch(t, stalls.all, [
+    { partition: 1, stalledMs: between(10_000, 12_000) },
+    { partition: 0, stalledMs: between(6000, 8000) },
+  ])
+})
+
+t.test('each stalled node is logged separately, even if it is not in sync', async (t) => {
+  const { clock, levels, stalls, watch } = watching()
+  await clock.pass(4000)
+  watch(2, 3)
   await clock.pass(4000)
   t.strictSame(levels, ['warn'])
   await clock.pass(4000)
-  assertMatch(t, stalls.all, [
-    { replica: 2, stalledMs: between(10_000, 12_000), isInSync: true },
-    { replica: 3, stalledMs: between(6000, 8000), isInSync: false },
-  ])
-  stalls.remove(leaders[1])
+  t.strictSame(levels, ['warn', 'warn'])
+  assertMatch(t, stalls.all.at(-1), { replica: 3, stalledMs: between(6000, 8000), isInSync: false })
+})
+
+t.test('the follower of a removed leader is no longer reported', async (t) => {
+  const { clock, levels, stalls, watch } = watching()
+  const { leader } = watch(2, 3)
+  await clock.pass(8000)
+  stalls.remove(leader)
   await clock.pass(2000)
+  assertMatch(t, stalls.all, [{ replica: 2 }, { replica: 2 }])
+  t.strictSame(levels, ['warn', 'warn', 'info'])
+})
+
+t.test('close stops the checks while followers are stalled', async (t) => {
+  const { clock, stalls } = watching()
+  await clock.pass(8000)
   stalls.close()
-  assertMatch(t, stalls.all, [{ replica: 3 }])
-  t.strictSame({ levels, timers: clock.timers }, { levels: ['warn', 'warn', 'info'], timers: 0 })
+  t.equal(clock.timers, 0)
 })
