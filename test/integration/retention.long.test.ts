@@ -98,21 +98,22 @@ async function nodeWith(
         configs: { 'segment.bytes': String(segmentBytes), ...configs },
       },
     ],
-    10_000,
+    60_000,
   )
   return { node, client, dataDir }
 }
 
-/** Writes `bytes` in records of 1 KB with these keys. */
-async function write(client: Cluster, bytes: number, key: (i: number) => string): Promise<void> {
+/** Writes `bytes` in records of 1 KB with these keys. Each megabyte takes at least `megabyteMs`. */
+async function write(client: Cluster, bytes: number, key: (i: number) => string, megabyteMs = 0): Promise<void> {
   const failures: unknown[] = []
   const producer = new BatchingProducer(client, {
     batchBytes: 64 << 10,
     onOutcome: ({ error }) => void (error === undefined || failures.push(error)),
   })
   for (let i = 0; i < bytes / 1000; i++) {
-    // Pause after each megabyte, so that the batches stay large.
-    if (i % 1000 === 0) await sleep((1000 * mb) / maxBytesPerSecond)
+    // Pause after each megabyte, so that the batches stay large. The flush prevents a backlog, which a node that
+    // was slow or paused would receive at a higher rate.
+    if (megabyteMs > 0 && i % 1000 === 0) await Promise.all([sleep(megabyteMs), producer.flush()])
     const room = producer.append('t', {
       key: Buffer.from(key(i)),
       value: Buffer.alloc(980, `${i} `),
@@ -140,7 +141,7 @@ async function held(client: Cluster, { port }: NodeProcess, partition: number): 
   const [{ offset: start } = { offset: -1 }] = await listOffsets(
     client,
     [{ topic: 't', partition, timestamp: earliestTimestamp }],
-    10_000,
+    60_000,
   )
   const wire = await Wire.open(port)
   const last = new Map<string, string>()
@@ -208,7 +209,7 @@ async function spaceBack(dataDir: string): Promise<void> {
 t.test('retention.bytes limits disk usage while records are produced and afterwards', async (t) => {
   const { node, client, dataDir } = await nodeWith(t, { 'retention.bytes': String(retentionBytes) })
   const watcher = watch(dataDir)
-  await write(client, loadBytes, (i) => `k${i}`)
+  await write(client, loadBytes, (i) => `k${i}`, (1000 * mb) / maxBytesPerSecond)
   const most = await watcher.stop()
   t.ok(most < 2 * 5 * mb + slackBytes, `at most ${Math.round(most / mb)} MB while ${loadBytes / mb} MB were written`)
   await spaceBack(dataDir)
