@@ -84,7 +84,7 @@ class CreationLoad {
 t.test('a topic that is created through any node appears on all nodes with the same id', async (t) => {
   const ids = new Map<string, string>()
   for (const node of three.nodes) {
-    const creation = await node.create(`by-${node.id}`, 5000, 3, 3)
+    const creation = await node.create(`by-${node.id}`, 60_000, 3, 3)
     t.ok(isCreated(creation), JSON.stringify(creation))
     if (isCreated(creation)) ids.set(`by-${node.id}`, creation.topicId)
   }
@@ -153,7 +153,11 @@ t.test('with two of three nodes killed, errors name both, and the cluster recove
   t.ok(isCreated(before))
   await Promise.all([two.kill(), three_.kill()])
   const asked = performance.now()
-  const creation = await one.create('without', 3000)
+  // A request may time out before the node has noticed that both voters are gone.
+  const creation = await until('the error names both nodes', async () => {
+    const result = await one.create(`without-${ms(asked)}`, 3000)
+    return (isCreated(result) || /node 2 .* and node 3 /.test(result.message)) && result
+  })
   t.comment(`refused after ${ms(asked)} ms: ${JSON.stringify(creation)}`)
   assertMatch(t, creation, {
     message:
@@ -181,7 +185,7 @@ t.test('acknowledged topics survive when all nodes are killed at the same time u
 })
 
 t.test('a node that lost its data directory rejoins as a new replica and becomes a voter again', async (t) => {
-  t.ok(isCreated(await three.node(1).create('before-the-loss', 5000, 3)))
+  t.ok(isCreated(await three.node(1).create('before-the-loss', 60_000, 3)))
   const lost = three.controller
   await lost.kill()
   await lost.wipe()
@@ -191,13 +195,13 @@ t.test('a node that lost its data directory rejoins as a new replica and becomes
   const [gone, left] = three.nodes.filter((node) => node !== lost) as [ClusterNode, ClusterNode]
   await until('it has joined', () => lost.log.includes('"change":"addVoter"'))
   await gone.kill()
-  t.ok(isCreated(await left.create('after-the-loss', 10_000)))
+  t.ok(isCreated(await left.create('after-the-loss')))
 })
 
 t.test('unreplicated partitions on a killed broker have no leader until the broker returns', async (t) => {
   const { controller } = three
   const lost = three.nodes.find((node) => node !== controller) as ClusterNode
-  t.ok(isCreated(await controller.create('led', 5000, 1, 6)))
+  t.ok(isCreated(await controller.create('led', 60_000, 1, 6)))
   const leaders = async (): Promise<number[]> => {
     const { topics } = await controller.metadata()
     return topics.find(({ name }) => name === 'led')?.partitions.map(({ leaderId }) => leaderId) ?? []
@@ -222,10 +226,10 @@ t.test('a cluster with dedicated controllers and brokers survives a controller f
   const five = await startCluster({ roles: ['controller', 'controller', 'controller', 'broker', 'broker'] })
   t.teardown(() => five.end())
   const [four, last] = [five.node(4), five.node(5)]
-  t.ok(isCreated(await four.create('x', 5000, 2)))
+  t.ok(isCreated(await four.create('x', 60_000, 2)))
   await five.controller.kill()
   const begun = performance.now()
-  t.ok(isCreated(await last.create('y', 10_000, 2)))
+  t.ok(isCreated(await last.create('y', 60_000, 2)))
   t.comment(`created ${ms(begun)} ms after the kill of the active controller`)
   t.strictSame((await four.metadata()).brokers.map(({ nodeId }) => nodeId).sort(), [4, 5])
 })

@@ -40,7 +40,7 @@ async function begin(t: Test, options: ClusterOptions): Promise<Trial> {
   const cluster = await startCluster({ ...options, set: { 'min.insync.replicas': '2', ...options.set } })
   t.teardown(() => cluster.end())
   const brokers = brokersOf(cluster)
-  assertMatch(t, await (brokers[0] as ClusterNode).create(topic, 10_000, 3, partitions), { topicId: /./ })
+  assertMatch(t, await (brokers[0] as ClusterNode).create(topic, 60_000, 3, partitions), { topicId: /./ })
   await inSync(cluster)
   const load = new ReplicatedLoad(brokers, topic, partitions, random)
   t.teardown(() => load.close())

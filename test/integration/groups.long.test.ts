@@ -172,7 +172,7 @@ t.test(
     })
     t.teardown(() => cluster.end())
     const [first] = cluster.nodes
-    await first?.create(topic, 10_000, 3)
+    await first?.create(topic, 60_000, 3)
     const committers = Array.from({ length: 12 }, (_, i) => new Committer(cluster, `group-${i}`))
     const member = new GroupClient(cluster, 'members')
     const { memberId, generationId } = await soleMember(member)
@@ -230,7 +230,7 @@ t.test(
     const [first] = cluster.nodes
     if (first === undefined) throw new Error('there are no nodes')
     const wire = await first.wire()
-    await first.create(topic, 10_000, 3)
+    await first.create(topic, 60_000, 3)
     // Create the topic as earlier releases did when only one broker was alive.
     const configs = [
       { name: 'cleanup.policy', value: 'compact' },

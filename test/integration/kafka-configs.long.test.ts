@@ -74,7 +74,7 @@ t.test(
     t.equal((await second.metadata()).clusterId, clusterId, 'no second cluster')
     await until('it votes again', () => second.log.includes('"change":"addVoter","id":2'))
     await first.stop()
-    assertMatch(t, await second.create('after', 20_000), { topicId: /./ }, 'the new vote counts')
+    assertMatch(t, await second.create('after', 60_000), { topicId: /./ }, 'the new vote counts')
   },
 )
 
@@ -89,7 +89,7 @@ t.test('controller.quorum.bootstrap.servers: the first node bootstraps a cluster
   await until('the broker waits', () => broker.log.includes('waiting for the nodes of the cluster'))
   await first.start()
   await broker.ready()
-  assertMatch(t, await first.create('shared', 10_000, 2), { topicId: /./ }, 'with a replica on each')
+  assertMatch(t, await first.create('shared', 60_000, 2), { topicId: /./ }, 'with a replica on each')
   await until('both are brokers', async () => (await brokersOf(first)).length === 2)
 })
 

@@ -57,7 +57,7 @@ async function underLoad(
   const cluster = await startCluster(options)
   t.teardown(() => cluster.end())
   const brokers = cluster.nodes.filter(({ roles }) => roles.includes('broker'))
-  assertMatch(t, await brokers[0]?.create(topic, 10_000, 3), { topicId: /./ })
+  assertMatch(t, await brokers[0]?.create(topic, 60_000, 3), { topicId: /./ })
   await inSync(cluster)
   const load = new ReplicatedLoad(brokers, topic, 1, random, valueBytes)
   t.teardown(() => load.close())

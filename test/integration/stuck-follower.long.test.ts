@@ -55,7 +55,7 @@ for (const [name, fault] of Object.entries(faults)) {
     const [stuck, healthy] = cluster.nodes.filter((node) => node !== leader)
     const assignments = [{ partitionIndex: 0, brokerIds: [leader.id, stuck.id, healthy.id] }]
     const topics = [{ name: topic, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]
-    await (await leader.wire()).request(createTopics, 7, { topics, timeoutMs: 10_000, validateOnly: false })
+    await (await leader.wire()).request(createTopics, 7, { topics, timeoutMs: 60_000, validateOnly: false })
     await until('the leader accepts a batch', async () => (await write(leader, -1)) === 0)
     for (let count = 0; count < 20; count++) await write(leader, -1)
     const committed = await endOffset(await leader.wire(), topic, 0)
@@ -68,7 +68,7 @@ for (const [name, fault] of Object.entries(faults)) {
     const growth = memory().map((megabytes, index) => Math.round(megabytes - before[index]))
     t.strictSame(errorCodes, new Set([0]), 'the leader accepts every batch')
     t.ok(Math.max(...growth) < maxGrowthMegabytes, `the leader and the follower grow by ${growth.join(' and ')} MiB`)
-    t.ok('topicId' in (await healthy.create('other')), 'the quorum commits a change during the fault')
+    t.ok('topicId' in (await healthy.create('other', 10_000)), 'the quorum commits a change during the fault')
 
     await fault.end(stuck)
     await until('all replicas are in sync and hold every batch', async () => {

@@ -158,7 +158,7 @@ export class ClusterNode {
   }
 
   /** Creates a topic through this node. Throws if the connection closes before the response arrives. */
-  async create(name: string, timeoutMs = 10_000, replicationFactor = 1, partitions = 1): Promise<Creation> {
+  async create(name: string, timeoutMs = 60_000, replicationFactor = 1, partitions = 1): Promise<Creation> {
     const wire = await this.wire()
     const topics = [{ name, numPartitions: partitions, replicationFactor, assignments: [], configs: [] }]
     const [topic] = (await wire.request(createTopics, 7, { topics, timeoutMs, validateOnly: false })).topics

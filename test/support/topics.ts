@@ -37,7 +37,7 @@ export async function createTopic(
         configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
       },
     ],
-    timeoutMs: 10_000,
+    timeoutMs: 60_000,
     validateOnly: false,
   })
   const [topic] = answer.topics

@@ -15,7 +15,7 @@ const limits = { connectTimeoutMs: hourMs, handshakeTimeoutMs: hourMs, closeAfte
 const start = (t: Test, nodeId: number, options: PeerNodeOptions = {}): Promise<TestPeer> =>
   startPeer((close) => t.teardown(close), { limits, ...options, nodeId })
 const ask = async (from: TestPeer, to: PeerTarget, service: PeerService, request: string): Promise<string> =>
-  textOf(await within(`the response to "${request}"`, from.peers.request(to, service, text(request), hourMs), 20_000))
+  textOf(await within(`the response to "${request}"`, from.peers.request(to, service, text(request), hourMs)))
 
 /** Starts a proxy to `peer` that stops forwarding responses on any connection that has received 100 kB. */
 async function congestedProxy(t: Test, peer: TestPeer) {

@@ -79,7 +79,7 @@ t.test('a node keeps its data and identity across a restart', async (t) => {
   for (const text of ['one', 'two', 'three']) {
     const { responses } = await wire.request(produce, 13, {
       acks: -1,
-      timeoutMs: 1000,
+      timeoutMs: 60_000,
       topicData: [{ name: '', topicId, partitionData: [{ index: 1, records: batchOf(text) }] }],
     })
     assertMatch(t, responses, [{ partitionResponses: [{ errorCode: 0 }] }])

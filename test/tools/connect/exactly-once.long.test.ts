@@ -217,7 +217,7 @@ t.test(
     const texts = configOf('events', { 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'refused' })
     const killed = { ...task, name: 'killed', texts, logger, connect: () => own }
     await runSink(definition, killed, stop.signal).catch(nothing)
-    t.strictSame(await within('the dead-letter record arrives', valuesOf(bootstrap, 'refused', 1), 10_000), ['100'])
+    t.strictSame(await within('the dead-letter record arrives', valuesOf(bootstrap, 'refused', 1)), ['100'])
     assertMatch(t, warnings[0], { reason: /continues at offset 100 instead of 0/ })
   },
 )

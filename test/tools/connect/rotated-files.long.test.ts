@@ -143,7 +143,7 @@ for (let run = 0; run < 3; run++)
         await reader.start()
         isRunning = true
       },
-      readAll: () => until('all lines are read', () => reader.lines.length >= written.length, 8000),
+      readAll: () => until('all lines are read', () => reader.lines.length >= written.length),
     }
     const reader = new Reader(run === 0 ? link : path)
     await writeFile(path, lines(1))

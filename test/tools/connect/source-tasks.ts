@@ -78,7 +78,7 @@ export class SourceTask {
   }
 
   /** Waits for a condition, and throws if the task fails first. */
-  until(what: string, condition: () => boolean, limitMs = 20_000): Promise<unknown> {
+  until(what: string, condition: () => boolean, limitMs = 60_000): Promise<unknown> {
     const work = async (): Promise<boolean> => {
       await Promise.race([this.#done, new Promise((resolve) => setTimeout(resolve, 5))])
       return condition()

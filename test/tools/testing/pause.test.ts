@@ -14,12 +14,12 @@ t.test('pausing a stopped node has no effect, and a paused node stays paused unt
   await act(nodes, 'start', '3', {})
   const wire = await Wire.open(Number(nodes.addresses[2]?.split(':')[1]))
   t.teardown(() => wire.close())
-  await within('a node that was down is not paused', wire.request(apiVersions, 0, {}), 20_000)
+  await within('a node that was down is not paused', wire.request(apiVersions, 0, {}))
 
   const isFenced = () => nodes.running.get(3)?.quorum.image.brokers.get(1)?.fenced
   await act(nodes, 'pause', '1', {})
   await act(nodes, 'heal', 'all', {})
-  await until('the paused node is fenced despite heal', isFenced, 20_000)
+  await until('the paused node is fenced despite heal', isFenced)
   await act(nodes, 'resume', '1', {})
   await until('the node is unfenced', () => isFenced() === false)
 })

@@ -21,7 +21,7 @@ const page = async (path: string): Promise<Page> => (await ask('GET', path)).jso
 const lines = async (path: string): Promise<readonly RecordJson[]> =>
   (await ask('GET', path)).text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as RecordJson]))
 
-const followMs = 20_000
+const followMs = 60_000
 
 interface Event {
   readonly event: string

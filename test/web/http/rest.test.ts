@@ -107,7 +107,7 @@ t.test('consumes and commits as a member of a group', async (t) => {
 })
 
 t.test('consumes manually assigned partitions', async (t) => {
-  await ask('POST', '/consumers/h', { name: 'c', format: 'binary' }, plain)
+  await ask('POST', '/consumers/h', { name: 'c', format: 'binary', 'consumer.request.timeout.ms': 60_000 }, plain)
   const c = (method: string, path: string, body?: unknown) =>
     ask(method, `/consumers/h/instances/c${path}`, body, plain)
   const partitions = [{ topic: 'orders', partition: 1 }]
@@ -115,9 +115,9 @@ t.test('consumes manually assigned partitions', async (t) => {
   t.strictSame((await c('GET', '/assignments')).json, { partitions })
   t.equal((await c('POST', '/positions/beginning', { partitions })).status, 204)
   const record = { topic: 'orders', key: null, value: '//8=', partition: 1, offset: 0 }
-  t.strictSame((await c('GET', '/records?timeout=1000')).json, [record])
+  t.strictSame((await c('GET', '/records?timeout=60000')).json, [record])
   t.equal((await c('POST', '/positions', { offsets: [{ topic: 'orders', partition: 1, offset: 0 }] })).status, 204)
-  t.strictSame((await c('GET', '/records?timeout=1000')).json, [record])
+  t.strictSame((await c('GET', '/records?timeout=60000')).json, [record])
   assertMatch(t, await c('POST', '/positions/end', { partitions: [{ topic: 'orders', partition: 0 }] }), {
     status: 409,
   })

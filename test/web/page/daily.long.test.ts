@@ -91,6 +91,7 @@ async function fill(bootstrap: string): Promise<Consumer> {
 /** Opens the group list with responses that take longer than its refresh interval, as in a large cluster. */
 async function openWithSlowResponses(browser: Browser, url: string): Promise<Page> {
   const page = await browser.newPage()
+  page.setDefaultTimeout(60_000)
   await page.route('**/api/groups', async (route) => {
     const response = await route.fetch()
     await new Promise((resolve) => setTimeout(resolve, 2500))

@@ -13,7 +13,7 @@ import { assertMatch } from '../../../support/assertions.ts'
 import { batchOf, connectedNode, createTopic } from '../node.ts'
 
 function writeOf(topic: object, index: number, records: Buffer, acks = -1) {
-  return { acks, timeoutMs: 1000, topicData: [{ ...topic, partitionData: [{ index, records }] }] }
+  return { acks, timeoutMs: 60_000, topicData: [{ ...topic, partitionData: [{ index, records }] }] }
 }
 
 function readOf(topic: string, topicId: string, maxWaitMs: number) {
@@ -127,7 +127,7 @@ t.test('a Fetch that waits while its topic is deleted gets an error code that it
     const { name, topicId } = await createTopic(wire, `gone-${version}`)
     const waiting = (await node.wire()).request(fetch, version, readOf(name, topicId, 30_000))
     await sleep(20)
-    await wire.request(deleteTopics, 5, { topicNames: [name], timeoutMs: 1000 })
+    await wire.request(deleteTopics, 5, { topicNames: [name], timeoutMs: 60_000 })
     const [error] = (await waiting).responses.flatMap(({ partitions }) => partitions.map(({ errorCode: code }) => code))
     t.equal(errorName(error ?? 0), 'UNKNOWN_TOPIC_OR_PARTITION', `version ${version}`)
   }

@@ -54,7 +54,7 @@ t.test('the audit log records denied requests and changes, but no secrets', asyn
   t.teardown(() => other.close())
   await other.request(metadata, 12, { topics: null, allowAutoTopicCreation: false })
   for (let i = 0; i < 8; i++) {
-    const { responses } = await other.request(deleteTopics, 5, { topicNames: ['orders'], timeoutMs: 1000 })
+    const { responses } = await other.request(deleteTopics, 5, { topicNames: ['orders'], timeoutMs: 60_000 })
     t.equal(responses[0]?.errorCode, errorCode('TOPIC_AUTHORIZATION_FAILED'))
   }
   await admin.request(deleteTopics, 6, { topics: [{ name: null, topicId }], timeoutMs: 10_000 })

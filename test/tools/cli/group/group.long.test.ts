@@ -244,7 +244,7 @@ t.test('lag --watch prints updates until it is interrupted', async (t) => {
   const patient = await member('lag --watch --interval 3600 --json')
   await until('its first reading', () => patient.stdout() !== '')
   patient.process.kill('SIGINT')
-  assertMatch(t, await within('its end', patient.ended, 10_000), { code: 130 })
+  assertMatch(t, await within('its end', patient.ended), { code: 130 })
 })
 
 t.test('suggests a similar name when a topic or group name is misspelled', async (t) => {
