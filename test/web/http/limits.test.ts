@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, Server, type Socket } from 'node:net'
 import { Hono } from 'hono'
-import t from 'tap'
+import t, { type Test } from 'tap'
 import { clientDeps } from '../../../lib/client/api/open-cluster.ts'
 import { HttpListener } from '../../../lib/web/http/listener.ts'
 import { HttpServer } from '../../../lib/web/http/server.ts'
@@ -12,11 +12,11 @@ import { assertMatch, assertRejects } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { askAt } from './node-http.ts'
 
-t.test('closes slow and idle connections, and keeps serving other clients', async (t) => {
+/** Starts a server with the given limits. `open` connects to the server and sends a text. */
+async function serve(t: Test, limits: ConstructorParameters<typeof HttpServer>[2]) {
   const options = { bootstrap: () => [], allowedHosts: [], node: undefined }
   const errors: string[] = []
   const deps = { ...clientDeps(), logger: { ...silentLogger, error: (_: object, text: string) => errors.push(text) } }
-  const limits = { headersTimeout: 200, connectionsCheckingInterval: 50, maxHeaderSize: 4096 }
   const listener = new HttpListener(() => Promise.resolve(new HttpServer(options, deps, limits)), silentLogger)
   t.teardown(() => listener.stop())
   const port = await listener.bind({ host: '127.0.0.1', port: 0 })
@@ -26,9 +26,18 @@ t.test('closes slow and idle connections, and keeps serving other clients', asyn
     t.teardown(() => socket.destroy())
     return socket.on('error', () => undefined).resume()
   }
+  return { ask, open, errors }
+}
+
+t.test('closes a connection that does not complete its headers', async (t) => {
+  const { open, errors } = await serve(t, { headersTimeout: 200, connectionsCheckingInterval: 50 })
   const half = open('GET /health HTTP/1.1\r\nHost: localhost\r\n')
   await until('the connection with the partial request is closed', () => half.destroyed)
+  t.strictSame(errors, [])
+})
 
+t.test('closes idle connections, and keeps serving other clients', async (t) => {
+  const { ask, open, errors } = await serve(t, { headersTimeout: 0, maxHeaderSize: 4096 })
   const headers = 'Host: localhost\r\nContent-Length: 9\r\nExpect: 100-continue'
   const leaving = open(`POST /topics/orders/records HTTP/1.1\r\n${headers}\r\n\r\nhalf`)
   await once(leaving, 'data')
