@@ -90,7 +90,7 @@ t.test('an application that commits its records before it flushes a batch fails'
     }`
   assertMatch(
     t,
-    await check('batches', program, ['--out', 'invoices', '--expect', 'at-least-once', '--seconds', '14']),
+    await check('batches', program, ['--out', 'invoices', '--expect', 'at-least-once', '--seconds', '60']),
     {
       code: 1,
       stdout: /RED {2}Missing output[^]*batches\.cjs was killed[^]*Commit an offset/,
