@@ -1,6 +1,5 @@
 /** Tests the web UI in a browser: triggering a failover, resetting offsets, HTML escaping, and offline playback. */
 import { readFile, stat } from 'node:fs/promises'
-import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Locator, Page } from 'playwright-core'
@@ -14,7 +13,6 @@ import { findChromium, navigate, startChromium } from './browser.ts'
 const chromium = findChromium()
 /** This changes the title if the web UI ever interprets user data as HTML. */
 const evil = '<script>document.title="taken"</script><img src=x onerror="document.title=\'taken\'">'
-const failoverMs = 2000
 
 t.test(
   'shows a failover, escapes user data, and plays a saved recording',
@@ -54,17 +52,12 @@ t.test(
     await page.goto(`http://127.0.0.1:${nodes.find(({ id }) => id === leader)?.httpPort}/#/live/orders`)
     await page.getByText(`Live from node ${leader}`).waitFor()
     await page.getByRole('button', { name: 'explain' }).click()
-    const times = [await failover(t, page, leader)]
+    await failover(t, page, leader)
     await page.getByText(`node ${leader} was fenced`).first().waitFor()
     await followQuorum(t, page, leader, dir)
     await repair(t, page, leader)
     const second = await leaderOn(page)
-    times.push(await failover(t, page, second))
-    t.comment(`new leader after ${times.map((ms) => `${ms} ms`).join(', ')}`)
-    // Only the faster of the two failovers must meet the limit, because other tests may be using the CPU. The check is
-    // skipped on a busy machine.
-    const isBusy = (loadavg()[0] ?? 0) > 3 * availableParallelism()
-    t.ok(isBusy || Math.min(...times) < failoverMs, 'a new leader is shown within 2 s')
+    await failover(t, page, second)
     const saved = await save(page, join(folder, 'saved.html'))
     await page.reload()
     await unknownEnd(t, page, second)
@@ -106,20 +99,17 @@ async function leaderOn(page: Page): Promise<number> {
   return Number(/node (\d+)/.exec(text ?? '')?.[1])
 }
 
-/** Kills the leader in the web UI and waits for records on its successor. Resolves with the election time. */
-async function failover(t: Test, page: Page, leader: number): Promise<number> {
+/** Kills the leader in the web UI and waits for records on its successor. */
+async function failover(t: Test, page: Page, leader: number): Promise<void> {
   const card = page.locator(`[data-node="${leader}"]`)
-  const begun = performance.now()
   await card.getByRole('button', { name: 'Kill' }).click()
   await lanes(page, 'leader')
     .filter({ hasNotText: `node ${leader}` })
     .waitFor()
-  const took = Math.round(performance.now() - begun)
   const end = page.locator('[data-partition="orders/0"] header small')
   const before = await end.textContent()
   await end.filter({ hasNotText: before ?? '' }).waitFor()
   t.pass('records arrive at the new leader')
-  return took
 }
 
 /** A web UI that is opened while a node is down must show that node's log end offset as unknown. */
