@@ -12,10 +12,12 @@ import { freePort } from '../../lib/tools/local-cluster/port-search.ts'
 import { stdoutOf } from '../support/children.ts'
 import { ClusterNode, ClusterProcesses } from '../support/cluster-processes.ts'
 import { runCommand } from '../support/commands.ts'
+import { within } from '../support/waiting.ts'
 import { recordsOf } from '../tools/backup/support.ts'
 
 const [, , folder = ''] = process.argv
 const partitions = 30
+const hourMs = 3_600_000
 /** The disks of the new nodes in MB. An equal share of the data, which is 45 MB, does not fit on the first one. */
 const diskMb = new Map([
   [4, 30],
@@ -32,8 +34,11 @@ const cluster = new ClusterProcesses(folder, nodes, () => ({
   'min.insync.replicas': '2',
   'samsa.disk.reserve.bytes': '1000000',
   // A write that waits for one of these timeouts fails the test, but a busy machine fences nothing.
-  'broker.session.timeout.ms': '60000',
-  'controller.quorum.fetch.timeout.ms': '10000',
+  'broker.session.timeout.ms': String(hourMs),
+  'controller.quorum.fetch.timeout.ms': String(hourMs),
+  'replica.lag.time.max.ms': String(hourMs),
+  // The long lag time would otherwise disable this default.
+  'samsa.slow.broker.handling.enable': 'true',
 }))
 for (const [id, size] of diskMb) {
   mkdirSync(cluster.node(id).dataDir)
@@ -46,7 +51,8 @@ const bootstrapServers = nodes
   .slice(0, 3)
   .map(({ port }) => `127.0.0.1:${port}`)
   .join()
-const [admin, producer] = [new Admin({ bootstrapServers }), new Producer({ bootstrapServers })]
+const admin = new Admin({ bootstrapServers })
+const producer = new Producer({ bootstrapServers, requestTimeoutMs: hourMs, deliveryTimeoutMs: 2 * hourMs })
 let phase = 'start'
 
 async function samsa(line: string) {
@@ -69,17 +75,24 @@ for (let n = 0; n < 30; n++)
 const acknowledged: string[] = []
 const longestWaitMs: Record<string, number> = {}
 const leastFreeBytes: Record<number, number> = {}
+const writes: Promise<void>[] = []
 let isRunning = true
+
+async function write(n: number): Promise<void> {
+  const [sentIn, sentAt] = [phase, performance.now()]
+  await producer.send('live', { partition: n % partitions, value: String(n) })
+  longestWaitMs[sentIn] = Math.max(longestWaitMs[sentIn] ?? 0, Math.round(performance.now() - sentAt))
+  acknowledged.push(String(n))
+}
+
+/** Writes to every partition and waits for all writes so far, so that the next step cannot release a stalled write. */
+async function expectProgress(when: string): Promise<void> {
+  for (let i = 0; i < partitions; i++) writes.push(write(writes.length))
+  await within(`all writes are acknowledged ${when}`, Promise.all(writes))
+}
 
 /** Writes to every partition at a fixed rate, without waiting for earlier writes. */
 async function load(): Promise<void> {
-  const write = async (n: number): Promise<void> => {
-    const [sentIn, sentAt] = [phase, performance.now()]
-    await producer.send('live', { partition: n % partitions, value: String(n) })
-    longestWaitMs[sentIn] = Math.max(longestWaitMs[sentIn] ?? 0, Math.round(performance.now() - sentAt))
-    acknowledged.push(String(n))
-  }
-  const writes: Promise<void>[] = []
   while (isRunning) {
     for (let i = 0; i < 10; i++) writes.push(write(writes.length))
     for (const id of diskMb.keys()) {
@@ -93,8 +106,10 @@ async function load(): Promise<void> {
 
 const loading = load()
 for (const id of diskMb.keys()) await cluster.node(id).start()
+await expectProgress('after the new nodes have started')
 phase = 'rebalance'
 const { brokers: grown } = await samsa('cluster rebalance --concurrent-moves 2')
+await expectProgress('after the rebalance')
 const { stderr: rejection } = await runCommand(['reassign', 'execute', '--brokers', '4,5,6', '-b', bootstrapServers])
 
 phase = 'restarts'
@@ -102,21 +117,26 @@ phase = 'restarts'
 const leading: number[] = []
 for (const node of nodes) {
   await samsa(`cluster maintenance enable ${node.id} --wait 60`)
+  await expectProgress(`while node ${node.id} is in maintenance mode`)
   await node.stop()
+  await expectProgress(`while node ${node.id} is stopped`)
   await node.start()
   const { brokers, controllerId } = await samsa('cluster describe')
   if (controllerId === node.id || brokers[node.id - 1].leaders > 0) leading.push(node.id)
   await samsa(`cluster maintenance disable ${node.id} --wait 60`)
+  await expectProgress(`after node ${node.id} has returned`)
 }
 const leadersOfSix = await leaderCounts()
 
 phase = 'decommission'
 await samsa('cluster decommission 4 5 6')
+await expectProgress('after the new nodes were drained')
 for (const id of diskMb.keys()) await cluster.node(id).stop()
 await samsa('cluster decommission 4 5 6 --wait 60')
 await samsa('cluster rebalance')
 const leadersOfThree = await leaderCounts()
 isRunning = false
+await expectProgress('after the cluster has shrunk')
 await loading
 
 const client = openCluster({ bootstrapServers })
