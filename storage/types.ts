@@ -203,6 +203,8 @@ export type DiskFault = 'pass' | 'full' | { readonly delayMs: Millis }
 /** A source of injected disk faults for cluster tests. It is consulted before each write. */
 export interface DiskFaults {
   write(): DiskFault
+  /** Blocks the event loop, as a synchronous write to a slow disk does. Without it, such a write is only deferred. */
+  readonly block?: ((delayMs: number) => void) | undefined
 }
 
 /**
@@ -223,8 +225,8 @@ export interface LogStore {
   readonly state: StoreState
   /** Whether a read, a write, or a call of `flush` has been in progress for several seconds. */
   readonly isStalled: boolean
-  /** Sets the listener for the writes that wait for the disk in the thread pool. */
-  onPendingWrite(listener: (write: Promise<void>) => void): void
+  /** Sets the listener for pending writes. It is called at least for each write that takes longer than 100 ms. */
+  onPendingWrite(listener: (write: Promise<void>, ageMs: number) => void): void
   /** The size of the appends of all logs that are not stored yet. */
   readonly unstoredBytes: number
   /**

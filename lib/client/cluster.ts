@@ -311,8 +311,11 @@ export class Cluster {
       ]),
     )
     const responsive = [...addresses].filter(([name]) => this.#isResponsive(name))
+    // An outdated broker accepts connections and then closes them, so the most recently closed one comes last.
+    const closed = [...this.#open.values()].flatMap(({ isOpen, address }) => (isOpen ? [] : address))
+    const rankOf = (name: string): number => (this.#isResponsive(name) ? -1 : closed.lastIndexOf(name))
     const order = [...new Map([...responsive, ...addresses]).entries()].sort(
-      ([a], [b]) => Number(a === lastChoice) - Number(b === lastChoice),
+      ([a], [b]) => Number(a === lastChoice) - Number(b === lastChoice) || rankOf(a) - rankOf(b),
     )
     const attempts = Array.from(
       order,

@@ -21,6 +21,8 @@ export interface ClusterSnapshot {
   /** The nodes that are known to be running and to have the current metadata. */
   readonly liveNodes: ReadonlySet<NodeId>
   readonly partitions: readonly ReplicatedPartition[]
+  /** Each slow node, and the two ends of each bad link. */
+  readonly faults?: readonly { readonly nodes: readonly NodeId[] }[]
 }
 
 /** The consequences of stopping a node. It is safe to stop if `reasons` is empty. */
@@ -45,9 +47,25 @@ export function stopVerdict(nodeId: NodeId, cluster: ClusterSnapshot): StopVerdi
   const silent = cluster.unfencedBrokers.filter((id) => id !== nodeId && !cluster.liveNodes.has(id))
   const unsettled = silent.map((id) => `Broker ${id} is not fenced, but it does not have the current metadata.`)
   return {
-    reasons: [...verdicts.flatMap(({ reasons }) => reasons), ...unsettled],
+    reasons: [...verdicts.flatMap(({ reasons }) => reasons), ...unsettled, ...faultReasons(nodeId, cluster)],
     warnings: verdicts.flatMap(({ warnings }) => warnings),
   }
+}
+
+/** Names the faults that the cluster can only work around with the help of this node. */
+function faultReasons(nodeId: NodeId, cluster: ClusterSnapshot): readonly string[] {
+  const { faults = [], voters, partitions } = cluster
+  return faults.flatMap(({ nodes }) => {
+    // A fault takes one member from each group that includes all its nodes, because only one end of a link can count.
+    const needs = (members: readonly NodeId[], minimum: number): boolean =>
+      [nodeId, ...nodes].every((id) => members.includes(id)) &&
+      members.filter((id) => id !== nodeId && cluster.liveNodes.has(id)).length === minimum
+    const isNeeded =
+      needs(voters, majorityOf(voters)) || partitions.some(({ isr, minInsyncReplicas }) => needs(isr, minInsyncReplicas))
+    if (nodes.includes(nodeId) || !isNeeded) return []
+    const fault = nodes.length === 1 ? `${nodeNames(nodes)} is slow` : `the link between ${nodeNames(nodes)} is slow or broken`
+    return `The cluster needs this node while ${fault}.`
+  })
 }
 
 /** Returns how many more voters can fail before the quorum loses its majority. */

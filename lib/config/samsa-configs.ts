@@ -104,6 +104,11 @@ export const samsaConfigs = {
     'Whether leaders remove slow followers from the ISR early, and hand over if they are slow or cut off themselves. With `false`, writes wait for a slow broker as in Kafka, and `samsa status` still names it. The default is `true`, unless `replica.lag.time.max.ms` is above 30000. Set the same value on all brokers.',
     { importance: 'high' },
   ),
+  'samsa.blocking.writes.enable': define(
+    'boolean',
+    'false',
+    'Whether small writes to the disk run on the event loop instead of the thread pool. That takes less CPU time, but a node whose disk stalls then stops responding, and its clients wait for their own timeouts.',
+  ),
   'samsa.http.listener': define(
     'string',
     null,

@@ -11,6 +11,7 @@ const tasks: Task[] = []
 const lastTasks: Task[] = []
 let isInPass = false
 let hasMicrotask = false
+const noBytes = Buffer.alloc(0)
 const resolved = Promise.resolve()
 
 /** A function that runs once at the end of the current pass, no matter how often it is scheduled. */
@@ -57,6 +58,11 @@ export function runPass(receive: Receive, length: number, bytes: Buffer): void {
   } finally {
     runTasks()
   }
+}
+
+/** Calls `complete`, which handles a finished disk write, and then the tasks that it has scheduled. */
+export function runInPass(complete: () => void): void {
+  runPass(complete, 0, noBytes)
 }
 
 function runInMicrotask(): void {

@@ -1,7 +1,9 @@
 /**
- * Decides which writes may block the event loop. A small write to the page cache is faster than a handoff to the thread
- * pool. However, when the disk stalls, as cloud volumes do for seconds, the kernel blocks writers. The event loop must
- * keep running then, because heartbeats, elections and cached reads do not need the disk.
+ * Decides which writes may block the event loop if `samsa.blocking.writes.enable` is set.
+ *
+ * A small write to the page cache is faster than a handoff to the thread pool. However, when the disk stalls, as cloud
+ * volumes do for seconds, the kernel blocks writers. The event loop should keep running then, because heartbeats,
+ * elections and cached reads do not need the disk.
  *
  * Only writes are evidence. A slow fsync does not show that a write would have blocked, and writes use the thread pool
  * during an fsync anyway.
@@ -67,7 +69,7 @@ export class DiskPace {
   }
 
   /** Measures a write of `bytes` in the thread pool. The kernel may throttle a large write on a healthy disk. */
-  watch(writing: Promise<void>, bytes: number): void {
+  watch(writing: PromiseLike<void>, bytes: number): void {
     if (bytes > directBytes) return
     const began = this.#runningClock.monotonic()
     const ended = (): void => {

@@ -97,6 +97,10 @@ export class FaultyReserve implements SpaceReserve, DiskFaults {
     return fault === 'full' && this.#isReleased ? 'pass' : fault
   }
 
+  get block(): DiskFaults['block'] {
+    return this.#faults.block?.bind(this.#faults)
+  }
+
   async hold(spareBytes: number): Promise<boolean> {
     if (this.#faults.write() === 'full') return false
     this.#isReleased = false

@@ -12,6 +12,10 @@ export function faultyFolder(folder: FileFolder, faults: DiskFaults, clock: Cloc
         const fault = faults.write()
         if (fault === 'full') throw new StorageError('full', 'no space left on the device (injected fault)')
         if (fault === 'pass') return file.write(parts, offset, now)
+        if (now && faults.block !== undefined) {
+          faults.block(fault.delayMs)
+          return file.write(parts, offset, now)
+        }
         return delay(fault.delayMs).then(() => file.write(parts, offset, false))
       },
       async sync() {

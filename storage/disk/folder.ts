@@ -1,5 +1,14 @@
 /** Append-only files, in a directory or in memory. Operating system errors are passed through unchanged. */
 import { isPooled } from '../../lib/common/buffer-pool.ts'
+import { Later, laterOf } from '../../lib/io/later.ts'
+
+/** A write in the thread pool. A Later saves the produce path its promises. */
+export type Writing = Promise<void> | Later<void>
+
+/** Returns a write as a Later. */
+export function asLater(writing: Writing): Later<void> {
+  return writing instanceof Later ? writing : laterOf(writing)
+}
 
 /** An append-only file. */
 export interface GrowingFile {
@@ -8,7 +17,7 @@ export interface GrowingFile {
    * The method returns undefined if the write has already completed. A failed write may leave some bytes in the file.
    * Parts in pooled memory are overwritten after the write.
    */
-  write(parts: readonly Buffer[], offset: number, now: boolean): Promise<void> | undefined
+  write(parts: readonly Buffer[], offset: number, now: boolean): Writing | undefined
   /** Reads into the parts until they are full or the file ends. Resolves with the number of bytes read. */
   read(parts: readonly Buffer[], offset: number): Promise<number>
   /** Reads into `target` until it is full or the file ends. Blocks the event loop. */
@@ -33,7 +42,7 @@ export interface FileFolder {
   open(name: string): GrowingFile
   /** Creates a file; blocks the event loop. */
   create(name: string): GrowingFile
-  /** Creates the file `SUBFOLDER/NAME` in the thread pool, and the subfolder if it is missing. */
+  /** Creates a file in the thread pool, and its subfolder if it has one that is missing. */
   createNested(name: string): Promise<void>
   /** Deletes a file, or a subfolder with its files, if it exists. */
   remove(name: string): Promise<void>

@@ -11,6 +11,7 @@ import { type Entry, entryKind, headerBytes, type Position } from './entry.ts'
 import type { Journal } from './journal.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import type { StorageError, WriteDone } from '../types.ts'
+import { asLater, type Writing } from '../disk/folder.ts'
 import type { StallDetector } from '../disk/stall-detector.ts'
 import type { DirectWrite } from '../segment-files/direct-files.ts'
 import type { Reference } from '../segment-files/reference.ts'
@@ -215,14 +216,14 @@ export class WriteQueue {
     for (const group of groups) reject(group, error)
   }
 
-  /** Writes the queued groups. Small writes to a healthy disk complete synchronously. */
+  /** Writes the queued groups. A write may complete synchronously. */
   #writeGroups(): void {
     while (!this.#writing && this.stopped === undefined) {
       const group = this.#groups[0]
       if (group === undefined) return
       if (group.position > this.#allowedEnd) return this.#hold()
       this.#writing = true
-      let writing: Promise<void> | undefined
+      let writing: Writing | undefined
       try {
         const { entries, direct, directBytes } = group
         writing =
@@ -245,14 +246,18 @@ export class WriteQueue {
     if (this.#held === undefined) void this.#stalls.watch((this.#held = deferred()).promise)
   }
 
-  #awaitWrite(writing: Promise<void>, group: Group): void {
-    this.#stalls.onPendingWrite?.(writing)
-    void this.#stalls.watch(writing).then(
+  #awaitWrite(writing: Writing, group: Group): void {
+    this.#stalls.writeBegan()
+    asLater(writing).listen(
       () => {
+        this.#stalls.writeEnded()
         this.#written(group)
-        this.#write.schedule()
+        if (this.#groups.length > 0) this.#write.schedule()
       },
-      (error: unknown) => this.#failed(error),
+      (error) => {
+        this.#stalls.writeEnded()
+        this.#failed(error)
+      },
     )
   }
 

@@ -3,6 +3,7 @@
  * files in its flushes, so a direct write has the same order and durability as any journal entry.
  */
 import { forEachLimited } from '../../lib/io/concurrency.ts'
+import { asLater, type Writing } from '../disk/folder.ts'
 import type { FileIdentity } from './segment-file.ts'
 import { concurrentSyncs, isMissing, type SegmentFolder } from './segment-folder.ts'
 
@@ -35,7 +36,8 @@ export class DirectFiles {
   }
 
   /** Performs all writes, like `GrowingFile.write`. After a failure, none of them is still in flight. */
-  write(writes: readonly DirectWrite[], now: boolean): Promise<void> | undefined {
+  write(writes: readonly DirectWrite[], now: boolean): Writing | undefined {
+    if (writes.length === 1) return this.#write(writes[0] as DirectWrite, now)
     if (!now) return forEachLimited(writes, concurrentWrites, async (write) => this.#write(write, false))
     for (let i = 0; i < writes.length; i++) {
       const writing = this.#write(writes[i] as DirectWrite, true)
@@ -44,13 +46,16 @@ export class DirectFiles {
     return undefined
   }
 
-  #write({ file, fileOffset, batches }: DirectWrite, now: boolean): Promise<void> | undefined {
+  #write({ file, fileOffset, batches }: DirectWrite, now: boolean): Writing | undefined {
     // Track the file before the write, because even after a failed write the file stays open until it is synced.
     if (fileOffset > 0 && !this.#unsynced.has(file)) this.#unsynced.set(file, false)
+    const writing = this.#folder.write(file, batches, fileOffset, now)
+    if (writing === undefined) return undefined
     // Add the file again after the write, because an fsync that ran concurrently may not have covered the write.
-    return this.#folder
-      .write(file, batches, fileOffset, now)
-      ?.finally(() => this.#unsynced.set(file, fileOffset === 0 || this.#unsynced.get(file) === true))
+    const track = (): void => void this.#unsynced.set(file, fileOffset === 0 || this.#unsynced.get(file) === true)
+    const result = asLater(writing)
+    result.listen(track, track)
+    return result
   }
 
   /** Makes all completed writes survive a power loss. */

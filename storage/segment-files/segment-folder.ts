@@ -1,7 +1,7 @@
 /** The `segments` folder of a store, which has a subfolder for each log that has files. */
 import type { Offset, TopicId, TopicPartition } from '../../lib/common/ids.ts'
 import { forEachLimited, Semaphore } from '../../lib/io/concurrency.ts'
-import type { FileFolder, GrowingFile } from '../disk/folder.ts'
+import type { FileFolder, GrowingFile, Writing } from '../disk/folder.ts'
 import { storageError } from '../leveldb/database.ts'
 import type { LogNumber } from '../leveldb/keys.ts'
 import { emptyFile, type FileIdentity, type SegmentFile } from './segment-file.ts'
@@ -52,7 +52,7 @@ export class SegmentFolder {
   }
 
   /** Writes to a file, which is created if `offset` is 0. See `GrowingFile.write`. */
-  write(file: FileIdentity, parts: readonly Buffer[], offset: number, now: boolean): Promise<void> | undefined {
+  write(file: FileIdentity, parts: readonly Buffer[], offset: number, now: boolean): Writing | undefined {
     if (offset > 0) return this.open(file).write(parts, offset, now)
     return this.disk.createNested(this.pathOf(file)).then(() => this.open(file).write(parts, 0, false))
   }

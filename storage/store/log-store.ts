@@ -168,7 +168,7 @@ export class NodeLogStore implements LogStore, LogHost {
     return this.stalls.isStalled
   }
 
-  onPendingWrite(listener: (write: Promise<void>) => void): void {
+  onPendingWrite(listener: (write: Promise<void>, ageMs: number) => void): void {
     this.stalls.onPendingWrite = listener
   }
 
@@ -405,6 +405,7 @@ export class NodeLogStore implements LogStore, LogHost {
       if (!(error instanceof StorageError && error.kind === 'full')) throw error
     }
     this.queue.stop(closed)
+    this.stalls.close()
   }
 
   async #markClosed(closed: StorageError): Promise<void> {

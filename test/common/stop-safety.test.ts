@@ -68,3 +68,15 @@ t.test('only live voters count towards the fault tolerance', async (t) => {
   )
   t.strictSame(tolerated, [0, 0, 1, 0, 1, 2, 1, 0])
 })
+
+t.test('a node must not stop while the others depend on a bad link or a slow node', async (t) => {
+  const link = blocked('The cluster needs this node while the link between nodes 2 and 3 is slow or broken.')
+  const whole = [partition([1, 2, 3], [1, 2, 3], 2)]
+  const withFault = (...nodes: number[]) => ({ faults: [{ nodes }] })
+  t.strictSame(verdict(whole, withFault(2, 3)), link)
+  t.strictSame(verdict([], { ...withFault(2, 3), voters: [1, 2, 3] }), link)
+  t.strictSame(verdict(whole, withFault(2)), blocked('The cluster needs this node while node 2 is slow.'))
+  t.strictSame(verdict(whole, withFault(1, 2)), safe, 'an end of the link may stop')
+  t.strictSame(verdict(whole, withFault(3, 4)), safe, 'no partition uses the link')
+  t.strictSame(verdict([partition([1, 2, 3, 4], [1, 2, 3, 4], 2)], withFault(2, 3)), safe, 'a replica is spare')
+})

@@ -6,12 +6,14 @@ import type { NodeId } from '../../common/ids.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { isUnfenced, nodesInMaintenance } from './broker-state.ts'
 import { type VerdictsOf, withoutProbations } from './broker-verdicts.ts'
+import type { Decision, DecisionInputs } from './decision.ts'
+import type { ControllerResponses } from './requests.ts'
 
 /**
  * Returns the links that one end considers slow, and the other end does not consider good. One complaint is not enough,
  * because the other end may have stopped, and is then about to be fenced. A slow broker explains all its links.
  */
-export function badLinks(image: MetadataImage, verdictsOf: VerdictsOf): readonly (readonly [NodeId, NodeId])[] {
+function badLinks(image: MetadataImage, verdictsOf: VerdictsOf): readonly (readonly [NodeId, NodeId])[] {
   const currentOf = withoutProbations(verdictsOf)
   return [...image.brokers.keys()].flatMap((id) => {
     const reported = currentOf(id)
@@ -22,6 +24,13 @@ export function badLinks(image: MetadataImage, verdictsOf: VerdictsOf): readonly
       return other.slowPeers.includes(id) && peer < id ? [] : [[id, peer] as const]
     })
   })
+}
+
+/** Lists the slow brokers and the bad links. */
+export function listFaults(image: MetadataImage, { verdictsOf = () => undefined }: DecisionInputs): Decision<ControllerResponses['listFaults']> {
+  const slow = [...image.brokers.keys()].filter((id) => withoutProbations(verdictsOf)(id)?.own === 'slow')
+  const faults = [...slow.map((id) => [id]), ...badLinks(image, verdictsOf)].map((nodes) => ({ nodes }))
+  return { records: [], atomic: true, response: { faults } }
 }
 
 /** Returns one end of each bad link. It keeps the choices in `previous`, so that a lasting fault moves leaders once. */

@@ -5,6 +5,7 @@ import { alterConfigs } from './alter-configs.ts'
 import { alterPartition } from './alter-partition.ts'
 import { alterPartitionReassignments } from './alter-partition-reassignments.ts'
 import { alterCredentials, alterQuotas, createAcls, deleteAcls } from './alter-security.ts'
+import { listFaults } from './bad-links.ts'
 import { balanceLeaders } from './balance-leaders.ts'
 import { electBestReplicas } from './best-replica.ts'
 import { brokerHeartbeat, fenceBroker, registerBroker, unregisterBroker } from './brokers.ts'
@@ -57,6 +58,8 @@ function* decideKind(
       return yield* brokerHeartbeat(image, request, inputs)
     case 'fenceBroker':
       return yield* fenceBroker(image, request, inputs)
+    case 'listFaults':
+      return listFaults(image, inputs)
     case 'replaceSlowLeader':
       return yield* replaceSlowLeader(image, request, inputs)
     case 'alterPartition':

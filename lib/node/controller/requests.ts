@@ -259,6 +259,8 @@ const decidedApis = {
       committedEndOffset: [21, optional(offset)],
     },
   ),
+  /** Lists each slow broker, and the two ends of each bad link. */
+  listFaults: call(81, {}, { faults: [1, list(message({ nodes: [1, list(nodeId)] }))] }),
   /** Moves leadership away from a broker that is slow or cut off. Sent by the active controller itself. */
   replaceSlowLeader: call(80, { brokerId: [1, nodeId] }, {}),
   /**

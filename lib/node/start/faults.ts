@@ -92,6 +92,10 @@ export class NodeFaults implements FaultControl, PeerFaults, DiskFaults {
     return this.#disk
   }
 
+  block(delayMs: number): void {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
+  }
+
   #decide({ isCut, lostPerMillion, decision }: DirectionFaults): FaultDecision {
     if (isCut || (lostPerMillion > 0 && this.#random.below(million) < lostPerMillion)) return 'drop'
     return decision

@@ -7,7 +7,7 @@ import type { Clock } from '../../common/deps.ts'
 import { ApiError } from '../../common/errors.ts'
 import type { Millis, NodeId } from '../../common/ids.ts'
 import { plural } from '../../common/quantities.ts'
-import { type StopVerdict, stopVerdict } from '../../common/stop-safety.ts'
+import { type ClusterSnapshot, type StopVerdict, stopVerdict } from '../../common/stop-safety.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import { leaderRules } from '../controller/leader-rules.ts'
 import type { NodeQuorum } from '../quorum/quorum.ts'
@@ -45,12 +45,14 @@ export async function ownStopVerdict(
     const { quorum: view, liveNodes } = await quorumLiveness(describe, 'new', clock)
     if (!liveNodes.has(nodeId) && quorum.image.endOffset < view.highWatermark)
       return { reasons: ['The metadata of this node is out of date.'], warnings: [] }
+    const faults = await knownFaults(quorum)
     const { brokers, topicsById } = quorum.image
     const { minInSync } = leaderRules(quorum.image, config)
     return stopVerdict(nodeId, {
       voters: view.voters.map(({ id }) => id),
       unfencedBrokers: [...brokers.values()].flatMap(({ brokerId, fenced }) => (fenced ? [] : brokerId)),
       liveNodes,
+      faults,
       partitions: [...topicsById.values()].flatMap(({ name, partitions }) => {
         const minInsyncReplicas = minInSync(name)
         return partitions.map(({ leader, replicas, isr, addingReplicas: adding }) => ({
@@ -66,5 +68,15 @@ export async function ownStopVerdict(
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     return { reasons: ['The node has no contact with an active controller.'], warnings: [] }
+  }
+}
+
+/** Returns the slow brokers and bad links. A controller of an earlier release cannot list them. */
+async function knownFaults(quorum: NodeQuorum): Promise<NonNullable<ClusterSnapshot['faults']>> {
+  try {
+    return (await quorum.request({ kind: 'listFaults' }, controllerTimeoutMs)).faults
+  } catch (error) {
+    if (error instanceof ApiError && error.error === 'UNSUPPORTED_VERSION') return []
+    throw error
   }
 }

@@ -250,6 +250,7 @@ async function openNodeStore(context: NodeContext): Promise<Store> {
     ...context.limits?.store,
     limits: { erasureMs: config['samsa.erasure.deadline.ms'], ...context.limits?.store?.limits },
     tailCacheBytes: config['samsa.tail.cache.bytes'],
+    allowsBlocking: config['samsa.blocking.writes.enable'],
     flushesBeforeAck: config['log.flush.before.ack'],
     ...(faults === undefined ? {} : { faults }),
     ...(storage === 'disk'

@@ -36,7 +36,7 @@ export function watchHealth(context: BrokerContext, askNode: AskNode): HealthMon
     },
   )
   runningClock.onPause = (pauseMs) => health.paused(pauseMs)
-  store.logs.onPendingWrite((write) => health.awaitsDisk(write))
+  store.logs.onPendingWrite((write, ageMs) => health.awaitsDisk(write, ageMs))
   if (faults !== undefined) faults.onHeal = () => health.forget()
   shutdown.push(() => health.close())
   return health

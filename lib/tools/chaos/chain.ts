@@ -35,6 +35,7 @@ export function chainTopics(topic: string): readonly string[] {
 export class Chain {
   readonly #topic: string
   readonly #partitions: readonly number[]
+  readonly #judgesOutages: boolean
   readonly #newClient: () => Cluster
   readonly #recorder: Recorder
   readonly #deps: ClientDeps & { readonly pace: RunPace }
@@ -49,13 +50,14 @@ export class Chain {
   #hasStopped = false
 
   constructor(
-    { topic, partitions }: { readonly topic: string; readonly partitions: number },
+    { topic, partitions, maxOutageMs }: { readonly topic: string; readonly partitions: number; readonly maxOutageMs?: Millis | undefined },
     newClient: () => Cluster,
     recorder: Recorder,
     deps: ClientDeps & { readonly pace: RunPace },
     random: SeededRandom,
   ) {
     this.#topic = topic
+    this.#judgesOutages = maxOutageMs !== undefined
     this.#partitions = Array.from({ length: partitions }, (_, partition) => partition)
     this.#newClient = newClient
     this.#recorder = recorder
@@ -157,7 +159,9 @@ export class Chain {
         const suspensionMs = this.#random.between(50, 5000)
         this.#recorder.trouble(role.name, `silent for ${suspensionMs} ms`)
         processor.fallSilent(delay(clock, suspensionMs))
-        await delay(clock, this.#random.between(0, 1000))
+        const successorDelayMs = this.#random.between(0, 1000)
+        // The run's own pause must not count as an outage of the cluster.
+        if (!this.#judgesOutages) await delay(clock, successorDelayMs)
       }
       await delay(clock, 50)
     }

@@ -48,7 +48,7 @@ export interface RunOptions {
   readonly recoveryMs: Millis
   /** The duration of every fault. By default, it is random. */
   readonly holdMs?: Millis | undefined
-  /** A longer time without an acknowledgement in a partition is an anomaly. */
+  /** A longer pause of any client is an anomaly. */
   readonly maxOutageMs?: Millis | undefined
   /** Whether the cluster runs another broker implementation, such as Kafka. */
   readonly isPeer?: boolean

@@ -59,6 +59,11 @@ const hang: Inject = ({ nodes, node }) => {
   return () => nodes.signal(node, 'SIGCONT')
 }
 
+const freeze: Inject = ({ nodes, node }) => {
+  nodes.volumes.get(node)?.freeze()
+  return () => nodes.volumes.get(node)?.thaw()
+}
+
 /** Returns the rows for a fault on B, and on the controller. */
 function both(name: string, inject: Inject, limitMs = 3000, controllerLimitMs = limitMs): readonly Row[] {
   const [onB, onA] = name.startsWith('link') ? ['B-C', 'A-B'] : ['B', 'A']
@@ -81,6 +86,7 @@ const matrix: readonly Row[] = [
   ...both('only sends', onlySends),
   ...both('only receives', onlyReceives),
   ...both('stalled disk', own({ kind: 'diskSlow', delayMs: 10_000 })),
+  ...both('frozen file system', freeze),
   ...both('full disk', own({ kind: 'diskFull' })),
   ...both('slow CPU', slowCpu, 3000, 5000),
   ...delayed(500),
@@ -91,9 +97,10 @@ const matrix: readonly Row[] = [
 
 const compared = ['link cut, B-C', 'link loses 30%, B-C', 'slow CPU, B', 'link cut, A-B', 'isolation, B']
 
-/** The sets of rows. Only the rows of `table` also work on Kafka. */
+/** The sets of rows. Only the rows of `table` and `kernel` also work on Kafka. */
 export const suites: Readonly<Record<string, readonly Row[]>> = {
   table: compared.flatMap((name) => matrix.filter((row) => row.name === name)),
+  kernel: matrix.filter(({ name }) => /^(exit|isolation|frozen|slow CPU|link cut,|link loses)/.test(name)),
   matrix,
   sweep: [50, 150, 250, 1000, 2000, 5000].flatMap(delayed),
 }

@@ -8,6 +8,7 @@ import { type Child, runChild, startChild } from '../../support/children.ts'
 import { removeFolder, temporaryFolder } from '../../support/node-process.ts'
 import { classPath } from '../apache-kafka.ts'
 import { hostOf, type Hosts, ids } from './hosts.ts'
+import { Volume } from './volumes.ts'
 
 export const bootstrap = ids.map((id) => `${hostOf(id)}:9092`).join(',')
 
@@ -21,6 +22,7 @@ export function clientOf(...nodes: readonly NodeId[]): Cluster {
 export async function startNodes(hosts: Hosts, { program, kafkaLibs }: { program: string; kafkaLibs?: string }) {
   const folder = await temporaryFolder()
   const children = new Map<NodeId, Child>()
+  const volumes = new Map(ids.map((id) => [id, new Volume(join(folder, `volume-${id}`))]))
   const fileOf = (id: NodeId) => join(folder, `${id}.properties`)
   const java = ['-Xmx1g', ...classPath(kafkaLibs ?? '')]
   const start = async (id: NodeId): Promise<void> => {
@@ -37,7 +39,7 @@ export async function startNodes(hosts: Hosts, { program, kafkaLibs }: { program
       `listeners=PLAINTEXT://${hostOf(id)}:9092,CONTROLLER://${hostOf(id)}:9093`,
       'controller.listener.names=CONTROLLER',
       `controller.quorum.voters=${ids.map((voter) => `${voter}@${hostOf(voter)}:9093`).join(',')}`,
-      `log.dirs=${join(folder, `data-${id}`)}`,
+      `log.dirs=${join(folder, `volume-${id}`, 'data')}`,
       'min.insync.replicas=2',
       ...(kafkaLibs === undefined ? ['chaos.enabled=true'] : []),
     ]
@@ -55,11 +57,14 @@ export async function startNodes(hosts: Hosts, { program, kafkaLibs }: { program
   await Promise.all(ids.map(start))
   return {
     start,
+    volumes,
     signal: (id: NodeId, signal: NodeJS.Signals) => void children.get(id)?.process.kill(signal),
     logOf: (id: NodeId) => `${children.get(id)?.stdout()}${children.get(id)?.stderr()}`,
     async end(): Promise<void> {
+      for (const volume of volumes.values()) volume.thaw()
       for (const child of children.values()) child.process.kill('SIGKILL')
       await Promise.all([...children.values()].map(({ ended }) => ended))
+      for (const volume of volumes.values()) volume.unmount()
       await removeFolder(folder)
     },
   }

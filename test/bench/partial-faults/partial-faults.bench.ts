@@ -1,12 +1,16 @@
 /**
  * Holds one fault at a time on three nodes in network namespaces, and prints its effect on the worst of six partitions.
- * Requires Linux, root, iproute2 and nftables.
+ * Requires Linux, root, iproute2, nftables, e2fsprogs and loop devices.
  *
- *   node dist-test/bench/partial-faults/partial-faults.bench.js [--suite table|matrix|sweep] [--only TEXT]
+ *   node dist-test/bench/partial-faults/partial-faults.bench.js [--suite table|kernel|matrix|sweep] [--only TEXT]
  *        [--seconds 10] [--librdkafka PYTHON] [--kafka-libs FOLDER] [--program bin/samsa.cjs] [--logs]
+ *        [--operations] [--java FOLDER]
  *
  * Without --librdkafka, the client abandons a leader as soon as any node knows its successor, which measures the
  * cluster alone. With --kafka-libs, the same rows then run on Kafka.
+ *
+ * With --operations, librdkafka and the Java client from the jars in --java run every kind of operation, and each fault
+ * gets a new cluster. The exit code is then 1 if Samsa misses a limit.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { createInterface } from 'node:readline'
@@ -18,16 +22,20 @@ import { createTopics, deleteTopics } from '../../../lib/client/admin/topics.ts'
 import { runChild } from '../../support/children.ts'
 import { longestGap, type Timed, Writer } from '../../support/steady-writer.ts'
 import { until } from '../../support/waiting.ts'
+import { classPath } from '../apache-kafka.ts'
 import { median } from '../target.ts'
 import { command, type Row, suites } from './faults.ts'
 import { Hosts, ids } from './hosts.ts'
 import { bootstrap, clientOf, type Nodes, startNodes } from './nodes.ts'
+import { startOperations } from './real-clients.ts'
 
 const { values: options } = parseArgs({
   options: {
     suite: { type: 'string', default: 'table' },
     only: { type: 'string', default: '' },
     seconds: { type: 'string', default: '10' },
+    operations: { type: 'boolean', default: false },
+    java: { type: 'string' },
     librdkafka: { type: 'string' },
     'kafka-libs': { type: 'string' },
     program: { type: 'string', default: 'bin/samsa.cjs' },
@@ -124,17 +132,51 @@ async function heal(): Promise<boolean> {
   return results.every(({ status }) => status === 'fulfilled') && (await problemsAfter(2000)) === 'healthy'
 }
 
+function inject(row: Row, controller: number, nodes: Nodes): unknown {
+  const [b = 0, c = 0] = ids.filter((id) => id !== controller)
+  return row.inject({ hosts, nodes, ...(row.isOnController ? { node: controller, peer: b } : { node: b, peer: c }) })
+}
+
+async function measureOperations(row: Row, _: string, nodes: Nodes, isSamsa: boolean): Promise<string> {
+  const folder = 'test/bench/partial-faults'
+  const commands = {
+    Java: options.java && ['java', '-XX:TieredStopAtLevel=1', ...classPath(options.java), `${folder}/Operations.java`],
+    librdkafka: options.librdkafka && [options.librdkafka, `${folder}/operations.py`],
+  }
+  const clients = []
+  for (const [name, words] of Object.entries(commands)) {
+    if (!words) continue
+    await Promise.all([prepare(name), prepare(`${name}-idle`)])
+    clients.push({ name, ...(await startOperations(words, name, options.logs)) })
+  }
+  if (clients.length === 0) throw new Error('--operations needs --java or --librdkafka')
+  const quietAt = Date.now()
+  await sleep(3000)
+  const client = clientOf(...ids)
+  const { leaderId } = await describeQuorum(client, 10_000).finally(() => client.close())
+  const faultAt = Date.now()
+  const end = await inject(row, leaderId, nodes)
+  await sleep(Number(options.seconds) * 1000)
+  const lines = clients.map(({ name, pauses, stop }) => {
+    const beforeMs = Math.max(...[...pauses(quietAt, faultAt).values()].map(({ ms }) => ms))
+    const cells = [...pauses(faultAt, Date.now())].map(([operation, { ms, isStuck }]) => {
+      if (isSamsa && ms > row.limitMs) process.exitCode = 1
+      return `${operation} ${ms} ms${ms <= row.limitMs ? '' : isStuck ? ' (STUCK)' : ' (MISSED)'}`
+    })
+    stop()
+    return `\n  ${name}: ${cells.join(', ')}; at most ${beforeMs} ms before the fault`
+  })
+  hosts.heal()
+  if (typeof end === 'function') await end()
+  return `longest pauses after ${new Date(faultAt).toISOString()}${lines.join('')}`
+}
+
 async function measure(row: Row, topic: string, nodes: Nodes, isSamsa: boolean): Promise<string> {
   const controller = await prepare(topic)
-  const [b = 0, c = 0] = ids.filter((id) => id !== controller)
   const stop = await (options.librdkafka === undefined ? withWriters : withLibrdkafka)(topic)
   await sleep(isSamsa ? 1500 : 5000)
   const faultAt = Date.now()
-  const end = await row.inject({
-    hosts,
-    nodes,
-    ...(row.isOnController ? { node: controller, peer: b } : { node: b, peer: c }),
-  })
+  const end = await inject(row, controller, nodes)
   const [status] = await Promise.all([isSamsa ? problemsAfter(4500) : '', sleep(Number(options.seconds) * 1000)])
   const endAt = Date.now()
   const partitions = await stop()
@@ -157,11 +199,16 @@ async function measure(row: Row, topic: string, nodes: Nodes, isSamsa: boolean):
 }
 
 async function runSuite(kafkaLibs: string | undefined): Promise<void> {
+  const rows = (suites[options.suite] ?? []).filter(({ name }) => new RegExp(options.only).test(name))
+  // A fault moves the coordinators, and every node must have some before the next one.
+  for (const part of options.operations ? rows.map((row) => [row]) : [rows]) await runCluster(part, kafkaLibs)
+}
+
+async function runCluster(rows: readonly Row[], kafkaLibs: string | undefined): Promise<void> {
   const nodes = await startNodes(hosts, { program: options.program, ...(kafkaLibs === undefined ? {} : { kafkaLibs }) })
   try {
-    const rows = (suites[options.suite] ?? []).filter(({ name }) => new RegExp(options.only).test(name))
     for (const [index, row] of rows.entries()) {
-      const result = await measure(row, `topic-${index}`, nodes, kafkaLibs === undefined)
+      const result = await (options.operations ? measureOperations : measure)(row, `topic-${index}`, nodes, kafkaLibs === undefined)
       console.log(`${kafkaLibs === undefined ? 'Samsa' : 'Kafka'}, ${row.name}: ${result}`)
     }
   } finally {
@@ -177,6 +224,7 @@ if (options.namespaces === undefined) {
   process.exitCode = spawnSync('ip', hosts.on('clients', ...again), { stdio: 'inherit' }).status ?? 1
   hosts.remove()
 } else {
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1))
   await runSuite(undefined)
   if (options['kafka-libs'] !== undefined) await runSuite(options['kafka-libs'])
   process.exit()

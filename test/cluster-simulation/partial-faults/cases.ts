@@ -76,7 +76,7 @@ export function partialPlan(plan: Plan, { nodes, minIsr }: PartialCase): Plan {
       'log.flush.before.ack': String(plan.flushes),
       'samsa.tail.cache.bytes': String(plan.tailCacheBytes),
     },
-    limits: { store: plan.limits.store },
+    limits: {  },
     socketBytes: 512 << 10,
     faults: [],
     interruptsStarts: false,

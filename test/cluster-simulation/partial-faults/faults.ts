@@ -55,7 +55,7 @@ export const faultKinds: readonly FaultKind[] = [
   { name: 'isolation', isolates: true, begin: cutBoth },
   { name: 'only sends', isolates: true, begin: (site) => cut(site, site.incoming) },
   { name: 'only receives', isolates: true, begin: (site) => cut(site, site.outgoing) },
-  { name: 'stalled disk', begin: ({ node }) => endAll([node.machine.disk.stall(), slowWrites(node, 1)]) },
+  { name: 'stalled disk', begin: freezeDisk },
   {
     name: 'full disk',
     begin: ({ node: { machine } }) => ((machine.disk.isFull = true), () => void (machine.disk.isFull = false)),
@@ -91,6 +91,18 @@ export function inject(kind: FaultKind, delayMs: Millis, node: SimulatedNode, pe
   return kind.begin({ ...scene, node, outgoing, incoming, delayMs })
 }
 
+/** Stalls all disk calls. A synchronous write stops the whole process, as it does on a frozen file system. */
+function freezeDisk({ node: { machine, process }, world }: Site): () => void {
+  const end = machine.disk.stall()
+  // Calls in the thread pool take no space while the disk is stalled, so any such call has blocked the event loop.
+  machine.disk.onStalledWrite = () => process?.pause()
+  return () => {
+    machine.disk.onStalledWrite = undefined
+    end()
+    process?.resume(world.events.now)
+  }
+}
+
 /** Lets a process run for 100 ms of every 700. */
 function starve({ process }: SimulatedNode, { later, world }: Scene): () => void {
   let isOver = false
@@ -104,7 +116,7 @@ function starve({ process }: SimulatedNode, { later, world }: Scene): () => void
   return () => void (isOver = true)
 }
 
-/** Uses the node's own fault, because a simulated disk cannot delay a synchronous write. */
+/** Uses the node's own fault, as `samsa chaos disk-slow` does. */
 function slowWrites({ running, process }: SimulatedNode, delayMs: Millis): () => void {
   if (process !== undefined) process.hasWaitedForDisk = true
   running?.faults?.inject([{ kind: 'diskSlow', delayMs }])

@@ -28,6 +28,8 @@ export class Disk {
   isSnapshot = false
   /** Whether all writes fail with ENOSPC. */
   isFull = false
+  /** Called for a synchronous write while the disk is stalled. */
+  onStalledWrite: (() => void) | undefined
   /** Whether only the next write fails with ENOSPC. */
   isFullOnce = false
   /** Whether data has been corrupted or removed without the knowledge of the process that wrote it. */
@@ -71,6 +73,7 @@ export class Disk {
   /** Records a write. Returns false if the disk is full. */
   takeSpace(): boolean {
     this.beginWrite()
+    if (this.isStalled) this.onStalledWrite?.()
     const hasSpace = !this.isFull && !this.isFullOnce
     this.isFullOnce = false
     return hasSpace

@@ -16,7 +16,8 @@ import { complete } from '../../../lib/common/steps.ts'
 import { plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
 
 /** The response to the heartbeat of a healthy broker. */
-const serving = { isFenced: false, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined }
+const noOffsets = { handoverEndOffset: undefined, committedEndOffset: undefined }
+const serving = { isFenced: false, isCaughtUp: true, shouldShutDown: false, ...noOffsets }
 
 const registration = (brokerId: number, incarnationId: string, directoryId = `directory-${brokerId}`) =>
   ({
@@ -117,13 +118,13 @@ t.test('a heartbeat unfences a broker that has replayed its own registration', (
   t.strictSame(cluster.decide(beat), {
     records: [],
     atomic: true,
-    response: { isFenced: true, isCaughtUp: false, shouldShutDown: false, handoverEndOffset: undefined },
+    response: { isFenced: true, isCaughtUp: false, shouldShutDown: false, ...noOffsets },
   })
   const caughtUp = { ...beat, metadataEndOffset: brokerEpoch + 1 }
   t.strictSame(cluster.decide({ ...caughtUp, wantFence: true }), {
     records: [],
     atomic: true,
-    response: { isFenced: true, isCaughtUp: true, shouldShutDown: false, handoverEndOffset: undefined },
+    response: { isFenced: true, isCaughtUp: true, shouldShutDown: false, ...noOffsets },
   })
   t.strictSame(cluster.do(caughtUp), serving)
   t.equal(cluster.image.brokers.get(1)?.fenced, false)
@@ -191,7 +192,7 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   cluster.setIsr('alone', [1])
   t.strictSame(
     cluster.heartbeat(1, { wantShutDown: true }),
-    { isFenced: true, isCaughtUp: true, shouldShutDown: true, handoverEndOffset: undefined },
+    { isFenced: true, isCaughtUp: true, shouldShutDown: true, ...noOffsets },
     'a single replica keeps its leader',
   )
   t.equal(cluster.partition('alone'), '-1 /1,2 elr 1 last 1')
@@ -217,7 +218,7 @@ t.test('a controlled shutdown transfers leadership first, and fences the broker 
   cluster.setIsr('both', [1, 2], 1)
   t.strictSame(
     cluster.heartbeat(1, { wantShutDown: true, wantFence: true }),
-    { isFenced: true, isCaughtUp: true, shouldShutDown: true, handoverEndOffset: undefined },
+    { isFenced: true, isCaughtUp: true, shouldShutDown: true, ...noOffsets },
     'immediately, whatever it leads',
   )
   t.equal(cluster.partition('both'), '2 2/1,2')

@@ -1,9 +1,11 @@
 /** The controller replaces a slow or cut-off leader only with a replica whose links are proven. */
 import t from 'tap'
+import { maintenanceConfig } from '../../../lib/common/maintenance.ts'
+import { demotedBrokers } from '../../../lib/node/controller/bad-links.ts'
 import { Cluster, noChange } from './cluster.ts'
 
 /** Creates a partition that broker 1 leads. Each broker considers all others good, apart from `slow` and `own`. */
-function clusterWith({ slow = {}, own = {}, silent = [], minIsr = 2 }): Cluster {
+function clusterWith({ slow = {}, own = {}, silent = [], minIsr = 2, recovered = {} }): Cluster {
   const ids = [1, 2, 3]
   const cluster = new Cluster(
     ids.map((id) => ({ id })),
@@ -13,7 +15,7 @@ function clusterWith({ slow = {}, own = {}, silent = [], minIsr = 2 }): Cluster 
   for (const id of ids.filter((id) => !silent.includes(id))) {
     const slowPeers = slow[id] ?? []
     const goodPeers = ids.filter((other) => other !== id && !slowPeers.includes(other))
-    cluster.verdicts.set(id, { own: own[id] ?? 'good', slowPeers, goodPeers })
+    cluster.verdicts.set(id, { own: own[id] ?? 'good', slowPeers, goodPeers, recovered: recovered[id] ?? [] })
   }
   return cluster
 }
@@ -35,6 +37,8 @@ t.test('the verdicts decide whether the leader hands over, and whether it stays 
     ['one end of the successor’s link complains', { slow: { 1: [2, 3], 3: [2] } }, unchanged],
     ['another broker is slow too', { own: { 1: 'slow', 3: 'slow' } }, unchanged],
     ['a follower is undecided about itself', { own: { 1: 'slow', 3: 'undecided' } }, unchanged],
+    ['only a probation is in the way', { slow: { 1: [2, 3], 3: [2] }, recovered: { 3: [2] } }, '2 2,3/1,2,3'],
+    ['on probation itself', { own: { 1: 'slow' }, recovered: { 1: [1] } }, unchanged],
     ['a follower has sent no verdicts', { slow: { 1: [2, 3] }, silent: [3] }, unchanged],
   ] as const
   for (const [name, verdicts, expected] of cases) t.equal(replace(clusterWith(verdicts)), expected, name)
@@ -58,4 +62,32 @@ t.test('leadership does not return to a broker that complains about an in-sync r
   t.equal(elect(), 3)
   cluster.verdicts.clear()
   t.equal(elect(), 1)
+})
+
+const cutLink = { slow: { 1: [2], 2: [1] } }
+
+t.test('one end of each bad link is demoted', async (t) => {
+  const cases = [
+    ['the end that leads less', cutLink, 3, [], [2]],
+    ['not the controller', cutLink, 2, [], [1]],
+    ['the same end as before', cutLink, 3, [1], [1]],
+    ['the end with several bad links', { slow: { 1: [2, 3], 2: [1], 3: [1] } }, 1, [2], [1]],
+    ['a broker that may have stopped', { slow: { 1: [2] } }, 3, [], []],
+    ['a slow broker', { ...cutLink, own: { 2: 'slow' } }, 3, [], []],
+    ['a repaired link', { ...cutLink, recovered: { 1: [2], 2: [1] } }, 3, [2], []],
+  ]
+  for (const [name, settings, controller, previous, expected] of cases) {
+    const { image, verdicts } = clusterWith(settings)
+    t.strictSame(demotedBrokers(image, (id) => verdicts.get(id), controller, previous), expected, name)
+  }
+  t.strictSame(clusterWith(cutLink).do({ kind: 'listFaults' }), { faults: [{ nodes: [1, 2] }] })
+})
+
+t.test('a demoted broker hands over to the best connected replica, and maintenance does not undo that', async (t) => {
+  const cluster = Object.assign(clusterWith(cutLink), { demoted: [1] })
+  t.equal(replace(cluster), '3 1,2,3/1,2,3')
+  const changes = [{ name: maintenanceConfig, operation: 'set', value: '3' }]
+  const resources = [{ resourceType: 'broker', resourceName: '', changes }]
+  cluster.do({ kind: 'alterConfigs', resources, replace: false, validateOnly: false })
+  t.equal(cluster.found('a').leader, 2)
 })

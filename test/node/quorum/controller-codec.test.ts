@@ -100,7 +100,7 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
     brokerId: int(),
     brokerEpoch: long(),
     metadataEndOffset: long(),
-    verdicts: flag() ? undefined : { own: 'slow', slowPeers: list(int), goodPeers: list(int) },
+    verdicts: flag() ? undefined : { own: 'slow', slowPeers: list(int), goodPeers: list(int), recovered: list(int) },
     wantFence: flag(),
     wantShutDown: flag(),
     isDiskFull: flag(),
@@ -147,6 +147,7 @@ const requests: { readonly [K in Kind]: () => Omit<Extract<ControllerRequest, { 
   }),
   reportFork: () => ({ brokerId: 2, message: text() }),
   listForks: () => ({}),
+  listFaults: () => ({}),
   resignReplicas: () => ({
     brokerId: 2,
     brokerEpoch: 17,
@@ -203,6 +204,7 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
     isCaughtUp: flag(),
     shouldShutDown: flag(),
     handoverEndOffset: flag() ? undefined : long(),
+    committedEndOffset: flag() ? undefined : long(),
   }),
   fenceBroker: () => ({}),
   alterPartition: () => ({ partitions: list(() => ({ topicId: text(), partition: int(), failed: failed() })) }),
@@ -219,6 +221,7 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
   resignReplicas: () => ({}),
   raiseLeaderEpochs: () => ({}),
   reportFork: () => ({}),
+  listFaults: () => ({ faults: list(() => ({ nodes: list(int) })) }),
   listForks: () => ({ forks: list(() => ({ nodeId: 2, message: text() })) }),
   updateFeatures: () => ({ features: list(() => ({ name: text(), failed: failed() })) }),
   describeQuorum: () => ({

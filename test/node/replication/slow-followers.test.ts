@@ -4,12 +4,12 @@ import { PartitionReplica } from '../../../lib/node/replication/partition-replic
 import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
 
 /** Creates leader 1 with followers that have its ten records at time 0. */
-function leader({ replicas = [1, 2, 3], isr = replicas, minInSyncReplicas = 2, racks = '', standings = {} }) {
+function leader({ replicas = [1, 2, 3], isr = replicas, minInSyncReplicas = 2, racks = '', standings = {}, recovered = [] }) {
   const epochs = new LeaderEpochs([{ epoch: 0, startOffset: 0 }])
   const log = { logStartOffset: 0, logEndOffset: 10, storedEndOffset: 10, cleanedTo: 0, purgedTo: 0, epochs }
   const standingOf = standings && ((id) => standings[id] ?? 'good')
   const options = { minInSyncReplicas, lagMs: 30_000, flushMessages: Infinity, isrRetryMs: 0, isCompacted: false }
-  const replica = new PartitionReplica(1, log, { ...options, standingOf: standingOf ?? undefined }, 10)
+  const replica = new PartitionReplica(1, log, { ...options, standingOf: standingOf ?? undefined, isRecovered: (id) => recovered.includes(id) }, 10)
   const brokers = new Map(replicas.map((id) => [id, { brokerEpoch: 1, fenced: false, rack: racks[id - 1] }]))
   replica.applyAssignment(
     { leader: 1, leaderEpoch: 0, partitionEpoch: 1, replicas, isr },
@@ -60,8 +60,21 @@ t.test('a slow follower leaves the ISR only if the good replicas meet the floor'
   for (const [name, settings, expected] of cases) t.strictSame(isrAfterWrite(settings), expected, name)
 })
 
-t.test('an idle partition keeps its ISR', async (t) => {
-  t.strictSame(leader({ standings: { 3: 'slow' } }).isrAt(10_000), [1, 2, 3])
+t.test('an idle partition removes a slow follower, unless that follower has recovered', async (t) => {
+  t.strictSame(leader({ standings: { 3: 'slow' } }).isrAt(10_000), [1, 2])
+  t.strictSame(leader({ standings: { 3: 'slow' }, recovered: [3] }).isrAt(10_000), [1, 2, 3])
+})
+
+t.test('a probation yields when the good replicas do not meet the floor', async (t) => {
+  const isrWith = (isr, second, recovered) => {
+    const { fetch, isrAt } = leader({ isr, standings: { 2: second, 3: 'slow' }, recovered })
+    fetch(3, 10, 0)
+    return isrAt(0)
+  }
+  t.strictSame(isrWith([1, 2], 'good', [3]), [1, 2])
+  t.strictSame(isrWith([1, 2], 'undecided', []), [1, 2])
+  t.strictSame(isrWith([1, 2], 'undecided', [3]), [1, 2, 3])
+  t.strictSame(isrWith([1, 2, 3], 'slow', [3]), [1, 3])
 })
 
 t.test('a slow follower that has caught up joins only an ISR that is below the floor', async (t) => {

@@ -4,6 +4,7 @@
  */
 import t from 'tap'
 import type { Clock } from '../../../lib/common/deps.ts'
+import { faultyFolder } from '../../../storage/disk/faulty-folder.ts'
 import { changedFile, type FileFolder, MemoryFolder, wrapFolder } from '../../../storage/disk/folder.ts'
 import type { PartitionLog, Store } from '../../../storage/types.ts'
 import { SimulatedClock } from '../../support/clock.ts'
@@ -20,10 +21,11 @@ class Disk {
     after: (delayMs, callback) => this.time.after(delayMs, callback),
   }
   syncs = 0
+  blockingCreations = 0
   readonly writes: boolean[] = []
 
   folder(): FileFolder {
-    return wrapFolder(new MemoryFolder(), (file) =>
+    const folder = wrapFolder(new MemoryFolder(), (file) =>
       changedFile(file, {
         write: (parts, offset, now) => {
           this.writes.push(now)
@@ -39,10 +41,11 @@ class Disk {
         },
       }),
     )
+    return { ...folder, create: (name) => (this.blockingCreations++, folder.create(name)) }
   }
 
-  async open(): Promise<{ readonly store: Store; readonly log: PartitionLog }> {
-    const store = await openTestStore(undefined, { clock: this.clock, openJournal: () => this.folder() })
+  async open(options: object = { allowsBlocking: true }): Promise<{ readonly store: Store; readonly log: PartitionLog }> {
+    const store = await openTestStore(undefined, { ...options, clock: this.clock, openJournal: () => this.folder() })
     return { store, log: await store.logs.open(partition(1)) }
   }
 
@@ -70,6 +73,24 @@ t.test('each write is synced within a second, before the file system commits its
   await disk.time.pass(600_000)
   t.equal(disk.syncs, afterDrain, 'nothing to sync')
   await store.close()
+})
+
+t.test('by default, neither a write nor a new journal file blocks the event loop', async (t) => {
+  const disk = new Disk()
+  const { store, log } = await disk.open({ journalFileBytes: 1 })
+  disk.blockingCreations = 0
+  const blocked = [await disk.blocks(log), await disk.blocks(log), await disk.blocks(log)]
+  t.strictSame({ blocked, creations: disk.blockingCreations }, { blocked: [false, false, false], creations: 0 })
+  await store.close()
+})
+
+t.test('an injected delay blocks exactly those writes that a real one would block', async (t) => {
+  const blocked: number[] = []
+  const faults = { write: () => ({ delayMs: 700 }), block: (ms) => blocked.push(ms) }
+  const clock = new SimulatedClock()
+  const file = faultyFolder(new MemoryFolder(), faults, clock).create('a')
+  for (const now of [true, false]) void file.write([Buffer.alloc(1)], 0, now)
+  t.strictSame({ blocked, deferred: clock.delays }, { blocked: [700], deferred: [700] })
 })
 
 /** Makes the next write take `ms`. */

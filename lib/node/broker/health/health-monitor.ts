@@ -208,10 +208,10 @@ export class HealthMonitor {
   }
 
   /** Measures a write or a flush for which acknowledgements are waiting. */
-  awaitsDisk(operation: Promise<unknown>): void {
+  awaitsDisk(operation: Promise<unknown>, ageMs: Millis = 0): void {
     if (!this.#isRunning || this.#diskOperations.has(operation)) return
     const { clock } = this.#deps
-    this.#diskOperations.set(operation, clock.monotonic())
+    this.#diskOperations.set(operation, clock.monotonic() - ageMs)
     const ended = (): void => {
       const [since, now] = [this.#diskOperations.get(operation) ?? Infinity, clock.monotonic()]
       this.#diskOperations.delete(operation)

@@ -85,6 +85,7 @@ export class BrokerRegistration {
   constructor(options: RegistrationOptions, deps: RegistrationDeps) {
     this.#options = options
     this.#deps = deps
+    this.#controller = deps.quorum.leader
     this.#lease = new Lease(options, {
       clock: deps.clock,
       appliedEndOffset: () => deps.quorum.appliedEndOffset,

@@ -18,7 +18,7 @@ export const anomalyKinds = {
   aborted: 'read, but its transaction was not committed',
   sequence: 'the brokers lost the sequence number of a producer',
   stalled: 'a partition that made no progress although its replicas were healthy',
-  outage: 'a partition that acknowledged no write for longer than --max-outage',
+  outage: 'a client that made no progress for longer than --max-outage',
 } as const
 
 /** A kind of anomaly. */
@@ -106,7 +106,8 @@ export class Findings {
 }
 
 function describe(first: Finding, last: Finding, count: number): string {
-  const where = first.topic === undefined ? `partition ${first.partition}` : `${first.topic}/${first.partition}`
+  const suffix = first.partition < 0 ? '' : `/${first.partition}`
+  const where = first.topic === undefined ? `partition ${first.partition}` : `${first.topic}${suffix}`
   const range = (one: number, other: number): string => (one === other ? String(one) : `${one} to ${other}`)
   if (first.producer < 0) {
     if (count === 1) return `${where}: ${first.text}`

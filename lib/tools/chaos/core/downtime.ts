@@ -59,11 +59,6 @@ export class Downtime {
     return this.#longestMs
   }
 
-  /** Returns the time of a partition's latest acknowledgement. */
-  lastAckOf(partition: number): Millis | undefined {
-    return this.#acks.get(partition)?.at(-1)
-  }
-
   add(event: ChaosEvent): void {
     switch (event.e) {
       case 'acked':

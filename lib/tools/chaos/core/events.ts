@@ -23,7 +23,7 @@ export interface BegunEvent {
   readonly workload?: WorkloadKind
   /** Set if the brokers are not Samsa, in which case the anomalies in `samsaOnlyAnomalies` are ignored. */
   readonly isPeer?: boolean
-  /** A longer time without an acknowledgement in a partition is an anomaly. */
+  /** A longer pause of any client is an anomaly. */
   readonly maxOutageMs?: Millis
 }
 

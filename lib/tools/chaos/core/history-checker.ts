@@ -3,10 +3,11 @@
  * history file.
  */
 import type { Millis, Offset } from '../../../common/ids.ts'
-import { type Anomaly, Findings, samsaOnlyAnomalies } from './anomaly.ts'
+import { type Anomaly, type Finding, Findings, samsaOnlyAnomalies } from './anomaly.ts'
 import { Downtime, type FaultReport } from './downtime.ts'
 import { type BegunEvent, type ChaosEvent, type EndedEvent, finalReader, type ReadRun } from './events.ts'
 import type { MixedReport } from './mixed/events.ts'
+import { activityOf, Outages } from './outages.ts'
 import { PartitionChecker } from './partition-checker.ts'
 import { TransactionChecker, type TransactionCounts } from './transaction-checker.ts'
 
@@ -54,6 +55,7 @@ export class HistoryChecker {
   readonly #downtime = new Downtime()
   readonly #counts = { sent: 0, acknowledged: 0, unknown: 0, refused: 0, read: 0, kept: 0 }
   readonly #mixed: MixedReport = { total: null, windows: [], catchUps: [] }
+  #outages: Outages | undefined
   #begun: BegunEvent | undefined
   #ended: EndedEvent | undefined
   #lastMs = 0
@@ -75,8 +77,8 @@ export class HistoryChecker {
 
   /** Checks an event. `line` is its line number in the history, counted from 1. */
   add(event: ChaosEvent, line: number): void {
-    if (event.e === 'acked') this.#checkOutage(event.partition, event.t, line)
     this.#downtime.add(event)
+    this.#checkOutage(event, line)
     if (event.e !== 'begun') this.#lastMs = Math.max(this.#lastMs, event.t)
     switch (event.e) {
       case 'begun':
@@ -119,7 +121,7 @@ export class HistoryChecker {
           if (end !== null) this.#counts.kept += this.#partition(partition).finish(end[0], end[1], line)
         return
       case 'anomaly':
-        return this.#findings.add({ ...event.anomaly, producer: -1, place: event.anomaly.offset, lines: [line] })
+        return this.#addAnomaly(event.anomaly, line)
       case 'caughtUp':
         return void this.#mixed.catchUps.push(event.catchUp)
       case 'window':
@@ -170,19 +172,21 @@ export class HistoryChecker {
     }
   }
 
-  #checkOutage(partition: number, now: Millis, line: number): void {
-    const since = this.#downtime.lastAckOf(partition) ?? now
-    if (now - since <= (this.#begun?.maxOutageMs ?? Infinity)) return
-    const text = `no write was acknowledged for ${Math.round(now - since)} ms, from ${(since / 1000).toFixed(1)} s into the run`
-    this.#findings.add({
-      kind: 'outage',
-      partition,
-      producer: -1,
-      place: Math.round(since),
-      offset: -1,
-      text,
-      lines: [line],
-    })
+  #checkOutage(event: ChaosEvent, line: number): void {
+    if (event.e === 'begun') {
+      if (event.maxOutageMs !== undefined) this.#outages = new Outages(event.maxOutageMs)
+      return
+    }
+    const activity = this.#outages && activityOf(event)
+    const outage = activity && this.#outages?.progressed(activity, event.t)
+    if (activity !== undefined && outage !== undefined)
+      this.#addAnomaly({ kind: 'outage', partition: activity.partition, offset: -1, text: outage }, line)
+  }
+
+  #addAnomaly(anomaly: Omit<Finding, 'producer' | 'place' | 'lines'>, line: number): void {
+    // Findings at adjacent places are merged, but outages may concern different clients.
+    const place = anomaly.kind === 'outage' ? 2 * line : anomaly.offset
+    this.#findings.add({ ...anomaly, producer: -1, place, lines: [line] })
   }
 
   #partition(partition: number): PartitionChecker {

@@ -29,14 +29,15 @@ export function startTemporaryTopics(session: Session, topic: NewTopic, source: 
       }
     })
   const { name, rate } = temporaryTopics
-  session.repeat(name, 1000 / (rate * scale), () => session.measure(name, cycle))
+  const activity = { topic: topic.name, partition: -1, lack: 'the topic could not be created, written and deleted' }
+  session.repeat(name, 1000 / (rate * scale), () => session.measure(name, activity, cycle))
 }
 
 /**
  * Looks up the expired records of a topic by timestamp, and deletes them. Brokers apply the topic's retention too, but
  * by default only every five minutes.
  */
-export function startExpiry(session: Session, { partitions }: TenantTopic, retentionMs: Millis): void {
+export function startExpiry(session: Session, { name, partitions }: TenantTopic, retentionMs: Millis): void {
   const client = session.client()
   const offsetsAt = (timestamp: number) =>
     listOffsets(
@@ -45,12 +46,14 @@ export function startExpiry(session: Session, { partitions }: TenantTopic, reten
       timeoutMs,
     )
   const deletedTo = partitions.map(() => 0)
-  session.repeat('expiry', expiryIntervalMs, async () => {
+  const expire = async (): Promise<void> => {
     const ends = await offsetsAt(latestTimestamp)
     for (const { topic, partition, offset } of await offsetsAt(session.clock.now() - retentionMs)) {
       const firstKept = offset >= 0 ? offset : (ends[partition]?.offset ?? 0)
       if (firstKept > (deletedTo[partition] ?? 0) && !session.isStopping)
         deletedTo[partition] = await deleteRecords(client, topic, partition, firstKept, timeoutMs)
     }
-  })
+  }
+  const activity = { topic: name, partition: -1, lack: 'no old records could be deleted' }
+  session.repeat('expiry', expiryIntervalMs, () => session.judge(activity, expire))
 }

@@ -106,7 +106,9 @@ export function startTail(session: Session, topic: TenantTopic): void {
     const starts = await offsetsAt(client, reads, latestTimestamp)
     const ranges = reads.map((read, at) => ({ ...read, offset: starts[at] ?? 0, end: Infinity }))
     for (const { check, offset } of ranges) check.skipTo(offset)
-    await consume(session, client, ranges, ({ records }) => {
+    await consume(session, client, ranges, ({ partition, records }) => {
+      const activity = { topic: topic.name, partition, lack: 'the consumer received no record' }
+      if (records[0] !== undefined) session.progressed(activity, session.clock.now() - records[0].timestamp)
       for (const { timestamp } of records) session.addOperation('tail', session.clock.now() - timestamp)
     })
   })

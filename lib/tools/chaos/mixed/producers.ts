@@ -106,7 +106,8 @@ export class TenantProducers {
     const bytes = record.value.length
     inFlight.bytes += bytes
     inFlight.records++
-    await this.#session.measure(tenant.name, async () => {
+    const activity = { topic: name, partition: sequence.partition, lack: 'no write was acknowledged' }
+    await this.#session.measure(tenant.name, activity, async () => {
       try {
         acknowledge(sequence, number, (await producer.send(name, record)).offset)
         return bytes
@@ -132,7 +133,8 @@ export class TenantProducers {
         await producer.initialize()
         throw error
       })
-    this.#session.repeat(tenant.name, intervalMs, () => this.#session.measure(tenant.name, transact))
+    const activity = { topic: name, partition: -1, lack: 'no transaction was completed' }
+    this.#session.repeat(tenant.name, intervalMs, () => this.#session.measure(tenant.name, activity, transact))
   }
 
   async #transact(transactions: TransactionalProducer): Promise<number> {

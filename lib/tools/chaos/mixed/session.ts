@@ -7,6 +7,7 @@ import type { Millis } from '../../../common/ids.ts'
 import { chaosClient } from '../clients.ts'
 import type { MixedEvent, Period, TenantAnomaly } from '../core/mixed/events.ts'
 import { type NodeUsage, PeriodStatistics } from '../core/mixed/statistics.ts'
+import { type Activity, Outages } from '../core/outages.ts'
 import { delay } from '../../../io/delay.ts'
 
 /** The part of a history that the workload writes to. */
@@ -16,6 +17,9 @@ export interface MixedLog {
   /** Records an error that is expected during faults. */
   trouble(who: string, error: unknown): void
 }
+
+/** An activity on a tenant's topic. */
+export type TenantActivity = Required<Activity>
 
 /** The interval at which waiting tasks check whether the session has stopped. */
 const stopCheckMs: Millis = 100
@@ -32,10 +36,12 @@ export class Session {
   readonly #deps: ClientDeps
   readonly #resources = new Set<{ close(): void }>()
   readonly #total: PeriodStatistics
+  readonly #outages: Outages
   #window: PeriodStatistics
   #isClosed = false
 
-  constructor(bootstrap: readonly Address[], deps: ClientDeps, log: MixedLog) {
+  constructor(bootstrap: readonly Address[], deps: ClientDeps, log: MixedLog, maxOutageMs: Millis = Infinity) {
+    this.#outages = new Outages(maxOutageMs)
     this.#bootstrap = bootstrap
     this.#deps = deps
     this.clock = deps.clock
@@ -83,11 +89,11 @@ export class Session {
   }
 
   /** Records the latency or the failure of an operation, which returns the bytes that it has written. Never rejects. */
-  async measure(tenant: string, operation: () => Promise<number>): Promise<void> {
+  async measure(tenant: string, activity: TenantActivity, operation: () => Promise<number>): Promise<void> {
     const began = this.clock.monotonic()
     this.inFlight++
     try {
-      const writtenBytes = await operation()
+      const writtenBytes = await this.judge(activity, operation)
       this.addOperation(tenant, this.clock.monotonic() - began, writtenBytes)
     } catch (error) {
       this.addFailure(tenant)
@@ -95,6 +101,27 @@ export class Session {
     } finally {
       this.inFlight--
     }
+  }
+
+  /** Runs an operation, and reports an outage if its activity has waited for too long. */
+  async judge<T>(activity: TenantActivity, operation: () => Promise<T>): Promise<T> {
+    const began = this.log.now()
+    try {
+      const result = await operation()
+      this.progressed(activity, this.log.now() - began)
+      return result
+    } catch (error) {
+      this.#outages.failed(activity, began)
+      throw error
+    }
+  }
+
+  /** Records the progress of an activity that has waited for `waitedMs`. */
+  progressed(activity: TenantActivity, waitedMs: Millis): void {
+    const now = this.log.now()
+    const text = this.#outages.progressed(activity, now, now - waitedMs)
+    const { topic, partition } = activity
+    if (text !== undefined) this.addAnomaly({ kind: 'outage', topic, partition, offset: -1, text })
   }
 
   addOperation(tenant: string, ms: Millis, writtenBytes = 0): void {

@@ -37,6 +37,8 @@ export interface MixedOptions {
   readonly scale: number
   /** Timeout for creating the topics, and for the operations that are in flight at the end. */
   readonly recoveryMs: Millis
+  /** A longer pause of any tenant is an anomaly. */
+  readonly maxOutageMs?: Millis | undefined
 }
 
 /** Dependencies of the workload. */
@@ -93,7 +95,7 @@ export class MixedWorkload {
   /** Starts all tenants. `durationMs` determines the length of the time windows; the last one lasts until `stop`. */
   async start(durationMs: Millis): Promise<void> {
     const { brokers, scale, recoveryMs } = this.#options
-    const session = new Session(brokers, this.#deps.client, this.#log)
+    const session = new Session(brokers, this.#deps.client, this.#log, this.#options.maxOutageMs)
     const producers = this.#topics.map((topic) => new TenantProducers(session, topic, this.#records))
     const monitor = new ReplicaMonitor(session)
     this.#running = { session, monitor, producers }

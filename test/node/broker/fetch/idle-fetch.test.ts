@@ -19,6 +19,8 @@ t.test('fetches of a thousand idle partitions cost nothing while they wait', asy
     lastFetchedEpoch: -1,
   }))
   const request: FetchRequest = { ...plainFetch, maxWaitMs: 500, maxBytes: 52_428_800, partitions }
+  // The store samples the writes that have created the logs with a short timer.
+  await clock.pass(100)
   const waiters = Array.from({ length: 5000 }, (_, i) =>
     broker.fetch({ ...request, partitions: [partitions[i % 1000]!] }, never),
   )

@@ -42,6 +42,7 @@ function testBroker() {
   }
   const quorum: Quorum = {
     image: emptyImage,
+    appliedEndOffset: 0,
     leader: 2,
     epoch: 1,
     request: request as Quorum['request'],
@@ -74,6 +75,7 @@ function testBroker() {
   broker.onControllerContact({
     contactChanged: (isLost) => contactLost.push(isLost),
     heartbeatOverdue: () => undefined,
+    controllerResponded: () => undefined,
   })
   const advance = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i += 50) {
