@@ -14,8 +14,6 @@ import { assertRejects } from '../support/assertions.ts'
 import { chooseSeed, seeded } from '../support/seed.ts'
 import { assignedPartitions, World } from './group-world.ts'
 
-t.setTimeout(480_000)
-
 for (const protocol of ['consumer', 'classic'] as const) {
   t.test(`${protocol}: no record is lost or duplicated when members join and leave gracefully`, async (t) => {
     const world = new World(protocol, 6)

@@ -4,7 +4,7 @@ import { loadSimulator } from './bundle.ts'
 import { mutants } from './mutants.ts'
 import { switchable } from './switches.ts'
 
-// The bundle contains all planted bugs, disabled, so that the fast tier fails if the text that one of them replaces no
+// The bundle contains all planted bugs, disabled, so that the quick tier fails if the text that one of them replaces no
 // longer exists.
 const simulate = await loadSimulator('planted bugs', switchable(mutants))
 

@@ -1,4 +1,4 @@
-/** Measures the longest turn of a fuzzed node in CPU time, which includes native code. It needs an idle Linux machine. */
+/** Measures the longest turn of a fuzzed node in CPU time, which includes native code. It needs Linux. */
 import t from 'tap'
 import { chooseSeed } from '../support/seed.ts'
 import { fuzzNode } from './frames.ts'

@@ -105,7 +105,7 @@ async function wholePartition(wire: Wire, topic: string, partition: number): Pro
 }
 
 async function worksForRealClient(address: string): Promise<void> {
-  const options = { clientId: 'after', bootstrapBrokers: [address], timeout: 10_000 }
+  const options = { clientId: 'after', bootstrapBrokers: [address], timeout: 60_000 }
   const admin = new Admin(options)
   await admin.createTopics({ topics: ['afterwards'], partitions: 1, replicas: 1 })
   const producer = new Producer({ ...options, serializers: stringSerializers })

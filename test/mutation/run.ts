@@ -40,11 +40,18 @@ const deadlineMs = readNumber('minutes') * 60_000
 /** The number of tests that a mutant must pass alone before it shares runs. The first tests detect most mutants. */
 const testsAlone = 3
 const paths = positionals.length > 0 ? positionals : safetyCode
-// request-cost counts function calls, and every switch adds some.
+/** Whether a test can reach the mutants. Long tests that start processes or bundle their own code are left out. */
+const runsInProcess = (test: string): boolean =>
+  !test.endsWith('.long') ||
+  (!/cluster-simulation|mutants/.test(test) &&
+    !/support\/(children|node-process|cluster-processes|commands)|\.fixture\./.test(
+      readFileSync(`test/${test}.test.ts`, 'utf8'),
+    ))
 const tests = listFiles(['test'])
-  .flatMap((file) => /^test\/(.*)(?<!\.long|request-cost)\.test\.ts$/.exec(file)?.[1] ?? [])
+  .flatMap((file) => /^test\/(.*)\.test\.ts$/.exec(file)?.[1] ?? [])
+  .filter(runsInProcess)
   .filter((test) => new RegExp(options.tests).test(test))
-if (tests.length === 0) fail(`No test of the fast tier matches "${options.tests}".`)
+if (tests.length === 0) fail(`No test matches "${options.tests}".`)
 
 const workspace = await openWorkspace({
   seed: options.seed,

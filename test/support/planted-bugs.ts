@@ -17,7 +17,7 @@ type RunSeed = (simulator: never, seed: number) => string | undefined | Promise<
 /** Adds a test for each bug, which plants it in the module `entry` and searches the seeds up to `lastSeed`. */
 export function testPlantedBugs(bugs: readonly PlantedBug[], entry: string, lastSeed: number, run: RunSeed): void {
   for (const { about, edits, killedBy = 1 } of bugs)
-    void t.test(`detects the planted bug: ${about}`, { timeout: 120_000 }, async (t) => {
+    void t.test(`detects the planted bug: ${about}`, async (t) => {
       const simulator = (await loadMutant(about, edits, entry)) as never
       for (const seed of new Set([killedBy, ...Array.from({ length: lastSeed }, (_, index) => index + 1)])) {
         const failure = await Promise.resolve()

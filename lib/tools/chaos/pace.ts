@@ -1,4 +1,4 @@
-/** The intervals and backoffs of a run. A simulation passes longer ones, because frequent events only cost it CPU time. */
+/** The intervals and backoffs of a run. A simulation passes longer ones, which save it CPU time. */
 import type { Millis } from '../../common/ids.ts'
 
 export interface RunPace {

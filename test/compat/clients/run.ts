@@ -1,6 +1,7 @@
 /**
  * `npm run test:clients -- [--kafka] [NAME…]`: installs Kafka clients, and runs each against a new cluster of three
  * nodes. `--kafka` uses Apache Kafka instead of Samsa, which shows whether a failure is the client's fault.
+ * `--install-only` runs no tests.
  */
 import { parseArgs } from 'node:util'
 import { loadCodecs } from '../../../lib/protocol/records/codecs.ts'
@@ -13,7 +14,7 @@ import { Scenario } from './scenario.ts'
 
 const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
-  options: { kafka: { type: 'boolean' } },
+  options: { kafka: { type: 'boolean' }, 'install-only': { type: 'boolean' } },
 })
 const unknown = names.find((name) => !clients.some((client) => client.name === name))
 if (unknown !== undefined) {
@@ -36,6 +37,7 @@ async function test(client: Client): Promise<void> {
   const installation = installations.get(client.toolchain) ?? client.toolchain.install()
   installations.set(client.toolchain, installation)
   const command: Command = [...(await installation), ...client.args]
+  if (options['install-only'] === true) return
   const cluster = await startCluster()
   const scenario = new Scenario(cluster, client, command)
   try {

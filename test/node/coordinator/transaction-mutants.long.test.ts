@@ -1,5 +1,6 @@
 /**
- * The random transaction histories detect planted bugs. The planted bugs for offsets are in pending-offsets.test.ts.
+ * The random transaction histories detect planted bugs.
+ * The planted bugs for offsets are in pending-offsets.long.test.ts.
  */
 import type { Edit } from '../../support/mutation.ts'
 import { testPlantedBugs } from '../../support/planted-bugs.ts'

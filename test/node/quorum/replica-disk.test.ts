@@ -94,8 +94,6 @@ t.teardown(() => {
   rmSync(folder, { recursive: true })
 })
 
-t.setTimeout(480_000)
-
 t.test('three replicas commit entries on real disks', async (t) => {
   const opened = performance.now()
   await Promise.all(voters.map(start))

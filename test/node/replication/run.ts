@@ -430,3 +430,6 @@ export function simulate(seed: number, steps: number, tracing = false, hasElr = 
     for (const [name, times] of checker.marks) marks.set(name, (marks.get(name) ?? 0) + times)
   return { seed, failure, rule, events: count, hash: hash >>> 0, marks, trace }
 }
+
+/** The length of a history in the tests. */
+export const usualSteps = 1500

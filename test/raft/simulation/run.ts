@@ -52,3 +52,6 @@ export function simulate(seed: number, events: number, tracing = false): Outcome
     trace: trace ?? [],
   }
 }
+
+/** The length of a history in the tests. */
+export const usualEvents = 6000

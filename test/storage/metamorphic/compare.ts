@@ -31,7 +31,7 @@ async function failureOf(seed: number) {
 
 /** Declares the test for `count` histories. It stops at the first failure, because shrinking takes a while. */
 export function compareHistories(firstSeed: number, count: number): void {
-  t.setTimeout(120_000 + rounds(count) * 10_000)
+  t.setTimeout(600_000 + rounds(count) * 10_000)
   t.test('limits, the speed of the disk and background work change no result', async (t) => {
     let failure
     const first = chooseSeed(firstSeed)

@@ -1,4 +1,4 @@
-/** A few histories for the fast tier, and the test of the shrinker. */
+/** A few histories for the quick tier, and the test of the shrinker. */
 import t from 'tap'
 import { range } from '../../support/range.ts'
 import { compareHistories } from './compare.ts'

@@ -13,7 +13,6 @@ import { tinyBatch } from '../../support/tiny-batch.ts'
 import { openTestStore, partition, temporaryDirectory } from '../stores.ts'
 import { History } from './transaction-history.ts'
 
-t.setTimeout(90_000)
 const seed = chooseSeed()
 
 t.test('transaction state matches a simple model', async (t) => {

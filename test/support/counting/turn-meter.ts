@@ -22,7 +22,7 @@ export async function startTurnMeter(measure: 'operations' | 'times') {
     },
     watch: (pid: number) => appendFileSync(file, `${pid} watch\n`),
     ignore: (pid: number) => appendFileSync(file, `${pid} ignore\n`),
-    /** Returns the longest turn of the watched processes since the previous call, or 0 if all were too short to report. */
+    /** Returns the longest turn of the watched processes since the previous call, or 0 if all were short. */
     takeLongest(): number {
       const lines = readFileSync(file, 'utf8').split('\n').slice(readLines, -1)
       readLines += lines.length

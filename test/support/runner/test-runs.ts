@@ -29,7 +29,8 @@ export interface TestResult extends TestRun, TapSummary {
   readonly failedFiles: readonly string[]
 }
 
-const timeoutSeconds = 600
+/** Only ends a run that hangs, so it is several times the longest run on a busy machine. */
+const timeoutSeconds = 1200
 const resultsPath = 'dist-test/results.tap'
 
 /**

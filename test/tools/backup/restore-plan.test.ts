@@ -5,8 +5,6 @@ import { assertExcludes, assertMatch, containing } from '../../support/assertion
 import { until } from '../../support/waiting.ts'
 import { compacted, frequentCleanup, newLocation, start, withAuthorizer } from './support.ts'
 
-t.setTimeout(240_000)
-
 const location = await newLocation(t)
 const source = await start(t, { topics: { orders: { partitions: 1 } }, set: withAuthorizer })
 const setCluster = ({ admin }, configs) => admin.alterConfigs({ type: 'broker', name: '' }, configs)

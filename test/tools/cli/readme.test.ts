@@ -5,8 +5,6 @@ import { readmeRun } from '../../platform/readme-run.ts'
 import { program } from '../../support/node-process.ts'
 import { runPage } from '../../support/page-run.ts'
 
-t.setTimeout(480_000)
-
 const skip = process.platform === 'win32' && 'the commands of README.md need a Unix shell'
 
 t.test('the commands in README.md work on a three-node cluster', { skip }, (t) => runPage(t, 'README.md', readmeRun))

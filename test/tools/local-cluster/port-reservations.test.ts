@@ -3,9 +3,9 @@ import t from 'tap'
 import { writeState } from '../../../lib/tools/local-cluster/cluster-state.ts'
 import { isPortOfCluster, portsOf } from '../../../lib/tools/local-cluster/port-reservations.ts'
 import { findFreePorts, freePort, PortSearch } from '../../../lib/tools/local-cluster/port-search.ts'
-import { startCluster } from '../../../lib/tools/testing/index.ts'
+import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { stdoutOf } from '../../support/children.ts'
-import { startCluster as startProcesses } from '../../support/cluster-processes.ts'
+import { startCluster } from '../../support/cluster-processes.ts'
 import { removeFolder, samsa, temporaryFolder } from '../../support/node-process.ts'
 
 /** Each function starts a cluster, takes its node down, and returns its ports. */
@@ -19,13 +19,13 @@ const clusters = {
     return portsOf(nodes)
   },
   async 'samsa/testing'(t) {
-    const cluster = await startCluster()
+    const cluster = await createCluster()
     t.teardown(() => cluster.stop())
     await cluster.chaos('kill', 1)
     return [cluster.bootstrap, cluster.schemaRegistryUrl].map((address) => Number(address.split(':').at(-1)))
   },
   async 'the processes of a test'(t) {
-    const cluster = await startProcesses({ roles: ['broker,controller'] })
+    const cluster = await startCluster({ roles: ['broker,controller'] })
     t.teardown(() => cluster.end())
     await cluster.node(1).kill()
     return portsOf(cluster.nodes)

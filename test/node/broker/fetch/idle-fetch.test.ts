@@ -19,6 +19,8 @@ t.test('fetches of a thousand idle partitions cost nothing while they wait', asy
     lastFetchedEpoch: -1,
   }))
   const request: FetchRequest = { ...plainFetch, maxWaitMs: 500, maxBytes: 52_428_800, partitions }
+  // The timers that the creation of the topic has started must not be counted.
+  for (let second = 0; second < 100; second++) await turns(1).then(() => clock.advance(1000))
   const waiters = Array.from({ length: 5000 }, (_, i) =>
     broker.fetch({ ...request, partitions: [partitions[i % 1000]!] }, never),
   )

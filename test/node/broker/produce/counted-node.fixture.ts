@@ -1,6 +1,6 @@
 /**
- * A node that counts its JavaScript calls, for request-cost.test.ts. Its arguments are its configs as JSON, and the
- * cluster id. After the message "pause", its clock stops, so that timers do not affect the counts.
+ * A node that counts its JavaScript calls, for request-cost.long.test.ts. Its arguments are its configs as JSON, and
+ * the cluster id. After the message "pause", its clock stops, so that timers do not affect the counts.
  */
 import { createHook } from 'node:async_hooks'
 import { Session } from 'node:inspector'

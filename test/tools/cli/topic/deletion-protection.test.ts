@@ -4,8 +4,6 @@ import t from 'tap'
 import { assertMatch, assertRejects, containing } from '../../../support/assertions.ts'
 import { newLocation, start } from '../../backup/support.ts'
 
-t.setTimeout(120_000)
-
 const config = 'samsa.deletion.protection'
 const advice = containing(`samsa config set topic orders ${config}=false`)
 

@@ -1,4 +1,4 @@
-/** Limits the operations of algorithms on large inputs, so that a scan or a copy of the whole input for each item fails. */
+/** Limits the operations of algorithms on large inputs, so that a scan or a copy for each item fails. */
 import t from 'tap'
 import { aclKey } from '../../lib/common/acls.ts'
 import { errorCode } from '../../lib/common/errors.ts'

@@ -9,7 +9,6 @@ import { assertMatch, assertRejects, assertThrows } from '../../support/assertio
 import { until } from '../../support/waiting.ts'
 import { lockMs, numbers, startQueues } from './queue-fixture.ts'
 
-t.setTimeout(240_000)
 const queues = await startQueues(t)
 const { create, consumer, read, bootstrapServers } = queues
 const shortLocks = { 'share.record.lock.duration.ms': String(lockMs) }

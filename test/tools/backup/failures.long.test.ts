@@ -16,8 +16,6 @@ import { assertMatch, assertRejects, assertThrows, containing } from '../../supp
 import { until } from '../../support/waiting.ts'
 import { backUp, compacted, fill, frequentCleanup, json, newLocation, rangesOf, run, start } from './support.ts'
 
-t.setTimeout(240_000)
-
 const topics = { a: { partitions: 1 } }
 const unadvertised = { unadvertised: true }
 

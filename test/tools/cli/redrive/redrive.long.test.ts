@@ -4,7 +4,6 @@ import { numbers, startQueues } from '../../../client/share/queue-fixture.ts'
 import { assertExcludes, assertMatch } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
 
-t.setTimeout(240_000)
 const { admin, producer, create, consumer, read, bootstrapServers } = await startQueues(t)
 const run = (...args: string[]) => runCommand(['redrive', ...args, '--bootstrap', bootstrapServers])
 const json = async (...args: string[]) => JSON.parse((await run(...args, '--json')).stdout)

@@ -4,8 +4,6 @@ import t from 'tap'
 import { createCluster } from '../../../lib/tools/testing/index.ts'
 import { assertRejects } from '../../support/assertions.ts'
 
-t.setTimeout(180_000)
-
 t.test('verify passes a correct worker and fails one that drops records', async (t) => {
   const cluster = await createCluster()
   t.teardown(() => cluster.stop())

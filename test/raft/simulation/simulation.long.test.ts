@@ -1,10 +1,8 @@
 /** Runs the Raft core in thousands of simulated clusters. These seeds detect all planted bugs. */
-import { readFileSync } from 'node:fs'
 import { test } from 'tap'
 import { chooseSeed, rounds } from '../../support/seed.ts'
-import { simulate } from './run.ts'
+import { simulate, usualEvents as events } from './run.ts'
 
-const events = 6000
 const count = rounds(2000)
 const from = chooseSeed()
 
@@ -34,20 +32,6 @@ const sometimes = [
   'partition out',
   'core made progress',
 ]
-
-void test('seeds that failed in the past pass', (t) => {
-  for (const line of readFileSync('test/raft/simulation/seeds.txt', 'utf8').split('\n')) {
-    const seed = Number.parseInt(line, 10)
-    if (!Number.isNaN(seed)) t.equal(simulate(seed, events).failure, undefined, line)
-  }
-  t.end()
-})
-
-void test('a seed always produces the same run', (t) => {
-  for (let seed = from; seed < from + 20; seed++)
-    t.equal(simulate(seed, 2000).hash, simulate(seed, 2000).hash, `seed ${seed}`)
-  t.end()
-})
 
 void test(`${count} seeds violate no invariant`, (t) => {
   const marks = new Map<string, number>()

@@ -10,8 +10,6 @@ import { assertMatch, containing } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { backUp, compacted, frequentCleanup, newLocation, rangesOf, start } from './support.ts'
 
-t.setTimeout(240_000)
-
 const register = (client, subject, schema) =>
   openRegistry(client, undefined, 30_000).request('POST', `/subjects/${subject}/versions`, { schema })
 

@@ -226,8 +226,6 @@ function fingerprint(image: MetadataReplica['image']): string {
   return JSON.stringify([image.endOffset, image.epoch, image.voters, [...settings(image)].sort()])
 }
 
-t.setTimeout(600_000)
-
 t.test(`replicas converge and keep acknowledged entries in ${count} random histories`, async (t) => {
   const tally: Tally = {
     acknowledged: 0,

@@ -2,12 +2,10 @@
  * Runs the replication core in simulated clusters, with a simple controller and with the real one. A failing seed
  * prints a command that reproduces it with a trace.
  */
-import { readFileSync } from 'node:fs'
 import { test } from 'tap'
 import { chooseSeed, repeatRoundCommand, rounds } from '../../support/seed.ts'
-import { simulate } from './run.ts'
+import { simulate, usualSteps as steps } from './run.ts'
 
-const steps = 1500
 const count = rounds(1500)
 const from = chooseSeed()
 
@@ -30,20 +28,6 @@ const sometimes = [
   'alter FENCED_LEADER_EPOCH',
   'lost by an unclean election',
 ]
-
-void test('seeds that once exposed bugs in the core pass', (t) => {
-  for (const line of readFileSync('test/node/replication/seeds.txt', 'utf8').split('\n')) {
-    const seed = Number.parseInt(line, 10)
-    if (!Number.isNaN(seed)) t.equal(simulate(seed, steps).failure, undefined, line)
-  }
-  t.end()
-})
-
-void test('a seed always produces the same run', (t) => {
-  for (let seed = from; seed < from + 20; seed++)
-    t.equal(simulate(seed, steps).hash, simulate(seed, steps).hash, `seed ${seed}`)
-  t.end()
-})
 
 /** Additional events that runs with the real controller must contain. */
 const sometimesLost = [

@@ -5,7 +5,6 @@ import { assertMatch, assertRejects } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
 import { until } from '../../../support/waiting.ts'
 
-t.setTimeout(240_000)
 const { admin, producer, create, consumer, read, bootstrapServers } = await startQueues(t)
 const run = (words: string) => runCommand([...words.split(' '), '--bootstrap', bootstrapServers])
 const json = async (words: string) => JSON.parse((await run(`${words} --json`)).stdout)

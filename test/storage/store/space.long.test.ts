@@ -16,7 +16,6 @@ import type { NodeLogStore } from '../../../storage/store/log-store.ts'
 import { moveBatches } from '../../../storage/old-formats/format-3/move-batches.ts'
 
 // The timeout is long, because each test fills a store and waits for the disk.
-t.setTimeout(90_000)
 
 /** Shortens all waits. */
 const quick = hurriedClock(20)

@@ -6,8 +6,6 @@ import { assertMatch, containing } from '../../support/assertions.ts'
 import { until } from '../../support/waiting.ts'
 import { backUp, compacted, frequentCleanup, newLocation, rangesOf, start } from './support.ts'
 
-t.setTimeout(240_000)
-
 const node = await start(t, { set: frequentCleanup })
 const { admin, client, producer, values } = node
 const time = Date.now() - 600_000

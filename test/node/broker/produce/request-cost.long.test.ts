@@ -17,7 +17,6 @@ import { fetchOnce } from '../../../support/topics.ts'
 
 const fixture = 'dist-test/node/broker/produce/counted-node.fixture.js'
 const requests = 500
-t.setTimeout(180_000)
 
 /** Starts a controller that is also a broker, and two more brokers, with the features that `samsa up` enables. */
 async function startNodes(t: Test) {

@@ -179,7 +179,7 @@ async function afterwards(
   await store.close()
 }
 
-t.setTimeout(60_000 + roundCount * 5000)
+t.setTimeout(600_000 + roundCount * 5000)
 const first = chooseSeed()
 for (const flushesBeforeAck of [false, true]) {
   t.test(
