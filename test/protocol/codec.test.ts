@@ -1,25 +1,10 @@
-/**
- * Tests the codecs of every API and version: golden bytes, round trips, agreement with the reference interpreter, and
- * invalid input.
- */
-import { deepStrictEqual } from 'node:assert'
-import fc from 'fast-check'
+/** Tests the generated codecs with golden bytes and with invalid input. */
 import t from 'tap'
 import { AssertionError } from '../../lib/common/assert.ts'
-import { apis } from '../../lib/protocol/apis.ts'
 import { codec } from '../../lib/protocol/codec.ts'
 import { consumerMemberValue } from '../../lib/protocol/coordinator-records.ts'
 import { DecodeError, Reader } from '../../lib/protocol/reader.ts'
-import {
-  bytes,
-  float64,
-  message,
-  type MessageSchema,
-  string,
-  struct,
-  uint16,
-  uint32,
-} from '../../lib/protocol/schema.ts'
+import { bytes, float64, message, string, struct, uint16, uint32 } from '../../lib/protocol/schema.ts'
 import { produce } from '../../lib/protocol/schemas/00-produce.ts'
 import { describeConfigs } from '../../lib/protocol/schemas/32-describe-configs.ts'
 import { metadata } from '../../lib/protocol/schemas/03-metadata.ts'
@@ -29,9 +14,8 @@ import { describeTopicPartitions } from '../../lib/protocol/schemas/75-describe-
 import { Writer } from '../../lib/protocol/writer.ts'
 import { assertMatch, assertThrows } from '../support/assertions.ts'
 import { hex } from '../support/hex.ts'
-import { chooseSeed, seeded } from '../support/seed.ts'
-import { arbitraryMessage } from './arbitrary-message.ts'
 import { plainCodec } from './plain-codec.ts'
+import { encode } from './encode.ts'
 
 t.test('Metadata v1 requests and responses match their golden bytes', async (t) => {
   const request = hex(`

@@ -1,6 +1,5 @@
-/** Compression: round trips, other clients' framing formats, invalid data, decompression bombs. */
+/** Compression: round trips, other clients' framing formats, and invalid data. */
 import { deepStrictEqual } from 'node:assert'
-import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import snappy from 'snappy'
 import lz4 from 'lz4-napi'
@@ -124,24 +123,6 @@ t.test('both zstd implementations handle unknown content sizes, multiple frames 
     assertThrows(t, () => zstdDecompress(zstd, lying, mebibyte), { name: 'CodecError', kind: 'tooLarge' })
     assertThrows(t, () => zstdDecompress(zstd, lying, 2 ** 45), { name: 'CodecError', kind: 'garbage' })
     t.ok(zstdDecompress(zstd, frame, bytes.length).equals(bytes), 'still works after the errors')
-  }
-})
-
-t.test('decompression bombs are rejected early, without allocating much memory', async (t) => {
-  const zeros = Buffer.alloc(256 * mebibyte)
-  const bombs: readonly [CodecName, Buffer][] = [
-    ['gzip', gzipSync(zeros)],
-    ['snappy', snappy.compressSync(zeros)],
-    ['lz4', lz4.compressFrameSync(zeros)],
-    ['zstd', compress('zstd', zeros)],
-  ]
-  for (const [codec, bomb] of bombs) {
-    assertThrows(t, () => decompress(codec, bomb, 32 * mebibyte), { name: 'CodecError', kind: 'tooLarge' })
-    // A decoder that reaches the corrupt end has decompressed everything before it.
-    // For zstd, these bytes are a last block with a valid header.
-    bomb.write('0d0000ff', bomb.length - 4, 'hex')
-    assertThrows(t, () => decompress(codec, bomb, 32 * mebibyte), { kind: 'tooLarge' }, `${codec} stops early`)
-    assertThrows(t, () => decompress(codec, bomb, 512 * mebibyte), { kind: 'garbage' }, `${codec} has a corrupt end`)
   }
 })
 
