@@ -61,9 +61,11 @@ function faultReasons(nodeId: NodeId, cluster: ClusterSnapshot): readonly string
       [nodeId, ...nodes].every((id) => members.includes(id)) &&
       members.filter((id) => id !== nodeId && cluster.liveNodes.has(id)).length === minimum
     const isNeeded =
-      needs(voters, majorityOf(voters)) || partitions.some(({ isr, minInsyncReplicas }) => needs(isr, minInsyncReplicas))
+      needs(voters, majorityOf(voters)) ||
+      partitions.some(({ isr, minInsyncReplicas }) => needs(isr, minInsyncReplicas))
     if (nodes.includes(nodeId) || !isNeeded) return []
-    const fault = nodes.length === 1 ? `${nodeNames(nodes)} is slow` : `the link between ${nodeNames(nodes)} is slow or broken`
+    const fault =
+      nodes.length === 1 ? `${nodeNames(nodes)} is slow` : `the link between ${nodeNames(nodes)} is slow or broken`
     return `The cluster needs this node while ${fault}.`
   })
 }

@@ -228,7 +228,8 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     inspection: inspectLogs(replicas, logs, shared.stalls),
     backups,
     leadership: contact,
-    respondToPoll: (poll) => respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, deps.health, leasedEndOffset(deps)),
+    respondToPoll: (poll) =>
+      respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, deps.health, leasedEndOffset(deps)),
     verdictsChanged: () => tickLeaders(replicas, shared.ticks),
     stopCoordinating,
     handlePeerRequest: (payload) => transactions.handlePeerRequest(payload),

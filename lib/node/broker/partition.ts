@@ -94,7 +94,8 @@ export class Partition implements ReplicaOwner {
     if (this.#state === 'offline') return 'KAFKA_STORAGE_ERROR'
     if (need === 'local') return 'NONE'
     // A follower outside the ISR may never receive another record, so its consumers must return to the leader.
-    if (!isLeader && need !== 'now' && this.#image?.isr.includes(this.#deps.nodeId) !== true) return 'NOT_LEADER_OR_FOLLOWER'
+    if (!isLeader && need !== 'now' && this.#image?.isr.includes(this.#deps.nodeId) !== true)
+      return 'NOT_LEADER_OR_FOLLOWER'
     const { controllerContact } = this.#deps
     if (controllerContact.isLost && controllerContact.mayBeReplaced(this, need)) return 'NOT_LEADER_OR_FOLLOWER'
     return need === 'acksAll' && isLeader && isUnderMinIsr(replica.state, replica.state.role)

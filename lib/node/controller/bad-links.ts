@@ -27,7 +27,10 @@ function badLinks(image: MetadataImage, verdictsOf: VerdictsOf): readonly (reado
 }
 
 /** Lists the slow brokers and the bad links. */
-export function listFaults(image: MetadataImage, { verdictsOf = () => undefined }: DecisionInputs): Decision<ControllerResponses['listFaults']> {
+export function listFaults(
+  image: MetadataImage,
+  { verdictsOf = () => undefined }: DecisionInputs,
+): Decision<ControllerResponses['listFaults']> {
   const slow = [...image.brokers.keys()].filter((id) => withoutProbations(verdictsOf)(id)?.own === 'slow')
   const faults = [...slow.map((id) => [id]), ...badLinks(image, verdictsOf)].map((nodes) => ({ nodes }))
   return { records: [], atomic: true, response: { faults } }

@@ -37,7 +37,8 @@ export function* balanceLeaders(
       )
         continue
       if (!partition.isr.includes(first) || rules.brokerState(first) !== 'active') continue
-      if (rules.isInMaintenance(first) || demoted.includes(first) || hasComplaint(verdictsOf?.(first), partition.isr)) continue
+      if (rules.isInMaintenance(first) || demoted.includes(first) || hasComplaint(verdictsOf?.(first), partition.isr))
+        continue
       if (records.length === maxElections) return { records, atomic: false, response: {} }
       records.push(partitionChange(rules, topic, partition, { leader: first }, { reason: 'balancing', because: first }))
       yield

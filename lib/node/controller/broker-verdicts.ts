@@ -11,9 +11,12 @@ const standing: Type<Standing> = wordOf(...standings)
 
 /** The wire format of `Verdicts`. */
 export const verdicts = message({
- own: [1, standing], slowPeers: [2, list(sint32)], goodPeers: [3, list(sint32)],
+  own: [1, standing],
+  slowPeers: [2, list(sint32)],
+  goodPeers: [3, list(sint32)],
   /** The brokers that are good again, and count as slow only because of a probation. It may include the sender. */
- recovered: [4, list(sint32)] })
+  recovered: [4, list(sint32)],
+})
 
 /** A broker's standing in its own view, and the peers that it considers slow and good. */
 export type Verdicts = ValueOf<typeof verdicts>

@@ -45,7 +45,8 @@ export function* replaceSlowLeader(
       // A probation yields if there is no successor otherwise.
       const target =
         mustLeave || !meetsFloor(reached, floor)
-          ? (handover(partition, floor, rules, verdictsOf, demoted) ?? handover(partition, floor, rules, currentOf, demoted))
+          ? (handover(partition, floor, rules, verdictsOf, demoted) ??
+            handover(partition, floor, rules, currentOf, demoted))
           : undefined
       if (target !== undefined) records.push(partitionChange(rules, topic, partition, target, cause))
       yield
@@ -65,7 +66,11 @@ function handover(
   const candidates = [...isr, ...elr]
     .filter((id) => id !== leader && rules.brokerState(id) === 'active' && !demoted.includes(id))
     .map((candidate) => ({ candidate, connected: wellConnected(candidate, replicas, verdictsOf) }))
-    .sort((a, b) => Number(isr.includes(b.candidate)) - Number(isr.includes(a.candidate)) || b.connected.length - a.connected.length)
+    .sort(
+      (a, b) =>
+        Number(isr.includes(b.candidate)) - Number(isr.includes(a.candidate)) ||
+        b.connected.length - a.connected.length,
+    )
   for (const { candidate, connected } of candidates) {
     // A node in maintenance mode would pass the leadership on to any fit replica, whose links may be unproven.
     if (rules.isInMaintenance(candidate) && isr.some((id) => id !== candidate && rules.isUnfit?.(id) !== true)) continue

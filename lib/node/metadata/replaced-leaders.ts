@@ -3,7 +3,11 @@ import type { NodeId } from '../../common/ids.ts'
 import type { MetadataDelta, MetadataImage } from './image.ts'
 
 /** Returns the brokers that led a partition in `before`, and no longer lead it in `after`. */
-export function replacedLeaders(before: MetadataImage, after: MetadataImage, delta: MetadataDelta): ReadonlySet<NodeId> {
+export function replacedLeaders(
+  before: MetadataImage,
+  after: MetadataImage,
+  delta: MetadataDelta,
+): ReadonlySet<NodeId> {
   const replaced = new Set<NodeId>()
   for (const topicId of delta.topics) {
     const partitions = after.topicsById.get(topicId)?.partitions

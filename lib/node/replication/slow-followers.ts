@@ -33,7 +33,9 @@ export function removableEarly(state: State, role: Leader, now: Millis): readonl
   const { standingOf } = state.options
   if (standingOf === undefined) return []
   const slow = membersOf(role)
-    .filter((progress) => standingOf(progress.id) === 'slow' && (isLate(progress, now) || !isReliable(state, progress.id)))
+    .filter(
+      (progress) => standingOf(progress.id) === 'slow' && (isLate(progress, now) || !isReliable(state, progress.id)),
+    )
     .map(({ id }) => id)
   if (slow.length === 0 || !isReliable(state, state.self)) return []
   const { isr } = role.isr

@@ -42,7 +42,10 @@ export function contactListener({ leadership }: NodeBroker, authority: Authority
 }
 
 /** Calls `listener` once the broker has applied a change that took leaderships from the given brokers. */
-export function onLeadersReplaced({ quorum, shutdown }: BrokerContext, listener: (ids: ReadonlySet<NodeId>) => void): void {
+export function onLeadersReplaced(
+  { quorum, shutdown }: BrokerContext,
+  listener: (ids: ReadonlySet<NodeId>) => void,
+): void {
   let before = quorum.image
   const unsubscribe = quorum.subscribe((delta, image) => {
     const replaced = replacedLeaders(before, image, delta)
@@ -65,6 +68,7 @@ export function redirectClients(context: BrokerContext, { leadership }: NodeBrok
   if (authority !== undefined) authority.onCheck = (current) => redirects.update(current)
   // Requests that wait for a slow disk cannot be cancelled, and would hold back all later responses.
   onLeadersReplaced(context, (replaced) => {
-    if (replaced.has(settings.nodeId) && health?.report.own.disk.standing === 'slow') listeners.disconnectOutside('node')
+    if (replaced.has(settings.nodeId) && health?.report.own.disk.standing === 'slow')
+      listeners.disconnectOutside('node')
   })
 }

@@ -50,7 +50,11 @@ export class Chain {
   #hasStopped = false
 
   constructor(
-    { topic, partitions, maxOutageMs }: { readonly topic: string; readonly partitions: number; readonly maxOutageMs?: Millis | undefined },
+    {
+      topic,
+      partitions,
+      maxOutageMs,
+    }: { readonly topic: string; readonly partitions: number; readonly maxOutageMs?: Millis | undefined },
     newClient: () => Cluster,
     recorder: Recorder,
     deps: ClientDeps & { readonly pace: RunPace },

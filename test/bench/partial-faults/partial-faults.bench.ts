@@ -208,7 +208,12 @@ async function runCluster(rows: readonly Row[], kafkaLibs: string | undefined): 
   const nodes = await startNodes(hosts, { program: options.program, ...(kafkaLibs === undefined ? {} : { kafkaLibs }) })
   try {
     for (const [index, row] of rows.entries()) {
-      const result = await (options.operations ? measureOperations : measure)(row, `topic-${index}`, nodes, kafkaLibs === undefined)
+      const result = await (options.operations ? measureOperations : measure)(
+        row,
+        `topic-${index}`,
+        nodes,
+        kafkaLibs === undefined,
+      )
       console.log(`${kafkaLibs === undefined ? 'Samsa' : 'Kafka'}, ${row.name}: ${result}`)
     }
   } finally {

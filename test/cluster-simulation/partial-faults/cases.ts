@@ -45,7 +45,10 @@ export function drawCase(mode: PartialMode, choice: Seeded): PartialCase {
     kind: kinds[cell % kinds.length] as FaultKind,
     hitsController: cell >= kinds.length,
     delayMs: choice.pick([500, 600, 750, 1000, 1500, 2500, 5000]),
-    second: isDefault || choice.below(2) === 0 ? undefined : { kind: choice.pick(kinds), hitsController: choice.below(2) === 0 },
+    second:
+      isDefault || choice.below(2) === 0
+        ? undefined
+        : { kind: choice.pick(kinds), hitsController: choice.below(2) === 0 },
   }
 }
 
@@ -76,7 +79,7 @@ export function partialPlan(plan: Plan, { nodes, minIsr }: PartialCase): Plan {
       'log.flush.before.ack': String(plan.flushes),
       'samsa.tail.cache.bytes': String(plan.tailCacheBytes),
     },
-    limits: {  },
+    limits: {},
     socketBytes: 512 << 10,
     faults: [],
     interruptsStarts: false,

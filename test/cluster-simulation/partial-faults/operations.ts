@@ -158,7 +158,9 @@ const shareMember: Operation = async ({ client, partition, busyTopicId: topicId,
       isAssigned = (response.assignment?.topicPartitions.length ?? 0) > 0
       if (!isAssigned) throw new ApiError('COORDINATOR_LOAD_IN_PROGRESS')
     })
-  let session: { to: Connection; epoch: number; held: readonly { firstOffset: number; lastOffset: number }[] } | undefined
+  let session:
+    | { to: Connection; epoch: number; held: readonly { firstOffset: number; lastOffset: number }[] }
+    | undefined
   const poll = async (to: Connection): Promise<boolean> => {
     const { epoch = 0, held = [] } = session?.to === to ? session : {}
     session = undefined

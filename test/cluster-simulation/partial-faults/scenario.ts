@@ -258,6 +258,7 @@ async function checkNaming(
     return `${text}, which blames the wrong node`
   // A link between two brokers that share no partition matters only if the controller is at one end.
   const shares = (node: SimulatedNode) => suspects.every((id) => replicasOf(node.id, partial).includes(id))
-  const isUsed = scene.cluster.nodes.some(shares) || (suspects.includes(controller ?? -1) && partial.kind.name === 'cut link')
+  const isUsed =
+    scene.cluster.nodes.some(shares) || (suspects.includes(controller ?? -1) && partial.kind.name === 'cut link')
   return isUsed && problems.length === 0 ? `${text}, although the fault has lasted 5 s` : undefined
 }

@@ -78,7 +78,11 @@ t.test('one end of each bad link is demoted', async (t) => {
   ]
   for (const [name, settings, controller, previous, expected] of cases) {
     const { image, verdicts } = clusterWith(settings)
-    t.strictSame(demotedBrokers(image, (id) => verdicts.get(id), controller, previous), expected, name)
+    t.strictSame(
+      demotedBrokers(image, (id) => verdicts.get(id), controller, previous),
+      expected,
+      name,
+    )
   }
   t.strictSame(clusterWith(cutLink).do({ kind: 'listFaults' }), { faults: [{ nodes: [1, 2] }] })
 })

@@ -4,12 +4,24 @@ import { PartitionReplica } from '../../../lib/node/replication/partition-replic
 import { LeaderEpochs } from '../../../storage/state/leader-epochs.ts'
 
 /** Creates leader 1 with followers that have its ten records at time 0. */
-function leader({ replicas = [1, 2, 3], isr = replicas, minInSyncReplicas = 2, racks = '', standings = {}, recovered = [] }) {
+function leader({
+  replicas = [1, 2, 3],
+  isr = replicas,
+  minInSyncReplicas = 2,
+  racks = '',
+  standings = {},
+  recovered = [],
+}) {
   const epochs = new LeaderEpochs([{ epoch: 0, startOffset: 0 }])
   const log = { logStartOffset: 0, logEndOffset: 10, storedEndOffset: 10, cleanedTo: 0, purgedTo: 0, epochs }
   const standingOf = standings && ((id) => standings[id] ?? 'good')
   const options = { minInSyncReplicas, lagMs: 30_000, flushMessages: Infinity, isrRetryMs: 0, isCompacted: false }
-  const replica = new PartitionReplica(1, log, { ...options, standingOf: standingOf ?? undefined, isRecovered: (id) => recovered.includes(id) }, 10)
+  const replica = new PartitionReplica(
+    1,
+    log,
+    { ...options, standingOf: standingOf ?? undefined, isRecovered: (id) => recovered.includes(id) },
+    10,
+  )
   const brokers = new Map(replicas.map((id) => [id, { brokerEpoch: 1, fenced: false, rack: racks[id - 1] }]))
   replica.applyAssignment(
     { leader: 1, leaderEpoch: 0, partitionEpoch: 1, replicas, isr },

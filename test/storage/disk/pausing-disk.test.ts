@@ -44,7 +44,9 @@ class Disk {
     return { ...folder, create: (name) => (this.blockingCreations++, folder.create(name)) }
   }
 
-  async open(options: object = { allowsBlocking: true }): Promise<{ readonly store: Store; readonly log: PartitionLog }> {
+  async open(
+    options: object = { allowsBlocking: true },
+  ): Promise<{ readonly store: Store; readonly log: PartitionLog }> {
     const store = await openTestStore(undefined, { ...options, clock: this.clock, openJournal: () => this.folder() })
     return { store, log: await store.logs.open(partition(1)) }
   }

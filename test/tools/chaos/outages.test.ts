@@ -17,8 +17,12 @@ t.test('consumers and transactions are judged, but rereading and the final read 
   for (const [event, lacks] of cases) {
     const checker = new HistoryChecker()
     checker.add({ e: 'begun', maxOutageMs: 3000 }, 1)
-    for (const [line, at] of [5000, 8000, 11_001].entries()) checker.add({ ...event, t: at, partition: 1, runs: [] }, line + 2)
-    t.strictSame(outagesOf(checker), lacks.map((lack) => `partition 1: ${lack} for 3001 ms, from 8.0 s into the run`))
+    for (const [line, at] of [5000, 8000, 11_001].entries())
+      checker.add({ ...event, t: at, partition: 1, runs: [] }, line + 2)
+    t.strictSame(
+      outagesOf(checker),
+      lacks.map((lack) => `partition 1: ${lack} for 3001 ms, from 8.0 s into the run`),
+    )
   }
 })
 

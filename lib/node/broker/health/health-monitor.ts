@@ -35,7 +35,11 @@ export interface HealthDeps {
   readonly image: () => MetadataImage
   readonly isConnected: (nodeId: NodeId) => boolean
   /** Resolves with undefined if the peer has not responded. */
-  readonly ping: (nodeId: NodeId, timeoutMs: Millis, slowBroker: NodeId | undefined) => Promise<PingResponse | undefined>
+  readonly ping: (
+    nodeId: NodeId,
+    timeoutMs: Millis,
+    slowBroker: NodeId | undefined,
+  ) => Promise<PingResponse | undefined>
 }
 
 interface Peer {

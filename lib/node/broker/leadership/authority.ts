@@ -44,7 +44,10 @@ export interface AuthorityDeps {
   readonly image: () => MetadataImage
   readonly isConnected: (nodeId: NodeId) => boolean
   /** Resolves with undefined if the peer has not responded. */
-  readonly ping: (nodeId: NodeId, timeoutMs: Millis) => Promise<{ readonly leasedEndOffset?: Offset | undefined } | undefined>
+  readonly ping: (
+    nodeId: NodeId,
+    timeoutMs: Millis,
+  ) => Promise<{ readonly leasedEndOffset?: Offset | undefined } | undefined>
 }
 
 /** The number of peers that are asked. One fault leaves at least two of them with a controller. */

@@ -80,7 +80,11 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   mayBeReplaced(partition: Partition, need: Need = 'wait'): boolean {
     if (!this.isLost) return false
     // A follower promises no particular end, and its consumers are redirected once they would wait.
-    if (need === 'now' && (partition.role !== 'leader' || this.#isSurvivor || this.#deps.session?.isSessionExpired !== true)) return false
+    if (
+      need === 'now' &&
+      (partition.role !== 'leader' || this.#isSurvivor || this.#deps.session?.isSessionExpired !== true)
+    )
+      return false
     const confirmations = this.#confirmations.get(partition)
     const sentAt = confirmations?.leaderEpoch === partition.leaderEpoch ? confirmations.sentAt : undefined
     const oldest = this.#deps.clock.monotonic() - confirmationMs

@@ -129,7 +129,8 @@ export class Dispatcher {
       throw error
     }
     const { apiVersion, clientId } = header
-    if (this.scope !== 'cluster' && !isRequestWithin(this.scope, handler.schema.name, apiVersion, request)) return 'close'
+    if (this.scope !== 'cluster' && !isRequestWithin(this.scope, handler.schema.name, apiVersion, request))
+      return 'close'
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
     const { principal, host, listener, remote, signal, releaseWhenSent } = connection

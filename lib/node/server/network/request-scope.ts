@@ -44,5 +44,7 @@ export function isRequestWithin(scope: Scope, api: string, version: number, requ
   if (api === 'Metadata') return version > 0 && (request as RequestOf<typeof metadata>).topics?.length === 0
   if (api !== 'DescribeConfigs') return false
   const { resources } = request as RequestOf<typeof describeConfigs>
-  return resources.every(({ resourceType, resourceName }) => brokerResources.includes(resourceType) && resourceName !== '')
+  return resources.every(
+    ({ resourceType, resourceName }) => brokerResources.includes(resourceType) && resourceName !== '',
+  )
 }

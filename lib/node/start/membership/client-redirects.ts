@@ -36,7 +36,8 @@ export class ClientRedirects {
     }
     const { certain, doubtful } = countLeaders()
     serve((this.#scope = certain > 0 ? 'partitions' : 'node'))
-    if (before === 'cluster') logger.warn({}, 'the metadata of this broker is outdated: sending clients to other brokers')
+    if (before === 'cluster')
+      logger.warn({}, 'the metadata of this broker is outdated: sending clients to other brokers')
     if (!this.#hasDisconnected && (doubtful > 0 || certain === 0)) {
       this.#hasDisconnected = true
       disconnectOutside('node')

@@ -86,8 +86,14 @@ export function isOffline(image: MetadataImage, brokerId: number): boolean {
  * next metadata refresh, which librdkafka delays. If this node is fenced or outdated, the result is the first other
  * unfenced broker, or -1. Kafka returns a random broker.
  */
-export function controllerOf({ quorum: { image }, nodeId, isOutdated }: Pick<Services, 'quorum' | 'nodeId' | 'isOutdated'>): number {
+export function controllerOf({
+  quorum: { image },
+  nodeId,
+  isOutdated,
+}: Pick<Services, 'quorum' | 'nodeId' | 'isOutdated'>): number {
   if (image.brokers.get(nodeId)?.fenced === false && isOutdated?.() !== true) return nodeId
-  const live = [...image.brokers.values()].flatMap(({ brokerId, fenced }) => (fenced || brokerId === nodeId ? [] : brokerId))
+  const live = [...image.brokers.values()].flatMap(({ brokerId, fenced }) =>
+    fenced || brokerId === nodeId ? [] : brokerId,
+  )
   return live.length === 0 ? -1 : Math.min(...live)
 }
