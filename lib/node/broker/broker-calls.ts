@@ -1,6 +1,6 @@
 /**
  * Ends the calls between brokers that a fault has made pointless. The controller works around a bad link or a slow node
- * by moving leaderships, but a call that is already in flight would wait for its timeout before it found the new leader.
+ * by moving leaderships, but a call in flight would wait for its timeout before it found the new leader.
  */
 import type { NodeId } from '../../common/ids.ts'
 import { type Payload, PeerError } from '../rpc/types.ts'

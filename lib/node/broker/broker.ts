@@ -228,9 +228,7 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
     inspection: inspectLogs(replicas, logs, shared.stalls),
     backups,
     leadership: contact,
-    respondToPoll: (poll) =>
-      respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, deps.health, leasedEndOffset(deps)),
-    verdictsChanged: () => tickLeaders(replicas, shared.ticks),
+    ...peerEvents(deps, replicas, shared.ticks),
     stopCoordinating,
     handlePeerRequest: (payload) => transactions.handlePeerRequest(payload),
     close: async () => {
@@ -247,12 +245,19 @@ export async function createBroker(options: BrokerOptions, deps: BrokerDeps): Pr
   }
 }
 
-function leasedEndOffset({ session, quorum }: BrokerDeps): Offset | undefined {
-  return session?.isHeartbeatOverdue === true || session?.confirmedAt === -Infinity ? undefined : quorum.image.endOffset
-}
-
-function tickLeaders(replicas: LocalReplicas, ticks: ReplicaTicks): void {
-  for (const { replica } of replicas.all()) if (replica?.role.kind === 'leader') ticks.add(replica)
+function peerEvents(
+  { session, quorum, health }: BrokerDeps,
+  replicas: LocalReplicas,
+  ticks: ReplicaTicks,
+): Pick<NodeBroker, 'respondToPoll' | 'verdictsChanged'> {
+  const leasedEndOffset = (): Offset | undefined =>
+    session?.isHeartbeatOverdue === true || session?.confirmedAt === -Infinity ? undefined : quorum.image.endOffset
+  return {
+    respondToPoll: (poll) => respondToPoll(poll, (id) => replicas.get(id)?.replica?.role, health, leasedEndOffset()),
+    verdictsChanged() {
+      for (const { replica } of replicas.all()) if (replica?.role.kind === 'leader') ticks.add(replica)
+    },
+  }
 }
 
 function localReplicas(

@@ -146,7 +146,14 @@ export function* brokerHeartbeat(
     shouldShutDown: boolean,
   ): Decision<ControllerResponses['brokerHeartbeat']> => ({
     ...group(records),
-    response: { isFenced, isCaughtUp, shouldShutDown, handoverEndOffset: undefined, committedEndOffset: undefined },
+    response: {
+      isFenced,
+      isCaughtUp,
+      shouldShutDown,
+      handoverEndOffset: undefined,
+      committedEndOffset: undefined,
+      leaseEndOffset: undefined,
+    },
   })
   if (wantShutDown) {
     if (broker.fenced) return respond([], true, true)

@@ -1,6 +1,6 @@
 /** The inputs and results of decisions. A decision takes effect only when its records are committed and replayed. */
 import { ApiError, type ErrorName } from '../../common/errors.ts'
-import type { Timestamp } from '../../common/ids.ts'
+import type { NodeId, Timestamp } from '../../common/ids.ts'
 import type { Random } from '../../common/deps.ts'
 import type { BrokerConfig } from '../../config/resolve.ts'
 import type { BrokerImage } from '../metadata/image.ts'
@@ -23,7 +23,7 @@ export interface DecisionInputs {
   /** The verdicts that brokers have sent. By default, there are none. */
   readonly verdictsOf?: VerdictsOf
   /** The brokers that must not lead because of a bad link. By default, there are none. */
-  readonly demoted?: readonly number[]
+  readonly demoted?: readonly NodeId[]
   /** The wall-clock time. The default is 0. */
   readonly now?: Timestamp
 }

@@ -256,6 +256,8 @@ const decidedApis = {
       /** Until the broker has replayed the metadata up to this offset, it may consider itself the leader in error. */
       handoverEndOffset: [20, optional(offset)],
       /** The broker renews its lease once it has applied the metadata up to this offset. */
+      leaseEndOffset: [22, optional(offset)],
+      /** The end of the committed metadata. */
       committedEndOffset: [21, optional(offset)],
     },
   ),

@@ -28,6 +28,7 @@ import { SessionMonitor } from './session-monitor.ts'
 import { SlowLeaders } from './slow-leaders.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 import { LogComparisons } from './log-comparisons.ts'
+import { LostLeaderships } from './lost-leaderships.ts'
 import { NodeVersions } from './node-versions.ts'
 import { type PreparedDecision, type PreparedEntries, UncommittedState } from './uncommitted-state.ts'
 import { QuorumRequests, type VoterCheck } from './quorum-requests.ts'
@@ -82,6 +83,7 @@ export class ActiveController {
   #state: UncommittedState | undefined
   /** The activation in progress, which is pending until the log has been replayed to its end. */
   #activation: Promise<UncommittedState | undefined> | undefined
+  #lostLeaderships = new LostLeaderships(0)
   #balancingTimer: Timer | undefined
   #closed = false
 
@@ -240,7 +242,9 @@ export class ActiveController {
       this.#versions.require(records, state.image)
       const proposed = this.#deps.replica.propose(entries)
       if (proposed.kind === 'notLeader') return { outcome: notActive, records: [], epoch }
+      const before = state.image
       state.advance(image, proposed.baseOffset)
+      this.#lostLeaderships.appended(records, before, state.endOffset)
       this.#comparisons.schedule()
       this.#slowLeaders.appended(request, state.endOffset)
     }
@@ -248,7 +252,8 @@ export class ActiveController {
     if (request.kind === 'brokerHeartbeat') {
       this.#slowLeaders.received(request, image)
       const handoverEndOffset = this.#slowLeaders.handoverEndOf(request.brokerId) ?? 0
-      response = { ...response, committedEndOffset: this.#deps.replica.status().highWatermark }
+      const leaseEndOffset = this.#lostLeaderships.endOffsetOf(request.brokerId)
+      response = { ...response, leaseEndOffset, committedEndOffset: this.#deps.replica.status().highWatermark }
       if (handoverEndOffset > request.metadataEndOffset) response = { ...response, handoverEndOffset }
     }
     return { outcome: { kind: 'answered', response, endOffset: state.endOffset }, records, epoch }
@@ -335,6 +340,7 @@ export class ActiveController {
     const { logger, replica } = this.#deps
     const { epoch, image } = state
     this.#state = state
+    this.#lostLeaderships = new LostLeaderships(state.endOffset + entries.length)
     this.#sessions.begin()
     this.#scheduleBalancing()
     this.#comparisons.schedule()

@@ -2,7 +2,6 @@
  * The metadata quorum as the rest of a node uses it. It provides the replayed metadata, and sends requests to the
  * active controller, retrying them when the leader changes.
  */
-import { unreachable } from '../../common/assert.ts'
 import { backoffMs } from '../../common/backoff.ts'
 import { ApiError } from '../../common/errors.ts'
 import type { Epoch, Millis, NodeId, Offset } from '../../common/ids.ts'
@@ -26,7 +25,7 @@ import {
 import { noMajority } from './no-majority.ts'
 import type { MetadataReplica } from './replica-types.ts'
 import { RepeatedRequests } from './repeated-requests.ts'
-import { outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
+import { mayHaveActed, outcomeOfRetry, requestForRetry, requestWithRetries } from './retried-requests.ts'
 import type { HistoryEntry, LocalQuorumStatus, MetadataListener, Quorum } from './types.ts'
 import { lacksCommitted } from './fork-proof.ts'
 import { isFromClient } from './request-kinds.ts'
@@ -472,23 +471,6 @@ export class ClusterQuorum implements NodeQuorum {
           'DUPLICATE_VOTER',
           `node ${request.id} is running and is a voter with directory id ${request.directoryId}: two nodes must not have the same node.id`,
         )
-  }
-}
-
-/** Whether a request may have taken effect although it has failed. */
-function mayHaveActed({ kind }: PeerError): boolean {
-  switch (kind) {
-    case 'closed':
-    case 'timeout':
-    case 'failed':
-      return true
-    case 'unreachable':
-    case 'busy':
-    case 'refused':
-    case 'unsupported':
-      return false
-    default:
-      return unreachable(kind)
   }
 }
 

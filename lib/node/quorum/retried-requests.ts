@@ -3,6 +3,7 @@
  * the retry may be rejected, for example because the topic to delete no longer exists. That rejection means success.
  */
 import { matchesFilter } from '../../common/acls.ts'
+import { unreachable } from '../../common/assert.ts'
 import type { ErrorName } from '../../common/errors.ts'
 import type { Millis } from '../../common/ids.ts'
 import type { Clock, Random, Timer } from '../../common/deps.ts'
@@ -12,7 +13,7 @@ import type { ItemError } from '../controller/item-error.ts'
 import type { ControllerRequest, ControllerResponses } from '../controller/requests.ts'
 import type { MetadataImage, PartitionImage } from '../metadata/image.ts'
 import { credentialKey } from '../metadata/security-image.ts'
-import type { Payload, Peers, PeerTarget } from '../rpc/types.ts'
+import type { Payload, PeerError, Peers, PeerTarget } from '../rpc/types.ts'
 import type { RequestOutcome } from './controller-codec.ts'
 
 /**
@@ -204,4 +205,21 @@ function corrected<T extends { readonly failed?: ItemError | undefined }>(
   isDone: (item: T) => boolean,
 ): readonly T[] {
   return items.map((item) => (item.failed?.error === error && isDone(item) ? { ...item, failed: undefined } : item))
+}
+
+/** Whether a request may have taken effect although it has failed. */
+export function mayHaveActed({ kind }: PeerError): boolean {
+  switch (kind) {
+    case 'closed':
+    case 'timeout':
+    case 'failed':
+      return true
+    case 'unreachable':
+    case 'busy':
+    case 'refused':
+    case 'unsupported':
+      return false
+    default:
+      return unreachable(kind)
+  }
 }

@@ -57,12 +57,15 @@ export function onLeadersReplaced(
 
 /** Sends clients to other brokers whenever this broker may have been replaced. */
 export function redirectClients(context: BrokerContext, { leadership }: NodeBroker, dispatcher: Dispatcher): void {
-  const { settings, listeners, logger } = context
+  const { settings, listeners, clock, logger } = context
   const { authority, health } = context.view.parts
   const redirects = new ClientRedirects({
     logger,
     countLeaders: () => leadership.countLeaders(),
-    serve: (scope) => void (dispatcher.scope = scope),
+    serve: (scope) => {
+      dispatcher.limit =
+        scope === 'cluster' ? undefined : { scope, since: dispatcher.limit?.since ?? clock.monotonic() }
+    },
     disconnectOutside: (scope) => listeners.disconnectOutside(scope),
   })
   if (authority !== undefined) authority.onCheck = (current) => redirects.update(current)

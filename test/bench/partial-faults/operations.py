@@ -5,7 +5,7 @@ import sys
 import threading
 import time
 
-from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, Producer, TopicCollection, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicCollection, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
 bootstrap, topic, *keys = sys.argv[1:]
@@ -88,15 +88,22 @@ def administer(name, idle_group):
 
         def step():
             number = next(numbers)
-            for call in calls:
-                for future in call(admin, number).values():
-                    future.result()
+            try:
+                for call in calls:
+                    for future in call(admin, number).values():
+                        future.result()
+            except KafkaException:
+                # The admin client keeps using a cached leader after NOT_LEADER_OR_FOLLOWER.
+                admin.list_topics(f'{topic}-idle', 1)
+                raise
             done()
 
-        repeat(0.2, step)
+        repeat(0.3, step)
 
-    groups = [ConsumerGroupTopicPartitions(idle_group)]
-    start('stable offsets', lambda admin, _: admin.list_consumer_group_offsets(groups, require_stable=True))
+    # A consumer requires stable offsets, because its default isolation level is read_committed.
+    # The admin client crashes when its coordinator moves (confluentinc/librdkafka#5040).
+    consumer, fetched = Consumer({**config, 'group.id': idle_group}), lane('stable offsets', name)
+    repeat(0.2, lambda: (consumer.committed([TopicPartition(topic, 0)]), fetched()))
     start('DeleteRecords', lambda admin, n: admin.delete_records([TopicPartition(f'{topic}-idle', name, n)]))
     start(
         'topics',

@@ -50,8 +50,12 @@ export async function startOperations([program = '', ...args]: readonly string[]
     else if (time === undefined) lanes.set(operation + name, { operation, successes: [] })
     else lanes.get(operation + name)?.successes.push({ sentAt: Number(time), ackedAt: Number(time) })
   })
+  const requireRunning = (): void => {
+    const ending = child.exitCode ?? child.signalCode
+    if (ending !== null) throw new Error(`${program} has exited with ${ending}. --logs shows its errors.`)
+  }
   const isReady = (): boolean => {
-    if (child.exitCode !== null) throw new Error(`${program} has exited. --logs shows its errors.`)
+    requireRunning()
     return hasStarted && [...lanes.values()].every(({ successes }) => successes.length > 0)
   }
   await until(`every operation of ${program} succeeds`, isReady, 180_000)
@@ -59,6 +63,7 @@ export async function startOperations([program = '', ...args]: readonly string[]
     stop: () => void child.kill('SIGKILL'),
     /** Returns the worst lane of each operation between two wall-clock times. */
     pauses(from: Millis, to: Millis): ReadonlyMap<string, Pause> {
+      requireRunning()
       const worst = new Map<string, Pause>()
       for (const { operation, successes } of lanes.values()) {
         const ms = longestGap(successes, from, to)

@@ -1,7 +1,7 @@
 /** Draws the clusters and the lasting faults of the matrix in docs/adr/0007-partial-failures.md. */
 import type { Millis, NodeId } from '../../../lib/common/ids.ts'
 import type { Seeded } from '../../support/seed.ts'
-import type { Plan } from '../plan.ts'
+import { cachedPages, type Plan } from '../plan.ts'
 import { type FaultKind, faultKinds as kinds } from './faults.ts'
 
 /** `faults` injects one lasting fault. `noise` injects only disturbances to which the cluster must not react. */
@@ -79,7 +79,8 @@ export function partialPlan(plan: Plan, { nodes, minIsr }: PartialCase): Plan {
       'log.flush.before.ack': String(plan.flushes),
       'samsa.tail.cache.bytes': String(plan.tailCacheBytes),
     },
-    limits: {},
+    // With the small sizes of other histories, the drain would throttle this workload.
+    limits: { store: { limits: { cachedPages } } },
     socketBytes: 512 << 10,
     faults: [],
     interruptsStarts: false,

@@ -16,7 +16,7 @@ import { complete } from '../../../lib/common/steps.ts'
 import { plainBrokerHeartbeat, plainRegistration } from './plain-requests.ts'
 
 /** The response to the heartbeat of a healthy broker. */
-const noOffsets = { handoverEndOffset: undefined, committedEndOffset: undefined }
+const noOffsets = { handoverEndOffset: undefined, committedEndOffset: undefined, leaseEndOffset: undefined }
 const serving = { isFenced: false, isCaughtUp: true, shouldShutDown: false, ...noOffsets }
 
 const registration = (brokerId: number, incarnationId: string, directoryId = `directory-${brokerId}`) =>

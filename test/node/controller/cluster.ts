@@ -54,7 +54,6 @@ export const noChange: Omit<PartitionChangeRecord, 'topicId' | 'partition'> = {
 /** A cluster of brokers and its controller. */
 export class Cluster {
   /** The verdicts that each broker has sent. */
-  demoted: readonly number[] = []
   readonly verdicts = new Map()
   image: MetadataImage = emptyImage
   readonly inputs: DecisionInputs
@@ -75,7 +74,6 @@ export class Cluster {
       config: configOf(settings),
       random: new CountingRandom(),
       session: ({ brokerId }) => this.sessions.get(brokerId) ?? 'connected',
-      demoted: this.demoted,
       verdictsOf: (id) => this.verdicts.get(id),
       reportsOf: (image, topicPartition) => this.#reports.of(image, topicPartition, this.nowMs),
     }

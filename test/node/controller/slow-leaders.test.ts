@@ -88,7 +88,8 @@ t.test('one end of each bad link is demoted', async (t) => {
 })
 
 t.test('a demoted broker hands over to the best connected replica, and maintenance does not undo that', async (t) => {
-  const cluster = Object.assign(clusterWith(cutLink), { demoted: [1] })
+  const cluster = clusterWith(cutLink)
+  Object.assign(cluster.inputs, { demoted: [1] })
   t.equal(replace(cluster), '3 1,2,3/1,2,3')
   const changes = [{ name: maintenanceConfig, operation: 'set', value: '3' }]
   const resources = [{ resourceType: 'broker', resourceName: '', changes }]

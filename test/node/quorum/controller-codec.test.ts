@@ -204,6 +204,7 @@ const responses: { readonly [K in Kind]: () => ControllerResponses[K] } = {
     isCaughtUp: flag(),
     shouldShutDown: flag(),
     handoverEndOffset: flag() ? undefined : long(),
+    leaseEndOffset: flag() ? undefined : long(),
     committedEndOffset: flag() ? undefined : long(),
   }),
   fenceBroker: () => ({}),

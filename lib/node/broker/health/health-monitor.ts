@@ -15,7 +15,6 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import { lateAfterMs, Lateness, type LatenessLimits } from '../../replication/lateness.ts'
 import { lateFollowers } from '../../replication/slow-followers.ts'
 import type { Leader } from '../../replication/state.ts'
-import type { PingResponse } from '../leadership/follower-polls.ts'
 import { costOf } from './peer-costs.ts'
 
 /** Options that are fixed at startup. */
@@ -23,6 +22,12 @@ export interface HealthOptions {
   readonly nodeId: NodeId
   readonly limits: LatenessLimits
   readonly pingIntervalMs: Millis
+}
+
+/** A peer's standing in its own view, and whether that is slow only because of a probation. */
+interface PingResponse {
+  readonly standing?: Standing | undefined
+  readonly isRecovered?: boolean | undefined
 }
 
 /** Dependencies of the monitor. */

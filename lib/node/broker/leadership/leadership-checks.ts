@@ -20,7 +20,7 @@ export interface BrokerSession {
   readonly isSessionExpired: boolean
   /** True once half of the session has passed without a successful heartbeat. */
   readonly isHeartbeatOverdue?: boolean
-  /** The latest time at which the broker's metadata is known to have been current. */
+  /** The latest time at which the broker's leaderships are known to have been current. */
   readonly confirmedAt?: Millis
   heartbeatSoon?(): void
 }
@@ -138,8 +138,8 @@ export class LeadershipChecks implements ControllerContact<Partition> {
   }
 
   /**
-   * Confirms a leadership before its end offset is reported, or returns undefined if the lease suffices. During a fault,
-   * the controller replaces leaders without waiting for their leases. A later heartbeat is as good as the followers.
+   * Confirms a leadership before its end offset is reported, or returns undefined if the lease suffices. During a
+   * fault, the controller replaces leaders without waiting for their leases. A later heartbeat also confirms it.
    */
   confirmEnd(partition: Partition): Promise<ErrorName> | undefined {
     const { clock, session, health } = this.#deps

@@ -41,7 +41,7 @@ export function produceInTransaction(
     const outcome = outcomes[i]
     if (outcome === undefined) return append(part, check)
     const rejection = rejectionFor(await outcome, request)
-    // The leadership may have moved during the join, and only a leadership error makes the producer look for the leader.
+    // The leadership may have moved during the join, and only a leadership error makes the producer move too.
     if (rejection?.refused === 'NOT_ENOUGH_REPLICAS') return append(part, () => rejection)
     return rejection === undefined ? append(part, check) : refused(part, rejection)
   })

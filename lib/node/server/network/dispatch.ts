@@ -26,13 +26,15 @@ import type { ApiResponse, ApiHandler, Eventually, RequestContext } from '../han
 import { messageOf } from '../apis/shared/error-messages.ts'
 import type { RequestUsage, Throttling } from '../throttling/throttling.ts'
 import type { Steps } from '../../../common/steps.ts'
-import { isRequestWithin, type Scope } from './request-scope.ts'
+import { isRequestWithin, type ScopeLimit, scopeFor } from './request-scope.ts'
 
 /** The buffers of a response frame, no response, or an instruction to close the connection. */
 export type Reply = readonly Buffer[] | 'none' | 'close'
 
 /** The context shared by all requests of a connection. */
 export type ConnectionContext = Omit<RequestContext, 'apiVersion' | 'clientId' | 'authorizer' | 'usage'> & {
+  /** The time at which the connection was opened, on the real monotonic clock. */
+  readonly openedAt: Millis
   /** Throttles the connection: no request starts for this time. */
   pause(pauseMs: Millis): void
   /** Closes the connection once the requests in flight have their responses. */
@@ -85,8 +87,8 @@ export class Dispatcher {
   readonly #loggedRejections = new Set<string>()
   /** Decides how every request is handled. It is set only while client faults are active. */
   filter: ((request: PendingRequest) => Eventually<Reply>) | undefined
-  /** The widest scope that this broker may serve. Any other request closes its connection. */
-  scope: Scope = 'cluster'
+  /** Set while this broker is outdated. A request beyond the limit closes its connection. */
+  limit: ScopeLimit | undefined
 
   constructor(handlers: readonly ApiHandler[], { logger, turns, authorizer, throttling }: DispatcherDeps) {
     this.install(handlers)
@@ -129,8 +131,8 @@ export class Dispatcher {
       throw error
     }
     const { apiVersion, clientId } = header
-    if (this.scope !== 'cluster' && !isRequestWithin(this.scope, handler.schema.name, apiVersion, request))
-      return 'close'
+    const scope = this.limit && scopeFor(connection.openedAt, this.limit)
+    if (scope !== undefined && !isRequestWithin(scope, handler.schema.name, apiVersion, request)) return 'close'
     const usage =
       this.#throttling?.isActive === true ? this.#throttling.begin(connection.principal, clientId ?? '') : undefined
     const { principal, host, listener, remote, signal, releaseWhenSent } = connection

@@ -107,10 +107,16 @@ export class Listener {
     if (this.#options.maxIdleMs >= 0) this.#scheduleSweep()
   }
 
-  /** Closes the connections whose latest request is outside a scope, without waiting for their responses. */
+  /**
+   * Closes the connections that wait for a request outside a scope. It also closes the idle connections whose latest
+   * request relied on the cluster's metadata, so that admin clients move before they need this broker again.
+   */
   disconnectOutside(scope: Scope): void {
-    for (const connection of this.#connections)
-      if (connection.latestApi !== undefined && !isApiWithin(scope, connection.latestApi)) connection.destroy()
+    for (const connection of this.#connections) {
+      const { latestApi, idleSince } = connection
+      if (latestApi !== undefined && !isApiWithin(idleSince === undefined ? scope : 'partitions', latestApi))
+        connection.destroy()
+    }
   }
 
   /** Closes all connections immediately; no more responses are sent. */

@@ -1,8 +1,9 @@
 /**
- * Classifies requests by the state that they rely on. A broker with outdated metadata closes the connection of a request
+ * Classifies requests by the state that they rely on. An outdated broker closes the connection of a request
  * that is outside its scope, because a disconnect is the only signal on which all clients try another broker in every
  * API. An API that is not listed here has the widest scope, so a new API is safe by default.
  */
+import type { Millis } from '../../../common/ids.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
 import type { metadata } from '../../../protocol/schemas/03-metadata.ts'
 import type { describeConfigs } from '../../../protocol/schemas/32-describe-configs.ts'
@@ -11,6 +12,20 @@ const scopes = ['node', 'partitions', 'cluster'] as const
 
 /** The state that a request relies on: this node's own, the partitions that it leads, or the cluster's metadata. */
 export type Scope = (typeof scopes)[number]
+
+/** The scope that an outdated broker serves, and the time since which it has done so. */
+export interface ScopeLimit {
+  readonly scope: Exclude<Scope, 'cluster'>
+  readonly since: Millis
+}
+
+/**
+ * Returns the scope for a connection. Earlier connections get the usual errors from leaders and coordinators. A client
+ * that reconnects must not stay connected, because it would ask this broker for metadata again.
+ */
+export function scopeFor(openedAt: Millis, { scope, since }: ScopeLimit): Scope {
+  return openedAt < since ? 'partitions' : scope
+}
 
 /** The APIs that connect, find other brokers, or inspect this node. No other broker could respond in its place. */
 const ofNode = `ApiVersions SaslHandshake SaslAuthenticate DescribeCluster DescribeQuorum DescribeLogDirs ListGroups

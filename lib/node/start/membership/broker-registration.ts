@@ -318,12 +318,15 @@ export class BrokerRegistration {
     }
   }
 
-  #renewLease(sentAt: Millis, { handoverEndOffset = 0, committedEndOffset = 0 }: Heartbeat): void {
+  #renewLease(sentAt: Millis, { handoverEndOffset = 0, leaseEndOffset = 0, committedEndOffset = 0 }: Heartbeat): void {
     const { quorum } = this.#deps
     // This node's own controller is no witness that a quorum exists.
     if (this.#controller !== this.#options.nodeId) this.#listener?.controllerResponded(committedEndOffset)
     if (quorum.image.endOffset < handoverEndOffset) this.#lease.shorten(0)
-    this.#lease.renew({ sentAt, endOffset: Math.max(handoverEndOffset, committedEndOffset) })
+    // Other changes need only make progress, or an overloaded cluster would lose all its leases. A slow broker must
+    // catch up completely, because its clients are better served elsewhere.
+    const progress = Math.min(committedEndOffset, this.#reportedSlow ? Infinity : quorum.appliedEndOffset + 1)
+    this.#lease.renew({ sentAt, endOffset: Math.max(handoverEndOffset, leaseEndOffset, progress) })
   }
 
   #setContactLost(isLost: boolean): void {

@@ -10,7 +10,7 @@ export interface RedirectDeps {
   readonly countLeaders: () => { readonly certain: number; readonly doubtful: number }
   /** Limits the requests that start from now on. */
   readonly serve: (scope: Scope) => void
-  /** Closes the connections whose latest request is outside a scope, which also ends the requests that are waiting. */
+  /** See `Listener.disconnectOutside`. */
   readonly disconnectOutside: (scope: Scope) => void
 }
 

@@ -1,6 +1,6 @@
 /**
  * A broker's lease, during which it may act on its own metadata. A heartbeat renews the lease only once the broker has
- * applied the metadata that the controller had committed, because those changes may have taken its leaderships.
+ * applied the changes that have taken its leaderships.
  */
 import type { Clock, Timer } from '../../../common/deps.ts'
 import type { Millis, Offset } from '../../../common/ids.ts'
@@ -33,7 +33,7 @@ const recheckMs: Millis = 50
 
 /** The lease of one broker process. It cannot expire before its first renewal. */
 export class Lease {
-  /** The latest time at which this broker's metadata is known to have been current. */
+  /** The latest time at which this broker's leaderships are known to have been current. */
   confirmedAt: Millis = -Infinity
   readonly #options: LeaseOptions
   readonly #deps: LeaseDeps
@@ -48,7 +48,7 @@ export class Lease {
     this.#deps = deps
   }
 
-  /** The end of the lease. Compare it with the clock, because a resumed process gets requests before its timers fire. */
+  /** The end of the lease. Compare it with the clock, because a resumed process gets requests before timers fire. */
   get endsAt(): Millis {
     return this.#endsAt
   }

@@ -1,4 +1,4 @@
-/** A lease is renewed only with the metadata that the controller had when it responded. */
+/** A lease is renewed only once the broker has applied the metadata that the renewal requires. */
 import t from 'tap'
 import { Lease } from '../../../../lib/node/start/membership/lease.ts'
 import { SimulatedClock } from '../../../support/clock.ts'
