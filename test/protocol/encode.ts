@@ -1,5 +1,5 @@
 /** Encodes messages for the tests of the codecs. */
-import { Reader } from '../../lib/protocol/reader.ts'
+import type { Reader } from '../../lib/protocol/reader.ts'
 import { Writer } from '../../lib/protocol/writer.ts'
 
 export interface AnyCodec {

@@ -129,7 +129,7 @@ t.test('three replicas commit entries on real disks', async (t) => {
   for (const { replica } of nodes.values()) await until('all replayed', () => replica.image.endOffset > end)
 })
 
-t.test('a snapshot of 10,000 partitions blocks the event loop only for milliseconds at a time', async (t) => {
+t.test('every replica takes a snapshot of 10,000 partitions', async (t) => {
   const active = await leader()
   const none: number[] = []
   const lists = { elr: none, lastKnownElr: none, addingReplicas: none, removingReplicas: none }
@@ -150,16 +150,7 @@ t.test('a snapshot of 10,000 partitions blocks the event loop only for milliseco
     if (topic % 100 === 99) await active.committed(proposed.baseOffset + 1, proposed.epoch)
   }
   t.equal(active.image.topicsById.size, 1000)
-  // A new replica loads either the snapshot or the entries, in slices in both cases.
-  let longest = 0
-  let last = performance.now()
-  const watch = setInterval(() => {
-    longest = Math.max(longest, performance.now() - last)
-    last = performance.now()
-  }, 1)
-  const size = Number((await snapshotOfAll(active)).toFixed(0))
-  clearInterval(watch)
-  t.comment(`a snapshot of ${size} bytes; the event loop was blocked for at most ${longest.toFixed(1)} ms`)
+  t.ok((await snapshotOfAll(active)) > 300_000, 'the snapshot is large enough to hold the partitions')
   for (const { id } of voters) await stop(id)
 })
 

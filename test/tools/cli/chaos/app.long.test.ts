@@ -109,8 +109,13 @@ t.test('on a running cluster, chaos app needs its topics, and faults affect its 
 })
 
 t.test('exec --faults injects faults while the command runs, and lists them', async (t) => {
-  const ran = await samsa(['exec', '--faults', 'pause', '--seed', '1', '--', 'sh', '-c', 'sleep 4; exit 7'], { env })
-  assertMatch(t, ran, { code: 7, stderr: /faults while the command ran \(--seed 1\):\n +\d\.\d s to .*: pause node 1/ })
+  const isPaused = 'ps -A -ww -o stat=,args= | grep -q "^T.*$TMPDIR"'
+  const script = `until ${isPaused}; do sleep 0.1; done; while ${isPaused}; do sleep 0.1; done; exit 7`
+  const ran = await samsa(['exec', '--faults', 'pause', '--seed', '1', '--', 'sh', '-c', script], { env })
+  assertMatch(t, ran, {
+    code: 7,
+    stderr: /faults while the command ran \(--seed 1\):\n +\d+\.\d s to .*: pause node 1/,
+  })
 })
 
 async function leftBehind(): Promise<readonly string[]> {
