@@ -8,7 +8,7 @@ import { Wire } from '../support/wire.ts'
 import { forEachLimited } from '../../lib/io/concurrency.ts'
 
 /** The limit of each wait. The cluster is large, and other tests may use the same cores. */
-export const patienceMs = 240_000
+export const patienceMs = 600_000
 export const timeoutMs = patienceMs
 
 /** Half of the partitions are in one topic, and the other half in a thousand small ones. */

@@ -32,14 +32,15 @@ async function shutDown(cluster: LargeCluster): Promise<void> {
   cluster.ports.delete(node.id)
   // A node that has handed over its partitions closes all their replicas in one turn.
   meter.ignore(node.pid)
-  await node.stop()
+  await node.stop(patienceMs)
   await cluster.settled()
   await cluster.endOffsets()
 }
 
 async function rejoin(cluster: LargeCluster): Promise<void> {
   const node = processes.nodes.find(({ running }) => !running)
-  await node.start()
+  await node.begin()
+  await node.ready(patienceMs)
   // A starting node has no clients and no heartbeats yet. Its first response follows the last turn of its start.
   await (await node.wire()).request(schemas.apiVersions, 0, {})
   meter.watch(node.pid)

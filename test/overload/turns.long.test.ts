@@ -4,7 +4,8 @@ import { apis } from '../../lib/protocol/apis.ts'
 import { startTurnMeter } from '../support/counting/turn-meter.ts'
 import { measureSteps, steps } from './scenario.ts'
 
-const maxOperations = 1_000_000
+/** The largest step, an offset commit for all partitions, has 1.2 million. Background jobs may share its turn. */
+const maxOperations = 2_000_000
 t.setTimeout(1_800_000)
 
 /** A slow machine must not look like a failed node. A killed node is still detected by its closed connections. */

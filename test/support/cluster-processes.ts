@@ -110,11 +110,15 @@ export class ClusterNode {
     this.#child = await startChild(process.execPath, args, { env: { ...process.env, NO_COLOR: '1' } })
   }
 
-  async ready(): Promise<void> {
-    await until(`node ${this.id} is ready`, () => {
-      if (!this.running) throw new Error(`node ${this.id} ended:\n${this.log}`)
-      return this.log.includes('node is ready')
-    })
+  async ready(limitMs?: number): Promise<void> {
+    await until(
+      `node ${this.id} is ready`,
+      () => {
+        if (!this.running) throw new Error(`node ${this.id} ended:\n${this.log}`)
+        return this.log.includes('node is ready')
+      },
+      limitMs,
+    )
   }
 
   /** Starts or restarts the node, and waits until it is ready. */
@@ -134,17 +138,17 @@ export class ClusterNode {
   }
 
   /** Sends SIGTERM, and resolves with the exit status. */
-  async stop(): Promise<Ending> {
+  async stop(limitMs?: number): Promise<Ending> {
     this.signal('SIGTERM')
-    return this.#gone()
+    return this.#gone(limitMs)
   }
 
-  async #gone(): Promise<Ending> {
+  async #gone(limitMs?: number): Promise<Ending> {
     this.#wire?.close()
     this.#wire = undefined
     return this.#child === undefined
       ? { code: 0, signal: null }
-      : within(`node ${this.id} ends\n${this.log}`, this.#child.ended)
+      : within(`node ${this.id} ends\n${this.log}`, this.#child.ended, limitMs)
   }
 
   /** Deletes the node's data directory. */
