@@ -6,7 +6,6 @@ import t from 'tap'
 import * as schemas from '../../lib/protocol/schemas/index.ts'
 import { pacedClock } from '../support/clock.ts'
 import { loadCounted } from '../support/counting/operations.ts'
-import { range } from '../support/range.ts'
 import { LargeCluster, timeoutMs } from './large-cluster.ts'
 
 const { testNode } = await loadCounted('test/node/server/node.ts')
@@ -26,8 +25,15 @@ function endTurn(): void {
 }
 endTurn()
 
-const names = range(100).map((index) => `small-${index}`)
-const topics = names.map((name) => ({ name, numPartitions: 100, replicationFactor: 1, assignments: [], configs: [] }))
+// Many small topics would reach the broker in several changes, even if its own loop were not sliced.
+const names = ['large']
+const topics = names.map((name) => ({
+  name,
+  numPartitions: 10_000,
+  replicationFactor: 1,
+  assignments: [],
+  configs: [],
+}))
 const steps = [
   ['creating', 100_000, () => cluster.any(schemas.createTopics, { topics, timeoutMs })],
   ['describing', 200_000, () => cluster.settled()],

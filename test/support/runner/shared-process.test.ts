@@ -36,6 +36,11 @@ t.test('a file that ends the process fails the run', async (t) => {
   t.equal((await runTogether(t, { first: 't.pass()', exit: 'process.exit(0)', last: 't.pass()' })).hasFailed, true)
 })
 
+t.test('a file handle that is left open fails the run', async (t) => {
+  const leak = "t.test('a', async (t) => t.ok((await (await import('node:fs/promises')).open('package.json')).fd))"
+  t.equal((await runTogether(t, { leak, last: 't.pass()' })).hasFailed, true)
+})
+
 t.test('the hooks of a file end before the next file begins', async (t) => {
   const first = `globalThis.calls = []
     t.beforeEach(() => calls.push('before'))

@@ -141,8 +141,7 @@ t.test('the sink appends whole lines, and requests a retry when the disk is full
   const write = async (path: string): Promise<void> => {
     const sink = await openCsvSink(path)
     const record = { topic: 't', partition: 0, offset: 0, timestamp: 0, key: { data: null } }
-    await sink.write([{ ...record, value: { data: { id: 1, name: 'Ada' } } }], [])
-    await sink.close?.()
+    await sink.write([{ ...record, value: { data: { id: 1, name: 'Ada' } } }], []).finally(() => sink.close?.())
   }
   const path = join(folder, 'by-hand.csv')
   await writeFile(path, 'name,id')
