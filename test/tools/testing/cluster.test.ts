@@ -91,7 +91,15 @@ t.test('nodes can be paused, isolated by a network partition, and given clock sk
   })
   t.teardown(() => cluster.stop())
   const { admin, producer } = await clientsOf(t, cluster)
-  const leader = async () => (await admin.fetchTopicMetadata({ topics: ['orders'] })).topics[0]?.partitions[0]?.leader
+  /** An isolated broker disconnects its clients, and kafkajs does not retry this request. */
+  const leader = async (): Promise<number | undefined> => {
+    try {
+      return (await admin.fetchTopicMetadata({ topics: ['orders'] })).topics[0]?.partitions[0]?.leader
+    } catch (error) {
+      if (!(error instanceof Error && error.name === 'KafkaJSConnectionClosedError')) throw error
+      return leader()
+    }
+  }
   const send = async () => (await producer.send({ topic: 'orders', messages: [{ value: 'tea' }] }))[0]?.logAppendTime
   await cluster.chaos('skew', 'all', { by: '+1h' })
   t.ok(Number(await send()) > Date.now() + 3_000_000)
