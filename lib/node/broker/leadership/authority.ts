@@ -63,6 +63,7 @@ export class AuthorityWatch {
   readonly #deps: AuthorityDeps
   readonly #witnesses = new Map<NodeId | 'controller', { validUntil: Millis; endOffset: Offset | undefined }>()
   #askingSince: Millis = Infinity
+  #lastAloneAt: Millis = -Infinity
   #timer: Timer | undefined
   #isClosed = false
 
@@ -91,13 +92,17 @@ export class AuthorityWatch {
       brokerId !== nodeId && !fenced && isConnected(brokerId) ? brokerId : [],
     )
     this.#askingSince = session.isHeartbeatOverdue ? Math.min(this.#askingSince, now) : Infinity
-    this.current = authorityOf({
+    if (peers.length === 0 && session.isHeartbeatOverdue && this.#witnesses.size === 0) this.#lastAloneAt = now
+    const authority = authorityOf({
       hasLease: !session.isSessionExpired,
       ownEndOffset: image().endOffset,
       witnesses: [...this.#witnesses.values()].map(({ endOffset }) => endOffset),
       isConnected: peers.length > 0,
       hasWaited: now - this.#askingSince >= sessionTimeoutMs / 4,
     })
+    // Restarted peers connect before they respond, and may get their leases first. That is no reason to drop clients.
+    const isRejoining = now - this.#lastAloneAt < sessionTimeoutMs
+    this.current = authority === 'outdated' && isRejoining ? 'unconfirmed' : authority
     this.onCheck(this.current)
     this.#timer?.cancel()
     if (!session.isHeartbeatOverdue) return

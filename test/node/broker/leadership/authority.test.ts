@@ -1,9 +1,10 @@
 /** The rule that decides whether a broker may speak for the cluster, and its effect on clients. */
 import t from 'tap'
-import { authorityOf } from '../../../../lib/node/broker/leadership/authority.ts'
+import { authorityOf, AuthorityWatch } from '../../../../lib/node/broker/leadership/authority.ts'
 import { isRequestWithin } from '../../../../lib/node/server/network/request-scope.ts'
 import { ClientRedirects } from '../../../../lib/node/start/membership/client-redirects.ts'
 import { silentLogger } from '../../../../lib/node/start/process/logger.ts'
+import { SimulatedClock } from '../../../support/clock.ts'
 
 t.test('a broker without a lease is outdated only if the cluster may have moved on', async (t) => {
   const lost = { hasLease: false, ownEndOffset: 10, witnesses: [], isConnected: true, hasWaited: true }
@@ -17,6 +18,24 @@ t.test('a broker without a lease is outdated only if the cluster may have moved 
     ['peers that were just asked', { hasWaited: false }, 'unconfirmed'],
   ]
   for (const [name, evidence, expected] of cases) t.equal(authorityOf({ ...lost, ...evidence }), expected, name)
+})
+
+t.test('a survivor keeps its clients for one session after a peer has reconnected', async (t) => {
+  const clock = new SimulatedClock()
+  const watch = new AuthorityWatch({
+    nodeId: 1,
+    sessionTimeoutMs: 2000,
+    clock,
+    session: { isSessionExpired: true, isHeartbeatOverdue: true },
+    image: () => ({ endOffset: 10, brokers: new Map([[2, { brokerId: 2, fenced: false }]]) }),
+    isConnected: () => clock.monotonic() > 5000,
+    ping: async () => undefined,
+  })
+  const firstAt = {}
+  watch.onCheck = (authority) => (firstAt[authority] ??= clock.monotonic())
+  watch.check()
+  await clock.pass(10_000)
+  t.strictSame(firstAt, { survivor: 0, unconfirmed: 5100, outdated: 7000 })
 })
 
 t.test('each request needs the scope of the state that it relies on', async (t) => {

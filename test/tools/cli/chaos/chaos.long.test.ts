@@ -46,9 +46,9 @@ async function clusterOf(t: Test, up: string) {
   const dir = join(folder, 'c')
   const run = async (command: string) =>
     runCommand([...command.split(/ +/), '--dir', dir], { env: { SAMSA_BOOTSTRAP: '' } })
-  const must = async (command: string): Promise<string> => {
+  const must = async (command: string, codes = [0]): Promise<string> => {
     const { code, stdout, stderr } = await run(command)
-    if (code !== 0)
+    if (!codes.includes(code))
       throw new Error(`samsa ${command}: ${String(code)}\n${stdout}${stderr}\n${(await run('logs -n 40')).stdout}`)
     return stdout
   }
@@ -61,9 +61,10 @@ async function clusterOf(t: Test, up: string) {
   const addressesWithout = (without: number): string =>
     nodes.flatMap(({ id, port }) => (id === without || port === null ? [] : [`127.0.0.1:${port}`])).join(',')
   const partition = async (index: number, without: number): Promise<PartitionShape> => {
-    const { topics } = JSON.parse(await must(`topic describe t --json --bootstrap ${addressesWithout(without)}`)) as {
-      topics: [{ partitionList: PartitionShape[] }]
-    }
+    // An isolated leader does not report its end offset, so the command exits with 3 until it has been replaced.
+    const codes = without === 0 ? [0] : [0, 3]
+    const described = await must(`topic describe t --json --bootstrap ${addressesWithout(without)}`, codes)
+    const { topics } = JSON.parse(described) as { topics: [{ partitionList: PartitionShape[] }] }
     const info = topics[0].partitionList[index]
     if (info === undefined) throw new Error(`there is no partition ${index}`)
     return info
