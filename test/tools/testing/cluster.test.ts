@@ -128,12 +128,13 @@ t.test('a cluster created from a snapshot has the saved records and groups, and 
   const copy = await createCluster({ from: saved })
   t.teardown(() => copy.stop())
   const copied = await clientsOf(t, copy)
-  /** A new leader briefly cannot report its end offset, and kafkajs does not retry that request. */
+  const retriable = ['LEADER_NOT_AVAILABLE', 'NOT_LEADER_FOR_PARTITION']
+  /** A leader that is new or has no lease cannot report its end offset, and kafkajs does not retry that request. */
   const endOf = async (of: Admin): Promise<string | undefined> => {
     try {
       return (await of.fetchTopicOffsets('orders'))[0]?.high
     } catch (error) {
-      if (!(error instanceof Error && 'type' in error && error.type === 'LEADER_NOT_AVAILABLE')) throw error
+      if (!(error instanceof Error && 'type' in error && retriable.includes(error.type))) throw error
       await new Promise((resolve) => setTimeout(resolve, 20))
       return endOf(of)
     }
