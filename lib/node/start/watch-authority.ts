@@ -1,5 +1,5 @@
 /** Connects a broker's authority to its lease, its leaders and its clients. */
-import type { NodeId } from '../../common/ids.ts'
+import type { Millis, NodeId } from '../../common/ids.ts'
 import type { NodeBroker } from '../broker/broker.ts'
 import { AuthorityWatch } from '../broker/leadership/authority.ts'
 import { pingBroker } from '../broker/leadership/follower-polls.ts'
@@ -9,6 +9,9 @@ import type { Dispatcher } from '../server/network/dispatch.ts'
 import type { BrokerContext } from './context.ts'
 import type { BrokerRegistration, ContactListener } from './membership/broker-registration.ts'
 import { ClientRedirects } from './membership/client-redirects.ts'
+
+/** The time in which waiting requests can fail with an error, which tells a client more than a disconnect. */
+const disconnectDelayMs: Millis = 100
 
 /** Creates the watch, which is idle while the broker's heartbeats succeed. */
 export function watchAuthority(context: BrokerContext, session: BrokerRegistration, askNode: AskNode): AuthorityWatch {
@@ -66,7 +69,10 @@ export function redirectClients(context: BrokerContext, { leadership }: NodeBrok
       dispatcher.limit =
         scope === 'cluster' ? undefined : { scope, since: dispatcher.limit?.since ?? clock.monotonic() }
     },
-    disconnectOutside: (scope) => listeners.disconnectOutside(scope),
+    disconnectOutside: (scope) =>
+      void clock.after(disconnectDelayMs, () => {
+        if (dispatcher.limit !== undefined) listeners.disconnectOutside(scope)
+      }),
   })
   if (authority !== undefined) authority.onCheck = (current) => redirects.update(current)
   // Requests that wait for a slow disk cannot be cancelled, and would hold back all later responses.

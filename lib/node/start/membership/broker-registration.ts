@@ -89,7 +89,7 @@ export class BrokerRegistration {
     this.#lease = new Lease(options, {
       clock: deps.clock,
       appliedEndOffset: () => deps.quorum.appliedEndOffset,
-      onChange: (isExpired) => this.#setContactLost(isExpired || this.#reportedFull),
+      onChange: (isExpired) => this.#setContactLost(isExpired || this.#reportedFull || this.#isDiskFull),
       onOverdue: () => this.#listener?.heartbeatOverdue(),
     })
   }
@@ -282,6 +282,8 @@ export class BrokerRegistration {
     const sentAt = clock.monotonic()
     const verdicts = this.#deps.verdicts?.()
     this.#hasNews = false
+    // The controller moves the leaderships as soon as it gets this report.
+    if (isDiskFull) this.#setContactLost(true)
     try {
       const response = await quorum.request(
         {
