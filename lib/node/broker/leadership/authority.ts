@@ -30,8 +30,10 @@ export function authorityOf({ hasLease, ownEndOffset, witnesses, isConnected, ha
   if (hasLease) return 'leased'
   const current = witnesses.filter((endOffset) => endOffset !== undefined)
   if (current.length > 0) return Math.max(...current) > ownEndOffset ? 'outdated' : 'unconfirmed'
-  if (witnesses.length > 0 || !isConnected) return 'survivor'
-  return hasWaited ? 'outdated' : 'unconfirmed'
+  if (witnesses.length > 0) return 'survivor'
+  // After a long pause of this process, its peers need time to reconnect.
+  if (!hasWaited) return 'unconfirmed'
+  return isConnected ? 'outdated' : 'survivor'
 }
 
 /** Dependencies of `AuthorityWatch`. */
@@ -92,7 +94,6 @@ export class AuthorityWatch {
       brokerId !== nodeId && !fenced && isConnected(brokerId) ? brokerId : [],
     )
     this.#askingSince = session.isHeartbeatOverdue ? Math.min(this.#askingSince, now) : Infinity
-    if (peers.length === 0 && session.isHeartbeatOverdue && this.#witnesses.size === 0) this.#lastAloneAt = now
     const authority = authorityOf({
       hasLease: !session.isSessionExpired,
       ownEndOffset: image().endOffset,
@@ -100,6 +101,7 @@ export class AuthorityWatch {
       isConnected: peers.length > 0,
       hasWaited: now - this.#askingSince >= sessionTimeoutMs / 4,
     })
+    if (authority === 'survivor' && peers.length === 0) this.#lastAloneAt = now
     // Restarted peers connect before they respond, and may get their leases first. That is no reason to drop clients.
     const isRejoining = now - this.#lastAloneAt < sessionTimeoutMs
     this.current = authority === 'outdated' && isRejoining ? 'unconfirmed' : authority

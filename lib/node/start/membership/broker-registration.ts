@@ -75,6 +75,10 @@ export class BrokerRegistration {
   /** Whether the next heartbeat must not wait for its interval. */
   #hasNews = false
   #controller: NodeId | undefined
+  /** Whether this node's own controller sent the latest renewal, and has stayed active since. */
+  #isSelfRenewed = false
+  /** This node's own controller cannot renew the lease with an earlier heartbeat. */
+  #selfRenewsFrom: Millis = -Infinity
   #stopping = false
   #listener: ContactListener | undefined
   #isContactLost = false
@@ -207,6 +211,7 @@ export class BrokerRegistration {
     // A controller that is cut off keeps renewing its own lease until it resigns, while its successor is being elected.
     if (this.#controller === nodeId && this.#lease.endsAt < Infinity) this.#lease.shorten(sessionTimeoutMs / 4)
     this.#controller = controller
+    this.#isSelfRenewed = false
     if (controller !== undefined) queueMicrotask(() => this.heartbeatSoon())
   }
 
@@ -321,9 +326,15 @@ export class BrokerRegistration {
   }
 
   #renewLease(sentAt: Millis, { handoverEndOffset = 0, leaseEndOffset = 0, committedEndOffset = 0 }: Heartbeat): void {
-    const { quorum } = this.#deps
+    const { quorum, clock } = this.#deps
+    const isOwn = this.#controller === this.#options.nodeId
+    // A controller that returns from a pause responds to its own broker before it has heard of its successor.
+    if (this.#isSelfRenewed && this.isSessionExpired)
+      this.#selfRenewsFrom = clock.monotonic() + this.#options.sessionTimeoutMs / 4
+    this.#isSelfRenewed = isOwn && sentAt >= this.#selfRenewsFrom
+    if (isOwn && !this.#isSelfRenewed) return
     // This node's own controller is no witness that a quorum exists.
-    if (this.#controller !== this.#options.nodeId) this.#listener?.controllerResponded(committedEndOffset)
+    if (!isOwn) this.#listener?.controllerResponded(committedEndOffset)
     if (quorum.image.endOffset < handoverEndOffset) this.#lease.shorten(0)
     // Other changes need only make progress, or an overloaded cluster would lose all its leases. A slow broker must
     // catch up completely, because its clients are better served elsewhere.

@@ -14,6 +14,7 @@ t.test('a broker without a lease is outdated only if the cluster may have moved 
     ['a peer with the same metadata', { witnesses: [10] }, 'unconfirmed'],
     ['a peer without a controller', { witnesses: [undefined] }, 'survivor'],
     ['dead peers', { isConnected: false }, 'survivor'],
+    ['connections that closed during a pause', { isConnected: false, hasWaited: false }, 'unconfirmed'],
     ['silent peers', {}, 'outdated'],
     ['peers that were just asked', { hasWaited: false }, 'unconfirmed'],
   ]
@@ -31,11 +32,14 @@ t.test('a survivor keeps its clients for one session after a peer has reconnecte
     isConnected: () => clock.monotonic() > 5000,
     ping: async () => undefined,
   })
-  const firstAt = {}
-  watch.onCheck = (authority) => (firstAt[authority] ??= clock.monotonic())
+  const changes = {}
+  let latest
+  watch.onCheck = (authority) => {
+    if (authority !== latest) changes[clock.monotonic()] = latest = authority
+  }
   watch.check()
   await clock.pass(10_000)
-  t.strictSame(firstAt, { survivor: 0, unconfirmed: 5100, outdated: 7000 })
+  t.strictSame(changes, { 0: 'unconfirmed', 500: 'survivor', 5100: 'unconfirmed', 7000: 'outdated' })
 })
 
 t.test('each request needs the scope of the state that it relies on', async (t) => {
