@@ -1,15 +1,28 @@
 /** Runs the named test files one after another, each as a subtest. Starting a process costs more than most files. */
+import fs from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
 import { resolve } from 'node:path'
-import { setImmediate as turn } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import t, { setRoot } from 'tap'
-import { collectGarbage } from '../memory.ts'
+
+// Newer versions of Node.js throw when they collect an open file handle, in whichever test is running by then. The
+// handles are therefore kept, and a leak always fails the run and names its file.
+const opened = []
+const { open } = fs
+fs.open = async (...args) => {
+  const handle = await open(...args)
+  opened.push({ handle, path: args[0], test: process.argv[1] })
+  return handle
+}
+syncBuiltinESMExports()
+process.on('exit', () => {
+  for (const { path, test } of opened.filter(({ handle }) => handle.fd !== -1)) {
+    console.error(`not ok 0 - ${test} has not closed ${path}`)
+    process.exitCode = 1
+  }
+})
 
 const root = t
-// Newer versions of Node.js throw when they collect an open file handle, in whichever test is running by then.
-process.on('warning', (warning) => {
-  if (warning.code === 'DEP0137') throw warning
-})
 for (const name of process.argv.slice(2)) {
   let file
   await root.test(name, async (test) => {
@@ -20,7 +33,3 @@ for (const name of process.argv.slice(2)) {
   })
   if (file.count === 0) root.fail(name, { reason: 'the file has no tests' })
 }
-await root.test('no file has left a file handle open', async () => {
-  collectGarbage()
-  await turn().then(turn)
-})
