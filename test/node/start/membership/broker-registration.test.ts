@@ -227,3 +227,25 @@ t.test('a stalled disk is reported in heartbeats, and redirects waiting clients 
   t.strictSame([lastReport(), contactLost], [false, [true, false]])
   broker.stop()
 })
+
+t.test('contact is lost as soon as a full disk is reported', async (t) => {
+  const { broker, contactLost, start, setDisk } = testBroker()
+  await start()
+  setDisk('full')
+  t.strictSame(contactLost, [true])
+  broker.stop()
+})
+
+t.test('after a pause, only the controller of another node renews the lease immediately', async (t) => {
+  for (const controllerId of [1, 2]) {
+    const { broker, clock, advance, start } = testBroker()
+    broker.controllerSeen(controllerId)
+    await start()
+    clock.advance(5000)
+    await advance(700)
+    t.equal(broker.isSessionExpired, controllerId === 1)
+    await advance(1000)
+    t.equal(broker.isSessionExpired, false)
+    broker.stop()
+  }
+})
