@@ -37,6 +37,11 @@ async function haveAll(
   }
 }
 
+/** A broker whose lease has expired disconnects its clients if another broker reaches the new controller first. */
+function ignoreDisconnect(error: Error): undefined {
+  if (error.message !== 'connection closed') throw error
+}
+
 /** Creates topics sequentially through live nodes until it is stopped. After a failure it retries with a new name. */
 class CreationLoad {
   readonly acknowledged = new Map<string, string>()
@@ -116,7 +121,7 @@ t.test('topic creation continues while the active controller is killed repeatedl
     t.comment(`killed node ${controller.id}: ${load.takeGap()} ms without an acknowledgement`)
     const { brokers } = await until('the dead broker is fenced', async () => {
       const node = three.nodes.find(({ running }) => running)
-      const seen = await node?.metadata()
+      const seen = await node?.metadata().catch(ignoreDisconnect)
       return seen?.brokers.some(({ nodeId }) => nodeId === controller.id) === false ? seen : undefined
     })
     t.equal(brokers.length, 2)
@@ -165,7 +170,7 @@ t.test('with two of three nodes killed, errors name both, and the cluster recove
   })
   const back = performance.now()
   await two.begin()
-  await until('it works again', async () => isCreated(await one.create(`again-${ms(back)}`, 2000)))
+  await until('it works again', () => one.create(`again-${ms(back)}`, 2000).then(isCreated, ignoreDisconnect))
   t.comment(`works again ${ms(back)} ms after the second node was started`)
   await two.ready()
   t.ok((await two.topics()).has('before'))
