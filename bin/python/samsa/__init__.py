@@ -186,7 +186,7 @@ def _repeated(flag: str, configs: Configs | None) -> list[str]:
 
 def _environment() -> dict[str, str]:
     """Returns the environment without the variables that would direct a command to another cluster."""
-    other_cluster = "SAMSA_BOOTSTRAP", "SAMSA_COMMAND_CONFIG", "SAMSA_DIR", "SCHEMA_REGISTRY_URL"
+    other_cluster = "SAMSA_BOOTSTRAP", "SAMSA_COMMAND_CONFIG", "SAMSA_DIR", "SAMSA_PROFILE", "SCHEMA_REGISTRY_URL"
     return {name: value for name, value in os.environ.items() if name not in other_cluster}
 
 

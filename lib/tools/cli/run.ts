@@ -1,10 +1,11 @@
 /** Runs a command line, and turns errors into messages and exit codes. */
 import { exit, failureOf, failureText } from '../common/failure.ts'
+import { handleOutputErrors } from './shared/closed-output.ts'
 
 /** Runs a command line, and returns its exit code. Never throws. */
 export async function runCommandLine(words: readonly string[]): Promise<number> {
   if (isNodeStart(words)) ignoreOutputErrors()
-  else exitOnOutputError()
+  else handleOutputErrors()
   // The client's timers do not keep the process alive.
   const alive = setInterval(() => undefined, 60_000)
   try {
@@ -61,16 +62,4 @@ function isNodeStart([first, second]: readonly string[]): boolean {
 /** Keeps a node running if its log cannot be written, for example because the disk is full or the pipe is closed. */
 function ignoreOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
-}
-
-/** Exits silently if the reader closes the pipe, as `head` does. Any other output error is a failure. */
-function exitOnOutputError(): void {
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(exit.ok)
-    process.stderr.write(`samsa: cannot write the output: ${error.message}\n`)
-    process.exit(exit.failed)
-  })
-  process.stderr.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(exit.ok)
-  })
 }

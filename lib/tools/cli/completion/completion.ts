@@ -11,6 +11,7 @@ import { print } from '../shared/output.ts'
 import { takesTopics } from '../shared/aliases.ts'
 import { tryRequest } from '../shared/with-cluster.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
+import type { TargetFlags } from '../target/resolve.ts'
 
 const bash = `# bash completion for samsa
 _samsa() {
@@ -181,11 +182,16 @@ async function groupNames(words: readonly string[]): Promise<readonly Suggestion
 }
 
 /** Extracts the flags that select the cluster from a partial command line. */
-function flagsIn(words: readonly string[]): { readonly dir: string; readonly bootstrap?: string } {
+function flagsIn(words: readonly string[]): TargetFlags {
   const after = (...names: readonly string[]): string | undefined => {
     const index = words.findIndex((word) => names.includes(word))
     return index < 0 ? undefined : words[index + 1]
   }
-  const bootstrap = after('-b', '--bootstrap')
-  return { dir: after('--dir') ?? defaultDir(), ...(bootstrap === undefined ? {} : { bootstrap }) }
+  const [bootstrap, profile, dir] = [after('-b', '--bootstrap'), after('--profile'), after('--dir')]
+  return {
+    dir: dir ?? defaultDir(),
+    isDirNamed: dir !== undefined,
+    ...(bootstrap !== undefined && { bootstrap }),
+    ...(profile !== undefined && { profile }),
+  }
 }

@@ -12,12 +12,13 @@ import { AppServer } from '../../../web/http/app-server.ts'
 import { HttpListener } from '../../../web/http/listener.ts'
 import { createLogger } from '../../../node/start/process/logger.ts'
 import { keepProcessAlive, systemClock } from '../../../common/system-deps.ts'
-import { bootstrapOf, resolveClientDeps, withCluster, withLikelyCause } from '../shared/with-cluster.ts'
+import { bootstrapOf, withCluster, withLikelyCause } from '../shared/with-cluster.ts'
 import { exit, listenFailure, systemCode, usageFailure } from '../../common/failure.ts'
 import { interruption } from '../shared/interruption.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { startupFailure } from '../shared/startup-failure.ts'
 import { type NamedConfig, readConnectorFile, valid } from './config-files.ts'
+import { withCheckedTarget } from '../target/checks.ts'
 
 const defaultPort = 8083
 /**
@@ -35,15 +36,23 @@ export async function connectRun(files: readonly string[], given: ConnectRunFlag
     throw usageFailure(
       `neither ${workerFile?.path} nor ${second.path} has a connector.class, but only one file can be the worker config.`,
     )
-  const flags = withWorkerFile(given, workerFile)
-  const config = workerFile?.config ?? {}
+  return withCheckedTarget(withWorkerFile(given, workerFile), 'changes', (flags) =>
+    runWorker(connectors, workerFile?.config ?? {}, flags),
+  )
+}
+
+async function runWorker(
+  connectors: readonly NamedConfig[],
+  config: NamedConfig['config'],
+  flags: ConnectRunFlags,
+): Promise<number> {
   const settings = valid(() => settingValues(workerSettings, new Map(Object.entries(config))))
   // Fail early, with a helpful message, if the cluster is unreachable.
   await withCluster(flags, () => Promise.resolve())
-  const { addresses, state } = await bootstrapOf(flags)
+  const { addresses, credentials } = await bootstrapOf(flags)
   const bootstrap = parseBootstrap(addresses)
   if (typeof bootstrap === 'string') throw usageFailure(bootstrap)
-  const clientDeps = resolveClientDeps(flags, state)
+  const clientDeps = credentials()
   const logger = await createLogger({ level: 'info', pretty: process.stderr.isTTY, destination: process.stderr })
 
   const allowedHosts = [...(flags.allowHost ?? []), flags.host]
@@ -83,10 +92,11 @@ export async function connectRun(files: readonly string[], given: ConnectRunFlag
 
 /** Takes the bootstrap servers and security settings from the worker config, unless flags specify them. */
 function withWorkerFile(flags: ConnectRunFlags, file: NamedConfig | undefined): ConnectRunFlags {
+  if (flags.profile !== undefined) return flags
   const { 'bootstrap.servers': bootstrap, 'security.protocol': protocol } = file?.config ?? {}
   return {
     ...flags,
-    ...(bootstrap !== undefined && flags.bootstrap === undefined && { bootstrap }),
+    ...(bootstrap !== undefined && flags.bootstrap === undefined && { bootstrap, addressFlag: file?.path }),
     ...(file !== undefined &&
       protocol !== undefined &&
       flags.commandConfig === undefined && { commandConfig: file.path }),

@@ -18,6 +18,7 @@ export async function clusterVariables(state: ClusterState, more: readonly strin
   return {
     ...Object.fromEntries([...addressVariables, ...more].map((name) => [name, state.bootstrap])),
     SAMSA_DIR: state.dir,
+    ...(process.env['SAMSA_PROFILE'] === undefined ? {} : { SAMSA_PROFILE: '' }),
     ...(urls.length === 0 ? {} : { SCHEMA_REGISTRY_URL: urls[0], SCHEMA_REGISTRY_URLS: urls.join() }),
     ...(state.secure === true ? await securityVariables(state.dir) : {}),
   }

@@ -5,7 +5,6 @@ import { formatAddress } from '../../../common/address.ts'
 import { HttpListener } from '../../../web/http/listener.ts'
 import { HttpServer } from '../../../web/http/server.ts'
 import { createLogger } from '../../../node/start/process/logger.ts'
-import { readClientConfig } from '../../common/client-config.ts'
 import { listenFailure } from '../../common/failure.ts'
 import { clusterLogin } from './authentication.ts'
 import { interruption } from '../shared/interruption.ts'
@@ -14,12 +13,11 @@ import { bootstrapOf, parseAddresses } from '../shared/with-cluster.ts'
 
 /** Serves until SIGINT or SIGTERM. */
 export async function http(flags: HttpFlags): Promise<void> {
-  const { addresses } = await bootstrapOf(flags)
+  const { addresses, credentials } = await bootstrapOf(flags)
   const bootstrap = parseAddresses(addresses)
   const logger = await createLogger({ level: 'warn', pretty: false, destination: process.stderr })
-  // Credentials are used only if --command-config is given explicitly, because without --login every HTTP client acts
-  // with them.
-  const client = flags.commandConfig === undefined ? clientDeps() : readClientConfig(flags.commandConfig)
+  // Credentials are used only if the command line names them, because without --login every HTTP client acts with them.
+  const client = (flags.commandConfig ?? flags.profile) === undefined ? clientDeps() : credentials()
   const options = {
     bootstrap: () => bootstrap,
     allowedHosts: [...(flags.allowHost ?? []), flags.host],

@@ -9,6 +9,7 @@ import { failureOf, usageFailure } from '../../common/failure.ts'
 import { readSchemaFile, withReferences } from '../../common/schema-files.ts'
 import { encodingAdvice, utf8Problem } from '../../common/text-encoding.ts'
 import type { ProduceFlags } from './flags.ts'
+import { registryUrl } from '../shared/registry-flags.ts'
 
 /** Encodes the record of one line. Throws Failure. */
 export type RecordEncoder = (record: ProducerRecord, lineNumber: number) => ProducerRecord
@@ -23,7 +24,7 @@ export async function openRecordEncoder(
   const { subject = `${topic}-value`, schema: file, schemaVersion: version, message, keySubject } = flags
   if (file !== undefined && version !== undefined)
     throw usageFailure('--schema and --schema-version cannot be used together.')
-  const registry = openRegistry(cluster, flags.registry, timeoutMs)
+  const registry = openRegistry(cluster, registryUrl(flags), timeoutMs)
   const open = (choice: SchemaChoice): Promise<SchemaEncoder> =>
     openEncoder(registry, choice).catch((error: unknown) => {
       const advice = `"samsa schema list" shows all subjects, and "samsa schema register ${choice.subject} FILE" adds a schema.`

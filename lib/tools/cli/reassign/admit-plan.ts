@@ -7,9 +7,10 @@ import { nodeNames } from '../../../common/enumeration.ts'
 import { shortageFailure } from '../../reassign/requested-plan.ts'
 import { confirm } from '../shared/confirm.ts'
 import { say } from '../shared/output.ts'
+import type { TargetFlags } from '../target/resolve.ts'
 
 /** The flags that decide whether a plan needs a confirmation. */
-export interface AdmissionFlags {
+export interface AdmissionFlags extends TargetFlags {
   readonly yes?: true
   readonly dryRun?: true
 }
@@ -22,7 +23,7 @@ export async function admitPlan(
   cluster: Cluster,
   moves: readonly Move[],
   pace: Pace,
-  { yes, dryRun }: AdmissionFlags,
+  flags: AdmissionFlags,
   timeoutMs: number,
 ): Promise<boolean> {
   if (moves.length === 0) return false
@@ -30,11 +31,13 @@ export async function admitPlan(
   if (shortages.length > 0) throw shortageFailure(shortages, pace)
   if (unchecked.length > 0) say(`The free disk space of ${nodeNames(unchecked)} is unknown, so it was not checked.`)
   if (rackLosses.length === 0) return false
-  if (dryRun === true) say(`Warning: this would ${rackLossText(rackLosses)}, which needs a confirmation or --yes.`)
-  else if (yes !== true)
+  if (flags.dryRun === true)
+    say(`Warning: this would ${rackLossText(rackLosses)}, which needs a confirmation or --yes.`)
+  else if (flags.yes !== true)
     await confirm(
       rackLossText(rackLosses),
       'Start a broker in each rack that would be lost, or add --yes to accept this.',
+      flags,
     )
   return true
 }

@@ -175,7 +175,7 @@ export async function reassignStatus(flags: ReassignStatusFlags): Promise<void> 
       await setThrottleRate(cluster, flags.throttle, timeoutMs)
       await setThrottle(cluster, flags.throttle, [], timeoutMs)
     }
-    const removes = views.length === 0 && flags.keepThrottle !== true
+    const removes = views.length === 0 && flags.keepThrottle !== true && flags.selectedProfile?.readOnly !== true
     const removed = removes ? await removeThrottle(cluster, timeoutMs) : null
     const rate = removes ? null : await throttleRate(cluster, timeoutMs)
     const obstacle = obstacleText(await findObstacles(cluster, views, timeoutMs)) ?? null

@@ -19,13 +19,15 @@ import { permission, showPreview } from '../shared/dry-run.ts'
 import { print, printJson, say, table } from '../shared/output.ts'
 import { withCluster } from '../shared/with-cluster.ts'
 import type { CheckFlags, DeleteFlags, ListFlags, RegisterFlags, SetFlags, ShowFlags, TakeoverFlags } from './flags.ts'
+import { registryUrl } from '../shared/registry-flags.ts'
 
 /** Runs `work` with the registry at `--registry`, which needs no cluster, or else with the cluster's registry. */
 function withRegistry<Result>(
   flags: ClientFlags & { readonly registry?: string },
   work: (registry: RegistryClient) => Promise<Result>,
 ): Promise<Result> {
-  if (flags.registry !== undefined) return work(new RegistryClient(urlTransport(flags.registry, flags.timeout * 1000)))
+  const url = registryUrl(flags)
+  if (url !== undefined) return work(new RegistryClient(urlTransport(url, flags.timeout * 1000)))
   return withCluster(flags, (cluster, timeoutMs) => work(openRegistry(cluster, undefined, timeoutMs)))
 }
 

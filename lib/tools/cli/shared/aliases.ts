@@ -102,6 +102,8 @@ const optionsWithValue = [
   '--bootstrap-server',
   '--bootstrap-servers',
   '--brokers',
+  '--command-config',
+  '--profile',
   '--dir',
   '--timeout',
 ]

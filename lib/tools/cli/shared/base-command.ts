@@ -5,6 +5,9 @@ import { exit, exitCodeHelp } from '../../common/failure.ts'
 import { CliHelp, paragraph } from './help.ts'
 import { defaultDir, newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { positiveNumber } from './parsers.ts'
+import type { Profile } from '../profile/profiles-file.ts'
+import { setClosedOutputRule } from './closed-output.ts'
+import { closedOutputRule, effectOnCluster } from './effects.ts'
 
 /** A command builder. Each call extends the types of the arguments and flags that the handler receives. */
 export interface CliCommand<Args extends readonly unknown[] = [], Flags = object> {
@@ -77,6 +80,12 @@ export const Option: typeof TypedOption = PlainOption
 
 const defaultDirHelp = '(default: SAMSA_DIR, else the nearest .samsa)'
 
+/** The arguments of `option` for `--profile`, which every command has that can use any cluster. */
+export const profileOption = [
+  '--profile <name>',
+  'cluster saved with "samsa profile" (default: SAMSA_PROFILE)',
+] as const
+
 const clientOptions = (command: CliCommand) =>
   command
     .option('-b, --bootstrap <addresses>', 'HOST:PORT[,HOST:PORT]… (default: SAMSA_BOOTSTRAP, else see --dir)')
@@ -85,6 +94,7 @@ const clientOptions = (command: CliCommand) =>
       '--command-config <file>',
       'Kafka client properties for TLS and authentication (default: SAMSA_COMMAND_CONFIG)',
     )
+    .option(...profileOption)
     .option('--dir <path>', `directory of a local cluster ${defaultDirHelp}`)
     .option('--timeout <seconds>', 'how long to retry', positiveNumber, 15)
     .option('--json', 'print JSON')
@@ -103,8 +113,12 @@ const dirOptions = (command: CliCommand, defaultValue?: string) =>
 /** Flags that `handler` computes before the command runs. */
 interface ComputedFlags {
   readonly dir: string
-  /** Set if the command modifies the cluster. */
-  readonly isChange?: true
+  /** Whether `dir` comes from the command line. */
+  readonly isDirNamed?: boolean
+  /** Whether a cluster in `dir` takes precedence over SAMSA_BOOTSTRAP. */
+  readonly prefersLocal?: boolean
+  /** The profile that the command was checked with. A concurrent `samsa profile use` does not change it. */
+  readonly selectedProfile?: Profile | undefined
 }
 
 /** Flags of commands that talk to a cluster. */
@@ -112,13 +126,6 @@ export type ClientFlags = FlagsOf<typeof clientOptions> & ComputedFlags
 
 /** Flags of commands that work on the directory of a cluster. */
 export type DirFlags = FlagsOf<typeof dirOptions> & ComputedFlags
-
-/** The names of the commands and subcommands that modify a cluster. */
-export const changing: ReadonlySet<string> = new Set([
-  ...['create', 'alter', 'delete', 'empty', 'apply', 'set', 'unset', 'reset', 'delete-offsets', 'produce', 'restore'],
-  ...['add', 'remove', 'allow', 'deny', 'password', 'execute', 'cancel', 'elect', 'unregister', 'abort'],
-  ...['up', 'down', 'mirror', 'rebalance', 'decommission', 'register', 'takeover', 'enable', 'disable'],
-])
 
 /** Implements `CliCommand`. Subcommands created with `command` are also instances of this class. */
 export class SamsaCommand extends Command {
@@ -164,13 +171,37 @@ export class SamsaCommand extends Command {
 
   handler(load: () => Promise<(...args: never[]) => Promise<number | void>>, ...first: readonly unknown[]): this {
     return this.action(async (...args: unknown[]) => {
+      const name = fullName(this)
+      const flags = { ...this.opts<ClientFlags>(), ...this.#directoryFlags() }
+      const invocation = { ...flags, operands: this.args }
+      setClosedOutputRule(closedOutputRule(name, invocation))
       const run = (await load()) as (...args: readonly unknown[]) => Promise<number | undefined>
-      process.exitCode = (await run(...first, ...args.slice(0, -1))) ?? exit.ok
-    }).hook('preAction', () => {
-      if (changing.has(this.name())) this.setOptionValue('isChange', true)
-      if (this.options.some(({ long }) => long === '--dir') && this.getOptionValue('dir') === undefined)
-        // "down --wipe" never searches parent directories, so that it cannot delete another project's cluster.
-        this.setOptionValue('dir', this.getOptionValue('wipe') === true ? newClusterDir() : defaultDir())
+      const work = async (given: ClientFlags) => (await run(...first, ...args.slice(0, -2), given)) ?? exit.ok
+      process.exitCode =
+        this.#has('--profile') && !checkingOwnTarget.includes(name)
+          ? await (
+              await import('../target/checks.ts')
+            ).withCheckedTarget(flags, effectOnCluster(name, invocation), work)
+          : await work(flags)
     })
   }
+
+  #has(flag: string): boolean {
+    return this.options.some(({ long }) => long === flag)
+  }
+
+  #directoryFlags(): Partial<ComputedFlags> {
+    if (!this.#has('--dir')) return {}
+    if (this.getOptionValue('dir') !== undefined) return { isDirNamed: this.getOptionValueSource('dir') === 'cli' }
+    // "down --wipe" never searches parent directories, so that it cannot delete another project's cluster.
+    return { dir: this.getOptionValue('wipe') === true ? newClusterDir() : defaultDir() }
+  }
+}
+
+/** The commands that call `withCheckedTarget` themselves, because they first add to their flags. */
+const checkingOwnTarget = ['status', 'connect run']
+
+/** Returns the name of a command with the names of its parents, such as `topic delete`. */
+export function fullName(command: Command): string {
+  return command.parent === null ? '' : `${fullName(command.parent)} ${command.name()}`.trim()
 }

@@ -1,5 +1,6 @@
 /** The flag `--registry`, which all commands that use schemas share. */
 import { InvalidValue } from '../../common/values.ts'
+import type { ClientFlags } from './base-command.ts'
 
 /** The arguments of `option` for `--registry`. */
 export const registryOption = [
@@ -11,3 +12,8 @@ export const registryOption = [
     throw new InvalidValue('Expected a URL such as http://localhost:8081.')
   },
 ] as const
+
+/** Returns the URL of the registry that the flag or the profile names, or undefined for the cluster's own registry. */
+export function registryUrl(flags: ClientFlags & { readonly registry?: string }): string | undefined {
+  return flags.registry ?? flags.selectedProfile?.registry
+}

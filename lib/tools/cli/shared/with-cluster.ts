@@ -1,16 +1,12 @@
-/** Locates the cluster that a command targets, creates a client for it, and adds likely causes to failures. */
+/** Creates a client for the cluster that a command targets, and adds likely causes to failures. */
 import type { Address } from '../../../common/address.ts'
 import type { ErrorName } from '../../../common/errors.ts'
 import { listGroups } from '../../../client/admin/groups.ts'
 import { fullDisks } from '../../../client/admin/log-dirs.ts'
 import { parseBootstrap } from '../../../client/bootstrap.ts'
-import { clientDeps } from '../../../client/api/open-cluster.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { ResponseError, ClientError, isTransient } from '../../../client/errors.ts'
-import type { ClientDeps } from '../../../client/deps.ts'
 import { withUser } from '../../../client/acl-denials.ts'
-import { localClientDeps } from '../../local-cluster/node-client.ts'
-import { readClientConfig } from '../../common/client-config.ts'
 import { describeClientFault } from '../../../common/client-faults.ts'
 import { activeFaults, upToDateFirst } from '../../local-chaos/fault-injection.ts'
 import type { ClientFlags } from './base-command.ts'
@@ -26,24 +22,13 @@ import {
 } from '../../common/failure.ts'
 import { say } from './output.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
-import { bootstrapText, type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
+import { bootstrapText, type ClusterState } from '../../local-cluster/cluster-state.ts'
 import { describeFullDisks } from '../../../common/health/problems.ts'
 import { queryFullDisks, hasDiskFullFault } from '../../local-cluster/full-disks.ts'
 import { runningBrokers } from '../../local-cluster/node-targets.ts'
-import { clusterOnPort, defaultPort, tryListen } from '../../local-cluster/port-search.ts'
 import { describeDownNode, downNodes } from '../../local-cluster/readiness.ts'
 import type { Clock } from '../../../common/deps.ts'
-
-/** A bootstrap list, and where it comes from. */
-export interface Bootstrap {
-  readonly addresses: string
-  /** Where the addresses came from. It is printed after "The address is ". */
-  readonly origin: string
-  /** Set if the addresses belong to the local cluster in `--dir`. */
-  readonly state?: ClusterState
-}
-
-const defaultAddress = `127.0.0.1:${defaultPort}`
+import { resolveTarget, type Target, type TargetFlags } from '../target/resolve.ts'
 
 /** Timeout for querying the active faults of the nodes. */
 const faultsMs = 300
@@ -64,49 +49,25 @@ const fullDiskErrors: readonly ErrorName[] = [
   'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
 ]
 
-interface BootstrapFlags extends Pick<ClientFlags, 'bootstrap' | 'bootstrapServer' | 'commandConfig' | 'dir'> {
-  /** The name of the flag that supplied `bootstrap`, if it is not `--bootstrap`. */
-  readonly addressFlag?: string
-}
-
 /**
- * Returns the bootstrap list from the command line, the environment, or the cluster in `--dir`, falling back to Kafka's
- * default port on localhost. For the cluster in `--dir`, only running nodes are listed, because a paused node accepts
- * connections but never responds. Nodes that are isolated by a fault come last.
+ * Returns the selected cluster with the addresses to try. For a local cluster, only running nodes are listed, because a
+ * paused node accepts connections but never responds. Nodes that are isolated by a fault come last.
  */
-export async function bootstrapOf(flags: BootstrapFlags): Promise<Bootstrap> {
-  const given = flags.bootstrap ?? flags.bootstrapServer
-  if (given !== undefined) return { addresses: given, origin: `from ${flags.addressFlag ?? '--bootstrap'}` }
-  const environment = process.env['SAMSA_BOOTSTRAP'] ?? ''
-  const state = await readState(flags.dir)
-  // "samsa exec" sets both SAMSA_BOOTSTRAP and SAMSA_DIR. The state file is then preferred, because it has more detail.
-  if (environment !== '' && environment !== state?.bootstrap)
-    return { addresses: environment, origin: 'from SAMSA_BOOTSTRAP' }
-  if (state === undefined)
-    return { addresses: defaultAddress, origin: `the default, since there is no cluster in ${flags.dir}` }
+export async function bootstrapOf(flags: TargetFlags): Promise<Target> {
+  const target = await resolveTarget(flags)
+  const { state } = target
+  if (state === undefined) return target
   const running = await runningBrokers(state)
   const faults =
     running.length > 1 ? await activeFaults({ ...state, nodes: running }, faultsMs) : new Map<number, never>()
   // Stopped nodes are omitted, because another cluster may be using their ports by now.
   const paused = (await downNodes(state)).filter((node) => node.state === 'paused').map(({ id }) => id)
   return {
+    ...target,
     addresses:
       bootstrapText(upToDateFirst(running, faults)) ||
       bootstrapText(state.nodes.filter(({ id }) => paused.includes(id))),
-    origin: `from the cluster in ${flags.dir}`,
-    state,
   }
-}
-
-/**
- * Returns the TLS and SASL settings from the client config file, or the admin settings of the cluster in `--dir`.
- * Throws Failure.
- */
-export function resolveClientDeps({ commandConfig }: BootstrapFlags, state: ClusterState | undefined): ClientDeps {
-  if (commandConfig !== undefined) return readClientConfig(commandConfig)
-  if (state !== undefined) return localClientDeps(state.dir)
-  const environment = process.env['SAMSA_COMMAND_CONFIG'] ?? ''
-  return environment === '' ? clientDeps() : readClientConfig(environment)
 }
 
 /** Parses comma-separated broker addresses. Throws Failure. */
@@ -122,14 +83,7 @@ export async function withCluster<T>(
   work: (cluster: Cluster, timeoutMs: number) => Promise<T>,
   clock?: Clock,
 ): Promise<T> {
-  const { addresses, origin, state } = await bootstrapOf(flags)
-  if (
-    addresses === defaultAddress &&
-    state === undefined &&
-    flags.isChange === true &&
-    origin.startsWith('the default')
-  )
-    await warnAboutDefaultCluster()
+  const { addresses, origin, state, credentials } = await bootstrapOf(flags)
   if (state !== undefined && addresses === '')
     throw await withLikelyCause(
       new Failure(exit.unreachable, `no broker of the cluster in ${flags.dir} is running.`),
@@ -143,7 +97,7 @@ export async function withCluster<T>(
     connectTimeoutMs: Math.min(10_000, timeoutMs),
     requestTimeoutMs: Math.max(1000, timeoutMs),
   }
-  const deps = resolveClientDeps(flags, state)
+  const deps = credentials()
   const cluster = new Cluster(options, { ...deps, clock: clock ?? deps.clock })
   try {
     return await work(cluster, await untilConnected(cluster, timeoutMs))
@@ -155,13 +109,6 @@ export async function withCluster<T>(
   } finally {
     cluster.close()
   }
-}
-
-/** Warns that the command is about to modify the cluster on the default port, which may belong to another project. */
-async function warnAboutDefaultCluster(): Promise<void> {
-  if ((await tryListen(defaultPort)) !== 'EADDRINUSE') return
-  const dir = await clusterOnPort(defaultPort)
-  say(`samsa: no cluster in this folder: using ${defaultAddress}${dir === undefined ? '' : `, the cluster in ${dir}`}.`)
 }
 
 /** Waits for a broker, since the cluster may be starting. Returns the remaining time. Throws ClientError. */
@@ -189,17 +136,14 @@ async function untilConnected(cluster: Cluster, timeoutMs: number): Promise<numb
 
 /** Runs a best-effort request. Returns undefined if it fails or the cluster does not respond quickly. */
 export async function tryRequest<T>(
-  flags: BootstrapFlags,
+  flags: TargetFlags,
   request: (cluster: Cluster, timeoutMs: number) => Promise<T>,
 ): Promise<T | undefined> {
   let cluster: Cluster | undefined
   try {
-    const { addresses, state } = await bootstrapOf(flags)
+    const { addresses, credentials } = await bootstrapOf(flags)
     const times = { connectTimeoutMs: quickMs, requestTimeoutMs: quickMs }
-    cluster = new Cluster(
-      { bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times },
-      resolveClientDeps(flags, state),
-    )
+    cluster = new Cluster({ bootstrap: parseAddresses(addresses), clientId: 'samsa-cli', ...times }, credentials())
     return await request(cluster, quickMs)
   } catch {
     return undefined
@@ -211,11 +155,11 @@ export async function tryRequest<T>(
 /**
  * Adds the likely cause to a failure: a misspelled name, a full disk, or nodes of the cluster in `--dir` that are down.
  */
-export async function withLikelyCause(failure: Failure, flags: BootstrapFlags): Promise<Failure> {
+export async function withLikelyCause(failure: Failure, flags: TargetFlags): Promise<Failure> {
   const { exitCode, advice, cause, missing, message } = failure
   if (exitCode === exit.denied) {
-    const { state } = await bootstrapOf(flags)
-    const user = resolveClientDeps(flags, state).login?.user
+    const { credentials } = await resolveTarget(flags)
+    const user = credentials().login?.user
     return user === undefined
       ? failure
       : failure.with({ message: withUser(message, user), advice: withUser(advice ?? '', user) || undefined })
@@ -226,7 +170,7 @@ export async function withLikelyCause(failure: Failure, flags: BootstrapFlags): 
   }
   if (exitCode !== exit.unreachable && !(cause instanceof ResponseError && fullDiskErrors.includes(cause.error)))
     return failure
-  const { state } = await bootstrapOf(flags)
+  const { state } = await resolveTarget(flags)
   const [down, full, injected] = await Promise.all([
     state === undefined ? [] : downNodes(state),
     nodesWithFullDisk(flags),
@@ -260,8 +204,8 @@ async function namesOf({ kind }: MissingName, cluster: Cluster, timeoutMs: numbe
 }
 
 /** Returns the nodes whose disk is full, ignoring faults injected by `samsa chaos`. Unresponsive nodes are skipped. */
-export async function nodesWithFullDisk(flags: BootstrapFlags): Promise<readonly number[]> {
-  const { state } = await bootstrapOf(flags)
+export async function nodesWithFullDisk(flags: TargetFlags): Promise<readonly number[]> {
+  const { state } = await resolveTarget(flags)
   if (state === undefined) return (await tryRequest(flags, fullDisks)) ?? []
   const [disks, faults] = await Promise.all([queryFullDisks(state.nodes, quickMs), activeFaults(state, quickMs)])
   return [...disks].flatMap(([id, isFull]) => (isFull && !hasDiskFullFault(faults.get(id)) ? [id] : []))

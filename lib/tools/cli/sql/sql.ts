@@ -19,6 +19,7 @@ import { chunkDecoder, withRawFallback } from '../shared/record-decoding.ts'
 import { ResultOutput } from './result-output.ts'
 import { FetchedRecord } from '../../../sql/fetched-record.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
+import { registryUrl } from '../shared/registry-flags.ts'
 
 /** How late a record may be before its window closes. */
 const graceMs = 5000
@@ -47,7 +48,7 @@ export async function sql(given: string, flags: SqlFlags): Promise<number> {
     const { source, join } = query
     const ended = new AbortController()
     const interrupted = onInterrupt(() => ended.abort())
-    const read = chunkReader(cluster, flags.registry, timeoutMs, ended.signal)
+    const read = chunkReader(cluster, registryUrl(flags), timeoutMs, ended.signal)
     const rangesOf = async (topic: string, from: Start): Promise<readonly Range[]> => {
       try {
         const { partitions } = await cluster.retry(timeoutMs, () => cluster.topic(topic))

@@ -3,7 +3,7 @@ import type { StatusFlags } from './flags.ts'
 import { formatAddress } from '../../../common/address.ts'
 import { nodeNames } from '../../../common/enumeration.ts'
 import { quarantineWarnings } from '../../../common/quarantine-text.ts'
-import { readState, requireState, webUiUrl } from '../../local-cluster/cluster-state.ts'
+import { requireState, webUiUrl } from '../../local-cluster/cluster-state.ts'
 import { exit } from '../../common/failure.ts'
 import { type ClusterView, type Condition, type NodeView, viewCluster } from './cluster-view.ts'
 import type { DurabilityLevel } from '../../local-cluster/durability.ts'
@@ -21,15 +21,20 @@ import { remoteStatus } from './remote-status.ts'
 import { describeDownNode } from '../../local-cluster/readiness.ts'
 import { storeNotes } from './store-notes.ts'
 import { exitCodeOfWarnings, warningLines } from './warnings.ts'
+import { withCheckedTarget } from '../target/checks.ts'
+import { resolveTarget } from '../target/resolve.ts'
 
 /** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node or a link is slow. */
-export async function status(flags: StatusFlags): Promise<number> {
-  const environment = process.env['SAMSA_BOOTSTRAP'] ?? ''
+export async function status(given: StatusFlags): Promise<number> {
   // For backward compatibility, a local cluster takes precedence over SAMSA_BOOTSTRAP in this command.
-  const isRemote =
-    (flags.bootstrap ?? flags.bootstrapServer) !== undefined ||
-    (environment !== '' && (await readState(flags.dir)) === undefined)
-  if (isRemote) return remoteStatus(flags)
+  const flags = { ...given, prefersLocal: true }
+  const { source } = await resolveTarget(flags)
+  // This command never falls back to the default address.
+  if (source === 'default') await requireState(flags.dir)
+  return withCheckedTarget(flags, 'reads', source === 'local' ? localStatus : remoteStatus)
+}
+
+async function localStatus(flags: StatusFlags): Promise<number> {
   const state = await requireState(flags.dir)
   const view = await viewCluster(state, flags.timeout * 1000)
   if (flags.json === true) printJson(view)

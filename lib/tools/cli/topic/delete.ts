@@ -43,7 +43,11 @@ async function selectTopics(
     return matches
   })
   if (flags.dryRun !== true && flags.yes !== true && matched.length > 0)
-    await confirm(`${verb} ${plural(matched.length, 'topic')}: ${matched.join(', ')}`, `Add --yes to ${verb} them.`)
+    await confirm(
+      `${verb} ${plural(matched.length, 'topic')}: ${matched.join(', ')}`,
+      `Add --yes to ${verb} them.`,
+      flags,
+    )
   return [...new Set([...words.filter((word) => !isPattern(word)), ...matched])].sort()
 }
 

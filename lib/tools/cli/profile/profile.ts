@@ -1,0 +1,89 @@
+/** `samsa profile create|list|use|delete` */
+import { resolve } from 'node:path'
+import { clientDepsOf } from '../../common/client-config.ts'
+import { bootstrapIn, type ClientProperties, readClientProperties } from '../../common/client-properties.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { defaultDir } from '../../local-cluster/cluster-files.ts'
+import { print, printJson, say, table } from '../shared/output.ts'
+import { parseAddresses } from '../shared/with-cluster.ts'
+import { describeTarget, resolveTarget } from '../target/resolve.ts'
+import type { ProfileCreateFlags, ProfileFlags, ProfileUseFlags } from './flags.ts'
+import { type Profile, profilesPath, readProfiles, requireProfile, updateProfiles } from './profiles-file.ts'
+
+/** Saves a profile. It does not become the current one, because that would redirect other commands. */
+export async function profileCreate(name: string, flags: ProfileCreateFlags): Promise<void> {
+  if (!/^\w[\w.-]*$/.test(name))
+    throw usageFailure(`"${name}" is not a valid profile name.`, 'Use letters, digits, ".", "_" and "-".')
+  const given = flags.commandConfig === undefined ? {} : readClientProperties(flags.commandConfig)
+  const bootstrap = flags.bootstrap ?? bootstrapIn(given)
+  if (bootstrap === undefined)
+    throw usageFailure('a profile needs an address.', 'Add --bootstrap, or a --command-config with bootstrap.servers.')
+  const properties = securityProperties(given)
+  // Reject invalid settings now, instead of at their first use.
+  parseAddresses(bootstrap)
+  clientDepsOf(properties, flags.commandConfig ?? name)
+  const profile = { name, bootstrap, properties, registry: flags.registry, readOnly: flags.readOnly === true }
+  await updateProfiles((before) => {
+    const others = before.profiles.filter((other) => other.name !== name)
+    if (others.length < before.profiles.length && flags.replace !== true)
+      throw new Failure(exit.conflict, `profile "${name}" already exists.`, { advice: 'Add --replace to replace it.' })
+    return { ...before, profiles: [...others, profile].sort((a, b) => (a.name < b.name ? -1 : 1)) }
+  })
+  if (flags.json === true) return printJson(summaryOf(profile))
+  print(`Saved profile "${name}" in ${profilesPath()}.`)
+  say(`Select it with --profile ${name}, SAMSA_PROFILE=${name} or "samsa profile use ${name}".`)
+}
+
+/** Returns the TLS and SASL settings, with paths that work in every directory. */
+function securityProperties(properties: ClientProperties): ClientProperties {
+  return Object.fromEntries(
+    Object.entries(properties)
+      .filter(([key]) => /^(security|sasl|ssl|enable\.ssl)\./.test(key))
+      .map(([key, value]) => [
+        key,
+        key.endsWith('.location') && !['', 'probe'].includes(value) ? resolve(value) : value,
+      ]),
+  )
+}
+
+/** Returns the parts of a profile that are not secret. */
+function summaryOf({ name, bootstrap, properties, registry, readOnly }: Profile) {
+  const protocol = properties['security.protocol']?.toUpperCase() ?? 'PLAINTEXT'
+  return { name, bootstrap, protocol, registry: registry?.replace(/\/\/.*@/, '//') ?? null, readOnly }
+}
+
+export async function profileList(flags: ProfileFlags): Promise<void> {
+  const { current, profiles } = readProfiles()
+  const summaries = profiles.map(summaryOf)
+  if (flags.json === true) return printJson({ current, profiles: summaries })
+  if (profiles.length === 0) return say('There are no profiles. "samsa profile create" saves one.')
+  const rows = summaries.map(({ name, bootstrap, protocol, registry, readOnly }) => [
+    name === current ? `${name} (current)` : name,
+    ...[bootstrap, protocol, registry ?? '-', readOnly ? 'read-only' : 'read-write'],
+  ])
+  print(table(['PROFILE', 'BOOTSTRAP', 'PROTOCOL', 'REGISTRY', 'ACCESS'], rows))
+}
+
+export async function profileUse(name: string | undefined, flags: ProfileUseFlags): Promise<void> {
+  if ((name === undefined) !== (flags.none === true)) throw usageFailure('specify either a profile or --none.')
+  await updateProfiles((before) => ({
+    ...before,
+    current: name === undefined ? null : requireProfile(before, name).name,
+  }))
+  if (flags.json === true) printJson({ current: name ?? null })
+  else print(name === undefined ? 'There is no current profile now.' : `The current profile is "${name}".`)
+  if (name === undefined) return
+  const target = await resolveTarget({ dir: defaultDir() })
+  if (target.profile?.name !== name)
+    say(`samsa: warning: without --profile ${name}, commands here still use ${describeTarget(target)}.`)
+}
+
+export async function profileDelete(name: string, flags: ProfileFlags): Promise<void> {
+  await updateProfiles((before) => {
+    const deleted = requireProfile(before, name)
+    const profiles = before.profiles.filter((profile) => profile !== deleted)
+    return { ...before, current: before.current === name ? null : before.current, profiles }
+  })
+  if (flags.json === true) printJson({ deleted: name })
+  else print(`Deleted profile "${name}".`)
+}

@@ -1,0 +1,122 @@
+/** Checks, before a command runs, that the selected cluster is the intended one and may be changed. */
+import { bootstrapIn, readClientProperties } from '../../common/client-properties.ts'
+import { exit, Failure, usageFailure } from '../../common/failure.ts'
+import { readState } from '../../local-cluster/cluster-state.ts'
+import { clusterOnPort, defaultPort, tryListen } from '../../local-cluster/port-search.ts'
+import { currentProfile, readProfiles, requireProfile } from '../profile/profiles-file.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+import type { Effect } from '../shared/effects.ts'
+import { say } from '../shared/output.ts'
+import {
+  addressTarget,
+  describeTarget,
+  localTarget,
+  profileTarget,
+  resolveTarget,
+  type Target,
+  variable,
+} from './resolve.ts'
+import { isSameCluster } from './same-cluster.ts'
+
+/** How long a comparison of clusters may take if it can only lead to a warning. */
+const warningMs = 2000
+
+/** A cluster that the user has named, but that has not decided the selection. */
+interface Mention {
+  /** The flag or variable, with its value. */
+  readonly place: string
+  /** Undefined for a directory without a cluster. */
+  readonly target: Target | undefined
+}
+
+/** Runs `work` if the selected cluster may take `effect`, which is undefined if it is not used. Throws Failure. */
+export async function withCheckedTarget<Flags extends ClientFlags>(
+  flags: Flags,
+  effect: Effect | undefined,
+  work: (flags: Flags) => Promise<number>,
+): Promise<number> {
+  if (flags.profile !== undefined && (effect === undefined || hasAddress(flags)))
+    throw usageFailure('--profile cannot be used with another flag that replaces its addresses.', 'Use one of them.')
+  if (effect === undefined) return work(flags)
+  const target = await resolveTarget(flags)
+  rejectIfReadOnly(target, effect)
+  await checkMentions(target, effect, flags)
+  await announceImplicitChoice(target, effect, flags)
+  const code = await work({ ...flags, selectedProfile: target.profile })
+  if (effect === 'destroys' && flags.json !== true) say(`Used ${describeTarget(target)}.`)
+  return code
+}
+
+function rejectIfReadOnly({ profile }: Target, effect: Effect): void {
+  if (effect === 'reads' || profile?.readOnly !== true) return
+  throw new Failure(exit.denied, `profile "${profile.name}" is read-only, and this command can change its cluster.`, {
+    advice: 'Select another profile with --profile; "samsa profile list" shows all profiles.',
+  })
+}
+
+function hasAddress({ bootstrap, bootstrapServer }: ClientFlags): boolean {
+  return (bootstrap ?? bootstrapServer) !== undefined
+}
+
+async function checkMentions(selected: Target, effect: Effect, flags: ClientFlags): Promise<void> {
+  const timeoutMs = Math.min(Math.ceil(flags.timeout * 1000), effect === 'destroys' ? Infinity : warningMs)
+  for (const { place, target } of await mentions(selected, flags)) {
+    if (target !== undefined && (await isSameCluster(selected, target, timeoutMs))) {
+      rejectIfReadOnly(target, effect)
+      continue
+    }
+    const named = `${place} ${target === undefined ? 'has no cluster' : `names the cluster at ${target.addresses}`}`
+    if (effect !== 'destroys') say(`samsa: warning: ${named}, but this command uses ${describeTarget(selected)}.`)
+    else
+      throw usageFailure(
+        `${named}, but this command would use ${describeTarget(selected)}.`,
+        'Nothing was changed. Remove the flag or variable that you did not mean, or name the cluster with --bootstrap instead.',
+      )
+  }
+}
+
+async function mentions(selected: Target, flags: ClientFlags): Promise<readonly Mention[]> {
+  const { dir, commandConfig: file } = flags
+  const all: Mention[] = []
+  if (flags.isDirNamed === true && selected.source !== 'local') {
+    const state = await readState(dir)
+    all.push({ place: `--dir ${dir}`, target: state && localTarget(state, dir) })
+  }
+  // As in Kafka's tools, an address on the command line deliberately overrides the address in a file or variable.
+  if (hasAddress(flags)) return all
+  const inFile = file === undefined ? undefined : bootstrapIn(readClientProperties(file))
+  if (inFile !== undefined) all.push({ place: `--command-config ${file}`, target: addressTarget(inFile, '', file) })
+  const [addresses, name] = [variable('SAMSA_BOOTSTRAP'), variable('SAMSA_PROFILE')]
+  if (addresses !== undefined && selected.source === 'local' && addresses !== selected.addresses)
+    all.push({ place: 'SAMSA_BOOTSTRAP', target: addressTarget(addresses, '') })
+  if (name !== undefined && selected.source !== 'profile' && flags.isDirNamed !== true)
+    all.push({ place: `SAMSA_PROFILE=${name}`, target: profileTarget(requireProfile(readProfiles(), name)) })
+  return all
+}
+
+/** Names a cluster that no flag or variable has selected, if the user may expect another one. */
+async function announceImplicitChoice(target: Target, effect: Effect, flags: ClientFlags): Promise<void> {
+  const { source, addresses } = target
+  if (source === 'local' && flags.isDirNamed !== true && variable('SAMSA_DIR') === undefined) {
+    const name = currentProfileName()
+    if (name !== undefined)
+      say(`samsa: using ${describeTarget(target)}, which takes precedence over profile "${name}".`)
+  }
+  if (effect === 'reads') return
+  if (source === 'profile' && (flags.profile ?? variable('SAMSA_PROFILE')) === undefined)
+    say(`samsa: using ${describeTarget(target)}.`)
+  if (source === 'default' && (await tryListen(defaultPort)) === 'EADDRINUSE') {
+    const dir = await clusterOnPort(defaultPort)
+    say(`samsa: no cluster in this folder: using ${addresses}${dir === undefined ? '' : `, the cluster in ${dir}`}.`)
+  }
+}
+
+/** An invalid profiles file must not stop a command that uses no profile. */
+function currentProfileName(): string | undefined {
+  try {
+    return currentProfile()?.name
+  } catch (error) {
+    if (error instanceof Failure) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,90 @@
+/** Selects the cluster that a command uses, together with the credentials that belong to it. */
+import { clientDeps } from '../../../client/api/open-cluster.ts'
+import type { ClientDeps } from '../../../client/deps.ts'
+import { clientDepsOf, readClientConfig } from '../../common/client-config.ts'
+import { type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
+import { localClientDeps } from '../../local-cluster/node-client.ts'
+import { defaultPort } from '../../local-cluster/port-search.ts'
+import { currentProfile, type Profile, readProfiles, requireProfile } from '../profile/profiles-file.ts'
+import type { ClientFlags } from '../shared/base-command.ts'
+
+/** The flags that select a cluster. */
+export interface TargetFlags extends Omit<ClientFlags, 'timeout' | 'json' | 'verbose'> {
+  /** The flag or file that supplied `bootstrap`, if it is not `--bootstrap`. */
+  readonly addressFlag?: string
+}
+
+/** A cluster, and the way to connect to it. */
+export interface Target {
+  readonly source: 'address' | 'profile' | 'local' | 'default'
+  readonly addresses: string
+  /** Where the addresses came from. It is printed after "The address is ". */
+  readonly origin: string
+  /** Set for a local cluster. */
+  readonly state?: ClusterState
+  readonly profile?: Profile
+  /** Returns the TLS and SASL settings. Throws Failure. */
+  readonly credentials: () => ClientDeps
+}
+
+/** Returns an environment variable. An empty variable counts as not set. */
+export function variable(name: `SAMSA_${string}`): string | undefined {
+  return process.env[name] || undefined
+}
+
+/** Returns the cluster that the flags and the environment select, without contacting it. Throws Failure. */
+export async function resolveTarget(flags: TargetFlags): Promise<Target> {
+  const { commandConfig } = flags
+  const target = await firstTarget(flags)
+  return commandConfig === undefined ? target : { ...target, credentials: () => readClientConfig(commandConfig) }
+}
+
+/** Scripts and fixtures that do not know about profiles keep their target, because all their choices come first. */
+async function firstTarget(flags: TargetFlags): Promise<Target> {
+  const given = flags.bootstrap ?? flags.bootstrapServer
+  if (given !== undefined) return addressTarget(given, flags.addressFlag ?? '--bootstrap')
+  if (flags.selectedProfile !== undefined) return profileTarget(flags.selectedProfile)
+  if (flags.profile !== undefined) return profileTarget(requireProfile(readProfiles(), flags.profile))
+  const [addresses, profileName] = [variable('SAMSA_BOOTSTRAP'), variable('SAMSA_PROFILE')]
+  const state = await readState(flags.dir)
+  const local = state && localTarget(state, flags.dir)
+  if (addresses !== undefined) {
+    // "samsa exec" sets both SAMSA_BOOTSTRAP and SAMSA_DIR. The state is then preferred, because it has more detail.
+    const isLocal = local !== undefined && (flags.prefersLocal === true || addresses === local.addresses)
+    return isLocal ? local : addressTarget(addresses, 'SAMSA_BOOTSTRAP')
+  }
+  if (flags.isDirNamed === true || variable('SAMSA_DIR') !== undefined) return local ?? defaultTarget(flags.dir)
+  if (profileName !== undefined) return profileTarget(requireProfile(readProfiles(), profileName))
+  if (local !== undefined) return local
+  // A client config without an address has always been meant for the default address.
+  const current = (flags.commandConfig ?? variable('SAMSA_COMMAND_CONFIG')) === undefined ? currentProfile() : undefined
+  return current === undefined ? defaultTarget(flags.dir) : profileTarget(current)
+}
+
+/** Returns the target for addresses from `place`, with the credentials in the file `config`. */
+export function addressTarget(addresses: string, place: string, config = variable('SAMSA_COMMAND_CONFIG')): Target {
+  const credentials = (): ClientDeps => (config === undefined ? clientDeps() : readClientConfig(config))
+  return { source: 'address', addresses, origin: `from ${place}`, credentials }
+}
+
+/** Returns the target for a local cluster. `dir` is its directory as the user knows it. */
+export function localTarget(state: ClusterState, dir: string): Target {
+  const credentials = (): ClientDeps => localClientDeps(state.dir)
+  return { source: 'local', addresses: state.bootstrap, origin: `from the cluster in ${dir}`, state, credentials }
+}
+
+export function profileTarget(profile: Profile): Target {
+  const place = `profile "${profile.name}"`
+  const credentials = (): ClientDeps => clientDepsOf(profile.properties, place)
+  return { source: 'profile', addresses: profile.bootstrap, origin: `from ${place}`, profile, credentials }
+}
+
+function defaultTarget(dir: string): Target {
+  const origin = `the default, since there is no cluster in ${dir}`
+  return { ...addressTarget(`127.0.0.1:${defaultPort}`, ''), source: 'default', origin }
+}
+
+/** Names a cluster in a message. */
+export function describeTarget({ state, addresses, origin }: Target): string {
+  return state === undefined ? `the cluster at ${addresses} (${origin})` : `the cluster in ${state.dir}`
+}
