@@ -3,6 +3,7 @@
  * independently.
  */
 import { unreachable } from '../../common/assert.ts'
+import { deletionProtectionConfig, isProtectedBy } from '../../common/deletion-protection.ts'
 import { brokerConfigProblem, definitionOf, readOnlyBrokerConfigs, topicConfigProblem } from '../../config/changes.ts'
 import { newDeadLetterTopicProblem } from '../../config/dead-letter-topics.ts'
 import { splitList } from '../../config/define.ts'
@@ -81,7 +82,10 @@ function applyChanges(
   replace: boolean,
   inputs: DecisionInputs,
 ): ItemResult<ConfigTexts> {
-  const after = new Map(replace ? [] : before)
+  // A request that replaces all configs lifts the deletion protection only if it names that config.
+  const after = new Map(
+    [...before].filter(([name, value]) => !replace || (name === deletionProtectionConfig && isProtectedBy(value))),
+  )
   for (const change of resource.changes) {
     const failed = apply(image, resource, change, after, inputs)
     if (failed !== undefined) return { failed }

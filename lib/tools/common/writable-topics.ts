@@ -25,7 +25,8 @@ export async function untilWritable(
           if (isShort || topic.partitions.some(({ leader }) => leader < 0))
             throw new ResponseError('LEADER_NOT_AVAILABLE', answeredBy, null, about)
         }
-        return names.flatMap((name) => topics.filter((topic) => topic.name === name))
+        const byName = new Map(topics.map((topic) => [topic.name, topic]))
+        return names.flatMap((name) => byName.get(name) ?? [])
       },
       isTransient,
     )

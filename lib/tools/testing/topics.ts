@@ -1,5 +1,5 @@
 /** Creates the initial topics of a test cluster. */
-import { executePlan, planFitting } from '../topics-file/apply.ts'
+import { executePlan, fittedTo, planFor } from '../topics-file/apply.ts'
 import { usageFailure } from '../common/failure.ts'
 import { queryNodes } from '../local-cluster/node-client.ts'
 import { parseTopics } from '../topics-file/parse.ts'
@@ -24,8 +24,8 @@ export async function prepareTopics(
   return async (nodes) => {
     const brokers = [...nodes.running.values()].flatMap(({ client }) => client ?? [])
     const [failed] = await queryNodes(brokers, timeoutMs, async (cluster) => {
-      const plan = await planFitting(cluster, declared, nodes.ids.length, timeoutMs)
-      return executePlan(cluster, declared, plan, timeoutMs, false)
+      const fitted = fittedTo(nodes.ids.length, declared)
+      return executePlan(cluster, fitted, await planFor(cluster, fitted, { wait: true }, timeoutMs), timeoutMs, false)
     })
     if (failed !== undefined) throw failed.failure
   }

@@ -7,8 +7,11 @@ import { untilWritable } from '../common/writable-topics.ts'
 import { failureOf, type Failure } from '../common/failure.ts'
 import { requestMoves } from '../../client/admin/reassignments.ts'
 import { checkPlan } from '../../client/reassign/plan-check.ts'
-import { requestedMoves, shortageFailure } from '../reassign/requested-plan.ts'
+import { assignmentsOf, requestedMoves, shortageFailure } from '../reassign/requested-plan.ts'
 import type { Step } from './plan.ts'
+import type { Outcome } from '../../client/admin/changes.ts'
+import { ClientError } from '../../client/errors.ts'
+import type { Move } from '../../client/reassign/planner.ts'
 
 /** A step that failed. */
 export interface FailedStep {
@@ -78,7 +81,7 @@ class Execution {
         replicationFactor: replicas ?? -1,
         configs,
       }))
-      this.#collect(await createTopics(this.#cluster, topics, this.#timeoutMs, this.#validateOnly))
+      await this.#request(topics, (part) => createTopics(this.#cluster, part, this.#timeoutMs, this.#validateOnly))
     }
     await this.#untilWritable(steps.map(({ topic }) => [topic, 1]))
   }
@@ -86,7 +89,7 @@ class Execution {
   async addPartitions(steps: readonly StepOf<'partitions'>[]): Promise<void> {
     for (const batch of batches(steps, batchSize)) {
       const topics = batch.map(({ topic: name, to: count }) => ({ name, count }))
-      this.#collect(await createPartitions(this.#cluster, topics, this.#timeoutMs, this.#validateOnly))
+      await this.#request(topics, (part) => createPartitions(this.#cluster, part, this.#timeoutMs, this.#validateOnly))
     }
     await this.#untilWritable(steps.map(({ topic, to }) => [topic, to]))
   }
@@ -108,7 +111,12 @@ class Execution {
     if (this.#validateOnly) return
     for (const replicationFactor of new Set(steps.map(({ to }) => to))) {
       const topics = steps.filter(({ to }) => to === replicationFactor).map(({ topic }) => topic)
-      const moves = await requestedMoves(this.#cluster, { topics, replicationFactor }, this.#timeoutMs)
+      const moves = await resizingMoves(this.#cluster, topics, replicationFactor, this.#timeoutMs).catch(
+        (error: unknown) => {
+          for (const topic of topics) this.#fail(topic, error)
+          return []
+        },
+      )
       const { shortages } = await checkPlan(this.#cluster, moves, 'allAtOnce', this.#timeoutMs)
       if (shortages.length > 0) {
         for (const topic of topics) this.#fail(topic, shortageFailure(shortages, 'allAtOnce'))
@@ -122,6 +130,20 @@ class Execution {
     }
   }
 
+  /** Halves a request that has too many partitions. Only the cluster knows the limit and the default count. */
+  async #request<Topic extends { readonly name: string }>(
+    topics: readonly Topic[],
+    send: (topics: readonly Topic[]) => Promise<readonly Outcome<unknown>[]>,
+  ): Promise<void> {
+    const outcomes = await send(topics)
+    const tooLarge = new Set(
+      outcomes.flatMap(({ name, error }) => (topics.length > 1 && error?.error === 'POLICY_VIOLATION' ? name : [])),
+    )
+    this.#collect(outcomes.filter(({ name }) => !tooLarge.has(name)))
+    const again = topics.filter(({ name }) => tooLarge.has(name))
+    for (const half of batches(again, Math.ceil(again.length / 2))) await this.#request(half, send)
+  }
+
   async #untilWritable(counts: readonly (readonly [topic: string, partitions: number])[]): Promise<void> {
     const failed = new Set(this.failed.map(({ topic }) => topic))
     const partitions = new Map(counts.filter(([topic]) => !failed.has(topic)))
@@ -133,8 +155,31 @@ class Execution {
   }
 
   #fail(topic: string, error: unknown): void {
+    // Without a connection, every further topic would wait for the timeout too.
+    if (error instanceof ClientError && error.retriable) throw error
     this.failed.push({ topic, failure: failureOf(error, topic) })
   }
+}
+
+/**
+ * Returns the moves that give topics a replication factor. A reassignment in progress continues if it leads to that
+ * factor. Otherwise it is planned again from its origin, whose replicas already have the data.
+ */
+async function resizingMoves(
+  cluster: Cluster,
+  topics: readonly string[],
+  replicationFactor: number,
+  timeoutMs: number,
+): Promise<readonly Move[]> {
+  const origins = await assignmentsOf(cluster, topics, timeoutMs, 'adding')
+  const planned = await requestedMoves(cluster, { topics, replicationFactor }, timeoutMs)
+  const reverted = origins
+    .filter(({ replicas }) => replicas.length === replicationFactor)
+    .map((origin) => ({ ...origin, before: origin.replicas }))
+  const moves = new Map([...reverted, ...planned].map((move) => [partitionKey(move), move]))
+  return (await assignmentsOf(cluster, topics, timeoutMs, 'removing'))
+    .filter(({ replicas }) => replicas.length !== replicationFactor)
+    .flatMap((target) => moves.get(partitionKey(target)) ?? [])
 }
 
 function* batches<T>(all: readonly T[], size: number): Generator<readonly T[]> {

@@ -1,5 +1,6 @@
 /** Compares the declared topics with the topics in a cluster, and plans the changes. Performs no I/O. */
 import type { ConfigEntry } from '../../client/admin/configs.ts'
+import type { Reassignment } from '../../client/admin/reassignments.ts'
 import type { SchemaJson } from '../../client/schemas/registry-client.ts'
 import { deletionProtectionConfig, isProtectedBy } from '../../common/deletion-protection.ts'
 import { splitList } from '../../config/define.ts'
@@ -11,6 +12,8 @@ export interface TopicState {
   readonly name: string
   /** The replica count of each partition after all ongoing reassignments have completed. */
   readonly replicas: readonly number[]
+  /** The reassignments in progress that change a replica count. */
+  readonly resizing: readonly Reassignment[]
   /** All configs with their effective values. */
   readonly configs: readonly ConfigEntry[]
 }
@@ -115,8 +118,9 @@ function rejectionOf(
       message: `has ${now} partitions, and cannot have fewer.`,
       advice: `Write "partitions: ${now}", or create another topic with ${partitions} and copy the records.`,
     }
-  if (replicas === undefined || replicas <= brokers || state?.replicas.every((count) => count === replicas) === true)
-    return undefined
+  // The cluster decides about a new topic, whose replicas it may also place on brokers that are down.
+  if (state === undefined || replicas === undefined) return undefined
+  if (replicas <= brokers || state.replicas.every((count) => count === replicas)) return undefined
   return {
     message: `needs ${replicas} replicas, but only ${brokers} ${brokers === 1 ? 'broker is' : 'brokers are'} alive.`,
     advice: `Start more nodes, or write "replicas: ${brokers}".`,
@@ -140,15 +144,14 @@ function sizeSteps({ name, partitions, replicas }: TopicSpec, state: TopicState)
   ]
 }
 
-/**
- * Plans config changes. A matching inherited value needs no change, because some clusters never report such a value as
- * set on the topic.
- */
+/** Plans config changes. An inherited value is set too, because it would otherwise follow the cluster's default. */
 function configSteps({ name: topic, configs }: TopicSpec, state: TopicState, prune: boolean): readonly Step[] {
-  const now = new Map(state.configs.map((entry) => [entry.name, entry.value]))
+  const now = new Map(state.configs.map((entry) => [entry.name, entry]))
   const changed = Object.entries(configs).flatMap(([name, to]): Step[] => {
-    const from = now.get(name) ?? null
-    return from !== null && isSameValue(from, to) ? [] : [{ kind: 'config', topic, name, from, to }]
+    const { value: from = null, source } = now.get(name) ?? {}
+    return source === 'topic' && from !== null && isSameValue(from, to)
+      ? []
+      : [{ kind: 'config', topic, name, from, to }]
   })
   // A line that is missing by mistake must not lift the deletion protection.
   const isSurplus = ({ name }: ConfigEntry): boolean =>

@@ -16,6 +16,8 @@ export async function readTopicStates(
   names: readonly string[] | null,
   timeoutMs: number,
 ): Promise<ReadonlyMap<string, TopicState>> {
+  // A reassignment may start or end while the metadata is read, so the list is read before and after.
+  const earlier = await reassignmentsIfSupported(cluster, timeoutMs)
   const { topics, answeredBy } = await cluster.retry(timeoutMs, () => cluster.metadata(names))
   const existing = topics.filter(
     ({ error, internal }) => error !== 'UNKNOWN_TOPIC_OR_PARTITION' && (names !== null || !internal),
@@ -31,16 +33,17 @@ export async function readTopicStates(
     ),
     reassignmentsIfSupported(cluster, timeoutMs),
   ])
-  const leaving = new Map(
-    reassignments.map((reassignment) => [partitionKey(reassignment), reassignment.removing.length]),
-  )
+  const moves = new Map([...earlier, ...reassignments].map((move) => [partitionKey(move), move]))
   const states = new Map<string, TopicState>()
   for (const { name, partitions } of existing) {
+    const assignments = partitions.map(({ partition, replicas }) => {
+      const settled = { topic: name, partition, replicas, adding: [], removing: [] }
+      return moves.get(partitionKey(settled)) ?? settled
+    })
     states.set(name, {
       name,
-      replicas: partitions.map(
-        ({ partition, replicas }) => replicas.length - (leaving.get(partitionKey({ topic: name, partition })) ?? 0),
-      ),
+      replicas: assignments.map(({ replicas, removing }) => replicas.length - removing.length),
+      resizing: assignments.filter(({ adding, removing }) => adding.length !== removing.length),
       // If the batch response omitted this topic, requesting it separately throws the specific error.
       configs: configs.get(name) ?? (await describeConfigs(cluster, { type: 'topic', name }, timeoutMs)),
     })

@@ -14,7 +14,7 @@ t.test('a step succeeds if another process has made the same change since it was
   t.teardown(() => running.stop())
   const [host, port] = running.bootstrap.split(':')
   await queryNodes([{ host, port: Number(port) }], timeoutMs, async (cluster) => {
-    const plan = (topics: object) => planFor(cluster, declare(topics), false, timeoutMs)
+    const plan = (topics: object) => planFor(cluster, declare(topics), {}, timeoutMs)
     const execute = async (topics: object, planned: Awaited<ReturnType<typeof plan>>) =>
       (await executePlan(cluster, declare(topics), planned, timeoutMs, false)).map(({ failure }) => failure.message)
     const theirs = { same: { partitions: 2 }, smaller: { partitions: 1 }, larger: { partitions: 3 } }

@@ -48,6 +48,17 @@ function isUntrusted(error: unknown): boolean {
   return /CERT|UNABLE_TO_VERIFY/.test(systemCode(error) ?? '')
 }
 
+/**
+ * Returns a temporary failure if no source has supplied credentials, and otherwise undefined. The SDK reports a source
+ * that is down like a missing one, so only the caller can know that there is a source.
+ */
+export function credentialsOutage(action: string, error: unknown): Failure | undefined {
+  if (!messageOf(error).startsWith('Could not load credentials from any providers')) return undefined
+  return new Failure(exit.unreachable, `${action}: the source of the AWS credentials has not supplied any.`, {
+    advice: "Check the credentials agent of the container or machine, or the AWS profile's credential_process.",
+  })
+}
+
 /** Describes why a request has failed. `action` is the beginning of the message. */
 export function s3Failure(action: string, error: unknown): Failure {
   if (error instanceof Failure) return error

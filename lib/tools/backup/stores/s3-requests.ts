@@ -4,7 +4,7 @@ import { S3Client } from '@aws-sdk/client-s3'
 import { backoffMs } from '../../../common/backoff.ts'
 import type { Millis } from '../../../common/ids.ts'
 import { duration } from '../../../common/quantities.ts'
-import { isTemporary, isTokenExpired, responseOf, s3Failure } from './s3-errors.ts'
+import { credentialsOutage, isTemporary, isTokenExpired, responseOf, s3Failure } from './s3-errors.ts'
 import type { S3Settings } from './s3-settings.ts'
 import { S3Transport } from './s3-transport.ts'
 
@@ -36,12 +36,15 @@ export class S3Requests {
   #region: string
   #client: S3Client
   #isFailing = false
+  /** Whether a source is configured, or has supplied credentials before, as the role of a machine does. */
+  #hasCredentialsSource: boolean
 
   constructor(settings: S3Settings, options: S3Options) {
     this.#settings = settings
     this.#options = options
     this.#transport = new S3Transport(settings.ca, Math.max(options.timeoutMs, minIdleMs))
     this.#region = settings.region
+    this.#hasCredentialsSource = settings.hasCredentialsSource
     this.#client = this.#newClient()
   }
 
@@ -55,10 +58,13 @@ export class S3Requests {
       try {
         const result = await withDeadline(client, timeoutMs, request)
         this.#isFailing = false
+        this.#hasCredentialsSource = true
         return result
       } catch (error) {
         const place = endpoint === undefined ? `in region ${region}` : `at ${new URL(endpoint).host}`
-        const failure = s3Failure(`cannot ${action} ${place}`, error)
+        const subject = `cannot ${action} ${place}`
+        const outage = this.#hasCredentialsSource ? credentialsOutage(subject, error) : undefined
+        const failure = outage ?? s3Failure(subject, error)
         const bucketRegion = responseOf(error)?.region ?? region
         const isRedirected = bucketRegion !== region && !isTemporary(error, failure)
         // Credentials in the environment cannot change while the process runs.

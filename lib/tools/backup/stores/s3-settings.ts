@@ -13,6 +13,8 @@ export interface S3Settings {
   readonly ca: Buffer | undefined
   /** Whether uploads have the SDK's checksum instead of Content-MD5. */
   readonly hasSdkChecksums: boolean
+  /** Whether credentials come from an agent or a program, which may be unavailable for a while. */
+  readonly hasCredentialsSource: boolean
   readonly client: S3ClientConfig
 }
 
@@ -40,6 +42,10 @@ export async function readS3Settings(): Promise<S3Settings> {
     endpoint,
     ca: caFile === undefined ? undefined : await readCaBundle(caFile),
     hasSdkChecksums,
+    hasCredentialsSource: [
+      ...['CONTAINER_CREDENTIALS_FULL_URI', 'CONTAINER_CREDENTIALS_RELATIVE_URI'].map(variable),
+      ...[profile?.['credential_source'], profile?.['credential_process']],
+    ].some((source) => source !== undefined),
     client: {
       ...(endpoint === undefined ? {} : { endpoint }),
       ...keys,

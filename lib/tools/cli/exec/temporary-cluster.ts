@@ -2,7 +2,6 @@
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { exit, usageFailure } from '../../common/failure.ts'
-import { clientConfigPath } from '../../local-cluster/cluster-files.ts'
 import { type ClusterState, readState } from '../../local-cluster/cluster-state.ts'
 import { separateOn } from '../up/copied-cluster.ts'
 import { withDirectoryLock } from '../../local-cluster/directory-lock.ts'
@@ -58,8 +57,7 @@ export async function topicCreator(
 ): Promise<(state: ClusterState) => Promise<number>> {
   if (file === undefined) return () => Promise.resolve(exit.ok)
   const apply = await (await import('../topic/apply.ts')).prepareTopics(file)
-  return ({ bootstrap, dir, secure }) =>
-    apply({ bootstrap, dir, timeout, ...(secure && { commandConfig: clientConfigPath(dir, 'admin') }) })
+  return ({ dir }) => apply(dir, timeout)
 }
 
 function emptyCluster(dir: string, { nodes = 1, set = [], secure }: TemporaryClusterFlags): Promise<ClusterState> {

@@ -3,6 +3,7 @@ import type { NewOffset } from '../../../client/admin/group-offsets.ts'
 import type { UniformTarget } from '../../../client/admin/offset-reset.ts'
 import { type Failure, usageFailure } from '../../common/failure.ts'
 import { isIndex, isObject, parseJson, readEntries } from '../shared/partition-list.ts'
+import { tableOffsets } from './offset-table.ts'
 
 /** The flags of `group reset` that select the target position. Exactly one is required. */
 export interface ResetTargetFlags {
@@ -49,20 +50,9 @@ export function parseOffsets(text: string, file: string): readonly NewOffset[] {
       `--from-file ${file}: ${problem}`,
       'The file must have lines of TOPIC,PARTITION,OFFSET, or the output of "samsa group reset … --json".',
     )
-  const offsets = text.trimStart().startsWith('{') ? jsonOffsets(text, fail) : lineOffsets(text, fail)
+  const offsets = text.trimStart().startsWith('{') ? jsonOffsets(text, fail) : tableOffsets(text, fail)
   if (offsets.length === 0) throw fail('the file contains no offsets.')
   return offsets
-}
-
-function lineOffsets(text: string, fail: (problem: string) => Failure): readonly NewOffset[] {
-  return readEntries(text.split('\n'), fail, (line, index) => {
-    const trimmed = line.trim()
-    if (trimmed === '' || trimmed.startsWith('#')) return []
-    const match = /^"?([^",]+)"?,(\d{1,9}),(\d{1,16})$/.exec(trimmed)
-    if (match?.[1] === undefined || !Number.isSafeInteger(Number(match[3])))
-      throw fail(`line ${index + 1} is not TOPIC,PARTITION,OFFSET: ${trimmed.slice(0, 80)}`)
-    return [{ topic: match[1], partition: Number(match[2]), offset: Number(match[3]) }]
-  })
 }
 
 function jsonOffsets(text: string, fail: (problem: string) => Failure): readonly NewOffset[] {

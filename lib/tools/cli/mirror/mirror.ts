@@ -172,7 +172,7 @@ class MirrorCommand {
       where: 'source',
     }))
     const { brokers } = await describeCluster(this.#target, this.#timeoutMs)
-    const failures = await applyTopics(this.#target, declared, brokers.length, this.#timeoutMs, isDryRun)
+    const failures = await applyTopics(this.#target, declared, brokers.length, this.#timeoutMs, { dryRun: isDryRun })
     return reportFailures(failures, this.#flags)
   }
 

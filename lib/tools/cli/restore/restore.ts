@@ -127,7 +127,7 @@ async function createTopics(
     where: file,
   }))
   if (flags.append !== true) await requireEmpty(cluster, declared, timeoutMs)
-  const failures = await applyTopics(cluster, declared, brokers.length, timeoutMs, flags.dryRun)
+  const failures = await applyTopics(cluster, declared, brokers.length, timeoutMs, { dryRun: flags.dryRun })
   if (failures.length > 0) return reportFailures(failures, flags)
   if (flags.dryRun === true) {
     const would = [

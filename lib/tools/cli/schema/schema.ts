@@ -166,8 +166,11 @@ export async function schemaDelete(subject: string, version: number | undefined,
 
 export async function schemaTakeover(flags: TakeoverFlags): Promise<void> {
   const query = `dryRun=${flags.dryRun === true}${flags.skipIds === undefined ? '' : `&skipIds=${flags.skipIds}`}`
-  const result = await withRegistry(flags, (registry) =>
-    registry.request<{ changed: boolean; skippedIds?: number }>('POST', `/v1/takeover?${query}`),
+  const result = await withCluster(flags, (cluster, timeoutMs) =>
+    openRegistry(cluster, undefined, timeoutMs).request<{ changed: boolean; skippedIds?: number }>(
+      'POST',
+      `/v1/takeover?${query}`,
+    ),
   )
   const { changed, skippedIds = 0 } = result
   if (flags.dryRun === true) {

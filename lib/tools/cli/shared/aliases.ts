@@ -4,6 +4,7 @@
  */
 import type { Command } from 'commander'
 import { usageFailure } from '../../common/failure.ts'
+import { withKafkaDefaults } from './kafka-tools.ts'
 
 /** Commands whose first argument, or all of them, are existing topics. */
 export const takesTopics: Readonly<Record<string, 'first' | 'all'>> = {
@@ -70,7 +71,6 @@ const advice: Readonly<Record<string, string>> = {
   delete: topicCommand('delete'),
   rm: topicCommand('delete'),
   alter: topicCommand('alter'),
-  restart: 'Use "samsa down" and "samsa up".',
   kill: 'Use "samsa down" to stop the cluster, or "samsa chaos kill" for a single node.',
   run: 'Use "samsa exec -- COMMAND" to run a command with a cluster, or "samsa up" to start one.',
   nodes: 'Use "samsa status".',
@@ -123,6 +123,7 @@ export function normalizeArguments(program: Command, typed: readonly string[]): 
   const path: string[] = []
   let command = program
   let lastName = ''
+  let isKafkaTool = false
   let index = 0
   for (; index < words.length && command.commands.length > 0; index++) {
     const word = words[index] ?? ''
@@ -131,6 +132,7 @@ export function normalizeArguments(program: Command, typed: readonly string[]): 
       path.push(next.name())
       command = next
       lastName = word
+      isKafkaTool ||= word.startsWith('kafka-')
     } else if (/^--?[a-z]/.test(word) && !isHelpFlag(word)) {
       early.push(word)
       if (optionsWithValue.includes(word)) early.push(...words.slice(++index, index + 1))
@@ -144,7 +146,8 @@ export function normalizeArguments(program: Command, typed: readonly string[]): 
   if (isAlone) return [...(alone[lastName] ?? []), ...early, ...rest]
   if (path.length === 0 && Object.hasOwn(advice, unknown))
     throw usageFailure(`there is no command "${unknown}".`, advice[unknown])
-  return [...path, ...declaredOptions(command, path.join(' '), [...early, ...rest])]
+  const options = declaredOptions(command, path.join(' '), [...early, ...rest])
+  return isKafkaTool ? withKafkaDefaults(path, options) : [...path, ...options]
 }
 
 function isHelpFlag(word: string | undefined): boolean {

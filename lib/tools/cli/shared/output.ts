@@ -30,7 +30,7 @@ export function say(text: string): void {
 export function table(heading: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
   const width = (cell: string | number): number => stripVTControlCharacters(String(cell)).length
   const columns = heading.map((name, index) => ({
-    width: Math.max(name.length, ...rows.map((row) => width(row[index] ?? ''))),
+    width: rows.reduce((widest, row) => Math.max(widest, width(row[index] ?? '')), name.length),
     right: rows.length > 0 && rows.every((row) => typeof row[index] === 'number'),
   }))
   const line = (cells: readonly (string | number)[]): string =>

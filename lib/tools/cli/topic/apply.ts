@@ -3,13 +3,13 @@ import type { TopicApplyFlags } from './flags.ts'
 import { describeCluster } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { enumeration } from '../../../common/enumeration.ts'
-import { executePlan, planFitting, planFor } from '../../topics-file/apply.ts'
+import { executePlan, fittedTo, planFor } from '../../topics-file/apply.ts'
 import type { FailedStep } from '../../topics-file/execution.ts'
 import type { Plan } from '../../topics-file/plan.ts'
 import { type DeclaredTopic, readTopicsFiles } from '../../topics-file/read-files.ts'
 import { exit, type Failure } from '../../common/failure.ts'
 import { plural } from '../../../common/quantities.ts'
-import type { ClientFlags } from '../shared/base-command.ts'
+import { registryUrl } from '../shared/registry-flags.ts'
 import { print, printJson, say } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { planTable } from './plan-text.ts'
@@ -19,18 +19,21 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
   const declared = await readTopicsFiles(files)
   return withCluster(flags, async (cluster, timeoutMs) => {
     const isDryRun = flags.dryRun === true
-    const plan = await planFor(cluster, declared, flags.prune === true, timeoutMs)
+    const options = { prune: flags.prune, wait: flags.wait, registry: registryUrl(flags) }
+    const plan = await planFor(cluster, declared, options, timeoutMs)
     const { steps } = plan
     if (flags.json !== true && steps.length > 0) print(planTable(steps))
     printWarnings(plan)
+    const isCopying =
+      !isDryRun && (plan.awaited.length > 0 || steps.some((step) => step.kind === 'replicas' && step.to > step.from))
+    if (isCopying && flags.wait) say('Waiting for the new replicas; "samsa reassign status" shows the progress.')
     const failed = await executePlan(cluster, declared, plan, timeoutMs, isDryRun)
     const errors = failed.map(({ topic, failure }) => ({ name: topic, message: failure.message }))
     if (flags.json === true) printJson({ dryRun: isDryRun, changes: steps, errors })
     else if (steps.length === 0 && failed.length === 0) say('All topics already match the files.')
     else if (isDryRun) say('Nothing was changed, because of --dry-run.')
     else if (failed.length === 0) say(`Done: ${plural(steps.length, 'change')}.`)
-    if (!isDryRun && steps.some((step) => step.kind === 'replicas' && step.to > step.from))
-      say('New replicas are being copied; "samsa reassign status" shows the progress.')
+    if (isCopying && !flags.wait) say('New replicas are being copied; "samsa reassign status" shows the progress.')
     if (failed.length > 0) return reportFailures(failuresOf(failed), flags)
     return isDryRun && steps.length > 0 ? exit.conflict : exit.ok
   })
@@ -41,18 +44,20 @@ export async function topicApply(files: readonly string[], flags: TopicApplyFlag
  * replication factor at the number of brokers, waits until every partition has a leader, prints any failures, and
  * returns the exit code.
  */
-export async function prepareTopics(file: string): Promise<(flags: ClientFlags) => Promise<number>> {
+export async function prepareTopics(file: string): Promise<(dir: string, timeout: number) => Promise<number>> {
   const declared = await readTopicsFiles([file])
-  return async (flags) =>
-    withCluster(flags, async (cluster, timeoutMs) => {
+  return (dir, timeout) => {
+    const flags = { dir, timeout, isDirNamed: true, prefersLocal: true }
+    return withCluster(flags, async (cluster, timeoutMs) => {
       const { brokers } = await describeCluster(cluster, timeoutMs)
       const tooMany = declared.filter(({ replicas, isAbsent }) => !isAbsent && (replicas ?? 0) > brokers.length)
       if (tooMany.length > 0)
         say(
           `Using only ${plural(brokers.length, 'replica')} for ${shortList(tooMany.map(({ name }) => name))}: the cluster has ${plural(brokers.length, 'broker')}.`,
         )
-      return reportFailures(await applyTopics(cluster, declared, brokers.length, timeoutMs), flags)
+      return reportFailures(await applyTopics(cluster, declared, brokers.length, timeoutMs, { wait: true }), flags)
     })
+  }
 }
 
 /** Applies or validates the declared topics, capping their replication factor at `brokers`. Returns the failures. */
@@ -61,11 +66,12 @@ export async function applyTopics(
   declared: readonly DeclaredTopic[],
   brokers: number,
   timeoutMs: number,
-  isDryRun = false,
+  { dryRun = false, wait }: { readonly dryRun?: boolean | undefined; readonly wait?: true },
 ): Promise<readonly Failure[]> {
-  const plan = await planFitting(cluster, declared, brokers, timeoutMs)
+  const fitted = fittedTo(brokers, declared)
+  const plan = await planFor(cluster, fitted, { wait }, timeoutMs)
   printWarnings(plan)
-  return failuresOf(await executePlan(cluster, declared, plan, timeoutMs, isDryRun))
+  return failuresOf(await executePlan(cluster, fitted, plan, timeoutMs, dryRun))
 }
 
 function failuresOf(failed: readonly FailedStep[]): readonly Failure[] {

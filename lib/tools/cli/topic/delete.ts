@@ -15,6 +15,7 @@ import { nodesWithFullDisk, reportFailures, withCluster } from '../shared/with-c
 import { errorsJson } from './format.ts'
 import { unfinishedRecords } from './unfinished-records.ts'
 import { isHiddenTopic, schemaLossWarning, schemasTopic } from '../../../common/topic-names.ts'
+import { rejectKafkaPatterns } from '../shared/kafka-tools.ts'
 
 const isPattern = (word: string): boolean => /[*?]/.test(word)
 
@@ -30,6 +31,7 @@ async function selectTopics(
     throw new Failure(exit.usage, `this would lose all schemas. ${schemaLossWarning}`, {
       advice: `Add --lose-schemas to ${verb} it anyway.`,
     })
+  if (flags.kafkaNames === true) await rejectKafkaPatterns(words, cluster, timeoutMs)
   const patterns = words.filter(isPattern)
   if (patterns.length === 0) return words
   const { topics } = await cluster.retry(timeoutMs, () => cluster.metadata(null))

@@ -16,12 +16,14 @@ import { print, printJson, say, styled, table } from '../shared/output.ts'
 import { type PartitionProblems, problemsOf } from '../../../common/partition-problems.ts'
 import { noTopicsText, topicJson } from './format.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
+import { rejectKafkaPatterns } from '../shared/kafka-tools.ts'
 
 /** Shows some or all topics: partitions with leaders, replicas and offsets, and configs that are set. */
 export async function topicDescribe(names: readonly string[], flags: TopicDescribeFlags): Promise<number> {
   const filters = (['underReplicated', 'offline', 'underMinIsr'] as const).filter((filter) => flags[filter] === true)
   const isFiltered = filters.length > 0
   return withCluster(flags, async (cluster, timeoutMs) => {
+    if (flags.kafkaNames === true) await rejectKafkaPatterns(names, cluster, timeoutMs)
     const topics = await describeTopics(cluster, names.length === 0 ? null : names, timeoutMs)
     const order = names.length === 0 ? topics.map(({ name }) => name).sort() : names
     const selected = order.flatMap((name) =>

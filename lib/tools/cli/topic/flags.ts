@@ -1,8 +1,9 @@
 /** Declares the arguments and flags of `samsa topic`, and their parsed types. */
-import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
+import { type CliCommand, type FlagsOf, Option } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { distinct } from '../shared/parsers.ts'
 import { integer } from '../../common/values.ts'
+import { kafkaNamesFlag } from '../shared/kafka-tools.ts'
 
 export const declareTopicCreate = (topic: CliCommand) =>
   topic
@@ -39,6 +40,7 @@ export const declareTopicAlter = (topic: CliCommand) =>
     .command('alter')
     .description('add partitions to topics, or set configs')
     .argument('<names...>', 'names of the topics', distinct)
+    .addOption(new Option(kafkaNamesFlag).hideHelp())
     .option('-p, --partitions <count>', 'new total number of partitions', integer(1, 0x7fffffff))
     .option('-c, --config <key=value>', 'config to set, such as retention.ms=7d; can be repeated', configEntry)
     .dryRunOption()
@@ -52,6 +54,7 @@ export const declareRemoval = (topic: CliCommand, name: string, description: str
     .command(name)
     .description(description)
     .argument('<names...>', 'names of the topics, or patterns in quotes, such as "test-*"', distinct)
+    .addOption(new Option(kafkaNamesFlag).hideHelp())
     .option('--if-exists', 'ignore topics that do not exist')
     .dryRunOption()
     .option('-y, --yes', 'do not ask for confirmation when a pattern is used')
@@ -67,6 +70,7 @@ export const declareTopicApply = (topic: CliCommand) =>
     .argument('<files...>', 'topics files, or Strimzi KafkaTopic resources; "-" is standard input')
     .dryRunOption('only show the changes, with exit code 6 if there are any')
     .option('--prune', 'also reset configs that the files do not set, for topics in the files')
+    .option('--no-wait', 'do not wait until new replicas have copied their records')
     .clientOptions()
     .examples('samsa topic apply topics.yaml --dry-run', 'samsa topic apply topics.yaml')
 
@@ -83,6 +87,7 @@ export const declareTopicDescribe = (topic: CliCommand) =>
       '--under-min-isr',
       'only partitions with fewer in-sync replicas than min.insync.replicas; they reject writes with acks=all',
     )
+    .addOption(new Option(kafkaNamesFlag).hideHelp())
     .option('--sizes', 'also show the size of each replica')
     .clientOptions()
     .examples(

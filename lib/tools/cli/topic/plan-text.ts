@@ -2,6 +2,7 @@
 import { plural } from '../../../common/quantities.ts'
 import { table } from '../shared/output.ts'
 import type { Step } from '../../topics-file/plan.ts'
+import { isSameValue } from '../../topics-file/config-values.ts'
 
 /** Formats the steps as a table with one row per change. */
 export function planTable(steps: readonly Step[]): string {
@@ -31,6 +32,8 @@ function describeStep(step: Step): string {
     case 'schema':
       return `schema: register ${step.file} in subject "${step.subject}"`
     case 'config':
+      if (step.from !== null && step.to !== null && isSameValue(step.from, step.to))
+        return `${step.name}: ${step.from} (inherited) → ${step.to}`
       return `${step.name}: ${step.from ?? 'not set'} → ${step.to ?? 'default'}`
   }
 }

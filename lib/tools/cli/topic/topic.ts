@@ -14,6 +14,7 @@ import { print, printJson, say, table } from '../shared/output.ts'
 import { reportFailures, withCluster } from '../shared/with-cluster.ts'
 import { errorsJson, noTopicsText, replicationFactorOf, topicJson } from './format.ts'
 import { isHiddenTopic } from '../../../common/topic-names.ts'
+import { rejectKafkaPatterns } from '../shared/kafka-tools.ts'
 
 /** Creates topics, and waits until they are writable. */
 export async function topicCreate(names: readonly string[], flags: TopicCreateFlags): Promise<number> {
@@ -111,6 +112,7 @@ export async function topicAlter(names: readonly string[], flags: TopicAlterFlag
       'Use --partitions N (the new total), --config KEY=VALUE, or both.',
     )
   return withCluster(flags, async (cluster, timeoutMs) => {
+    if (flags.kafkaNames === true) await rejectKafkaPatterns(names, cluster, timeoutMs)
     const failures: Failure[] = []
     const altered: string[] = []
     const { topics: before } = await cluster.retry(timeoutMs, () => cluster.metadata(names))

@@ -65,7 +65,7 @@ export async function up(flags: UpFlags): Promise<number> {
     if (state.nodes.some(({ wasReady }) => !wasReady))
       await updateState(dir, (now) => withNodes(now, ids, () => ({ wasReady: true })))
   }
-  const exitCode = (await applyTopics?.({ ...flags, bootstrap: state.bootstrap })) ?? exit.ok
+  const exitCode = (await applyTopics?.(flags.dir, flags.timeout)) ?? exit.ok
   if (flags.json === true) printJson(toClusterEntry(state))
   else
     await showCluster(

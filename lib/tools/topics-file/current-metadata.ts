@@ -1,0 +1,32 @@
+/** Guards against plans that are made from the stale metadata of a broker. */
+import { describeQuorum, type QuorumDescription } from '../../client/admin/quorum.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { KafkaError } from '../../client/errors.ts'
+
+/** A broker that stays behind, for example because its disk is full, must not block changes. */
+const maxLagMs = 3000
+const pollMs = 20
+
+/**
+ * Waits until the live brokers have the metadata that is committed now. Throws if the active controller does not
+ * respond. It returns at once if the cluster does not describe its quorum, as with ZooKeeper or a hosted service.
+ */
+export async function awaitCurrentMetadata(cluster: Cluster, timeoutMs: number): Promise<void> {
+  let quorum: QuorumDescription
+  try {
+    quorum = await describeQuorum(cluster, timeoutMs)
+  } catch (error) {
+    if (error instanceof KafkaError && !error.retriable) return
+    throw error
+  }
+  const { clock } = cluster.deps
+  const [committed, deadline] = [quorum.highWatermark, clock.monotonic() + Math.min(timeoutMs, maxLagMs)]
+  while (clock.monotonic() < deadline) {
+    const behind = [...quorum.voters, ...quorum.observers].filter(({ logEndOffset }) => logEndOffset < committed)
+    if (behind.length === 0) return
+    const { brokers } = await cluster.metadata([])
+    if (!behind.some(({ id }) => brokers.some((broker) => broker.id === id))) return
+    await cluster.delay(pollMs)
+    quorum = await describeQuorum(cluster, timeoutMs)
+  }
+}
