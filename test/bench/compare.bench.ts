@@ -28,7 +28,8 @@ process.on('exit', () => {
   const { user, system } = process.cpuUsage()
   appendFileSync(${JSON.stringify(times)}, (user + system) / 1e6 + ' ')
 })`
-const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(report)}` }
+const preload = `--import=data:text/javascript,${encodeURIComponent(report)}`
+const env = { ...process.env, NODE_OPTIONS: preload, SAMSA_NODE_OPTIONS: preload }
 
 /** Runs a benchmark and returns the CPU seconds that it used, including its child processes. */
 async function cpuSeconds(checkout: string, words: readonly string[]): Promise<number> {

@@ -12,7 +12,8 @@ t.setTimeout(300_000)
 async function samsaWith(t: Test, script: string) {
   const cwd = await temporaryFolder()
   await writeFile(join(cwd, 'preload.cjs'), `const fs = require('fs'); ${script}`)
-  const env = { NODE_OPTIONS: `--require ${JSON.stringify(join(cwd, 'preload.cjs'))}` }
+  const options = `--require ${JSON.stringify(join(cwd, 'preload.cjs'))}`
+  const env = { NODE_OPTIONS: options, SAMSA_NODE_OPTIONS: options }
   const run = (words: string) => samsa(words.split(' '), { cwd, env })
   t.teardown(() => run('down --wipe --grace 1').then(() => removeFolder(cwd)))
   return run

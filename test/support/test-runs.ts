@@ -67,6 +67,9 @@ async function execute({ name, variation }: TestRun): Promise<{ output: string; 
     env: {
       ...environment,
       SAMSA_POISON_BUFFERS: '1',
+      // No test may reach a cluster in the developer's own profiles.
+      SAMSA_PROFILE: undefined,
+      SAMSA_PROFILES_FILE: 'dist-test/no-profiles.json',
       ...(variation && { SEED: String(variation.seed), ROUNDS_FACTOR: String(variation.factor) }),
       TAP_TIMEOUT: String(limitSeconds),
       NPM_CA_CERTS: certificates,

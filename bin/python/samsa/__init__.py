@@ -37,12 +37,26 @@ class Cluster:
     schema_registry_url: str
     #: The URLs of the schema registry on all nodes, for tests that kill nodes.
     schema_registry_urls: list[str]
+    #: The addresses for containers, or None without ``advertise``.
+    advertised_bootstrap_servers: str | None
+    advertised_schema_registry_url: str | None
 
     def __init__(
-        self, nodes: int = 1, *, config: Configs | None = None, secure: bool = False, timeout: float = 60
+        self,
+        nodes: int = 1,
+        *,
+        config: Configs | None = None,
+        secure: bool = False,
+        timeout: float = 60,
+        advertise: str | None = None,
+        host: str | None = None,
     ) -> None:
-        """``config`` has broker configs. ``timeout`` is the number of seconds that the nodes may take to start."""
+        """``config`` has broker configs. ``timeout`` is the number of seconds that the nodes may take to start.
+
+        ``advertise`` is the name by which containers reach this machine. ``host`` is another address to listen on.
+        """
         self._flags = ["--nodes", str(nodes), "--timeout", str(timeout), *_repeated("--set", config)]
+        self._flags += [f"--{name}={value}" for name, value in (("advertise", advertise), ("host", host)) if value]
         if secure:
             self._flags.append("--secure")
         self._executable = _find_executable()
@@ -72,6 +86,8 @@ class Cluster:
                 self.client_config[key] = value
         self.schema_registry_url = variables.get("SCHEMA_REGISTRY_URL", "")
         self.schema_registry_urls = variables.get("SCHEMA_REGISTRY_URLS", "").split(",")
+        self.advertised_bootstrap_servers = variables.get("SAMSA_ADVERTISED_BOOTSTRAP")
+        self.advertised_schema_registry_url = variables.get("SAMSA_ADVERTISED_REGISTRY_URL")
         self._unanswered = 0
         self._directory = variables["SAMSA_DIR"]
         return self

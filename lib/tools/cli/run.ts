@@ -1,6 +1,7 @@
 /** Runs a command line, and turns errors into messages and exit codes. */
-import { exit, failureOf, failureText } from '../common/failure.ts'
+import { exit, failureOf } from '../common/failure.ts'
 import { handleOutputErrors } from './shared/closed-output.ts'
+import { sayFailure } from './shared/output.ts'
 
 /** Runs a command line, and returns its exit code. Never throws. */
 export async function runCommandLine(words: readonly string[]): Promise<number> {
@@ -13,7 +14,7 @@ export async function runCommandLine(words: readonly string[]): Promise<number> 
   } catch (error) {
     if (isCommanderError(error)) return error.exitCode === 0 ? exit.ok : exit.usage
     const failure = failureOf(error)
-    process.stderr.write(failureText(failure, words.includes('--verbose')))
+    sayFailure(failure, { verbose: words.includes('--verbose') })
     return failure.exitCode
   } finally {
     clearInterval(alive)

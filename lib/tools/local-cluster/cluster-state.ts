@@ -7,6 +7,7 @@ import { removePath, renamePath, restrictToOwner } from '../../platform/files.ts
 import { dataPath, dirFlag, statePath } from './cluster-files.ts'
 import type { FolderIdentity } from './folder-identity.ts'
 import { runningNodesIn } from './processes.ts'
+import type { StartedBuild } from './builds.ts'
 
 /** A node, as `--json` prints it. */
 export interface NodeEntry {
@@ -46,6 +47,10 @@ export interface NodeState extends NodeEntry {
   readonly stopped: boolean
   /** Time of the last start in milliseconds since the epoch, or null if the node has never been started. */
   readonly startedAt: number | null
+  /** The build of the last start. Earlier releases do not record it. */
+  readonly build?: StartedBuild | undefined
+  /** The ports of a broker for the clients that use the name in `--advertise`. */
+  readonly advertisedPorts?: { readonly client: number; readonly registry: number } | undefined
 }
 
 /** A cluster, as cluster.json stores it. */
@@ -57,6 +62,8 @@ export interface ClusterState extends ClusterEntry {
   readonly settings: readonly string[]
   /** The value of `--host`, which also applies to later starts. */
   readonly host?: string | undefined
+  /** The value of `--advertise`, which also applies to later starts. */
+  readonly advertise?: string | undefined
   /** Set by `--secure`: clients must use TLS and authenticate. */
   readonly secure?: true
   /** The identity of the cluster's directory. If this file is found in any other directory, the cluster is a copy. */

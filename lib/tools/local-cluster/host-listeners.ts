@@ -23,7 +23,10 @@ export function ownAddresses(
 export async function checkHost(host: string): Promise<void> {
   if (isLoopback(host) || host === anyAddress || typeof (await tryListen(0, host)) === 'number') return
   const own = [...ownAddresses(), `${anyAddress} for all of its addresses`]
-  throw usageFailure(`this machine has no address "${host}".`, `Use ${own.join(', or ')}.`)
+  throw usageFailure(
+    `this machine has no address "${host}".`,
+    `Use ${own.join(', or ')}.\n--host localhost removes an earlier address, and --advertise takes a name that only containers know.`,
+  )
 }
 
 /** Returns the names and addresses of the listeners that a node has in addition to its loopback listener. */

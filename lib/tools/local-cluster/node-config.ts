@@ -6,6 +6,7 @@ import type { ClusterState, LaidOutCluster, NodeState } from './cluster-state.ts
 import { usageFailure } from '../common/failure.ts'
 import { securityConfigs } from './security-files.ts'
 import { hostListeners } from './host-listeners.ts'
+import { advertisedConfigs } from './advertised-listeners.ts'
 
 type InitialVoter = NonNullable<NodeOptions['initialVoters']>[number]
 
@@ -48,7 +49,7 @@ export function rejectReservedKeys(settings: readonly (readonly [string, string]
       throw usageFailure(
         `${key} is managed by Samsa, and cannot be set here.`,
         key === 'listeners'
-          ? 'For clients on other machines or in containers, use --host ADDRESS.'
+          ? 'For clients on other machines, use --host ADDRESS. For containers, use --advertise NAME.'
           : 'To set it, write a config file and run "samsa node start --config FILE".',
       )
   }
@@ -63,7 +64,7 @@ const defaultReplicas = 3
 const registryListener = 'samsa.schema.registry.listener'
 
 /** The parts of the cluster state from which node configs are generated. */
-export type PlannedCluster = Pick<ClusterState, 'clusterId' | 'host' | 'nodes' | 'secure' | 'settings'>
+export type PlannedCluster = Pick<ClusterState, 'advertise' | 'clusterId' | 'host' | 'nodes' | 'secure' | 'settings'>
 
 /** Generates the configs of a node. */
 export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<string, string> {
@@ -85,7 +86,7 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
     ['node.id', String(node.id)],
     ['process.roles', node.roles.join(',')],
     ['listeners', [...client, ...outside.map(({ name, address }) => `${name}://${address}`), peer].join(',')],
-    ...(outside.length === 0 && state.secure !== true
+    ...(outside.length === 0 && state.secure !== true && state.advertise === undefined
       ? []
       : [['listener.security.protocol.map', protocols.join(',')] as const]),
     ['controller.listener.names', peerListener],
@@ -119,7 +120,29 @@ export function configsOf(state: PlannedCluster, node: NodeState): ReadonlyMap<s
       registryListener,
       registry.replace(/(?<=:)[1-9]\d*(?=\/?$)/, (port) => String(Number(port) + position)),
     )
-  return entries
+  return new Map([...entries, ...advertisedConfigs(state, node, entries)])
+}
+
+/** The addresses for the clients that use the name in `--advertise`. */
+export interface AdvertisedAddresses {
+  readonly bootstrap: string
+  readonly schemaRegistryUrl: string
+}
+
+/** Returns the advertised addresses, or undefined if the cluster has none. */
+export function advertisedAddresses(state: PlannedCluster): AdvertisedAddresses | undefined {
+  const { advertise: host, nodes } = state
+  const first = nodes.find(({ advertisedPorts }) => advertisedPorts !== undefined)
+  if (host === undefined || first === undefined) return undefined
+  const registry = configsOf(state, first).get(registryListener) ?? ''
+  return {
+    bootstrap: nodes
+      .flatMap(({ advertisedPorts: ports }) => (ports ? formatAddress({ host, port: ports.client }) : []))
+      .join(),
+    schemaRegistryUrl: registry.replace(/(?<=\/\/).*:(\d+)\/?$/, (_, port) =>
+      formatAddress({ host, port: Number(port) }),
+    ),
+  }
 }
 
 /** Generates the server.properties file of a node. */
@@ -143,7 +166,15 @@ export async function validateConfigs(state: LaidOutCluster): Promise<void> {
   if (brokers.length > 1 && state.settings.some((setting) => setting.startsWith('advertised.listeners=')))
     throw usageFailure(
       `advertised.listeners would send clients of all ${brokers.length} brokers to the same address.`,
-      'Use --host ADDRESS, which gives each broker its own port, or run a single node.',
+      'Use --host ADDRESS or --advertise NAME, which give each broker its own port, or run a single node.',
+    )
+  if (
+    state.nodes.length > 1 &&
+    state.settings.some((setting) => /^samsa\.http\.listener=.*:[1-9]\d*\/?$/.test(setting))
+  )
+    throw usageFailure(
+      `samsa.http.listener would give all ${state.nodes.length} nodes the same port.`,
+      'Omit the setting, so that each node gets its own port, or serve the web UI with "samsa http --port PORT".',
     )
   try {
     for (const node of state.nodes) {

@@ -104,10 +104,10 @@ async function createUsers(dir: string, authority: string): Promise<void> {
 }
 
 /** Names and addresses by which clients and other nodes reach the node. */
-function hostsOf({ host }: ClusterState, node: NodeState): readonly string[] {
+function hostsOf({ host, advertise }: ClusterState, node: NodeState): readonly string[] {
   const outside = node.port === null ? [] : hostListeners(host, node.port)
   const hosts = outside.flatMap(({ address }) => parseAddress(address)?.host ?? [])
-  return [...new Set(['localhost', '127.0.0.1', '::1', node.host, hostname(), ...hosts])]
+  return [...new Set(['localhost', '127.0.0.1', '::1', node.host, hostname(), ...hosts, advertise ?? node.host])]
 }
 
 function isUsable(certificate: X509Certificate | undefined, hosts: readonly string[]): boolean {

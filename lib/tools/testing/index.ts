@@ -26,6 +26,10 @@ export interface ClusterOptions {
   readonly nodes?: number
   /** Port of the first node; the other nodes use the following ports. By default, free ports are chosen. */
   readonly port?: number
+  /** The name by which containers reach this machine, such as `host.docker.internal`. See `Cluster.advertised`. */
+  readonly advertise?: string
+  /** An address of this machine to listen on in addition to loopback, such as that of Docker's bridge on Linux. */
+  readonly host?: string
   /** Topics to create, keyed by name, or the path of a topics file. Other topics are created on first use. */
   readonly topics?: string | Readonly<Record<string, TopicOptions>>
   /** Kafka's broker configs, such as `{ 'num.partitions': 6 }`. */
@@ -203,6 +207,8 @@ export interface Cluster extends AsyncDisposable {
   readonly schemaRegistryUrl: string
   /** The URLs of the schema registry on all nodes, for clients that can fail over. */
   readonly schemaRegistryUrls: string[]
+  /** The addresses for containers, if the option `advertise` is set. */
+  readonly advertised?: { readonly bootstrap: string; readonly schemaRegistryUrl: string } | undefined
   /**
    * Restores the cluster to its initial state, with the same addresses. Later records, groups and topics are deleted.
    */
@@ -237,18 +243,18 @@ export interface Cluster extends AsyncDisposable {
 /** Starts an in-process cluster on free local ports, and resolves when it is ready. */
 export async function createCluster(options: ClusterOptions = {}): Promise<Cluster> {
   return explained(async () => {
-    const { from, nodes: count = from?.nodes ?? 1, port = 0, topics, set = {}, ...others } = options
+    const { from, nodes: count = from?.nodes ?? 1, port = 0, advertise, host, topics, set = {}, ...others } = options
     const [unknown] = Object.keys(others)
     if (unknown !== undefined)
       throw usageFailure(
         `createCluster has no option "${unknown}".`,
-        'Its options are from, nodes, port, topics and set.',
+        'Its options are from, nodes, port, advertise, host, topics and set.',
       )
     rejectMockedTimers()
     const create = topics === undefined ? undefined : await (await import('./topics.ts')).prepareTopics(topics, count)
     if (from !== undefined && !(from instanceof SavedNodes && from.nodes === count))
       throw usageFailure("from must be a snapshot from a cluster's save(), with the same number of nodes.")
-    const nodes = await TestNodes.create(count, set, from, port)
+    const nodes = await TestNodes.create(count, set, from, { port, advertise, host })
     const finish = async (): Promise<void> => {
       try {
         await create?.(nodes)
@@ -267,6 +273,7 @@ export async function createCluster(options: ClusterOptions = {}): Promise<Clust
       brokers: [...nodes.addresses],
       schemaRegistryUrl: nodes.registryUrls[0] ?? '',
       schemaRegistryUrls: [...nodes.registryUrls],
+      advertised: nodes.advertised,
       reset: () =>
         explained(() =>
           cancelTriggers()

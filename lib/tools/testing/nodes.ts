@@ -7,6 +7,8 @@ import { usageFailure } from '../common/failure.ts'
 import { planCluster } from '../local-cluster/cluster-layout.ts'
 import { withPorts } from '../local-cluster/node-ports.ts'
 import {
+  type AdvertisedAddresses,
+  advertisedAddresses,
   configsOf,
   peerAddress,
   peerListener,
@@ -29,6 +31,7 @@ import { ForcedErrors } from './forced-errors.ts'
 import { GroupSessions } from './group-sessions.ts'
 import { Pause, withPauses } from './pause.ts'
 import { SkippedTime, TestAgingClock } from './time.ts'
+import { checkAddresses, withAdvertisedPorts } from '../local-cluster/advertised-listeners.ts'
 
 /** Maximum number of start attempts, in case another process takes a port before the node binds it. */
 const maxStarts = 5
@@ -41,6 +44,9 @@ const hanging: Fault = { kind: 'cut', peers: 'all', direction: 'both' }
 
 /** Broker configs by name. */
 export type Settings = Readonly<Record<string, string | number | boolean>>
+
+/** The first client port, and the addresses for clients in containers. */
+type Addresses = Pick<PlannedCluster, 'advertise' | 'host'> & { readonly port?: number }
 
 /** A snapshot of a test cluster's disks, settings and skipped time. */
 export class SavedNodes {
@@ -78,18 +84,26 @@ export class TestNodes {
   }
 
   /** Starts a new cluster, or a copy of a saved one. */
-  static async create(count: number, set: Settings, saved?: SavedNodes, port = 0): Promise<TestNodes> {
+  static async create(
+    count: number,
+    set: Settings,
+    saved?: SavedNodes,
+    { port = 0, ...names }: Addresses = {},
+  ): Promise<TestNodes> {
     if (!Number.isInteger(count) || count < 1)
       throw usageFailure(`nodes is ${count}, but must be a whole number of at least 1.`)
     if (!Number.isInteger(port) || port < 0 || port > 65_535)
       throw usageFailure(`port is ${port}, but must be a whole number up to 65535.`)
     const own = Object.entries(set).map(([key, value]) => [key, String(value)] as const)
     rejectReservedKeys(own)
+    await checkAddresses(names)
     const settings = [...(saved?.settings ?? testSettings.map(asText)), ...own.map(asText)]
     for (let start = 1; ; start++) {
       const search = new PortSearch()
       const planned = await withPorts(directory, planCluster(count, undefined), port, search)
-      const nodes = new TestNodes({ clusterId: systemRandom.uuid(), nodes: planned, settings }, saved)
+      const plan = { clusterId: systemRandom.uuid(), nodes: planned, settings, ...names }
+      const ids = planned.map(({ id }) => id)
+      const nodes = new TestNodes(await withAdvertisedPorts(plan, ids, port === 0 ? 'any' : 'usual'), saved)
       for (const { id, host } of planned)
         nodes.#registryUrls.set(id, `http://${formatAddress({ host, port: await search.takeNear(0) })}`)
       try {
@@ -114,7 +128,13 @@ export class TestNodes {
   }
 
   get registryUrls(): readonly string[] {
-    return this.ids.map((id) => this.#configOf(id)['samsa.schema.registry.listener'] ?? '')
+    return this.ids.map(
+      (id) => this.#configOf(id)['samsa.schema.registry.listener']?.replace('//0.0.0.0:', '//127.0.0.1:') ?? '',
+    )
+  }
+
+  get advertised(): AdvertisedAddresses | undefined {
+    return advertisedAddresses(this.#plan)
   }
 
   get running(): ReadonlyMap<NodeId, RunningNode> {

@@ -23,38 +23,21 @@ export function addChaos(program: CliCommand): void {
     .command('chaos')
     .summary('kill, pause and isolate nodes')
     .description('inject faults into a local cluster')
-  addProcessActions(chaos)
-  addNodeFaults(chaos)
-  addOtherFaults(chaos)
-  declareClients(chaos).handler(async () => (await import('./client-faults.ts')).chaosClients)
-  declareTrigger(chaos).handler(async () => (await import('./trigger.ts')).chaosAt)
-  addDiskLoss(chaos)
-  addRun(chaos)
-  addApplication(chaos)
+  for (const [heading, add] of Object.entries(sections)) add(chaos.commandsGroup(`${heading}:`))
+  chaos.built.commandsGroup('Help:').helpCommand('help [command]', 'show help for a command')
 }
 
-function addProcessActions(chaos: CliCommand): void {
-  const load = async () => (await import('./process-commands.ts')).chaosProcesses
-  declareSignal(
-    chaos,
-    'kill',
-    'kill nodes to simulate a crash (SIGKILL)',
-    'samsa chaos kill controller',
-    'samsa chaos kill leader:orders/0',
-    'samsa chaos kill 1 2',
-  ).handler(load, 'kill')
-  declareSignal(
-    chaos,
-    'pause',
-    'pause nodes to simulate a hang (SIGSTOP)',
-    'samsa chaos pause 2',
-    'samsa chaos pause random',
-  ).handler(load, 'pause')
-  declareSignal(chaos, 'resume', 'resume paused nodes (SIGCONT)', 'samsa chaos resume 2').handler(load, 'resume')
-  declareStop(chaos).handler(load, 'stop')
-  declareStart(chaos).handler(load, 'start')
+/** The headings of the help in their order, each with the function that adds its commands. */
+const sections: Readonly<Record<string, (chaos: CliCommand) => void>> = {
+  'Common commands': addCommon,
+  Processes: addProcessFaults,
+  Network: addNetworkFaults,
+  Disks: addDiskFaults,
+  'Clients and histories': addOthers,
 }
 
+const loadProcesses = async () => (await import('./process-commands.ts')).chaosProcesses
+const loadFault = async () => (await loadFaults()).chaosFault
 const loadFaults = () => import('./faults.ts')
 
 const declareIsolate = (chaos: CliCommand) =>
@@ -68,30 +51,39 @@ const declareIsolate = (chaos: CliCommand) =>
     .option('--in', 'affect only incoming messages')
     .option('--out', 'affect only outgoing messages')
 
-function addNodeFaults(chaos: CliCommand): void {
-  const load = async () => (await loadFaults()).chaosFault
-  declareIsolate(chaos).handler(load, 'isolate')
-  declareLink(chaos).handler(async () => (await loadFaults()).chaosLink)
-  declareSlow(chaos).handler(load, 'slow')
-  declareCpuSlow(chaos).handler(load, 'cpu-slow')
-  declareFault(
+function addCommon(chaos: CliCommand): void {
+  declareSignal(
     chaos,
-    'disk-full',
-    'make writes fail as if the disk were full',
-    'samsa chaos disk-full leader:orders/0',
-  ).handler(load, 'disk-full')
-  declareFault(chaos, 'disk-slow', 'delay every disk write', 'samsa chaos disk-slow 2 --delay 50ms')
-    .option('--delay <time>', 'delay added to each write (default: 50ms)')
-    .handler(load, 'disk-slow')
+    'kill',
+    'kill nodes to simulate a crash (SIGKILL)',
+    'samsa chaos kill controller',
+    'samsa chaos kill leader:orders/0',
+    'samsa chaos kill 1 2',
+  ).handler(loadProcesses, 'kill')
+  declareStart(chaos).handler(loadProcesses, 'start')
+  declareAct(chaos, 'heal')
+    .description('remove all disk, clock, network and client faults')
+    .argument('[nodes...]', `${targets} (default: all)`)
+    .examples('samsa chaos heal', 'samsa chaos heal 2')
+    .handler(async () => (await loadFaults()).chaosHeal)
+  declareChaosRun(chaos).handler(async () => (await import('./run.ts')).chaosRun)
+  declareChaosApp(chaos).handler(async () => (await import('./application.ts')).chaosApplication)
 }
 
-function addOtherFaults(chaos: CliCommand): void {
-  declareAct(chaos, 'split')
-    .summary('cut groups of nodes off from each other')
-    .description('cut groups of nodes off from each other, until "samsa chaos heal"')
-    .argument('<sides>', 'node ids of each side, with a slash between the sides; unlisted nodes can reach every side')
-    .examples('samsa chaos split 1,2/3')
-    .handler(async () => (await loadFaults()).chaosSplit)
+function addProcessFaults(chaos: CliCommand): void {
+  declareStop(chaos).handler(loadProcesses, 'stop')
+  declareSignal(
+    chaos,
+    'pause',
+    'pause nodes to simulate a hang (SIGSTOP)',
+    'samsa chaos pause 2',
+    'samsa chaos pause random',
+  ).handler(loadProcesses, 'pause')
+  declareSignal(chaos, 'resume', 'resume paused nodes (SIGCONT)', 'samsa chaos resume 2').handler(
+    loadProcesses,
+    'resume',
+  )
+  declareCpuSlow(chaos).handler(loadFault, 'cpu-slow')
   declareAct(chaos, 'skew')
     .summary('change the wall clock of a node')
     .description(`change the wall clock of a node, ${untilHealed}`)
@@ -100,14 +92,30 @@ function addOtherFaults(chaos: CliCommand): void {
     .allowUnknownOption() // `-30s` looks like an option
     .examples('samsa chaos skew 2 +30s', 'samsa chaos skew 2 -30s')
     .handler(async () => (await loadFaults()).chaosSkew)
-  declareAct(chaos, 'heal')
-    .description('remove all disk, clock, network and client faults')
-    .argument('[nodes...]', `${targets} (default: all)`)
-    .examples('samsa chaos heal', 'samsa chaos heal 2')
-    .handler(async () => (await loadFaults()).chaosHeal)
 }
 
-function addDiskLoss(chaos: CliCommand): void {
+function addNetworkFaults(chaos: CliCommand): void {
+  declareIsolate(chaos).handler(loadFault, 'isolate')
+  declareAct(chaos, 'split')
+    .summary('cut groups of nodes off from each other')
+    .description('cut groups of nodes off from each other, until "samsa chaos heal"')
+    .argument('<sides>', 'node ids of each side, with a slash between the sides; unlisted nodes can reach every side')
+    .examples('samsa chaos split 1,2/3')
+    .handler(async () => (await loadFaults()).chaosSplit)
+  declareLink(chaos).handler(async () => (await loadFaults()).chaosLink)
+  declareSlow(chaos).handler(loadFault, 'slow')
+}
+
+function addDiskFaults(chaos: CliCommand): void {
+  declareFault(
+    chaos,
+    'disk-full',
+    'make writes fail as if the disk were full',
+    'samsa chaos disk-full leader:orders/0',
+  ).handler(loadFault, 'disk-full')
+  declareFault(chaos, 'disk-slow', 'delay every disk write', 'samsa chaos disk-slow 2 --delay 50ms')
+    .option('--delay <time>', 'delay added to each write (default: 50ms)')
+    .handler(loadFault, 'disk-slow')
   const load = () => import('./disk-faults.ts')
   const loadDiskLoss = async () => (await load()).chaosDiskLoss
   declareDiskLoss(chaos, 'wipe', 'delete all data on nodes', 'samsa chaos wipe 3').handler(loadDiskLoss, 'wipe')
@@ -122,8 +130,9 @@ function addDiskLoss(chaos: CliCommand): void {
     .handler(loadDiskLoss, 'rollback')
 }
 
-function addRun(chaos: CliCommand): void {
-  declareChaosRun(chaos).handler(async () => (await import('./run.ts')).chaosRun)
+function addOthers(chaos: CliCommand): void {
+  declareClients(chaos).handler(async () => (await import('./client-faults.ts')).chaosClients)
+  declareTrigger(chaos).handler(async () => (await import('./trigger.ts')).chaosAt)
   chaos
     .command('check')
     .description('check the history of a chaos run again')
@@ -132,8 +141,4 @@ function addRun(chaos: CliCommand): void {
     .option('--verbose', 'on failure, show details')
     .examples('samsa chaos check .samsa/chaos/20260131T120000-seed-7.jsonl')
     .handler(async () => (await import('./run.ts')).chaosCheck)
-}
-
-function addApplication(chaos: CliCommand): void {
-  declareChaosApp(chaos).handler(async () => (await import('./application.ts')).chaosApplication)
 }

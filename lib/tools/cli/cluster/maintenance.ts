@@ -131,7 +131,7 @@ async function drainVerdict(cluster: Cluster, id: number, timeoutMs: number): Pr
 }
 
 /** Elects the node for its preferred partitions once it is in sync. Returns what is still missing. */
-async function restoreLeaders(
+export async function restoreLeaders(
   cluster: Cluster,
   id: number,
   timeoutMs: number,

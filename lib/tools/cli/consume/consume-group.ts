@@ -12,10 +12,10 @@ import { type NamedPartition, partitionKey } from '../../../client/topic-partiti
 import { type Isolation, latestTimestamp, listOffsets } from '../../../client/admin/offsets.ts'
 import { withLikelyCause, withCluster } from '../shared/with-cluster.ts'
 import { isolationOf } from './isolation.ts'
-import { exit, failureOf, failureText, usageFailure } from '../../common/failure.ts'
+import { exit, failureOf, usageFailure } from '../../common/failure.ts'
 import { groupFailure } from '../shared/group-failure.ts'
 import { onInterrupt } from '../shared/interruption.ts'
-import { say } from '../shared/output.ts'
+import { say, sayFailure } from '../shared/output.ts'
 import { ranges } from '../../../common/quantities.ts'
 import type { RecordWriter } from '../shared/record-format.ts'
 import type { ChunkDecoder } from '../shared/record-decoding.ts'
@@ -63,7 +63,7 @@ export async function consumeGroup(
         if (hasWarned || consumer.assignment.length > 0 || performance.now() - startedAt < timeoutMs) return
         hasWarned = true
         void withLikelyCause(groupFailure(error, group), flags).then((failure) =>
-          process.stderr.write(failureText(failure.with({ message: `${failure.message} Retrying.` }), false)),
+          sayFailure(failure.with({ message: `${failure.message} Retrying.` })),
         )
       },
     })

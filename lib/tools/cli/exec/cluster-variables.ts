@@ -1,7 +1,7 @@
 /** The environment variables with which a program connects to a local cluster. */
 import { clientConfigPath } from '../../local-cluster/cluster-files.ts'
 import type { ClusterState } from '../../local-cluster/cluster-state.ts'
-import { configsOf } from '../../local-cluster/node-config.ts'
+import { advertisedAddresses, configsOf } from '../../local-cluster/node-config.ts'
 import { adminUser, appUser, authorityPath } from '../../local-cluster/security-files.ts'
 
 /** Environment variables for the bootstrap address that clients and frameworks read. */
@@ -15,11 +15,16 @@ const addressVariables = [
 /** Returns the variables of a cluster. `more` lists additional variables to set to the bootstrap address. */
 export async function clusterVariables(state: ClusterState, more: readonly string[] = []): Promise<NodeJS.ProcessEnv> {
   const urls = state.nodes.flatMap((node) => configsOf(state, node).get('samsa.http.listener') || [])
+  const advertised = advertisedAddresses(state)
   return {
     ...Object.fromEntries([...addressVariables, ...more].map((name) => [name, state.bootstrap])),
     SAMSA_DIR: state.dir,
     ...(process.env['SAMSA_PROFILE'] === undefined ? {} : { SAMSA_PROFILE: '' }),
     ...(urls.length === 0 ? {} : { SCHEMA_REGISTRY_URL: urls[0], SCHEMA_REGISTRY_URLS: urls.join() }),
+    ...(advertised && {
+      SAMSA_ADVERTISED_BOOTSTRAP: advertised.bootstrap,
+      SAMSA_ADVERTISED_REGISTRY_URL: advertised.schemaRegistryUrl,
+    }),
     ...(state.secure === true ? await securityVariables(state.dir) : {}),
   }
 }

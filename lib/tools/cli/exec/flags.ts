@@ -3,6 +3,7 @@ import type { CliCommand, FlagsOf } from '../shared/base-command.ts'
 import { configEntry } from '../shared/config-units.ts'
 import { integer } from '../../common/values.ts'
 import { positiveNumber, variableNames } from '../shared/parsers.ts'
+import { advertiseOption, hostOption } from '../shared/address-flags.ts'
 
 /** Declares a command with the options of a temporary cluster. */
 const declareTemporary = (program: CliCommand, name: string) =>
@@ -11,6 +12,8 @@ const declareTemporary = (program: CliCommand, name: string) =>
     .option('--nodes <count>', 'number of nodes (default: 1)', integer(1, 99))
     .option('--topics <file>', 'create these topics first, as "samsa topic apply FILE" does')
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
+    .option(...hostOption)
+    .option(...advertiseOption)
     .option('--secure', 'enable TLS and authentication; the credentials are in KAFKA_SASL_USERNAME and other variables')
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', positiveNumber, 60)
 
@@ -44,6 +47,7 @@ export const declareExec = (program: CliCommand) =>
     )
     .note(
       'The command receives the bootstrap address in KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, SPRING_KAFKA_BOOTSTRAP_SERVERS and SAMSA_BOOTSTRAP, and the address of the schema registry in SCHEMA_REGISTRY_URL. Any samsa commands that it runs use the temporary cluster. "samsa exec" exits with the command\'s exit code.',
+      'With --advertise, the addresses for containers are in SAMSA_ADVERTISED_BOOTSTRAP and SAMSA_ADVERTISED_REGISTRY_URL.',
     )
     .examples(
       'samsa exec -- pytest',

@@ -10,6 +10,7 @@ import { newCluster, settingsOf } from '../up/new-cluster.ts'
 import { onOtherPorts, withHttpPorts } from '../../local-cluster/node-ports.ts'
 import { testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
 import { tryListen } from '../../local-cluster/port-search.ts'
+import { advertisedName, checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
 
 /** Options of the temporary cluster. */
 export interface TemporaryClusterFlags {
@@ -18,6 +19,8 @@ export interface TemporaryClusterFlags {
   readonly from?: string
   readonly set?: readonly (readonly [string, string])[]
   readonly secure?: true
+  readonly host?: string
+  readonly advertise?: string
   /** The startup timeout in seconds. */
   readonly timeout: number
 }
@@ -29,6 +32,7 @@ const maxStarts = 5
 
 /** Starts the nodes, and waits until they are ready. Throws Failure. */
 export async function startTemporaryCluster(dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
+  await checkAddresses(flags)
   for (let start = 1; ; start++) {
     const planned =
       flags.from === undefined ? await emptyCluster(dir, flags) : await copyOfSaved(flags.from, dir, flags)
@@ -36,7 +40,10 @@ export async function startTemporaryCluster(dir: string, flags: TemporaryCluster
     if (planned.secure === true)
       await (await import('../../local-cluster/prepare-security.ts')).prepareSecurity(planned)
     const ids = planned.nodes.map(({ id }) => id)
-    const state = await withDirectoryLock(dir, async () => startNodes(await withHttpPorts(planned, ids, 'any'), ids))
+    const advertising = await withAdvertisedPorts(planned, ids, 'any')
+    const state = await withDirectoryLock(dir, async () =>
+      startNodes(await withHttpPorts(advertising, ids, 'any'), ids),
+    )
     try {
       // Imported here, so that the client loads while the nodes are starting.
       const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
@@ -60,8 +67,19 @@ export async function topicCreator(
   return ({ dir }) => apply(dir, timeout)
 }
 
-function emptyCluster(dir: string, { nodes = 1, set = [], secure }: TemporaryClusterFlags): Promise<ClusterState> {
-  return newCluster(dir, { dir, nodes, port: 0, set: [...testSettings, ...set], ...(secure && { secure }) })
+function emptyCluster(
+  dir: string,
+  { nodes = 1, set = [], secure, host, advertise }: TemporaryClusterFlags,
+): Promise<ClusterState> {
+  return newCluster(dir, {
+    dir,
+    nodes,
+    host,
+    advertise,
+    port: 0,
+    set: [...testSettings, ...set],
+    ...(secure && { secure }),
+  })
 }
 
 async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFlags): Promise<ClusterState> {
@@ -72,12 +90,15 @@ async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFla
   if (flags.secure === true && copy.secure !== true)
     throw usageFailure(`"${name}" was created without --secure.`, 'Omit --secure.')
   const settings = [settingsOf({ dir, set: testSettings }), copy.settings, settingsOf({ dir, ...flags })].flat()
-  return separateOn(await onOtherPorts(dir, copy.nodes, 0), { ...copy, settings })
+  const [host, advertise] = [flags.host ?? copy.host, advertisedName(flags.advertise, copy.advertise)]
+  return separateOn(await onOtherPorts(dir, copy.nodes, 0), { ...copy, settings, host, advertise })
 }
 
 /** Whether another process is using a port of these stopped nodes. */
 async function hasLostPort({ nodes }: ClusterState): Promise<boolean> {
-  const ports = nodes.flatMap(({ port, peerPort, httpPort }) => [port ?? peerPort, peerPort, httpPort ?? peerPort])
+  const ports = nodes.flatMap(({ port, peerPort, httpPort, advertisedPorts }) =>
+    [port, peerPort, httpPort, advertisedPorts?.client, advertisedPorts?.registry].flatMap((used) => used ?? []),
+  )
   return (await Promise.all(ports.map((port) => tryListen(port)))).some((result) => typeof result === 'string')
 }
 

@@ -18,6 +18,7 @@ export async function copyCluster(from: ClusterState, dir: string): Promise<void
     pid: null,
     // The original cluster may still be using the HTTP port, so let "samsa up" assign a new one.
     httpPort: null,
+    advertisedPorts: undefined,
     stopped: true,
   }))
   try {

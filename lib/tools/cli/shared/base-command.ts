@@ -5,7 +5,7 @@ import { exit, exitCodeHelp } from '../../common/failure.ts'
 import { CliHelp, paragraph } from './help.ts'
 import { defaultDir, newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { positiveNumber } from './parsers.ts'
-import type { Profile } from '../profile/profiles-file.ts'
+import type { ComputedFlags } from '../target/resolve.ts'
 import { setClosedOutputRule } from './closed-output.ts'
 import { closedOutputRule, effectOnCluster } from './effects.ts'
 
@@ -20,6 +20,8 @@ export interface CliCommand<Args extends readonly unknown[] = [], Flags = object
   allowUnknownOption(): this
   /** Lists the following options under this heading in the help. */
   optionsGroup(heading: string): this
+  /** Lists the following subcommands under this heading in the help. */
+  commandsGroup(heading: string): this
   helpOption(flags: false): this
   argument<Usage extends string, Default extends string | undefined = undefined>(
     usage: Usage,
@@ -109,17 +111,6 @@ const dirOptions = (command: CliCommand, defaultValue?: string) =>
     )
     .option('--json', 'print JSON')
     .option('--verbose', 'on failure, show details')
-
-/** Flags that `handler` computes before the command runs. */
-interface ComputedFlags {
-  readonly dir: string
-  /** Whether `dir` comes from the command line. */
-  readonly isDirNamed?: boolean
-  /** Whether a cluster in `dir` takes precedence over SAMSA_BOOTSTRAP. */
-  readonly prefersLocal?: boolean
-  /** The profile that the command was checked with. A concurrent `samsa profile use` does not change it. */
-  readonly selectedProfile?: Profile | undefined
-}
 
 /** Flags of commands that talk to a cluster. */
 export type ClientFlags = FlagsOf<typeof clientOptions> & ComputedFlags

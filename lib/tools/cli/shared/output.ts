@@ -1,6 +1,8 @@
 /** Output of commands: data on stdout, messages and progress on stderr, colours only on a terminal. */
 import { stripVTControlCharacters, styleText } from 'node:util'
 import { bytes, count, plural } from '../../../common/quantities.ts'
+import { type Failure, failureText } from '../../common/failure.ts'
+import { wrapProse } from './prose.ts'
 
 /** Styles that the output uses. */
 export type Style = 'bold' | 'dim' | 'green' | 'yellow' | 'red'
@@ -11,9 +13,9 @@ export function styled(text: string, style: Style, stream: NodeJS.WriteStream = 
   return hasColours ? styleText(style, text) : text
 }
 
-/** Prints a line of data. */
+/** Prints a line of data. Sentences are wrapped on a terminal. */
 export function print(text: string): void {
-  process.stdout.write(`${text}\n`)
+  process.stdout.write(`${wrapProse(text, terminalWidth())}\n`)
 }
 
 /** Prints a JSON document as one line. */
@@ -23,7 +25,12 @@ export function printJson(value: unknown): void {
 
 /** Prints a message on stderr. */
 export function say(text: string): void {
-  process.stderr.write(`${text}\n`)
+  process.stderr.write(`${wrapProse(text, terminalWidth(process.stderr))}\n`)
+}
+
+/** Prints a failure on stderr. */
+export function sayFailure(failure: Failure, { verbose = false }: { readonly verbose?: boolean } = {}): void {
+  say(failureText(failure, verbose).slice(0, -1))
 }
 
 /** Formats rows as columns under a heading. Columns of numbers are aligned to the right. */
@@ -59,9 +66,9 @@ export function fittingTable(
   return fittingTable(spare.slice(1), without(heading), rows.map(without), width)
 }
 
-/** Returns the width of the terminal, or Infinity if stdout is not a terminal. */
-export function terminalWidth(): number {
-  return process.stdout.isTTY ? process.stdout.columns || 80 : Infinity
+/** Returns the width of the terminal, or Infinity if the stream is not a terminal. */
+export function terminalWidth(stream: NodeJS.WriteStream = process.stdout): number {
+  return stream.isTTY ? stream.columns || 80 : Infinity
 }
 
 /** Truncates a line that is wider than `width`. */

@@ -14,13 +14,12 @@ import {
   exit,
   Failure,
   failureOf,
-  failureText,
   type MissingName,
   similarName,
   startAdvice,
   usageFailure,
 } from '../../common/failure.ts'
-import { say } from './output.ts'
+import { sayFailure } from './output.ts'
 import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { bootstrapText, type ClusterState } from '../../local-cluster/cluster-state.ts'
 import { describeFullDisks } from '../../../common/health/problems.ts'
@@ -125,7 +124,7 @@ async function untilConnected(cluster: Cluster, timeoutMs: number): Promise<numb
         const failure = failureOf(error)
         const reasons = failure.advice?.split('\n').filter((line) => line !== startAdvice) ?? []
         const advice = [...reasons, `Retrying for up to ${timeoutMs / 1000} s (--timeout).`].join('\n')
-        process.stderr.write(failureText(failure.with({ advice }), false))
+        sayFailure(failure.with({ advice }))
         hasWarned = true
       }
       return true
@@ -213,7 +212,6 @@ export async function nodesWithFullDisk(flags: TargetFlags): Promise<readonly nu
 
 /** Prints the failures of a command that operates on several items, and returns the exit code of the first failure. */
 export async function reportFailures(failures: readonly Failure[], flags: ClientFlags): Promise<number> {
-  for (const failure of failures)
-    process.stderr.write(failureText(await withLikelyCause(failure, flags), flags.verbose === true))
+  for (const failure of failures) sayFailure(await withLikelyCause(failure, flags), flags)
   return failures[0]?.exitCode ?? exit.ok
 }

@@ -22,6 +22,7 @@ import { acceptsConnections, downState, metadataOf } from '../../local-cluster/r
 import { describeStores, type StoreEntry } from '../../../client/admin/stores.ts'
 import { type ForkEntry, listForks } from '../../../client/admin/forks.ts'
 import { type CheckedWarnings, checkWarnings } from './warnings.ts'
+import { outdatedNodes } from '../../local-cluster/builds.ts'
 
 /**
  * The state of a node. `running`: the node responds. `unresponsive`: the process exists but does not respond (yet).
@@ -70,6 +71,8 @@ export interface ClusterView {
   readonly lackingTopics: readonly LackingTopic[] | null
   /** Nodes that do not enforce the cluster's ACLs. */
   readonly ignoringAcls: readonly number[]
+  /** Nodes that run another build than this command, and need a restart. */
+  readonly outdatedNodes: readonly number[]
   /** The quarantined logs of the brokers that have responded. */
   readonly quarantine: readonly QuarantineEntry[]
   /** The nodes that do not join the cluster, because their metadata history has diverged from the cluster's. */
@@ -124,6 +127,7 @@ export async function viewCluster(state: ClusterState, timeoutMs: number): Promi
     durability: results.durability ?? null,
     lackingTopics: results.lacking ?? null,
     ignoringAcls,
+    outdatedNodes: outdatedNodes(state.nodes.filter(({ id }) => processes.has(id))),
     quarantine,
     forks,
     stores,

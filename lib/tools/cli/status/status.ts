@@ -23,6 +23,7 @@ import { storeNotes } from './store-notes.ts'
 import { exitCodeOfWarnings, warningLines } from './warnings.ts'
 import { withCheckedTarget } from '../target/checks.ts'
 import { resolveTarget } from '../target/resolve.ts'
+import { outdatedWarnings } from '../../local-cluster/builds.ts'
 
 /** Shows every node. The exit code is 3 if a node or the quorum is down, and 1 if a node or a link is slow. */
 export async function status(given: StatusFlags): Promise<number> {
@@ -59,6 +60,7 @@ function show(view: ClusterView, { wide }: StatusFlags): void {
   for (const problem of view.findings)
     if (isSlowness(problem) || problem.kind === 'fork' || problem.kind === 'missingFiles')
       print(styled(problem.message, 'red'))
+  for (const warning of outdatedWarnings(view.outdatedNodes, dir)) print(styled(warning, 'yellow'))
   for (const warning of warningsOf(view)) print(warning)
   if (view.quorum !== null) for (const line of warningLines(view.warnings, dirFlag(dir))) print(line)
   print('')

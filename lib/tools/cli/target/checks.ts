@@ -4,7 +4,6 @@ import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { readState } from '../../local-cluster/cluster-state.ts'
 import { clusterOnPort, defaultPort, tryListen } from '../../local-cluster/port-search.ts'
 import { currentProfile, readProfiles, requireProfile } from '../profile/profiles-file.ts'
-import type { ClientFlags } from '../shared/base-command.ts'
 import type { Effect } from '../shared/effects.ts'
 import { say } from '../shared/output.ts'
 import {
@@ -14,12 +13,18 @@ import {
   profileTarget,
   resolveTarget,
   type Target,
+  type TargetFlags,
   variable,
 } from './resolve.ts'
 import { isSameCluster } from './same-cluster.ts'
 
 /** How long a comparison of clusters may take if it can only lead to a warning. */
 const warningMs = 2000
+
+interface CheckedFlags extends TargetFlags {
+  readonly timeout: number
+  readonly json?: true
+}
 
 /** A cluster that the user has named, but that has not decided the selection. */
 interface Mention {
@@ -30,7 +35,7 @@ interface Mention {
 }
 
 /** Runs `work` if the selected cluster may take `effect`, which is undefined if it is not used. Throws Failure. */
-export async function withCheckedTarget<Flags extends ClientFlags>(
+export async function withCheckedTarget<Flags extends CheckedFlags>(
   flags: Flags,
   effect: Effect | undefined,
   work: (flags: Flags) => Promise<number>,
@@ -54,11 +59,11 @@ function rejectIfReadOnly({ profile }: Target, effect: Effect): void {
   })
 }
 
-function hasAddress({ bootstrap, bootstrapServer }: ClientFlags): boolean {
+function hasAddress({ bootstrap, bootstrapServer }: CheckedFlags): boolean {
   return (bootstrap ?? bootstrapServer) !== undefined
 }
 
-async function checkMentions(selected: Target, effect: Effect, flags: ClientFlags): Promise<void> {
+async function checkMentions(selected: Target, effect: Effect, flags: CheckedFlags): Promise<void> {
   const timeoutMs = Math.min(Math.ceil(flags.timeout * 1000), effect === 'destroys' ? Infinity : warningMs)
   for (const { place, target } of await mentions(selected, flags)) {
     if (target !== undefined && (await isSameCluster(selected, target, timeoutMs))) {
@@ -75,7 +80,7 @@ async function checkMentions(selected: Target, effect: Effect, flags: ClientFlag
   }
 }
 
-async function mentions(selected: Target, flags: ClientFlags): Promise<readonly Mention[]> {
+async function mentions(selected: Target, flags: CheckedFlags): Promise<readonly Mention[]> {
   const { dir, commandConfig: file } = flags
   const all: Mention[] = []
   if (flags.isDirNamed === true && selected.source !== 'local') {
@@ -95,7 +100,7 @@ async function mentions(selected: Target, flags: ClientFlags): Promise<readonly 
 }
 
 /** Names a cluster that no flag or variable has selected, if the user may expect another one. */
-async function announceImplicitChoice(target: Target, effect: Effect, flags: ClientFlags): Promise<void> {
+async function announceImplicitChoice(target: Target, effect: Effect, flags: CheckedFlags): Promise<void> {
   const { source, addresses } = target
   if (source === 'local' && flags.isDirNamed !== true && variable('SAMSA_DIR') === undefined) {
     const name = currentProfileName()

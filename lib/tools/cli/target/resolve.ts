@@ -6,10 +6,24 @@ import { type ClusterState, readState } from '../../local-cluster/cluster-state.
 import { localClientDeps } from '../../local-cluster/node-client.ts'
 import { defaultPort } from '../../local-cluster/port-search.ts'
 import { currentProfile, type Profile, readProfiles, requireProfile } from '../profile/profiles-file.ts'
-import type { ClientFlags } from '../shared/base-command.ts'
+
+/** The parts of the selection that are not flags of the command line, or have computed defaults. */
+export interface ComputedFlags {
+  readonly dir: string
+  /** Whether `dir` comes from the command line. */
+  readonly isDirNamed?: boolean
+  /** Whether a cluster in `dir` takes precedence over SAMSA_BOOTSTRAP. */
+  readonly prefersLocal?: boolean
+  /** The profile that the command was checked with. A concurrent `samsa profile use` does not change it. */
+  readonly selectedProfile?: Profile | undefined
+}
 
 /** The flags that select a cluster. */
-export interface TargetFlags extends Omit<ClientFlags, 'timeout' | 'json' | 'verbose'> {
+export interface TargetFlags extends ComputedFlags {
+  readonly bootstrap?: string
+  readonly bootstrapServer?: string
+  readonly commandConfig?: string
+  readonly profile?: string
   /** The flag or file that supplied `bootstrap`, if it is not `--bootstrap`. */
   readonly addressFlag?: string
 }

@@ -11,6 +11,7 @@ import { planOf, withPorts } from '../../local-cluster/node-ports.ts'
 import { defaultPort, findFreePorts, PortSearch } from '../../local-cluster/port-search.ts'
 import { say } from '../shared/output.ts'
 import { settingsOf } from './new-cluster.ts'
+import { advertisedName } from '../../local-cluster/advertised-listeners.ts'
 
 /** Applies --nodes, --port and --set to an existing cluster. Ports can only change while no node is running. */
 export async function changedCluster(
@@ -43,7 +44,8 @@ export async function changedCluster(
         )
       : settingsOf(flags)
   reportDroppedSettings(existing.settings, settings)
-  return { ...existing, nodes, settings, host: flags.host ?? existing.host, bootstrap: bootstrapText(nodes) }
+  const advertise = advertisedName(flags.advertise, existing.advertise)
+  return { ...existing, nodes, settings, advertise, host: flags.host ?? existing.host, bootstrap: bootstrapText(nodes) }
 }
 
 /** Reports the settings of earlier starts that are dropped, because `--set` replaces all of them. */
@@ -102,6 +104,10 @@ function rejectConflictingFlags(state: ClusterState, isRunning: boolean, flags: 
       `the cluster in ${flags.dir} is already running ${state.host === undefined ? 'on loopback only' : `with --host ${state.host}`}.`,
       { advice: stopFirst },
     )
+  if (advertisedName(flags.advertise, state.advertise) !== state.advertise) {
+    const how = state.advertise === undefined ? 'without --advertise' : `with --advertise ${state.advertise}`
+    throw new Failure(exit.conflict, `the cluster in ${flags.dir} is already running ${how}.`, { advice: stopFirst })
+  }
   const different = settingsOf(flags).find((setting) => !state.settings.includes(setting))
   if (different !== undefined)
     throw new Failure(exit.conflict, `the cluster in ${flags.dir} is already running without ${different}.`, {

@@ -4,6 +4,7 @@ import { configEntry } from '../shared/config-units.ts'
 import { newClusterDir } from '../../local-cluster/cluster-files.ts'
 import { integer } from '../../common/values.ts'
 import { positiveNumber } from '../shared/parsers.ts'
+import { advertiseOption, hostOption } from '../shared/address-flags.ts'
 
 export const declareUp = (program: CliCommand) =>
   program
@@ -25,10 +26,8 @@ export const declareUp = (program: CliCommand) =>
       'client port of the first node; the other nodes use the following ports; each node also uses the first free ports from 500 higher for HTTP and from 1000 higher for its peers (default: as in the last start, else 9092; 0 picks free ports)',
       integer(0, 65535),
     )
-    .option(
-      '--host <address>',
-      'address on which other machines or containers can reach the cluster; 0.0.0.0 for all interfaces (default: none)',
-    )
+    .option(...hostOption)
+    .option(...advertiseOption)
     .option('--secure', 'enable TLS and authentication, with the users "admin" for samsa and "app" for applications')
     .option('--set <key=value>', 'Kafka broker config to set on every node; can be repeated', configEntry)
     .option('--topics <file>', 'create and change topics as "samsa topic apply FILE" does, when the nodes are ready')
@@ -40,11 +39,13 @@ export const declareUp = (program: CliCommand) =>
     .addOption(new Option('-d, --detach').hideHelp())
     .dryRunOption('only check, and show which nodes would start')
     .dirOptions(newClusterDir())
+    .note('With --verbose, the command also lists the nodes, and explains the durability of acknowledged records.')
     .examples(
       'samsa up --port 9092',
       'samsa up --dir other --port 9192 --set num.partitions=6 --json',
       'samsa up --nodes 1 --topics topics.yaml',
       'samsa up --secure --host 192.168.1.20',
+      'samsa up --advertise host.docker.internal',
       'samsa up --nodes 3 --controllers 3',
     )
 

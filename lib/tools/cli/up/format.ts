@@ -4,15 +4,16 @@ import { dirFlag } from '../../local-cluster/cluster-files.ts'
 import { hostListeners } from '../../local-cluster/host-listeners.ts'
 import { fittingTable, print, say, styled } from '../shared/output.ts'
 import { plural } from '../../../common/quantities.ts'
-import { settingsFor } from '../../local-cluster/client-settings.ts'
+import { advertisedAddresses } from '../../local-cluster/node-config.ts'
 import { adminUser, appUser } from '../../local-cluster/security-files.ts'
 
 interface TextFlags {
   readonly dir: string
   readonly wait: boolean
+  readonly verbose?: true
 }
 
-/** Prints addresses, users and nodes. With `--wait`, it also prints the durability level and any advice. */
+/** Prints the addresses, the users and any advice. */
 export async function showCluster(state: ClusterState, flags: TextFlags, status: string): Promise<void> {
   print(`${styled('Samsa', 'bold')} ${status}: ${plural(state.nodes.length, 'node')}`)
   print(`Bootstrap: ${styled(state.bootstrap, 'bold')}`)
@@ -21,6 +22,11 @@ export async function showCluster(state: ClusterState, flags: TextFlags, status:
   if (page !== undefined) print(`Schemas:   ${page}`)
   if (page !== undefined && state.secure === true)
     print(`Log in:    samsa user settings ${adminUser} --for page${dirFlag(flags.dir)}`)
+  const advertised = advertisedAddresses(state)
+  if (advertised !== undefined) {
+    print(`Container: ${styled(advertised.bootstrap, 'bold')}`)
+    print(`           ${advertised.schemaRegistryUrl} (schemas)`)
+  }
   const outside = state.nodes.flatMap(({ port }) => (port === null ? [] : hostListeners(state.host, port)))
   if (outside.length > 0) {
     print(`External:  ${styled(outside.map(({ address }) => address).join(','), 'bold')}`)
@@ -31,8 +37,14 @@ export async function showCluster(state: ClusterState, flags: TextFlags, status:
   }
   if (state.secure === true) {
     print(`Users:     ${adminUser} for samsa commands, and ${appUser} for applications`)
-    print(`Settings:  samsa user settings ${appUser} --for ${Object.keys(settingsFor).join('|')}${dirFlag(flags.dir)}`)
+    print(`Settings:  samsa user settings ${appUser} --for java|librdkafka|kafkajs|…${dirFlag(flags.dir)}`)
   }
+  if (flags.verbose === true) await showDetails(state, flags)
+  const advice = flags.wait ? await (await import('./growth-advice.ts')).growthAdvice(state) : []
+  if (advice.length > 0) say(`\nTo make full use of all nodes:\n${advice.map((line) => `  ${line}`).join('\n')}`)
+}
+
+async function showDetails(state: ClusterState, flags: TextFlags): Promise<void> {
   print('')
   print(
     fittingTable(
@@ -48,26 +60,16 @@ export async function showCluster(state: ClusterState, flags: TextFlags, status:
       ]),
     ),
   )
-  if (flags.wait) {
+  if (flags.wait)
     print(`\nDurability: ${await (await import('../../local-cluster/durability.ts')).describeDurability(state)}`)
-    const advice = await (await import('./growth-advice.ts')).growthAdvice(state)
-    if (advice.length > 0) say(`\nTo make full use of all nodes:\n${advice.map((line) => `  ${line}`).join('\n')}`)
-  }
 }
 
 /** Suggests commands to try on a new cluster. */
-export function printNextSteps({ nodes }: ClusterState, flags: TextFlags): void {
+export function printNextSteps(flags: TextFlags): void {
   const samsa = process.env['npm_command'] === 'exec' ? 'npx samsa' : 'samsa'
   const dir = dirFlag(flags.dir)
-  const commands = [
-    'topic create t --partitions 6',
-    `produce t${dir} < FILE`,
-    'consume t --exit-at-end',
-    ...(nodes.length > 1 ? ['chaos kill leader:t/0', 'explain t/0', 'chaos run'] : []),
-    'status',
-    'down',
-  ]
-  say(`\nNext:\n${commands.map((command) => `  ${samsa} ${command}${command.includes('<') ? '' : dir}`).join('\n')}`)
+  const commands = ['topic create orders', 'status', 'down'].map((command) => `${samsa} ${command}${dir}`)
+  say(`\nNext:      ${commands.join('\n           ')}`)
 }
 
 /** Explains after Ctrl-C that the nodes are separate processes and keep running. */

@@ -6,6 +6,7 @@ import { folderIdentity } from '../../local-cluster/folder-identity.ts'
 import { withPorts } from '../../local-cluster/node-ports.ts'
 import { defaultPort, findFreePorts, PortSearch } from '../../local-cluster/port-search.ts'
 import { say } from '../shared/output.ts'
+import { advertisedName } from '../../local-cluster/advertised-listeners.ts'
 
 const defaultNodes = 3
 
@@ -15,7 +16,8 @@ export interface ClusterFlags {
   readonly nodes?: number
   readonly controllers?: number
   readonly port?: number
-  readonly host?: string
+  readonly host?: string | undefined
+  readonly advertise?: string | undefined
   readonly secure?: true
   readonly set?: readonly (readonly [string, string])[]
 }
@@ -43,6 +45,7 @@ export async function layOut(dir: string, flags: ClusterFlags): Promise<LaidOutC
     clusterId: systemRandom.uuid(),
     settings: settingsOf(flags),
     host: flags.host,
+    advertise: advertisedName(flags.advertise),
     ...(flags.secure === true ? { secure: true } : {}),
     nodes,
   }

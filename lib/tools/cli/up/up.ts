@@ -16,13 +16,13 @@ import { separateIfCopied } from './copied-cluster.ts'
 import { exit, Failure, usageFailure } from '../../common/failure.ts'
 import { folderIdentity } from '../../local-cluster/folder-identity.ts'
 import { writeGitignore } from '../../local-cluster/gitignore.ts'
-import { checkHost } from '../../local-cluster/host-listeners.ts'
+import { checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
 import { startNodes, withReadiness } from '../../local-cluster/launch.ts'
 import { updateState, withDirectoryLock } from '../../local-cluster/directory-lock.ts'
 import { newCluster } from './new-cluster.ts'
 import { onOtherPorts } from '../../local-cluster/node-ports.ts'
 import { onInterrupt } from '../shared/interruption.ts'
-import { rejectReservedKeys, validateConfigs } from '../../local-cluster/node-config.ts'
+import { advertisedAddresses, rejectReservedKeys, validateConfigs } from '../../local-cluster/node-config.ts'
 import { duration } from '../../../common/quantities.ts'
 import { printJson } from '../shared/output.ts'
 import { defaultPort, findFreePorts, tryListen } from '../../local-cluster/port-search.ts'
@@ -30,6 +30,8 @@ import { findProcesses, waitForKilledNodes } from '../../local-cluster/processes
 import { killNodesOfDeletedFolder, rejectOrphans } from '../../local-cluster/orphans.ts'
 import { exitWithSignal } from '../../../platform/signals.ts'
 import { printInterrupted, printNextSteps, showCluster } from './format.ts'
+import { discardFailedSettings, type Start } from './failed-settings.ts'
+import { reportParentCluster, reportRunningNodes } from './surroundings.ts'
 
 /** Starts the nodes that are not running, waits until all are ready, and shows the cluster. */
 export async function up(flags: UpFlags): Promise<number> {
@@ -40,12 +42,13 @@ export async function up(flags: UpFlags): Promise<number> {
     )
   }
   rejectReservedKeys(flags.set ?? [])
-  if (flags.host !== undefined) await checkHost(flags.host)
+  await checkAddresses(flags)
   if (flags.topics !== undefined && !flags.wait)
     throw usageFailure('--topics requires waiting until the nodes are ready.', 'Omit --no-wait.')
   const applyTopics =
     flags.topics === undefined ? undefined : await (await import('../topic/apply.ts')).prepareTopics(flags.topics)
   const dir = resolve(flags.dir)
+  reportParentCluster(flags)
   if (flags.dryRun === true) {
     await (await import('./preview.ts')).previewUp(dir, flags)
     return exit.ok
@@ -55,37 +58,38 @@ export async function up(flags: UpFlags): Promise<number> {
     printInterrupted(flags)
     exitWithSignal('SIGINT')
   })
-  const { state, started, isNew } = await withDirectoryLock(dir, () => startDownNodes(dir, flags))
+  const start = await withDirectoryLock(dir, () => startDownNodes(dir, flags))
+  const { state, started, isNew } = start
+  await reportRunningNodes(state, started)
   const ids = state.nodes.map(({ id }) => id)
   if (flags.wait) {
     // Imported here, so that the client loads while the nodes are starting.
     const { waitUntilReady } = await import('../../local-cluster/readiness.ts')
     const brokers = state.nodes.flatMap(({ id, port }) => (port === null ? [] : [id]))
-    await waitUntilReady(state, ids, brokers, flags.timeout * 1000)
+    await waitUntilReady(state, ids, brokers, flags.timeout * 1000).catch(async (error: unknown) => {
+      throw await discardFailedSettings(start, error)
+    })
     if (state.nodes.some(({ wasReady }) => !wasReady))
       await updateState(dir, (now) => withNodes(now, ids, () => ({ wasReady: true })))
   }
   const exitCode = (await applyTopics?.(flags.dir, flags.timeout)) ?? exit.ok
-  if (flags.json === true) printJson(toClusterEntry(state))
+  if (flags.json === true) printJson({ ...toClusterEntry(state), advertised: advertisedAddresses(state) })
   else
     await showCluster(
       state,
       flags,
-      started === 0
+      started.length === 0
         ? 'is already running'
         : flags.wait
           ? `is ready after ${duration(performance.now() - startedAt)}`
           : 'is starting',
     )
-  if (isNew && flags.json !== true) printNextSteps(state, flags)
+  if (isNew && flags.json !== true) printNextSteps(flags)
   return exitCode
 }
 
-/** Creates or updates the cluster, and starts the nodes that are not running. `started` is their number. */
-async function startDownNodes(
-  dir: string,
-  flags: UpFlags,
-): Promise<{ readonly state: ClusterState; readonly started: number; readonly isNew: boolean }> {
+/** Creates or updates the cluster, and starts the nodes that are not running. */
+async function startDownNodes(dir: string, flags: UpFlags): Promise<Start & { readonly isNew: boolean }> {
   const previous = await readState(dir)
   if (previous === undefined) {
     await killNodesOfDeletedFolder(dir)
@@ -101,8 +105,11 @@ async function startDownNodes(
   if (previous === undefined) await writeGitignore(dir)
   if (state.secure === true) await (await import('../../local-cluster/prepare-security.ts')).prepareSecurity(state)
   const down = state.nodes.filter(({ id }) => !running.has(id)).map(({ id }) => id)
-  const after = down.length > 0 ? await startNodes(await withHttpPorts(state, down), down) : state
-  return { state: after, started: down.length, isNew: previous === undefined }
+  const start = { before: existing, state, started: down, isNew: previous === undefined }
+  if (down.length === 0) return start
+  // The machine may have lost the address of an earlier --host.
+  await checkAddresses(state)
+  return { ...start, state: await startNodes(await withAdvertisedPorts(await withHttpPorts(state, down), down), down) }
 }
 
 async function copyOfSaved(name: string, previous: ClusterState | undefined, flags: UpFlags): Promise<ClusterState> {

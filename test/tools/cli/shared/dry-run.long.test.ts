@@ -4,29 +4,34 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
 import { standardAuthorizer } from '../../../../lib/config/security-configs.ts'
-import { makeProgram } from '../../../../lib/tools/cli/program.ts'
-import { changing, type SamsaCommand } from '../../../../lib/tools/cli/shared/base-command.ts'
+import { effectOf } from '../../../../lib/tools/cli/shared/effects.ts'
 import { freePort } from '../../../../lib/tools/local-cluster/port-search.ts'
 import { createCluster } from '../../../../lib/tools/testing/index.ts'
 import { assertMatch, containing } from '../../../support/assertions.ts'
 import { runCommand } from '../../../support/commands.ts'
+import { allCommands } from './command-tree.ts'
 
-/** The modifying commands that have no `--dry-run`, with the reason. */
-const without: Readonly<Record<string, string>> = {
-  'samsa backup create': 'only reads from the cluster',
-  'samsa produce': 'writes records',
+/** The modifying commands that have no `--dry-run`, by reason. Faults are meant for disposable clusters. */
+const without: Readonly<Record<string, readonly string[]>> = {
+  'writes records': ['produce'],
+  'runs a program or a server': ['exec', 'fixture', 'http', 'node start', 'stream run', 'connect run'],
+  'changes only local files': [
+    'save',
+    'cert renew',
+    'storage trust',
+    'profile create',
+    'profile use',
+    'profile delete',
+  ],
 }
 
 t.setTimeout(480_000)
 
 t.test('every command that modifies a cluster has --dry-run', (t) => {
-  const lacking = (command: SamsaCommand, path: string): string[] =>
-    command.commands.length > 0
-      ? command.commands.flatMap((child) => lacking(child as SamsaCommand, `${path} ${child.name()}`))
-      : changing.has(command.name()) && !command.options.some(({ long }) => long === '--dry-run')
-        ? [path]
-        : []
-  t.strictSame(lacking(makeProgram(), 'samsa').sort(), Object.keys(without).sort())
+  const lacking = allCommands()
+    .filter(({ name, has }) => effectOf(name, {}) !== 'reads' && !has('--dry-run') && !name.startsWith('chaos '))
+    .map(({ name }) => name)
+  t.strictSame(lacking.sort(), Object.values(without).flat().sort())
   t.end()
 })
 

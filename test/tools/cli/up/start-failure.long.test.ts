@@ -15,7 +15,7 @@ async function upWith(t: Test, code: string) {
     await removeFolder(folder)
   })
   await writeFile(preload, `if (process.argv.includes('--background')) { ${code} }`)
-  const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` }
+  const env = { SAMSA_NODE_OPTIONS: `--require ${JSON.stringify(preload)}` }
   const up = await runCommand(['up', '--nodes', '1', '--port', '0', '--json', '--dir', dir], { env })
   return { result: { code: up.code, stderr: up.stderr }, log: join(dir, 'node-1.log') }
 }

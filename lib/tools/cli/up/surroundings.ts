@@ -1,0 +1,36 @@
+/** The conditions that `samsa up` reports because they would surprise its user. */
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { nodeNames } from '../../../common/enumeration.ts'
+import { outdatedNodes, outdatedWarnings } from '../../local-cluster/builds.ts'
+import { defaultDir, dirFlag, statePath } from '../../local-cluster/cluster-files.ts'
+import type { ClusterState } from '../../local-cluster/cluster-state.ts'
+import { say } from '../shared/output.ts'
+import type { UpFlags } from './flags.ts'
+
+const faultsMs = 5000
+
+/** Warns if a new cluster is about to hide the cluster of a parent directory from other commands. */
+export function reportParentCluster({ dir, isDirNamed }: UpFlags): void {
+  if (isDirNamed === true || existsSync(statePath(dir))) return
+  const nearest = resolve(defaultDir())
+  if (nearest !== resolve(dir))
+    say(
+      `Warning: a parent directory has the cluster ${nearest}. This command creates a second one, which commands in this directory then use.`,
+    )
+}
+
+/** Warns of old builds and injected faults on the nodes that were running before the command. */
+export async function reportRunningNodes(state: ClusterState, started: readonly number[]): Promise<void> {
+  const nodes = state.nodes.filter(({ id }) => !started.includes(id))
+  if (nodes.length === 0) return
+  for (const warning of outdatedWarnings(outdatedNodes(nodes), state.dir)) say(warning)
+  const { activeFaults, describeFault } = await import('../../local-chaos/fault-injection.ts')
+  const faults = await activeFaults({ ...state, nodes }, faultsMs)
+  const faulty = nodes.map(({ id }) => id).filter((id) => (faults.get(id) ?? []).length > 0)
+  const kinds = new Set(faulty.flatMap((id) => faults.get(id) ?? []).map(describeFault))
+  if (faulty.length > 0)
+    say(
+      `Warning: faults are active on ${nodeNames(faulty)}: ${[...kinds].join('; ')}. Remove them with "samsa chaos heal${dirFlag(state.dir)}".`,
+    )
+}
