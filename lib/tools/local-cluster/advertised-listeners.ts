@@ -38,9 +38,9 @@ export async function withAdvertisedPorts<State extends Layout>(
   state: State,
   ids: readonly number[],
   choice: 'usual' | 'any' = 'usual',
+  search = new PortSearch(),
 ): Promise<State> {
   if (state.advertise === undefined) return state
-  const search = new PortSearch()
   const nodes: NodeState[] = []
   for (const node of state.nodes) {
     const { id, port, advertisedPorts: before } = node

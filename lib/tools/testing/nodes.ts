@@ -16,6 +16,7 @@ import {
   rejectReservedKeys,
   testSettings,
 } from '../local-cluster/node-config.ts'
+import { holdPorts } from '../local-cluster/port-reservations.ts'
 import { PortSearch } from '../local-cluster/port-search.ts'
 import { type BrokerConfig, explicit, resolveConfig } from '../../config/resolve.ts'
 import { separateStore } from '../../node/start/disk/copied-data.ts'
@@ -73,6 +74,7 @@ export class TestNodes {
   readonly #registryUrls = new Map<NodeId, string>()
   readonly #running = new Map<NodeId, RunningNode>()
   #skipped = new SkippedTime()
+  #releasePorts: (() => void) | undefined
   readonly #paused = new Map<NodeId, Pause>()
   readonly #agingClocks = new Map<NodeId, TestAgingClock>()
   readonly errors = new ForcedErrors((topic) => this.#topicId(topic))
@@ -103,13 +105,15 @@ export class TestNodes {
       const planned = await withPorts(directory, planCluster(count, undefined), port, search)
       const plan = { clusterId: systemRandom.uuid(), nodes: planned, settings, ...names }
       const ids = planned.map(({ id }) => id)
-      const nodes = new TestNodes(await withAdvertisedPorts(plan, ids, port === 0 ? 'any' : 'usual'), saved)
+      const nodes = new TestNodes(await withAdvertisedPorts(plan, ids, port === 0 ? 'any' : 'usual', search), saved)
       for (const { id, host } of planned)
         nodes.#registryUrls.set(id, `http://${formatAddress({ host, port: await search.takeNear(0) })}`)
+      nodes.#releasePorts = await holdPorts(search.taken)
       try {
         await nodes.#startAfresh()
         return nodes
       } catch (error) {
+        nodes.#releasePorts()
         if (start === maxStarts || !isPortTaken(error)) throw error
       }
     }
@@ -158,6 +162,11 @@ export class TestNodes {
   /** Kills nodes immediately, as in a crash. */
   async kill(ids = this.ids): Promise<void> {
     await this.#end(ids, (node) => node.kill())
+  }
+
+  /** Kills all nodes, and releases their ports. */
+  async close(): Promise<void> {
+    await this.kill().finally(this.#releasePorts)
   }
 
   /** Shuts nodes down gracefully, so that they hand over the leadership of their partitions first. */

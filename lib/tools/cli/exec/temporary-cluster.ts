@@ -11,6 +11,7 @@ import { onOtherPorts, withHttpPorts } from '../../local-cluster/node-ports.ts'
 import { testSettings, validateConfigs } from '../../local-cluster/node-config.ts'
 import { tryListen } from '../../local-cluster/port-search.ts'
 import { advertisedName, checkAddresses, withAdvertisedPorts } from '../../local-cluster/advertised-listeners.ts'
+import { portsOf } from '../../local-cluster/port-reservations.ts'
 
 /** Options of the temporary cluster. */
 export interface TemporaryClusterFlags {
@@ -96,9 +97,7 @@ async function copyOfSaved(name: string, dir: string, flags: TemporaryClusterFla
 
 /** Whether another process is using a port of these stopped nodes. */
 async function hasLostPort({ nodes }: ClusterState): Promise<boolean> {
-  const ports = nodes.flatMap(({ port, peerPort, httpPort, advertisedPorts }) =>
-    [port, peerPort, httpPort, advertisedPorts?.client, advertisedPorts?.registry].flatMap((used) => used ?? []),
-  )
+  const ports = portsOf(nodes)
   return (await Promise.all(ports.map((port) => tryListen(port)))).some((result) => typeof result === 'string')
 }
 
