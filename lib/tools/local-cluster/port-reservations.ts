@@ -26,7 +26,9 @@ interface NodePorts {
 const isInRange = (port: number): boolean => port >= lowestFree && port <= highestFree
 
 export function portsOf(nodes: readonly NodePorts[]): number[] {
-  return nodes.flatMap(({ port, peerPort, httpPort, advertisedPorts = {} }) => [port ?? [], peerPort, httpPort ?? [], Object.values(advertisedPorts)].flat())
+  return nodes.flatMap(({ port, peerPort, httpPort, advertisedPorts = {} }) =>
+    [port ?? [], peerPort, httpPort ?? [], Object.values(advertisedPorts)].flat(),
+  )
 }
 
 const maxRecent = 64
