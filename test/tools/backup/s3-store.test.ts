@@ -183,3 +183,17 @@ t.test('wrong settings are usage errors', async (t) => {
       { exitCode: 2, message },
     )
 })
+
+t.test('a configured source of credentials is retried until the timeout', async (t) => {
+  const { url } = await serve(t, sendData)
+  const keys = JSON.stringify({ Version: 1, AccessKeyId: 'a', SecretAccessKey: 'b' })
+  const script = file('source.cjs', `process.stdout.write(require('fs').readFileSync(__filename + '.json'))`)
+  const env = {
+    AWS_CONFIG_FILE: file('with-source', `[default]\ncredential_process = "${process.execPath}" "${script}"\n`),
+  }
+  await assertRejects(t, (await open(t, url, env, 1)).get('a'), { exitCode: 3 })
+  // The source recovers when the first failure has been reported.
+  const store = await openS3Store('s3://bucket', { timeoutMs: 120_000, warn: () => file('source.cjs.json', keys) })
+  t.teardown(() => store.close())
+  t.equal(String(await store.get('a')), 'data')
+})

@@ -40,3 +40,12 @@ t.test('help is wrapped on a narrow terminal', async (t) => {
   )
   assertMatch(t, help, /\n {2}-p, --partition <number>\n {20,}write to this partition\n/)
 })
+
+t.test('the help of chaos lists every command, and the common ones first', async (t) => {
+  const { stdout } = await samsa(['chaos', '--help'])
+  const names = [...stdout.matchAll(/^ {2}([a-z][a-z-]*)/gm)].map(([, name]) => name)
+  t.strictSame(
+    { first: names.slice(0, 5), count: names.length },
+    { first: ['kill', 'start', 'heal', 'run', 'app'], count: 23 },
+  )
+})

@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import t from 'tap'
 import { assertMatch, assertRejects, containing } from '../../../support/assertions.ts'
 import { newLocation, start } from '../../backup/support.ts'
+import { alterConfigs } from '../../../../lib/protocol/schemas/33-alter-configs.ts'
 
 t.setTimeout(120_000)
 
@@ -39,4 +40,18 @@ t.test('a topics file sets and exports the protection, and lifts it only explici
   await apply(`config: { ${config}: false }`)
   t.equal((await apply('state: absent')).code, 0)
   t.equal((await run('topic describe orders')).code, 5)
+})
+
+t.test('AlterConfigs replaces all other configs, but lifts the protection only if it names it', async (t) => {
+  const { client, run, json } = await start(t, {
+    topics: { orders: { config: { [config]: 'true', 'segment.ms': '1h' } } },
+  })
+  const replace = async (name: string, value: string) => {
+    const resources = [{ resourceType: 2, resourceName: 'orders', configs: [{ name, value }] }]
+    await (await client.anyBroker()).request(alterConfigs, { resources, validateOnly: false })
+  }
+  await replace('retention.ms', '-1')
+  t.strictSame((await json('topic export')).topics.orders.config, { 'retention.ms': '-1', [config]: 'true' })
+  await replace(config, 'false')
+  t.equal((await run('topic delete orders')).code, 0)
 })

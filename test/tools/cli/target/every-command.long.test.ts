@@ -1,0 +1,123 @@
+/** Tries every command with conflicting clusters, a read-only profile and closed output. */
+import assert from 'node:assert/strict'
+import { resolve } from 'node:path'
+import t from 'tap'
+import { effects } from '../../../../lib/tools/cli/shared/effects.ts'
+import { startChild } from '../../../support/children.ts'
+import { checkCases } from '../../../support/combinations.ts'
+import { allCommands } from '../shared/command-tree.ts'
+import { twoClusters } from './two-clusters.ts'
+
+const list = (text: string): string[] => text.trim().split(/,\s*/)
+
+/** The commands that select a cluster, by effect. A command with further words is tried with and without them. */
+const expected = {
+  reads: list(`
+    status, consume, sql, explain, dump, lag, redrive, acl list, backup create, cluster describe,
+    cluster safe-to-stop, config describe, debug bundle, group list, group describe, group members, group lag,
+    group reset, log dump, log verify, quorum describe, quota list, reassign plan, reassign status, schema list,
+    schema show, schema check, storage dump, storage verify, storage quarantine list,
+    storage quarantine remove, stream status, stream state, stream reset, topic list, topic describe, topic export,
+    transaction list, transaction describe, user list, topic delete --dry-run, mirror --to=127.0.0.1:1`),
+  changes: list(`
+    produce, http, mirror, consume --group=g, consume --share-group=g, redrive --execute, acl allow, acl deny,
+    cluster maintenance enable, cluster maintenance disable, cluster rebalance, cluster enable-share-groups, config set,
+    config unset, connect run, leader elect, quorum add-voter, quorum transfer, quota set, reassign execute,
+    reassign cancel, reassign status --throttle=1M, schema register, schema set, schema takeover, stream run,
+    topic create, topic alter, user create, user create --generate`),
+  destroys: list(`
+    restore, acl remove, cluster decommission, cluster unregister, cluster finalize-upgrade, config set retention.ms=1,
+    config unset samsa.deletion.protection, group delete, group delete-offsets, group reset --execute,
+    leader elect --unclean, quorum remove-voter, quota remove, schema delete, storage quarantine remove --execute,
+    stream reset --execute, topic delete, topic empty, topic apply, topic alter --config=cleanup.policy=delete,
+    transaction abort, user password, user password --generate, user delete`),
+}
+const declared = Object.values(expected).flat()
+const lines = allCommands().flatMap(({ name, words, has }) =>
+  [name, ...declared.filter((line) => line.startsWith(`${name} `))].map((line) => ({
+    line,
+    words: [...words, ...line.slice(name.length).split(' ').slice(1)],
+    selectsCluster: has('--bootstrap') && name !== 'profile create',
+  })),
+)
+
+const { cwd, dir, env, output, local, remote } = await twoClusters(t)
+const finished = 42
+/** The exit codes of the handlers that check the cluster themselves. The worker ends because its port is in use. */
+const realHandlers = { status: 0, 'connect run': 1 }
+
+async function runAll(chosen: typeof lines, flags: readonly string[], stdout: 'open' | 'closed') {
+  const fixture = resolve('dist-test/tools/cli/target/probed-commands.fixture.js')
+  const child = await startChild(process.execPath, [fixture, ...(stdout === 'open' ? Object.keys(realHandlers) : [])], {
+    cwd,
+    env: { ...process.env, ...env, SAMSA_BOOTSTRAP: remote.bootstrap },
+  })
+  if (stdout === 'closed') child.process.stdout.destroy()
+  const port = `--port=${local.nodes[0].port}`
+  child.process.stdin.end(
+    JSON.stringify(chosen.map(({ line, words }) => [...words, ...flags, ...(line === 'connect run' ? [port] : [])])),
+  )
+  await child.ended
+  const outcomes = JSON.parse(child.stderr())
+  return Object.fromEntries(chosen.map(({ line }, index) => [line, { line, ...outcomes[index] }]))
+}
+
+const selecting = lines.filter(({ selectsCluster }) => selectsCluster)
+const runSelecting = (...flags: string[]) => runAll(selecting, [...flags, '--timeout=120'], 'open')
+
+t.test('every command declares its effect', async (t) => {
+  t.strictSame(
+    Object.keys(effects).sort(),
+    allCommands()
+      .map(({ name }) => name)
+      .sort(),
+  )
+  t.strictSame(selecting.map(({ line }) => line).sort(), declared.toSorted())
+})
+
+for (const [title, path, named] of [
+  ['another cluster', dir, `names the cluster at ${local.bootstrap}`],
+  ['no cluster', 'misspelled', 'has no cluster'],
+])
+  t.test(`if --dir has ${title}, a destructive command refuses, and any other warns`, async (t) => {
+    const used = `the cluster at ${remote.bootstrap} (from SAMSA_BOOTSTRAP).`
+    await checkCases(t, await runSelecting('--dir', path), ({ line, code, stderr }) => {
+      const warning =
+        line === 'status' && path === dir
+          ? `SAMSA_BOOTSTRAP names the cluster at ${remote.bootstrap}, but this command uses the cluster in ${dir}.`
+          : `--dir ${path} ${named}, but this command uses ${used}`
+      assert.deepEqual(
+        { code, message: stderr.split('\n')[0] },
+        expected.destroys.includes(line)
+          ? { code: 2, message: `samsa: --dir ${path} ${named}, but this command would use ${used}` }
+          : { code: realHandlers[line] ?? finished, message: `samsa: warning: ${warning}` },
+      )
+    })
+  })
+
+t.test('a read-only profile allows only the commands that read', async (t) => {
+  await output(`profile create guarded -b ${remote.bootstrap} --read-only`)
+  await checkCases(t, await runSelecting('--profile', 'guarded'), ({ line, code }) =>
+    assert.equal(code, expected.reads.includes(line) ? (realHandlers[line] ?? finished) : 4),
+  )
+})
+
+t.test('a destructive command names its cluster', async (t) => {
+  const confirmation = `Used the cluster at ${remote.bootstrap} (from SAMSA_BOOTSTRAP).\n`
+  const outcomes = Object.values(await runSelecting())
+  t.strictSame(
+    outcomes.flatMap(({ line, stderr }) => (stderr === confirmation ? line : [])).sort(),
+    expected.destroys.toSorted(),
+  )
+})
+
+t.test('with closed output, only a command that prints data stops early with exit code 0', async (t) => {
+  const succeeding = list(
+    'consume, sql, logs, top, lag, group lag, dump, storage dump, log dump, storage quarantine export, stream state',
+  )
+  const failing = list(`consume --group=g, consume --share-group=g, stream run, connect run,
+    user create --generate, user password --generate`)
+  await checkCases(t, await runAll(lines, [], 'closed'), ({ line, code, stderr }) =>
+    assert.equal(code, succeeding.includes(line) ? 0 : failing.includes(line) ? 1 : finished, `${code}: ${stderr}`),
+  )
+})
