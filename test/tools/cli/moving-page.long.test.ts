@@ -46,7 +46,7 @@ t.test('the examples in docs/moving.md print the documented output', async (t) =
     }
     const script = `(${command.replaceAll('kafka:9092', kafka.bootstrap)}) 2>&1`
     const { stdout } = await runChild('/bin/sh', ['-c', script], { cwd: folder, env })
-    t.equal(plain(stdout), plain(expected), command)
+    t.equal(plain(stdout.replace(local.bootstrap, 'localhost:9092')), plain(expected), command)
   }
   const there = new Admin({ bootstrapServers: local.bootstrap })
   const offsets = (await there.listGroupOffsets('billing')).map(({ topic, nextOffset }) => [topic, nextOffset])

@@ -146,6 +146,8 @@ ${firstProgram('docs/testing-your-app.md', '## Inject faults')}`,
   'docs/command-line.md': {
     before: ['samsa up --nodes 1', 'samsa topic create test-1'],
     instead: {
+      'samsa profile create prod -b HOST:PORT --command-config FILE':
+        'export SAMSA_PROFILES_FILE=profiles.json; samsa profile create prod -b 127.0.0.1:1 --command-config /dev/null',
       'samsa produce --transaction': 'seq 9 | samsa produce orders --transaction',
       'samsa produce --json': 'samsa produce orders --json < record.json',
       'samsa consume --json': 'samsa consume orders --json --exit-at-end',

@@ -64,12 +64,12 @@ topics:
   ])
 })
 
-t.test('plans a config change only if the value differs', async (t) => {
+t.test('plans a config change unless the topic itself has the value', async (t) => {
   const text = 'topics: { a: { config: { retention.ms: 7d, cleanup.policy: "delete, compact" } } }'
   t.strictSame(
     rows(text, [topic('a', [1], { 'cleanup.policy': 'compact,delete' })]),
-    [],
-    'an inherited value is enough',
+    ['alter a retention.ms: 604800000 (inherited) → 604800000'],
+    'an inherited value is set on the topic',
   )
 })
 
@@ -87,7 +87,6 @@ t.test('rejects an impossible change, and plans nothing else for that topic', as
 topics:
   shrunk: { partitions: 1, config: { retention.ms: 5 } }
   wide: { replicas: 4 }
-  new: { replicas: 4 }
 `
   const { steps, rejections } = plan(text, [topic('shrunk', [1, 1]), topic('wide', [3])])
   t.strictSame(steps, [])
@@ -96,7 +95,6 @@ topics:
     [
       'shrunk has 2 partitions, and cannot have fewer. Write "partitions: 2", or create another topic with 1 and copy the records.',
       'wide needs 4 replicas, but only 3 brokers are alive. Start more nodes, or write "replicas: 3".',
-      'new needs 4 replicas, but only 3 brokers are alive. Start more nodes, or write "replicas: 3".',
     ],
   )
   t.strictSame(

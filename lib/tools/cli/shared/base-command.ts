@@ -1,9 +1,10 @@
 /** The base class of all commands. It adds shared options, examples, and a handler that is imported on demand. */
+import { existsSync } from 'node:fs'
 import type { InferArgument, InferOptions, Option as TypedOption } from '@commander-js/extra-typings'
 import { Command, type CommandOptions, Option as PlainOption } from 'commander'
 import { exit, exitCodeHelp } from '../../common/failure.ts'
 import { CliHelp, paragraph } from './help.ts'
-import { defaultDir, newClusterDir } from '../../local-cluster/cluster-files.ts'
+import { defaultDir, newClusterDir, statePath } from '../../local-cluster/cluster-files.ts'
 import { positiveNumber } from './parsers.ts'
 import type { ComputedFlags } from '../target/resolve.ts'
 import { setClosedOutputRule } from './closed-output.ts'
@@ -183,7 +184,10 @@ export class SamsaCommand extends Command {
 
   #directoryFlags(): Partial<ComputedFlags> {
     if (!this.#has('--dir')) return {}
-    if (this.getOptionValue('dir') !== undefined) return { isDirNamed: this.getOptionValueSource('dir') === 'cli' }
+    const { dir } = this.opts<Partial<ComputedFlags>>()
+    // A stream application also keeps its state in --dir, so that directory need not have a cluster.
+    if (dir !== undefined && this.parent?.name() === 'stream') return { isDirNamed: existsSync(statePath(dir)) }
+    if (dir !== undefined) return { isDirNamed: this.getOptionValueSource('dir') === 'cli' }
     // "down --wipe" never searches parent directories, so that it cannot delete another project's cluster.
     return { dir: this.getOptionValue('wipe') === true ? newClusterDir() : defaultDir() }
   }

@@ -63,7 +63,7 @@ export async function remoteStatus(flags: StatusFlags): Promise<number> {
   return withCluster(flags, async (cluster, timeoutMs) => {
     const view = await viewRemoteCluster(cluster, timeoutMs)
     if (flags.json === true) printJson(view)
-    else show(view)
+    else show(view, flags)
     if (view.partitions === null || view.nodes.some(({ state }) => state !== 'running')) return exit.unreachable
     return view.healthy ? exitCodeOfWarnings(view.warnings, flags) : exit.failed
   })
@@ -142,14 +142,14 @@ function stateOf(id: number, isFenced: boolean, health: QuorumHealth): RemoteNod
   return health.kind === 'active' && !health.liveNodes.has(id) ? 'unresponsive' : 'running'
 }
 
-function show(view: RemoteView): void {
+function show(view: RemoteView, { selectedProfile: profile }: StatusFlags): void {
   const { clusterId, bootstrap, healthy, problems, quorum, partitions, quarantine, stores, nodes } = view
+  const clusterFlag = profile === undefined ? ` --bootstrap ${bootstrap}` : ` --profile ${profile.name}`
   print(`Cluster ${clusterId ?? '(no id)'} is ${healthy ? styled('healthy', 'green') : styled('not healthy', 'red')}.`)
   for (const problem of problems) print(`  ${problem}`)
-  for (const line of [...quarantineWarnings(quarantine), ...storeNotes(stores, ` --bootstrap ${bootstrap}`)])
+  for (const line of [...quarantineWarnings(quarantine), ...storeNotes(stores, clusterFlag)])
     print(`  ${styled(line, 'yellow')}`)
-  if (partitions !== null)
-    for (const line of warningLines(view.warnings, ` --bootstrap ${bootstrap}`)) print(`  ${line}`)
+  if (partitions !== null) for (const line of warningLines(view.warnings, clusterFlag)) print(`  ${line}`)
   print(`Bootstrap: ${bootstrap}`)
   if (quorum !== null)
     print(

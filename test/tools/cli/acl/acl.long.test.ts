@@ -29,6 +29,7 @@ t.test('creates, lists and removes ACLs and users on a running node', async (t) 
     set: { 'authorizer.class.name': standardAuthorizer, 'super.users': 'User:ANONYMOUS' },
   })
   t.teardown(() => node.stop())
+  const used = `Used the cluster at ${node.address} (from --bootstrap).\n`
   const run = async (text: string, code = 0): Promise<string> => {
     const ran = await runCommand([...text.split(' '), '--bootstrap', node.address])
     t.equal(ran.code, code, `samsa ${text}: ${ran.stderr}`)
@@ -47,11 +48,11 @@ t.test('creates, lists and removes ACLs and users on a running node', async (t) 
       { operation: 'write' },
     ],
   })
-  assertMatch(t, await run('acl remove app to write orders'), 'Removed: allow app to write topic orders\n')
+  assertMatch(t, await run('acl remove app to write orders'), `Removed: allow app to write topic orders\n${used}`)
   assertMatch(
     t,
     await run('acl remove app'),
-    'Removed: allow app to read topic orders\nRemoved: deny app to write topic orders from 10.0.0.1\n',
+    `Removed: allow app to read topic orders\nRemoved: deny app to write topic orders from 10.0.0.1\n${used}`,
   )
   assertMatch(t, await run('acl remove app', 5), 'samsa: there is no ACL "app".\n  "samsa acl list" shows all ACLs.\n')
   assertMatch(t, await run('acl list'), 'There are no ACLs.\n')

@@ -121,7 +121,7 @@ t.test('group reset previews by default, and is rejected while the group has mem
   assertMatch(t, await run('group reset g --all-topics --to-earliest --execute'), {
     code: 0,
     stdout: /AFTER/,
-    stderr: 'Set 4 offsets of group "g".\n',
+    stderr: `Set 4 offsets of group "g".\nUsed the cluster at ${bootstrap()} (from SAMSA_BOOTSTRAP).\n`,
   })
   t.equal(await committed(), 0)
   await writeFile(join(cluster.folder, 'offsets.json'), await output('group reset g --topic t --to-latest --json'))

@@ -189,7 +189,7 @@ t.test('explain names the worker and the record of a stuck handler', async (t) =
 t.test('deleting a topic reports the records that share groups had not finished', async (t) => {
   await create('dropped', numbers(3))
   await run('consume dropped --share-group dropped --max 1')
-  const stderr = 'Share group "dropped" has lost 2 unfinished records of topic "dropped".\n'
+  const stderr = /^Share group "dropped" has lost 2 unfinished records of topic "dropped"\.\nUsed the cluster .*\n$/
   assertMatch(t, await run('topic delete dropped'), { code: 0, stderr })
 })
 

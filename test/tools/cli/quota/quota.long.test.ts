@@ -31,6 +31,7 @@ t.test('parses and formats the command-line syntax of quotas', (t) => {
 t.test('sets, lists and removes quotas on a running node', async (t) => {
   const node = await startNodeProcess()
   t.teardown(() => node.stop())
+  const used = `Used the cluster at ${node.address} (from --bootstrap).\n`
   const run = async (text: string, code = 0): Promise<string> => {
     const ran = await runCommand([...text.split(' '), '--bootstrap', node.address])
     t.equal(ran.code, code, `samsa ${text}: ${ran.stderr}`)
@@ -45,8 +46,8 @@ t.test('sets, lists and removes quotas on a running node', async (t) => {
       { entity: { user: 'app' }, values: { producer_byte_rate: 10e6, consumer_byte_rate: 50e6 } },
     ],
   })
-  assertMatch(t, await run('quota remove user app write'), 'Removed: user app write 10MB\n')
-  assertMatch(t, await run('quota remove user app'), 'Removed: user app read 50MB\n')
+  assertMatch(t, await run('quota remove user app write'), `Removed: user app write 10MB\n${used}`)
+  assertMatch(t, await run('quota remove user app'), `Removed: user app read 50MB\n${used}`)
   await run('quota remove user app', 5)
   t.equal(await run('quota list'), 'each client time 50%\n')
   await run('quota set user app write lots', 2)

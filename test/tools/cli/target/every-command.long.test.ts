@@ -82,6 +82,8 @@ for (const [title, path, named] of [
   t.test(`if --dir has ${title}, a destructive command refuses, and any other warns`, async (t) => {
     const used = `the cluster at ${remote.bootstrap} (from SAMSA_BOOTSTRAP).`
     await checkCases(t, await runSelecting('--dir', path), ({ line, code, stderr }) => {
+      // A stream application may use any directory for its state.
+      if (line.startsWith('stream ') && path !== dir) return assert.equal(code, finished)
       const warning =
         line === 'status' && path === dir
           ? `SAMSA_BOOTSTRAP names the cluster at ${remote.bootstrap}, but this command uses the cluster in ${dir}.`

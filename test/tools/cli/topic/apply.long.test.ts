@@ -1,5 +1,5 @@
 /** Tests topics files on a three-node cluster: `up --topics`, export, apply, and rejected changes. */
-import { readFile, writeFile } from 'node:fs/promises'
+import { readFile, realpath, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { assertMatch, assertRejects, containing } from '../../../support/assertions.ts'
@@ -33,9 +33,10 @@ t.teardown(async () => {
 })
 
 t.test('applying an export changes nothing, and applying an edited file is idempotent', async (t) => {
+  const unchanged = `All topics already match the files.\nUsed the cluster in ${await realpath(join(folder, '.samsa'))}.\n`
   const exported = await run('topic export')
   t.equal(exported.out.match(/^ {2}t\d+:/gm)?.length, 200)
-  t.strictSame(await run('topic apply -', exported.out), { code: 0, out: 'All topics already match the files.\n' })
+  t.strictSame(await run('topic apply -', exported.out), { code: 0, out: unchanged })
   const edited = exported.out
     .replaceAll(/^( {2}t1\d:\n {4}partitions: )\d/gm, '$14')
     .replaceAll(/^( {2}t2\d:\n {4}partitions: \d\n {4}replicas: )\d/gm, '$12')
@@ -48,7 +49,7 @@ t.test('applying an export changes nothing, and applying an edited file is idemp
   t.equal(applied.code, 0, applied.out)
   const tableOf = (out: string): string => out.replace(/\n(Nothing|Done)[^]*/, '')
   t.equal(tableOf(applied.out), tableOf(dryRun.out), 'the dry run showed the same plan')
-  t.strictSame(await run('topic apply edited.yaml'), { code: 0, out: 'All topics already match the files.\n' })
+  t.strictSame(await run('topic apply edited.yaml'), { code: 0, out: unchanged })
   const fewer = Array.from({ length: 10 }, (_, i) => `t2${i}`).join(' ')
   await until(
     'the replicas are removed',

@@ -259,11 +259,11 @@ t.test('nodes do not keep the terminal or pipe of "up" open', async (t) => {
   const { dir, run, port } = await folderOf(t)
   const up = await runChild('/bin/sh', [
     '-c',
-    `"${process.execPath}" "${program}" up -d --nodes 1 --port ${port} --set num.partitions=2 --dir "${join(dir, 'c')}" | cat`,
+    `"${process.execPath}" "${program}" up -d --verbose --nodes 1 --port ${port} --set num.partitions=2 --dir "${join(dir, 'c')}" | cat`,
   ])
   assertMatch(t, up.stdout, /Samsa is ready after .+: 1 node\nBootstrap: 127\.0\.0\.1:\d+/, 'the pipe is closed')
   assertMatch(t, up.stdout, /Durability: acknowledged records are in the page cache/)
-  assertMatch(t, up.stderr, /Next:\n.+topic create/)
+  assertMatch(t, up.stderr, /Next: .+topic create/)
   t.equal((await run('status')).code, 0)
   t.strictSame((await readdir(join(dir, 'c'))).sort(), [
     '.gitignore',
