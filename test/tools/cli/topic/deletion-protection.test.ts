@@ -5,8 +5,6 @@ import { assertMatch, assertRejects, containing } from '../../../support/asserti
 import { newLocation, start } from '../../backup/support.ts'
 import { alterConfigs } from '../../../../lib/protocol/schemas/33-alter-configs.ts'
 
-t.setTimeout(120_000)
-
 const config = 'samsa.deletion.protection'
 const advice = containing(`samsa config set topic orders ${config}=false`)
 
